@@ -99,6 +99,8 @@ export {
   hostBindingOf,
   hostFactHashes,
   isHost,
+  isSameHost,
+  reducedHostId,
 } from './license/servers/host-binding.ts';
 export { type HostFacts, hostIdOf } from './license/servers/host-id.ts';
 export { endpointOf, sharedAddresses } from './license/servers/server-addresses.ts';

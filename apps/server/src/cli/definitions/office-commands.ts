@@ -1,4 +1,4 @@
-import { InvalidArgumentError, Option } from '@commander-js/extra-typings';
+import { type Command, InvalidArgumentError, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
 import { collect, date, optionSet, withAdminOptions } from './options.ts';
 
@@ -13,6 +13,11 @@ function quantity(text: string, before: Readonly<Record<string, number>> = {}): 
 function days(text: string): number {
   if (!/^\d{1,5}d$/.test(text)) throw new InvalidArgumentError('expected days, such as 60d');
   return Number.parseInt(text, 10);
+}
+
+function machines(text: string): number {
+  if (!/^\d{1,7}$/.test(text)) throw new InvalidArgumentError('expected a number of machines, such as 2');
+  return Number(text);
 }
 
 /** A date has several numbers, and a length of time has one. */
@@ -41,6 +46,7 @@ export const withOfficeOption = optionSet((command) =>
 );
 
 const office = () => import('../office/office.ts');
+const sales = () => import('../office/sales.ts');
 
 /** Declares the commands with which customers request licenses, and vendors issue and list them. */
 export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
@@ -51,9 +57,31 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--name <name>', 'with --identity: a name for this server, or the name of the server that it replaces')
     .action(runs(() => import('../office/request.ts'), 'request'));
 
+  withOfficeOption(
+    addCommand('sell <customer>', 'record a sale before any machine is known, and print its license key'),
+  )
+    .requiredOption('--product <name=quantity...>', 'the products; with --machines, those of each machine', quantity)
+    .requiredOption('--for <term>', 'the term: 1y, 18m, 90d, its last day, or permanent', term)
+    .option('--machines <count>', 'sell seats on this many desktops (default: floating seats on servers)', machines)
+    .option('--start <date>', 'the first day (default: today)', date)
+    .option('--maintenance <term>', 'the maintenance of permanent products', term)
+    .option('--terms-of <product>', 'the product whose vendorData and lease a shared feature gets')
+    .option('--licensee <text>', "the customer's name in the license (default: CUSTOMER)")
+    .option('--bind-hosts', 'bind the servers to their machines (default: as the catalog says)')
+    .option('--no-bind-hosts', "don't bind them")
+    .option('--supersedes <id>', 'a license signed outside the office that the sale replaces (repeatable)', collect)
+    .option('--reference <text>', 'an order number; the same order again returns its key, another is refused')
+    .option('--note <text>', "a remark for the customer's history")
+    .option('-k, --key <file>', 'ignored, because a sale signs nothing')
+    .option('--dry-run', 'only show what would be sold')
+    .option('--yes', 'sell despite warnings')
+    .option('--json', 'one line of JSON')
+    .action(runs(sales, 'sell'));
+
   withOfficeOption(addCommand('issue <customer>', "sign and record a customer's first or next license file"))
     .option('--request <file...>', "the customer's requests; for a first license, in the order of the servers' ranks")
     .option('--host-id <id>', 'instead of servers: the machine of a single seat or trial; another id moves the seat')
+    .option('--machines <count>', 'the new number of desktops that may activate with the key of lic sell', machines)
     .option('--trial <days>', 'a trial without servers that ends this long after its first use, such as 30d', days)
     .option('--product <name=quantity...>', 'the products; with --renew, those that change (0 ends one)', quantity)
     .option('--for <term>', 'the term of a first license or add-on: 1y, 18m, 90d, its last day, or permanent', term)
@@ -135,10 +163,52 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   withOfficeOption(commands.command('migrate'))
     .description('give each customer a journal; lic 0.4.0 and earlier then refuse the office')
     .action(runs(office, 'migrate'));
+  withOfficeOption(commands.command('key <customer>'))
+    .description("print a customer's license key; a customer without one gets one")
+    .option('--replace', 'make a new key; the old one stops working, and activated machines go on')
+    .option('--json', 'one line of JSON')
+    .action(runs(sales, 'key'));
+  withOfficeOption(commands.command('release <customer> <machine>'))
+    .description("release a desktop's place, by its name or id in lic customers NAME")
+    .action(runs(sales, 'release'));
+  withOfficeOption(commands.command('approve [customer]'))
+    .description('let new machines of an older sale activate, after the office was restored or copied')
+    .option('--all', 'approve all sales')
+    .action(runs(sales, 'approve'));
   withOfficeOption(commands.command('revoke <customer>').description('add to the list of revoked licenses and keys'))
     .option('--license <id>', 'a license of the customer (repeatable)', collect)
     .option('--server-key <key>', 'a server key of the customer (repeatable)', collect)
     .option('--reason <text>', 'a note for the journal')
     .option('--yes', 'revoke even what the customer may still use')
     .action(runs(office, 'revoke'));
+  addServiceCommands(commands, runs);
+}
+
+/** Declares the commands of `lic office` that run the vendor's service, and look after its shop. */
+function addServiceCommands(commands: Command, runs: CommandLine['runs']): void {
+  withOfficeOption(commands.command('serve'))
+    .description("answer license keys, a shop's orders and the customers' page over HTTP")
+    .option('--listen <host:port>', 'the address to listen on; port 0 selects a free one', '127.0.0.1:8080')
+    .requiredOption('-k, --key <file>', "the vendor's private key; with --signer, the public key (repeatable)", collect)
+    .option('--signer <command>', 'a command that signs for the -k at the same position (repeatable)', collect)
+    .option('--tls-cert <file>', 'serve HTTPS with this certificate chain in PEM; SIGHUP rereads it')
+    .option('--tls-key <file>', "that certificate's private key")
+    .option('--trusted-proxy <range>', 'a proxy that may name the client (repeatable; default: loopback)', collect)
+    .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
+    .option('--restored', "declare a restore that can't be noticed, such as a virtual machine's snapshot")
+    .option('--json', 'one line of JSON once it listens')
+    .action(runs(() => import('../office/serve.ts'), 'serve'));
+
+  const shop = () => import('../office/shop.ts');
+  withOfficeOption(commands.command('shop-token'))
+    .description('print a new token with which a shop posts orders; it replaces the last one')
+    .action(runs(shop, 'shopToken'));
+  withOfficeOption(commands.command('orders [customer]'))
+    .description("list the shop's orders that wait for a clerk, or decide one")
+    .option('--accept <reference>', "record the customer's order despite the listed warnings")
+    .addOption(new Option('--dismiss <reference>', 'ignore it, also if the shop repeats it').conflicts('accept'))
+    .option('-k, --key <file>', "for a customer with servers: the vendor's private key; with --signer, the public key")
+    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--json', 'one line of JSON')
+    .action(runs(shop, 'orders'));
 }

@@ -1,8 +1,17 @@
-import { type Customer, type CustomerRecord, customersCsv, describeProducts, Office } from '@lic/vendor';
+import {
+  type Customer,
+  type CustomerRecord,
+  customersCsv,
+  describeProducts,
+  Office,
+  type Sale,
+  Sales,
+} from '@lic/vendor';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
+import { describeMachines } from './show-plan.ts';
 
 /** Options of `lic customers`. */
 export interface CustomersOptions extends OfficeOptions {
@@ -70,14 +79,26 @@ async function showOne(office: Office, name: string, options: CustomersOptions):
     await checkLicenseOutput(out, { office: options.office, customer: name, yes });
     await writeOutput(out, text);
   }
-  if (json === true) print(JSON.stringify(record));
+  const sale = record.sale && (await new Sales(office).sale(name));
+  if (json === true) print(JSON.stringify({ ...record, machines: sale?.machines, needsApproval: sale?.needsApproval }));
   else if (csv === true) writeOut(customersCsv([record]));
-  else if (out === undefined) printRecord(record);
+  else if (out === undefined) printRecord(record, sale);
   else print(`Wrote ${out}, a copy of ${record.file}. Nothing new was issued.`);
   return record;
 }
 
-function printRecord(record: CustomerRecord): void {
+function printMachines(machines: Sale['machines']): void {
+  printTable(
+    ['MACHINE', 'NAME', 'ACTIVATED', 'LICENSE', 'STATE'],
+    machines.map(({ id, name, activatedAt, licenseId, isOffline, isReleased, heldUntil }) => {
+      const state = isReleased ? `released, held ${heldUntil ? `until ${heldUntil}` : 'permanently'}` : 'active';
+      return [id, plain(name), activatedAt.slice(0, 10), licenseId, `${state}${isOffline ? ', offline' : ''}`];
+    }),
+  );
+  print('');
+}
+
+function printRecord(record: CustomerRecord, sale: Sale | undefined): void {
   const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId, history } = record;
   const facts = {
     Customer: [licensee === customer ? customer : `${customer} (${licensee})`],
@@ -86,10 +107,13 @@ function printRecord(record: CustomerRecord): void {
     Products: describeProducts(record).split('; '),
     'Runs on': servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`),
     'Last file': [`${file}, signed with key ${keyId}`],
+    ...(record.sale && { 'Runs on': [describeMachines(record.sale)], 'Last file': [] }),
+    Restored: sale?.needsApproval ? [`this copy serves new machines only after: lic office approve ${customer}`] : [],
   };
   for (const [label, lines] of Object.entries(facts))
     for (const [at, line] of lines.entries()) print(plain(`${(at === 0 ? label : '').padEnd(11)}${line}`));
   print('');
+  if (sale !== undefined && sale.machines.length > 0) printMachines(sale.machines);
   printTable(
     ['DATE', 'FILE', 'REFERENCE', 'WHAT'],
     history.flatMap(({ at, name = '-', reference = '-', text, note, isTakenBack }) => {

@@ -25,7 +25,19 @@ export interface IssueOptions extends OfficeOptions, Omit<Order, 'customer' | 'r
 
 /** `lic issue CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */
 export async function issue(customer: string, options: IssueOptions): Promise<number> {
-  const { office: path, request = [], product, rehost, key, signer, out, dryRun, yes, json, ...terms } = options;
+  const {
+    office: path,
+    request = [],
+    product,
+    rehost,
+    key,
+    signer,
+    out,
+    dryRun,
+    yes: _yes,
+    json: _json,
+    ...terms
+  } = options;
   const order: Order = {
     ...terms,
     customer,
@@ -40,20 +52,36 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
 
   // An order that can't be issued is refused before somebody types a passphrase.
   const plan = await office.plan(order);
+  const isSigned = plan.sale === undefined;
+  if (isSigned && key === undefined && dryRun !== true)
+    throw usageError("Name the vendor's key with -k FILE, or use --dry-run.");
+  if (!isSigned && out !== undefined) throw usageError(`${customer} activates with a key, so there is no file for -o.`);
+  const issued = await carryOut(plan, options, async (confirmed) =>
+    office.issue(order, {
+      confirmed,
+      ...(isSigned && key !== undefined && { signer: await signerOf({ key, signer }) }),
+    }),
+  );
+  return typeof issued === 'number' ? issued : deliver(issued, options);
+}
+
+/** Shows a plan, and records it once its warnings are confirmed. Returns the exit code if nothing was recorded. */
+export async function carryOut<Result extends Pick<IssuedFile, 'plan'>>(
+  plan: IssuePlan,
+  options: IssueOptions,
+  record: (confirmed: IssuePlan | boolean | undefined) => Promise<Result>,
+): Promise<Result | number> {
+  const { dryRun, yes, json } = options;
   if (dryRun === true) return showUnissued(plan, options, 0);
-  if (key === undefined) throw usageError("Name the vendor's key with -k FILE, or use --dry-run.");
   const mustAsk = plan.warnings.length > 0 && yes !== true;
   if (mustAsk && (json === true || !process.stdin.isTTY)) return showUnissued(plan, options, 2);
   if (mustAsk) {
     showPlan(plan);
     if (!(await isConfirmed())) return 2;
   }
-  const issued = await office.issue(order, {
-    signer: await signerOf({ key, signer }),
-    confirmed: mustAsk ? plan : yes,
-  });
-  if (!mustAsk && json !== true && issued.plan !== undefined) showPlan(issued.plan);
-  return deliver(issued, options);
+  const result = await record(mustAsk ? plan : yes);
+  if (!mustAsk && json !== true && result.plan !== undefined) showPlan(result.plan);
+  return result;
 }
 
 async function readRequest(path: string): Promise<LicenseRequest> {
@@ -81,20 +109,26 @@ async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOp
   const { out, json, dryRun, request } = options;
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
-  else if (plan === undefined) print(`This reference was issued at ${entry.at}, as ${path}. Nothing new was issued.`);
+  else if (plan === undefined)
+    print(`This reference was issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`);
   else if (plan.after.length === 0)
     print('Cancelled. Put the output of lic customers --revoked into the next release of your products.');
+  else if (entry.sale !== undefined)
+    print(
+      `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers get it with lic setup' : 'Each machine gets it with its next refresh'}.`,
+    );
   else if (entry.servers.length === 0) print(`Issued ${path}. It needs no server: the product opens the file.`);
   else {
     const isForNewServers =
       ((entry.number === 1 ||
         (plan.before.length === 0 && request !== undefined && entry.reasons.includes('startOver'))) &&
         entry.adopted === undefined) ||
+      (entry.reasons.includes('activate') && plan.licenses.every(({ terms }) => terms.supersedes === undefined)) ||
       entry.replaced?.length === entry.servers.length;
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
     print(`Issued ${path}. The customer runs: ${next} FILE`);
   }
   // After the result is printed, so that a failure here does not look as if nothing was issued.
-  if (out !== undefined && dryRun !== true) await writeOutput(out, text);
+  if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);
   return 0;
 }

@@ -11,8 +11,9 @@ export interface OfficeOptions {
 /** `lic office init --vendor NAME`. */
 export async function init({ office, vendor }: OfficeOptions & { readonly vendor: string }): Promise<number> {
   await Office.create(office, { vendor });
-  print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then issue a license:`);
-  print('\n  lic issue CUSTOMER --request FILE… --product studio=25 --for 1y -k vendor.key');
+  print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then sell a key or issue a file:`);
+  print('\n  lic sell CUSTOMER --product studio=25 --for 1y');
+  print('  lic issue CUSTOMER --request FILE… --product studio=25 --for 1y -k vendor.key');
   return 0;
 }
 

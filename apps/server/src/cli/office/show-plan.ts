@@ -7,7 +7,8 @@ import { plain, print, printError, printTable, style } from '../../output/print.
 const unchangedBlocksMax = 3;
 
 /** Prints a plan: the servers, and the timelines before and after. Features with the same timelines share a block. */
-export function showPlan({ customer, file, licenses, before, after, maintenance, notes, warnings }: IssuePlan): void {
+export function showPlan(plan: IssuePlan): void {
+  const { customer, file, sale, licenses, before, after, maintenance, notes, warnings } = plan;
   const [first] = licenses;
   if (first === undefined) return;
   const {
@@ -17,12 +18,17 @@ export function showPlan({ customer, file, licenses, before, after, maintenance,
   } = first.terms;
   const superseded = [...new Set(licenses.flatMap(({ terms, isKept }) => (isKept ? [] : (terms.supersedes ?? []))))];
   const kept = licenses.flatMap(({ id, isKept }) => (isKept ? id : []));
-  print(plain(`License ${basename(file, '.lic')} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`));
+  print(
+    plain(
+      `${sale ? 'Order' : 'License'} ${basename(file, '.lic')} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`,
+    ),
+  );
   for (const [verb, ids] of Object.entries({ Supersedes: superseded, Keeps: kept }))
     if (ids.length > 0) print(plain(`${verb} ${ids.length > 5 ? `${ids.length} licenses` : ids.join(', ')}`));
   print('');
   const kind = days === undefined ? 'A single seat' : `A trial for ${days} days from its first use`;
   if (after.length === 0) print('A cancellation');
+  else if (sale !== undefined) print(`Seats on ${describeMachines(sale)}`);
   else if (servers.length === 0) print(`${kind}, on ${first.terms.hostId ?? 'any machine'}`);
   else
     printTable(
@@ -46,6 +52,12 @@ export function showPlan({ customer, file, licenses, before, after, maintenance,
   print('');
   for (const note of notes) printError(`Note: ${plain(note)}`);
   for (const warning of warnings) printError(`${style('yellow', 'Warning:', process.stderr)} ${plain(warning)}`);
+}
+
+/** Where the seats of a sale run. */
+export function describeMachines({ machines }: NonNullable<IssuePlan['sale']>): string {
+  if (machines === undefined) return 'servers that are not set up yet';
+  return machines === 1 ? 'one desktop' : `each of ${machines} desktops`;
 }
 
 function textsOf(timelines: readonly SeatTimeline[], maintenance: Readonly<Record<string, string>> = {}) {
