@@ -41,6 +41,7 @@ catalog:
   commander: 14.0.3
   esbuild: 0.27.7
   fast-check: 4.10.2
+  hono: 4.13.28
   node-forge: 1.4.3
   pino: 10.4.0
   ws: 8.23.0

@@ -44,7 +44,7 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     expect(await system.sh('stat -c %a /usr/share/lic/slurm/lic-*')).toBe('755\n'.repeat(3));
   });
 
-  it.each(['lic', 'lic@acme', 'lic-agent'])(
+  it.each(['lic', 'lic@acme', 'lic-agent', 'lic-office'])(
     'has a unit %s that systemd accepts, with an exposure of at most 2 of 10',
     async (unit) => {
       expect(await system.sh(`systemd-analyze verify ${unit}.service 2>&1`)).toBe('');
@@ -86,6 +86,18 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     await using _server = await system.startUnit('lic@acme');
     await serves();
     expect(existsSync(system.at('/var/lib/lic/acme/admin.token'))).toBe(true);
+  });
+
+  it("serves a vendor's office that is set up as the manual says", async () => {
+    const page = '/usr/share/doc/lic/manual/docs/reference/office-service.md';
+    const [, script] = /```sh systemd\n(.*?)```/s.exec(await system.sh(`cat ${page}`)) ?? [];
+    await system.sh(`set -e; cd /root/vendor\n${script}`);
+    await using service = await system.startUnit('lic-office');
+    await service.line('http://127.0.0.1:8080');
+    const sell = 'lic sell solo --product studio=1 --for 1y --machines 1 --json --office /var/lib/lic-office';
+    const { key } = JSON.parse(await system.sh(sell, { user: 'lic-office' }));
+    await system.sh(`echo ${'1a'.repeat(16)} >/etc/machine-id && lic activate http://127.0.0.1:8080 ${key}`);
+    expect(await service.stop('SIGTERM')).toBe(0);
   });
 
   it('keeps keys and data through an upgrade, a removal and a purge', async () => {

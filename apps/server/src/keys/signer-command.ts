@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { keyIdOf, type LicenseSigner, schemeFor } from '@lic/core';
 import { LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 
 /** Far above the 1024 bytes of the longest signature in base64. */
 const outputBytesMax = 65_536;
@@ -9,13 +10,13 @@ const outputBytesMax = 65_536;
 /**
  * Signs with an external program, such as the client of a hardware security module. The shell runs `command` with the
  * bytes to sign on standard input, and the program prints the signature in binary or base64. Its standard error goes to
- * the terminal, where it may ask for a PIN.
+ * the terminal, where it may ask for a PIN. So it has no time limit, unless `msMax` is given.
  */
-export function commandSigner(command: string, publicKey: string): LicenseSigner {
+export function commandSigner(command: string, publicKey: string, msMax?: number): LicenseSigner {
   return {
     publicKey,
     async sign(message) {
-      const signature = signatureIn(await outputOf(command, message));
+      const signature = signatureIn(await outputOf(command, message, msMax));
       const scheme = schemeFor(publicKey);
       if (await scheme.verify(publicKey, message, signature)) return signature;
       const expected = `an ${scheme.alg} signature by key ${keyIdOf(publicKey)}`;
@@ -30,9 +31,17 @@ function signatureIn(output: Buffer): Uint8Array {
   return /^[A-Za-z0-9+/_-]+={0,2}$/.test(text) ? Buffer.from(text, 'base64') : output;
 }
 
-async function outputOf(command: string, input: Uint8Array): Promise<Buffer> {
+async function outputOf(command: string, input: Uint8Array, msMax: number | undefined): Promise<Buffer> {
   const child = spawn(command, { shell: true, stdio: ['pipe', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
+  if (msMax !== undefined) {
+    const overdue = runtime.setTimer(msMax, () => {
+      child.kill('SIGKILL');
+      // A child of the shell may keep the pipe open.
+      child.stdout.destroy(failure(command, `it takes more than ${msMax} ms`));
+    });
+    child.once('close', () => overdue.cancel());
+  }
   // A program that exits without reading its input reports the reason itself.
   child.stdin.on('error', () => {}).end(input);
   const chunks: Buffer[] = [];

@@ -12,10 +12,10 @@ export interface SignerOptions {
 }
 
 /** The signer that the options name. Prompts for the passphrase if the key has one. */
-export async function signerOf({ key, signer }: SignerOptions): Promise<LicenseSigner> {
+export async function signerOf({ key, signer }: SignerOptions, signerMsMax?: number): Promise<LicenseSigner> {
   if (signer === undefined) return readSigningKey(key);
   if (signer.trim() === '') throw usageError('--signer needs a command.');
   const publicKey = await readVendorKey(key);
-  if (!publicKey.includes('\n')) return commandSigner(signer, publicKey);
+  if (!publicKey.includes('\n')) return commandSigner(signer, publicKey, signerMsMax);
   throw usageError(`${key} has several public keys: name the one that the signer signs with.`);
 }

@@ -1,0 +1,112 @@
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createServer, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { AxeBuilder } from '@axe-core/playwright';
+import { ed25519Scheme, parseLicense } from '@lic/core';
+import { withProof } from '@lic/vendor';
+import type { Browser, Page } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { launchChromium, needsChromium } from '../browser/chromium.ts';
+import { activation, ServedOffice, vendorKey } from './served-office.ts';
+
+describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { timeout: 120_000 }, () => {
+  let served: ServedOffice;
+  let browser: Browser;
+  let page: Page;
+  const targets = new Set<string | undefined>();
+  /** The vendor's proxy, which serves the page below a path. */
+  const proxy = createServer((incoming, outgoing) => {
+    const { method, headers, url } = incoming;
+    targets.add(url);
+    incoming.pipe(
+      request(served.url, { method, headers, path: url?.replace('/licensing', '/') }, (answer) =>
+        answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
+      ),
+    );
+  });
+
+  beforeAll(async () => {
+    served = await ServedOffice.make();
+    [browser] = await Promise.all([launchChromium(), served.start(), once(proxy.listen(0, '127.0.0.1'), 'listening')]);
+    page = await (await browser.newContext()).newPage();
+    await page.goto(`http://127.0.0.1:${(proxy.address() as AddressInfo).port}/licensing`);
+  }, 120_000);
+  afterAll(async () => {
+    await browser.close();
+    proxy.close();
+    await served[Symbol.asyncDispose]();
+  });
+
+  /** Presses a button, and returns the text of the next page. */
+  async function press(name: string): Promise<string> {
+    await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name }).click()]);
+    return (await page.locator('main').textContent()) ?? '';
+  }
+
+  async function enter(key: string): Promise<string> {
+    await page.getByLabel('License key').fill(key);
+    return press('Show my machines');
+  }
+
+  async function paste(offlineRequest: object): Promise<string> {
+    await page.getByLabel('paste').fill(JSON.stringify(offlineRequest));
+    return press('Get the license');
+  }
+
+  async function download(): Promise<string> {
+    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('link').click()]);
+    return readFile(await file.path(), 'utf8');
+  }
+
+  it('lists the machines of a key as text, and releases one', async () => {
+    const key = await served.sell('solo', { licensee: 'Müller & <b>Sons</b>' });
+    const { token } = (await served.activate(key, 1)).body;
+    await served.activate(key, 2, { name: '"><i>laptop' });
+    expect(await enter(key.toLowerCase())).toMatch(/Müller & <b>Sons<\/b>.*2 of 2.*pc1.*"><i>laptop/s);
+    expect(await press('Release pc1')).toMatch(/is released.*1 of 2/s);
+    expect((await served.refresh(token)).body.error.code).toBe('MACHINE_RELEASED');
+    expect((await served.activate(key, 3)).status).toBe(200);
+    expect([...targets]).toEqual(['/licensing']);
+    expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+    // The policy would block a style whose hash is wrong.
+    expect((await page.locator('main').boundingBox())?.width).toBeLessThan(800);
+  });
+
+  it("tells a replaced key no more than another office's, and releases nothing for it", async () => {
+    await using other = await ServedOffice.make();
+    const unknown = await enter(await other.sell('solo'));
+    const key = await served.sell('replaced');
+    await served.activate(key, 1);
+    await enter(key);
+    await served.sales.key('replaced', { replace: true });
+    expect(await press('Release pc1')).toBe(unknown);
+    expect(await enter(key)).toBe(unknown);
+    expect((await served.sales.sale('replaced')).machines).toMatchObject([{ isReleased: false }]);
+  });
+
+  it("exchanges a desktop's request if the catalog consents, also as a file that PowerShell has written", async () => {
+    const body = activation(await served.sell('offline', { for: '2060-01-31' }), 1);
+    expect(await press('Get the license')).toContain('paste its text.');
+    expect(await paste(body)).not.toContain('Download');
+    await served.writeCatalog({ activation: { offline: true } });
+    const buffer = Buffer.from(`\ufeff${JSON.stringify(body)}\r\n`, 'utf16le');
+    await page.getByLabel('Choose').setInputFiles({ name: 'request.json', mimeType: 'text/plain', buffer });
+    await press('Get the license');
+    expect(parseLicense(await download())).toMatchObject({ features: [{ expiresAt: '2060-01-31' }] });
+    expect(await enter(body.key)).toContain('Only the vendor can release it');
+  });
+
+  it("exchanges three servers' requests for one answer", async () => {
+    const key = await served.sell('site', { machines: undefined });
+    const servers = [1, 2, 3].map((rank) => `tls://lic${rank}.example.com:7411`);
+    for (const rank of [1, 2, 3]) {
+      const fields = { key, servers, rank, hostId: activation(key, rank).hostId, run: String(rank).repeat(16) };
+      const text = await paste(await withProof('register', { licSetup: 1, ...fields }, await ed25519Scheme.generate()));
+      expect(text).toContain(rank < 3 ? 'lic3.example.com' : 'Download lic-answer.json');
+    }
+    const { text: license } = await served.office.lastFile('site');
+    expect(JSON.parse(await download())).toMatchObject({ issued: { license, vendorKey: vendorKey.publicKey } });
+    expect(await enter(key)).toContain(servers.join(''));
+  });
+});
