@@ -3,6 +3,8 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { Plugin } from 'esbuild';
 import { expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
+import { caseNames } from './differential/job.ts';
+import { missingForSearch, search } from './differential/search.ts';
 import { runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
@@ -107,4 +109,49 @@ it.for(plantedBugs)('the suite notices a client that $name', async ({ edit, scen
   const verdicts = results.map((result) => `${result.outcome}: ${result.reason}`);
   expect(verdicts).toEqual([expect.stringMatching(/^failed: /)]);
   expect(verdicts[0]).toContain(reason);
+});
+
+const activationBugs: readonly PlantedBug[] = [
+  {
+    name: 'does not share its pause',
+    edit: ['record-store.ts', 'String(nowMs)', "''"],
+    scenario: 'one program refreshes',
+    reason: 'refreshes in an outage to be 1',
+  },
+  {
+    name: "takes another machine's record for its own",
+    edit: ['record-store.ts', 'record?.isHere &&', 'record &&'],
+    scenario: 'two machines share a home',
+    reason: 'Expected the error NOT_ACTIVATED',
+  },
+  {
+    name: "replaces a user's record as root",
+    edit: ['record-store.ts', 'process.geteuid?.() === 0', 'false'],
+    scenario: 'a run under sudo -E',
+    reason: 'EXPIRED',
+  },
+  {
+    name: 'saves a license that fails its checks',
+    edit: ['activations.ts', 'if (record?.error) throw record.error;', ''],
+    scenario: 'wrong answers change nothing',
+    reason: 'for a changed license',
+  },
+  {
+    name: 'saves a refresh after a deactivation',
+    edit: ['activations.ts', '? act() : undefined', '? act() : act()'],
+    scenario: 'a late answer',
+    reason: 'the remains',
+  },
+];
+
+it.for(activationBugs)('the cases of activation notice a client that $name', async (bug, { skip }) => {
+  const missing = missingForSearch([]);
+  skip(missing !== '', missing);
+  await using directory = await TemporaryDirectory.make();
+  const findings = await search({
+    teams: [[javascriptClient(directory.path, [planting(bug.edit)])]],
+    ids: caseNames.filter((name) => name.startsWith(`activation: ${bug.scenario}`)),
+    directory: directory.path,
+  });
+  expect(findings.map(({ report }) => report)).toEqual([expect.stringContaining(bug.reason)]);
 });

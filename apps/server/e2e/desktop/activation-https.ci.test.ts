@@ -11,8 +11,6 @@ import { makeCertificate } from '../../src/keys/certificate.ts';
 import { vendor } from './desktop.ts';
 import { desktopWithKey, listening } from './key-service.ts';
 
-vi.setConfig({ testTimeout: 120_000 });
-
 const product = `
   import { text } from 'node:stream/consumers';
   import { createClient } from '@lic/client/node';
