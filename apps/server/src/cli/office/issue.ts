@@ -111,6 +111,8 @@ async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOp
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined)
     print(`This reference was issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`);
+  else if (plan.after.length === 0 && entry.sale !== undefined)
+    print('Cancelled. lic customers --revoked lists the licenses of offline machines, if there are any.');
   else if (plan.after.length === 0)
     print('Cancelled. Put the output of lic customers --revoked into the next release of your products.');
   else if (entry.sale !== undefined)

@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs';
+import { keyIdOf } from '@lic/core';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { Activations, Office } from '@lic/vendor';
+import { expect, it } from 'vitest';
+import { lic } from '../../testing/printed.ts';
+
+it('a clerk sells, renews, releases and refunds without the signing key', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const clerk = async (line: string): Promise<string> => {
+    const { code, stdout, stderr } = await lic(...line.split(' '), '--office', directory.path);
+    return `${stdout}${stderr}${code === 0 ? '' : `exit ${code}`}`;
+  };
+  await clerk('office init --vendor acme');
+  await lic('keygen', '-o', directory.path);
+  const sell = 'sell solo --product studio=1 --for 1y --machines 2 --reference PO-1';
+  expect(await clerk(`${sell} --dry-run`)).toContain('Seats on each of 2 desktops');
+  expect(await clerk('customers')).toBe('No customers yet.\n');
+  const sold = await clerk(sell);
+  const key = (await clerk('office key solo')).trim();
+  expect(sold).toMatch(new RegExp(`License key: ${key}\n.*back it up now`, 's'));
+  expect(JSON.parse(await clerk(`${sell} --json`))).toEqual({ ok: true, customer: 'solo', key, repeated: true });
+
+  const signers = [readFileSync(directory.at('vendor.key'), 'utf8')];
+  await using service = await Activations.open(new Office(directory.path), { signers, isRestored: true });
+  const vendorKeys = service.signers.map(({ publicKey }) => keyIdOf(publicKey));
+  expect(await clerk('customers solo')).toContain('lic office approve solo');
+  expect(await clerk('office approve')).toMatch(/--all.*exit 2/s);
+  await clerk('office approve --all');
+  for (const name of ['a', 'b'])
+    await service.activate({
+      licActivation: 1,
+      vendor: 'acme',
+      key,
+      name,
+      hostId: `host:m${name.repeat(16)}`,
+      vendorKeys,
+    });
+  expect(await clerk('issue solo --renew 1y')).toContain('with its next refresh');
+  expect(await clerk('issue solo --machines 1')).toMatch(/2 machines are active.*exit 2/s);
+  expect(await clerk('office release solo c')).toContain('no active machine "c"');
+  expect(await clerk('office release solo a')).toContain('counts as an early move');
+  expect(await clerk('issue solo --machines 1')).toContain('Recorded solo-0003');
+  expect(await clerk('customers solo')).toMatch(/ b .* active\n.* a .* released, held until/);
+  for (const command of ['customers solo', 'issue solo --add studio=1'])
+    expect(await clerk(`${command} -o ${directory.at('solo.lic')}`)).toContain('no file');
+  expect(await clerk('office key solo --replace')).not.toContain(key);
+  await clerk('issue solo --cancel --yes');
+
+  expect(await clerk('sell site --product studio=25 --for 1y')).toContain('lic setup URL KEY');
+  expect(await clerk('issue site --add studio=5')).toMatch(/before {2}25 seats.*\n {2}after {3}30 seats/);
+  expect(await clerk('customers')).toMatch(/site .* active .*studio=30\nsolo .* cancelled/);
+});
