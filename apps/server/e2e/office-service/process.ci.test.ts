@@ -90,9 +90,10 @@ it('signs with the key that a product knows, also through --signer, whose failur
   expect(await knowing('0'.repeat(oldId.length))).toMatchObject({ error: { code: 'NO_COMMON_VENDOR_KEY' } });
 });
 
-it('gives up on a signer that hangs', async () => {
-  const signer = commandSigner('exec sleep 600', vendorKey.publicKey, 10);
-  await expect(signer.sign(new Uint8Array(1))).rejects.toThrow('it takes more than 10 ms');
+it('gives up on a signer that hangs, also for the signatures that wait for it', async () => {
+  const signer = commandSigner('exec sleep 600', vendorKey.publicKey, 300);
+  const signatures = Array.from({ length: 1_000 }, () => signer.sign(new Uint8Array(1)));
+  await Promise.all(signatures.map((signature) => expect(signature).rejects.toThrow('it takes too long')));
 });
 
 it('serves its own certificate, rereads it at SIGHUP, and believes only the listed proxies', async () => {

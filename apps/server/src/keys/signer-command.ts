@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { keyIdOf, type LicenseSigner, schemeFor } from '@lic/core';
 import { LicError } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 
 /** Far above the 1024 bytes of the longest signature in base64. */
@@ -10,13 +11,16 @@ const outputBytesMax = 65_536;
 /**
  * Signs with an external program, such as the client of a hardware security module. The shell runs `command` with the
  * bytes to sign on standard input, and the program prints the signature in binary or base64. Its standard error goes to
- * the terminal, where it may ask for a PIN. So it has no time limit, unless `msMax` is given.
+ * the terminal, where it may ask for a PIN. One program runs at a time. `msMax` limits a signature's time, including
+ * the wait for earlier ones.
  */
-export function commandSigner(command: string, publicKey: string, msMax?: number): LicenseSigner {
+export function commandSigner(command: string, publicKey: string, msMax = Infinity): LicenseSigner {
+  const queue = new SerialQueue();
   return {
     publicKey,
     async sign(message) {
-      const signature = signatureIn(await outputOf(command, message, msMax));
+      const untilMs = runtime.monotonic() + msMax;
+      const signature = signatureIn(await queue.run(() => outputOf(command, message, untilMs - runtime.monotonic())));
       const scheme = schemeFor(publicKey);
       if (await scheme.verify(publicKey, message, signature)) return signature;
       const expected = `an ${scheme.alg} signature by key ${keyIdOf(publicKey)}`;
@@ -31,14 +35,15 @@ function signatureIn(output: Buffer): Uint8Array {
   return /^[A-Za-z0-9+/_-]+={0,2}$/.test(text) ? Buffer.from(text, 'base64') : output;
 }
 
-async function outputOf(command: string, input: Uint8Array, msMax: number | undefined): Promise<Buffer> {
+async function outputOf(command: string, input: Uint8Array, leftMs: number): Promise<Buffer> {
+  if (leftMs <= 0) throw failure(command, 'it takes too long');
   const child = spawn(command, { shell: true, stdio: ['pipe', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
-  if (msMax !== undefined) {
-    const overdue = runtime.setTimer(msMax, () => {
+  if (leftMs !== Infinity) {
+    const overdue = runtime.setTimer(leftMs, () => {
       child.kill('SIGKILL');
       // A child of the shell may keep the pipe open.
-      child.stdout.destroy(failure(command, `it takes more than ${msMax} ms`));
+      child.stdout.destroy(failure(command, 'it takes too long'));
     });
     child.once('close', () => overdue.cancel());
   }

@@ -1,7 +1,6 @@
 import { createSecureContext } from 'node:tls';
 import { type LicenseSigner, parseAddressRanges } from '@lic/core';
 import { errorMessage, type Logger } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { ws } from '@lic/transport-ws';
@@ -87,12 +86,7 @@ function rangesOf(option: string, texts: readonly string[]) {
 async function signersOf({ key: keys, signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {
   if (commands.length > keys.length) throw usageError('Each --signer needs its public key as -k, in the same order.');
   const signers: LicenseSigner[] = [];
-  for (const [at, key] of keys.entries()) {
-    const signer = await signerOf({ key, signer: commands[at] }, signerMsMax);
-    // Otherwise a hundred refreshes would start a hundred programs at once.
-    const queue = new SerialQueue();
-    signers.push({ publicKey: signer.publicKey, sign: (bytes) => queue.run(async () => signer.sign(bytes)) });
-  }
+  for (const [at, key] of keys.entries()) signers.push(await signerOf({ key, signer: commands[at] }, signerMsMax));
   return signers;
 }
 
