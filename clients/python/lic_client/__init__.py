@@ -19,6 +19,7 @@ from ._version import __version__
 from .errors import Cancelled, Denied, InvalidArgument, LicenseError, NotTrusted, SeatLost, Unavailable
 
 if TYPE_CHECKING:
+    from ._activations import Activation
     from ._async_client import AsyncClient
     from ._borrow import Borrow, Borrowed, open_borrow
     from ._consumption import Consumption
@@ -28,6 +29,8 @@ else:
     def __getattr__(name):
         if name == "Consumption":
             from . import _consumption as module
+        elif name == "Activation":
+            from . import _activations as module
         elif name == "AsyncClient":
             from . import _async_client as module
         elif name == "host_id":
@@ -43,6 +46,7 @@ else:
 
 
 __all__ = [
+    "Activation",
     "AsyncClient",
     "Borrow",
     "Borrowed",

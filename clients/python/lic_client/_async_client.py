@@ -8,17 +8,20 @@ import os
 import time
 from contextlib import asynccontextmanager, suppress
 from functools import partial
-from typing import AsyncIterator, Callable, Sequence
+from typing import TYPE_CHECKING, AsyncIterator, Callable, Sequence, cast
 
 from . import _arguments as checked
 from ._calls import Call
-from ._client import Client
+from ._client import Client, Result
 from ._consumption import Consumption, consumption_of
 from ._encoding import Message
 from ._features import Feature
 from ._request import Request
 from ._seat import Seat, Seats
 from .errors import LicenseError
+
+if TYPE_CHECKING:
+    from ._activations import Activation, Activations
 
 
 class AsyncClient:
@@ -92,6 +95,26 @@ class AsyncClient:
         """See `Client.install`. A cancelled task does not stop the installation."""
         return str((await self._ask(self._client._install_call(text), None))["path"])
 
+    async def activate(self, key: str) -> Activation:
+        """See `Client.activate`. A cancelled task does not stop a request to the vendor's service."""
+        return await self._with_activations(lambda calls: calls.activate(key))
+
+    async def activations(self) -> list[Activation]:
+        """See `Client.activations`."""
+        return await self._with_activations(lambda calls: calls.current())
+
+    async def refresh(self) -> list[Activation]:
+        """See `Client.refresh`."""
+        return await self._with_activations(lambda calls: calls.refresh())
+
+    async def deactivate(self, license_id: str | None = None) -> None:
+        """See `Client.deactivate`."""
+        await self._with_activations(lambda calls: calls.deactivate(license_id))
+
+    async def activation_request(self, key: str) -> str:
+        """See `Client.activation_request`."""
+        return await self._with_activations(lambda calls: calls.request(key))
+
     async def close(self) -> None:
         """Closes the `Client`, as the end of `async with` does."""
         if goodbye := self._client._say_goodbye():
@@ -118,6 +141,9 @@ class AsyncClient:
         finally:
             # The checkins begin before the first suspension, so another cancellation ends only the wait.
             await self._wait_for(self._runner.begin_release(call.seats))
+
+    async def _with_activations(self, job: Callable[[Activations], Result]) -> Result:
+        return cast(Result, (await self._ask(self._client._activation_call(job), None))["value"])
 
     async def _ask(self, call: Call, on_queued: Callable[[int], object] | None) -> Message:
         try:

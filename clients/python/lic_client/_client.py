@@ -13,6 +13,7 @@ from threading import Event, get_ident, main_thread
 from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 
 from . import _arguments as checked
+from ._activation_calls import ActivationCalls
 from ._arguments import ShortTraceback
 from ._calls import Call
 from ._encoding import Message, given, random_id
@@ -42,6 +43,7 @@ if TYPE_CHECKING:
     from ._consumption import Consumption
     from ._license_texts import LicenseChecks
     from ._proxy import Proxy
+    from ._refresher import Refresher
 
 TIMEOUT_S = 10
 # A waiting call looks at its `cancel` event this often. On Windows Ctrl-C does not interrupt a wait either.
@@ -50,7 +52,7 @@ WAKE_S = 0.25
 Result = TypeVar("Result")
 
 
-class Client:
+class Client(ActivationCalls):
     """A session at the license servers. It connects at the first call, and any thread may use it.
 
     Args:
@@ -74,6 +76,7 @@ class Client:
         trial: The text of a license without servers. It is the last source, unless the vendor has a setting.
         license_store: The file in which such licenses keep their first use, time and seats, in place of the default.
         retake: A seat that was reclaimed, as after a laptop's sleep, is `lost` until the client has taken it again.
+        activation: The URL of the vendor's service, for `activate`. It implies `local_licenses`, and needs `vendor`.
     """
 
     def __init__(
@@ -97,6 +100,7 @@ class Client:
         trial: str | None = None,
         license_store: str | os.PathLike[str] | None = None,
         retake: bool = False,
+        activation: str | None = None,
     ) -> None:
         with ShortTraceback():
             identity = given(
@@ -110,13 +114,16 @@ class Client:
             self._user: str = identity["user"]
             self._host: str = identity["host"]
             self._tls_only = checked.flag("tls_only", tls_only)
-            self._accepts_local = checked.flag("local_licenses", local_licenses)
+            self._accepts_local = checked.flag("local_licenses", local_licenses) or activation is not None
             vendor = checked.optional_name("vendor", vendor)
-            self._site = site_of(servers, vendor, tls_only=tls_only, accepts_local=local_licenses)
+            self._site = site_of(servers, vendor, tls_only=tls_only, accepts_local=self._accepts_local)
+            if activation is not None and self._site.vendor is None:
+                raise checked.invalid("vendor", "is needed for activation")
             if not (self._site.settings or self._site.directories or trial):
                 raise no_entry(tls_only) if vendor is None else self._site.not_configured()
             store = None if license_store is None else checked.path("license_store", license_store)
             new_session = partial(Session, identity, system_clock, random_id, _booking_key(booking))
+            self._refresher = None if activation is None else self._open_activation(activation, _proxy(proxy))
             self._sources = self._open_sources(trial, store)
             routing = Routing(self._sources, new_session, checked.flag("retake", retake))
             checked.flag("close_at_exit", close_at_exit)
@@ -273,7 +280,17 @@ class Client:
         from ._local_license import Holder
 
         holder = Holder(self._user, self._host, store, system_clock, lambda message: self._runner.log(message))
-        return LicenseFiles(site, self._license_checks(), holder, trial)
+        return LicenseFiles(site, self._license_checks(), holder, trial, self._refresher)
+
+    def _open_activation(self, url: str, proxy: Proxy | None) -> Refresher:
+        from ._activation_records import Records
+        from ._activations import Activations
+        from ._refresher import Refresher
+        from ._vendor_service import VendorService
+
+        service, records = VendorService(url, proxy), Records(self._site, self._license_checks(), system_clock)
+        product = {"vendor": self._site.vendor, "name": self._host, "vendorKeys": self._trust.key_ids}
+        return Refresher(Activations(service, records, product, lambda text: self._runner.log(text)), system_clock)
 
     def _license_checks(self) -> LicenseChecks:
         from ._license_texts import LicenseChecks

@@ -14,6 +14,9 @@ from ._threads import no_resources
 from ._worker import Worker
 from .errors import LicenseError
 
+# Runs a job in another thread, or raises OSError.
+Post = Callable[[Callable[[], object]], None]
+
 
 class FileSource(ABC):
     """Its methods may block, and run in one worker thread. Other threads may read its properties."""
@@ -80,7 +83,9 @@ class FileSources:
             for seat in source.seats:
                 seat.end(reason)
 
-    def run(self, job: Callable[[], Message], call: Call) -> None:
+    def run(self, job: Callable[[], Message], call: Call, post: Post | None = None) -> None:
+        """`post` replaces the worker for a job that waits for the network."""
+
         def report() -> None:
             try:
                 call.report(job())
@@ -91,7 +96,7 @@ class FileSources:
             self._wake()
 
         try:
-            self.worker.post(report)
+            (post or self.worker.post)(report)
         except OSError as error:
             call.report(no_resources(error))
 

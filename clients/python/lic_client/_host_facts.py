@@ -26,7 +26,11 @@ _GET_FLAGS, _GET_ADDRESS, _GET_HARDWARE_ADDRESS, _UP_AND_RUNNING = 0x8913, 0x891
 
 def host_id() -> str:
     """This machine's host id, which the vendor needs for a single seat. Raises `HOST_ID_UNKNOWN`."""
-    if "unreadable" in (facts := host_facts()):
+    return known_host_id(host_facts())
+
+
+def known_host_id(facts: Message) -> str:
+    if "unreadable" in facts:
         raise LicenseError("HOST_ID_UNKNOWN", f"This machine's host id is unknown, because {facts['unreadable']}.")
     if found := host_id_of(facts):
         return found

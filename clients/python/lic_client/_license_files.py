@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import errno
 import os
-from typing import Union
+from typing import TYPE_CHECKING, Union
 
 from ._held import SeatSource
 from ._license_texts import FILE_BYTES_MAX, LicenseChecks, Usable, unusable
@@ -14,6 +14,9 @@ from ._sources import Source, Sources, sources_of, without_repeats
 from ._terms import start_ms
 from ._text_files import content_of, license_files_in
 from .errors import LicenseError
+
+if TYPE_CHECKING:
+    from ._refresher import Refresher
 
 DIRECTORY_FILES_MAX = 256
 # These errors say nothing about a file, so what was read before stays in force.
@@ -29,9 +32,12 @@ _Found = list[tuple[SeatSource, Union[Usable, LicenseError]]]
 class LicenseFiles(Sources):
     """A path or license that can't be used becomes a source that answers with its error."""
 
-    def __init__(self, site: Site, checks: LicenseChecks, holder: Holder, trial: str | None) -> None:
+    def __init__(
+        self, site: Site, checks: LicenseChecks, holder: Holder, trial: str | None, refresher: Refresher | None = None
+    ) -> None:
         super().__init__(site)
-        self._checks, self._holder = checks, holder
+        self._checks, self.refresher = checks, refresher
+        self._holder = holder if refresher is None else holder._replace(before_renewal=self.scan)
         in_trial = [] if trial is None else checks.of(trial, "The trial", is_trial=True)
         self._trial: _Found = [(SeatSource("trial"), one) for one in in_trial]
         # The last content and result of each path. A file's time and size would miss some changes.
@@ -41,14 +47,19 @@ class LicenseFiles(Sources):
         self.scan()
 
     def scan(self) -> None:
-        found = [(Setting(), [one for path in self.site.directories for one in self._read(path, files_min=0)])]
+        activated = self.refresher.activations.records.read() if self.refresher else []
+        installed: _Found = [(SeatSource("file", one.path("lic")), one.license) for one in activated]
+        paths = {name.path for name, _ in installed}
+        in_files = (one for path in self.site.directories for one in self._read(path, files_min=0))
+        installed += [(name, one) for name, one in in_files if isinstance(one, Usable) or name.path not in paths]
+        found = [(Setting(), installed)]
         for setting in self.site.settings:
             found.append((setting, [one for path in setting.paths for one in self._read(path, files_min=1)]))
         found.append((Setting(), self._trial))
         editions = [one for _, ones in found for _, one in ones if isinstance(one, Usable) and not one.addresses]
         latest = {one.key: one for one in sorted(reversed(editions), key=lambda one: start_ms(one.file["issuedAt"]))}
         sources = [one for setting, ones in found for one in sources_of(setting, self._sources_in(ones, latest))]
-        self.current = without_repeats(sources)
+        self.current, self.activated = without_repeats(sources), activated
 
     def _sources_in(self, found: _Found, latest: dict[str, Usable]) -> list[Source]:
         sources = []

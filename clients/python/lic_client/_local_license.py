@@ -32,6 +32,8 @@ class Holder(NamedTuple):
     store: str | None
     clock: Clock
     log: Callable[[str], None]
+    # Looks for new editions, so that a seat outlives an activated file that any process has refreshed.
+    before_renewal: Callable[[], None] = lambda: None
 
 
 class _LocalSeat(Held):
@@ -110,6 +112,8 @@ class LocalLicense(FileSource):
 
     def maintain(self) -> None:
         is_due = _seconds_between(self._finished_at, self.holder.clock()) >= RENEW_S
+        if is_due and self.seats:
+            self.holder.before_renewal()
         if any(is_due or seat.state != "holding" for seat in self.seats):
             self._transact([])
 

@@ -24,6 +24,13 @@ def make_user_directory(directory: str) -> None:
     _make(directory, None)
 
 
+def make_own_directory(directory: str) -> None:
+    """Makes the user's directory for private files, which its owner could not read if they were root's."""
+    make_user_directory(directory)
+    if sys.platform != "win32" and os.geteuid() == 0 and os.stat(directory).st_uid:
+        raise OSError(errno.EPERM, "root saves nothing private in another user's directory")
+
+
 def make_machine_directory(directory: str) -> None:
     _make(directory, 0o755)
 

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import base64
 import re
-import socket
 from contextlib import suppress
-from typing import Callable
+from typing import Callable, Protocol, TypeVar
 from urllib.parse import unquote_to_bytes, urlsplit
 
 from ._addresses import Address
@@ -20,11 +19,27 @@ _ADVICE = {
 }
 
 
+class Stream(Protocol):
+    """The part of a blocking socket that a tunnel needs."""
+
+    def sendall(self, data: bytes, /) -> None:
+        """Sends all bytes."""
+
+    def recv(self, size: int, /) -> bytes:
+        """Returns no bytes at the end."""
+
+    def close(self) -> None:
+        """Gives the connection up."""
+
+
+Connected = TypeVar("Connected", bound=Stream)
+
+
 class Proxy:
     def __init__(self, address: Address, authorization: str) -> None:
         self._address, self._authorization = address, authorization
 
-    def connect(self, to: Address, dial: Callable[[Address], socket.socket]) -> socket.socket:
+    def connect(self, to: Address, dial: Callable[[Address], Connected]) -> Connected:
         """Raises an OSError whose `strerror` names the proxy."""
         try:
             connected = dial(self._address)
@@ -37,7 +52,7 @@ class Proxy:
             raise OSError(0, f"the proxy {self._address}: {error.strerror or error}") from None
         return connected
 
-    def _open_tunnel(self, connected: socket.socket, target: str) -> None:
+    def _open_tunnel(self, connected: Stream, target: str) -> None:
         connected.sendall(f"CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{self._authorization}\r\n".encode())
         answer = b""
         # What follows the answer belongs to the server, so bytes are read one by one.

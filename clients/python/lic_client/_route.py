@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import math
 from functools import partial
-from typing import Callable, Generator, NamedTuple, TypeVar, Union
+from typing import TYPE_CHECKING, Callable, Generator, NamedTuple, TypeVar, Union
 
 from ._addresses import Address
 from ._calls import Call, wait_over
 from ._encoding import Message
 from ._failures import IF_BEGUN, NEVER, OUTAGES, Failures, with_origin
 from ._features import Feature
-from ._file_sources import FileSources
+from ._file_sources import FileSources, Post
 from ._held import SERVER
 from ._lease import Clock
 from ._sources import Source, Sources
 from ._triad import Triad
 from .errors import Denied, LicenseError
+
+if TYPE_CHECKING:
+    from ._refresher import Flight, Refresher
 
 # How often a checkout that waits for a local seat tries again.
 RETRY_S = 0.5
@@ -55,7 +58,13 @@ class Route:
         self._has_borrow = self._is_polling = False
         self._failures = Failures(parts.sources.site.vendor)
         self._answers: dict[Source, Message] = {}
-        self.steps = self._checkout() if self._kind == "checkout" else self._round()
+        self.steps = {"checkout": self._checkout, "activation": self._activation}.get(self._kind, self._round)()
+
+    def _activation(self) -> Steps[Result]:
+        result = yield from self._with_files(self.call.body["job"], self.call.body["post"])
+        # Seats that are held get the new file's terms before the call returns.
+        yield from self._scan()
+        return result
 
     def _checkout(self) -> Steps[Result]:
         call = self.call
@@ -79,10 +88,39 @@ class Route:
         return {} if isinstance((yield from self._ask(Source(borrow.name, borrow))), dict) else result
 
     def _round(self) -> Steps[Result]:
-        self._failures.clear()
+        yield from self._scan()
+        sources, refresher = self._parts.sources, self._parts.sources.refresher
+        if refresher is None or self._is_polling or self._kind not in ("checkout", "consume", "features"):
+            return (yield from self._try_sources())
+        yield from self._await(refresher, refresher.before_call(sources.activated, lists=self._kind == "features"))
+        tried = sources.activated
+        # A list has waited for spent activations already, and only servers count units.
+        if isinstance(result := (yield from self._try_sources()), dict) or self._kind != "checkout":
+            return result
+        yield from self._await(refresher, refresher.for_spent(tried))
+        if [one.content for one in tried] != [one.content for one in sources.activated]:
+            result = yield from self._try_sources()
+        return result if isinstance(result, dict) else refresher.explained(result, sources.activated)
+
+    def _await(self, refresher: Refresher, flight: Flight | None) -> Steps[None]:
+        if flight is None:
+            return
+        while flight.pending and (now := self._parts.clock().monotonic) < flight.awaited_until:
+            # The router resumes the route at its next tick.
+            self.resume_at = now
+            yield
+        if flight.pending:
+            self.resume_at = self._parts.clock().monotonic + SCAN_WAIT_S
+            yield from self._with_files(partial(refresher.give_up, flight))
+        yield from self._scan()
+
+    def _scan(self) -> Steps[None]:
         if self._parts.sources.site.has_files:
             self.resume_at = self._parts.clock().monotonic + SCAN_WAIT_S
             yield from self._with_files(self._parts.sources.scan)
+
+    def _try_sources(self) -> Steps[Result]:
+        self._failures.clear()
         sources = [one for one in self._parts.sources.current if one.name == SERVER or not self._needs_servers]
         outages = {one: why for one in sources if one.addresses and (why := self._parts.triad_at(one.addresses).outage)}
         result = yield from self._walk(sources, outages)
@@ -144,8 +182,8 @@ class Route:
             triad.note_outage(result)
         return {"features": triad.features()} if lists and isinstance(result, dict) else result
 
-    def _with_files(self, job: Callable[[], object]) -> Steps[Result]:
-        self._parts.files.run(lambda: {"value": job()}, self._begin_attempt({}, lambda _: None))
+    def _with_files(self, job: Callable[[], object], post: Post | None = None) -> Steps[Result]:
+        self._parts.files.run(lambda: {"value": job()}, self._begin_attempt({}, lambda _: None), post)
         return (yield)
 
     def _begin_attempt(self, body: Message, abandon: Callable[[Call], None]) -> Call:

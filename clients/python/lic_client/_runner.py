@@ -29,6 +29,8 @@ from .errors import LicenseError
 
 if TYPE_CHECKING:
     from ._proxy import Proxy
+    from ._refresher import Refresher
+    from ._worker import Worker
 
 RELEASE_WAIT_S = 2
 STOP_WAIT_S = 1
@@ -49,7 +51,9 @@ class Runner:
         if proxy is None:
             dialler = dialler._replace(prefetch=names.prefetch)
         self._router = Router(dialler, routing._replace(wake=self.wake))
-        self._workers = (self._router.files.worker, self._diagnostics.worker)
+        self._workers: list[Worker | Refresher] = [self._router.files.worker, self._diagnostics.worker]
+        if routing.sources.refresher is not None:
+            self._workers.append(routing.sources.refresher)
         self._pid = os.getpid()
         self._is_closed = self._is_stopped = False
         self._closed_by = 0.0

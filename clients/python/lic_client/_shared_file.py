@@ -9,7 +9,7 @@ import socket
 import sys
 import time
 from contextlib import suppress
-from functools import cache
+from functools import cache, partial
 from hashlib import sha256
 from typing import Callable
 
@@ -61,8 +61,8 @@ def _scope(_pid: int) -> str:
 class SharedFile:
     """The lock is a file's name and no descriptor, so a forked child inherits none. Methods raise `STORE_FAILED`."""
 
-    def __init__(self, path: str, make_directory: Callable[[str], None]) -> None:
-        self.path, self._make_directory = path, make_directory
+    def __init__(self, path: str, make_directory: Callable[[str], None], mode: int = 0o644) -> None:
+        self.path, self._make_directory, self._mode = path, make_directory, mode
         self._patience_s: float = PATIENCE_S_MIN
         self._directory, name = os.path.split(path)
         self._prefix = f".{name}.draft."
@@ -77,11 +77,18 @@ class SharedFile:
             raise self._failure(error) from None
 
     def update(self, change: Change) -> None:
+        self._write(lambda: change(self.read()))
+
+    def replace(self, content: bytes) -> None:
+        """Unlike `update`, this needs no permission to read the old file."""
+        self._write(lambda: content)
+
+    def _write(self, new_content: Callable[[], bytes | None]) -> None:
         until, pause_s = time.monotonic() + 3 * self._patience_s, 0.001
         first_seen: dict[str, float] = {}
         try:
             self._make_directory(self._directory)
-            while self._has_other_writer(first_seen) or not self._attempt(change, first_seen):
+            while self._has_other_writer(first_seen) or not self._attempt(new_content, first_seen):
                 if time.monotonic() >= until:
                     raise LicenseError("STORE_IN_USE", f"Other processes kept {self.path} busy. Try again.")
                 pause_s = min(2 * pause_s, PAUSE_S_MAX)
@@ -89,19 +96,19 @@ class SharedFile:
         except OSError as error:
             raise self._failure(error) from None
 
-    def _attempt(self, change: Change, first_seen: dict[str, float]) -> bool:
+    def _attempt(self, new_content: Callable[[], bytes | None], first_seen: dict[str, float]) -> bool:
         name = f"{self._prefix}{process_id()}.{random_id(9)}"
         draft = os.path.join(self._directory, name)
         try:
             # Unbuffered, so that a forked child has nothing to flush.
-            with open(draft, "xb", buffering=0) as file:
+            with open(draft, "xb", buffering=0, opener=partial(os.open, mode=self._mode)) as file:
                 if self._has_other_writer(first_seen, name):
                     return False
-                if (content := change(self.read())) is None:
+                if (content := new_content()) is None:
                     return True
                 while content:
                     content = content[file.write(content) :]
-                set_mode(file.fileno(), 0o644)
+                set_mode(file.fileno(), self._mode)
                 began_at = time.monotonic()
                 os.fsync(file.fileno())
                 self._patience_s = min(max(PATIENCE_S_MIN, 3 * (time.monotonic() - began_at)), PATIENCE_S_MAX)

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple, Sequence
+from typing import TYPE_CHECKING, NamedTuple, Sequence
 
 from ._addresses import Address
 from ._file_sources import FileSource
 from ._held import SERVER, SeatSource
 from ._settings import Setting, Site
 from .errors import InvalidArgument, LicenseError
+
+if TYPE_CHECKING:
+    from ._activation_records import Record
+    from ._refresher import Refresher
 
 
 class Source(NamedTuple):
@@ -31,6 +35,9 @@ class Sources:
 
     def __init__(self, site: Site) -> None:
         self.site = site
+        # With the option `activation`: what refreshes the activations, and their records at the last scan.
+        self.refresher: Refresher | None = None
+        self.activated: Sequence[Record] = []
         self.current = without_repeats([source for one in site.settings for source in sources_of(one, [])])
 
     def scan(self) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from hashlib import sha256
 from typing import Protocol, Sequence
 
 from ._arguments import invalid
@@ -32,11 +33,13 @@ class Trust:
         revoked_server_keys: str | Sequence[str] = (),
     ) -> None:
         try:
-            self._keys = [public_key(text) for text in ([vendor_key] if isinstance(vendor_key, str) else vendor_key)]
+            texts = [vendor_key] if isinstance(vendor_key, str) else list(vendor_key)
+            self._keys = [public_key(text) for text in texts]
         except (AttributeError, TypeError, ValueError):
             self._keys = []
         if not self._keys:
             raise invalid("vendor_key", "must be the text in vendor.pub (ed25519:... or rsa:...), or a list of them")
+        self.key_ids = [sha256(text.strip().encode()).hexdigest()[:16] for text in texts]
         self._revoked_ids = _listed("revoked_licenses", revoked_licenses, _LICENSE_ID, "license ids")
         self._revoked_keys = _listed("revoked_server_keys", revoked_server_keys, _SERVER_KEY, "keys (ed25519:...)")
         self._verified: dict[str, License] = {}

@@ -28,6 +28,7 @@ class Denied(LicenseError):
     """The license or the policy does not allow it: `NO_SEATS`, `WAIT_OVER`, `EXPIRED` and others.
 
     `NOT_COVERED`: a server has granted what the license does not cover. `details["reason"]` names the check.
+    `LICENSE_KEY_UNKNOWN`, `NO_PLACES` and others: the vendor's service has refused a key or a refresh.
     """
 
 
@@ -35,6 +36,7 @@ class Unavailable(LicenseError):
     """No server in control answered in time: `NO_SERVER`, `NO_QUORUM` or `TIMEOUT`. A retry can help.
 
     `NO_RESOURCES`: the process has no thread or file descriptor left for a new client.
+    `ACTIVATION_UNAVAILABLE`: the vendor's service gave no usable answer.
     """
 
 

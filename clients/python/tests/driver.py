@@ -9,7 +9,18 @@ import threading
 import traceback
 from typing import Any, Callable
 
-from lic_client import Borrow, Client, Feature, InvalidArgument, LicenseError, Request, Seat, host_id, open_borrow
+from lic_client import (
+    Activation,
+    Borrow,
+    Client,
+    Feature,
+    InvalidArgument,
+    LicenseError,
+    Request,
+    Seat,
+    host_id,
+    open_borrow,
+)
 
 Fields = dict[str, Any]
 
@@ -22,6 +33,7 @@ OPTIONS = {
     "licenseStore": "license_store",
     "retake": "retake",
     "proxy": "proxy",
+    "activation": "activation",
 }
 TRUST = {"vendor", "vendorKeys", *REVOKED}
 # The fields of each command, beside `id` and `do`.
@@ -30,6 +42,11 @@ FIELDS: dict[str, set[str]] = {
     "checkout": {"client", "requests", "waitMs", "orBorrowed"},
     "features": {"client"},
     "install": {"client", "text"},
+    "activate": {"client", "key"},
+    "activations": {"client"},
+    "refresh": {"client"},
+    "deactivate": {"client", "licenseId"},
+    "activationRequest": {"client", "key"},
     "hostId": set(),
     "present": {"client", "file"},
     "cancel": {"call"},
@@ -103,6 +120,21 @@ class Driver:
 
     def do_install(self, command: Fields) -> Fields:
         return {"path": self._clients[command["client"]].install(command["text"])}
+
+    def do_activate(self, command: Fields) -> Fields:
+        return {"activations": [_activation(self._clients[command["client"]].activate(command["key"]))]}
+
+    def do_activations(self, command: Fields) -> Fields:
+        return {"activations": list(map(_activation, self._clients[command["client"]].activations()))}
+
+    def do_refresh(self, command: Fields) -> Fields:
+        return {"activations": list(map(_activation, self._clients[command["client"]].refresh()))}
+
+    def do_deactivate(self, command: Fields) -> None:
+        self._clients[command["client"]].deactivate(command.get("licenseId"))
+
+    def do_activationrequest(self, command: Fields) -> Fields:
+        return {"text": self._clients[command["client"]].activation_request(command["key"])}
 
     def do_hostid(self, _: Fields) -> Fields:
         return {"hostId": host_id()}
@@ -187,6 +219,17 @@ def _check_fields(command: Fields) -> None:
 
 def _arguments(command: Fields, names: dict[str, str]) -> Fields:
     return {argument: command[field] for field, argument in names.items() if field in command}
+
+
+def _activation(one: Activation) -> Fields:
+    return {
+        "licenseId": one.license_id,
+        "licensee": one.licensee,
+        "paidUntilMs": one.paid_until and round(one.paid_until.timestamp() * 1000),
+        "fileEndsAtMs": one.file_ends_at and round(one.file_ends_at.timestamp() * 1000),
+        "isRunningOut": one.is_running_out,
+        "problem": one.problem,
+    }
 
 
 def _described(seat: Seat | Borrow | Feature) -> Fields:
