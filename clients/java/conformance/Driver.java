@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import lic.client.Activation;
 import lic.client.Consumption;
 import lic.client.LicenseClient;
 import lic.client.LicenseClientBuilder;
@@ -79,6 +80,11 @@ final class Driver {
       case "install" ->
           JsonObject.EMPTY.with(
               "path", FileNames.text(client(command).install(command.text("text"))));
+      case "activate" -> activations(List.of(client(command).activate(command.text("key"))));
+      case "activations" -> activations(client(command).activations());
+      case "refresh" -> activations(client(command).refresh());
+      case "activationRequest" ->
+          JsonObject.EMPTY.with("text", client(command).activationRequest(command.text("key")));
       case "holds" -> JsonObject.EMPTY.with("holds", seat(command).holds());
       case "consume" -> consume(command);
       case "openBorrow" -> openBorrow(command);
@@ -100,6 +106,9 @@ final class Driver {
           client(command).borrow(request(command), millis(command, "forMs"), file(command));
       case "return" -> client(command).returnBorrow(file(command));
       case "present" -> client(command).presentBorrow(file(command));
+      case "deactivate" ->
+          Optional.ofNullable(command.text("licenseId", null))
+              .ifPresentOrElse(client(command)::deactivate, client(command)::deactivate);
       case "close" -> clients.remove(command.whole("client")).close();
       default -> throw new LicenseException("UNKNOWN_COMMAND", command.text("do"));
     }
@@ -121,6 +130,9 @@ final class Driver {
     }
     if (command.has("proxy")) {
       builder.proxy(command.text("proxy"));
+    }
+    if (command.has("activation")) {
+      builder.activation(command.text("activation"));
     }
     if (command.has("localLicenses")) {
       builder.localLicenses(command.flag("localLicenses"));
@@ -183,6 +195,7 @@ final class Driver {
     return switch (command) {
       case "open" ->
           "client servers user controlWaitMs localLicenses trial licenseStore retake proxy"
+              + " activation"
               + BUILDER;
       case "checkout" -> "client requests waitMs orBorrowed";
       case "install" -> "client text";
@@ -192,7 +205,9 @@ final class Driver {
       case "borrow" -> "client file forMs" + REQUEST;
       case "openBorrow" -> "seat file" + REQUEST + BUILDER;
       case "return", "present" -> "client file";
-      case "close", "features" -> "client";
+      case "close", "features", "activations", "refresh" -> "client";
+      case "activate", "activationRequest" -> "client key";
+      case "deactivate" -> "client licenseId";
       case "hostId" -> "";
       default -> throw new LicenseException("UNKNOWN_COMMAND", command);
     };
@@ -253,6 +268,20 @@ final class Driver {
         .with("expiresAtMs", one.expiresAt().map(Instant::toEpochMilli).orElse(null))
         .with("source", one.source().kind().toString())
         .with("sourcePath", one.source().path().map(FileNames::text).orElse(null));
+  }
+
+  private static JsonObject activations(List<Activation> all) {
+    return JsonObject.EMPTY.with("activations", all.stream().map(Driver::activation).toList());
+  }
+
+  private static JsonObject activation(Activation one) {
+    return JsonObject.EMPTY
+        .with("licenseId", one.licenseId())
+        .with("licensee", one.licensee())
+        .with("paidUntilMs", one.paidUntil().map(Instant::toEpochMilli).orElse(null))
+        .with("fileEndsAtMs", one.fileEndsAt().map(Instant::toEpochMilli).orElse(null))
+        .with("isRunningOut", one.isRunningOut())
+        .with("problem", one.problem().orElse(null));
   }
 
   private static JsonObject change(Seat seat, Seat.State state) {

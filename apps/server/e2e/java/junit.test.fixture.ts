@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { builtJar, compileJava, shortRun } from '@lic/support/java-build';
 import { inRepository } from '@lic/support/repository';
@@ -26,7 +26,10 @@ export async function expectJunitToPass(command: string): Promise<void> {
   const libraries = [await builtJar(), ...junit];
   const others = [...javaFilesIn('conformance'), join(sources, 'Build.java')];
   await compileJava([...javaFilesIn('src/test'), ...others], libraries, classes.path);
-  const java = [command, ...shortRun, '-cp', [classes.path, ...libraries].join(delimiter)];
+  // With this file the JVM asks no name server.
+  writeFileSync(classes.at('hosts'), '127.0.0.1 localhost\n');
+  const hosts = `-Djdk.net.hosts.file=${classes.at('hosts')}`;
+  const java = [command, ...shortRun, hosts, '-cp', [classes.path, ...libraries].join(delimiter)];
   const options = ['--scan-class-path', classes.path, '--fail-if-no-tests', '--details=summary'];
   const summary = await outputOf([...java, 'org.junit.platform.console.ConsoleLauncher', ...options], sources);
   expect(summary).toMatch(/ 0 tests (skipped|aborted) .* 0 tests failed/s);

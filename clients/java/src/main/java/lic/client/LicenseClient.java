@@ -7,11 +7,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import lic.client.internal.borrow.Borrowing;
-import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.Encodings;
@@ -23,6 +21,7 @@ import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.session.Call;
 import lic.client.internal.site.Site;
+import lic.client.internal.sources.Activations;
 import lic.client.internal.sources.Installer;
 import lic.client.internal.sources.Retakes;
 import lic.client.internal.sources.Sources;
@@ -115,6 +114,60 @@ public final class LicenseClient implements AutoCloseable {
   public Path install(byte[] content) {
     checkOpen();
     return new Installer(options).install(Arguments.given("content", content));
+  }
+
+  /**
+   * Takes one of a key's places for this machine, and saves its license, which the next checkout
+   * uses. Repeating it takes no further place.
+   *
+   * @param key the license key as the user has typed it
+   * @return the activation
+   * @throws LicenseException a refusal such as {@code LICENSE_KEY_UNKNOWN} or {@code NO_PLACES};
+   *     {@code ACTIVATION_UNAVAILABLE}, {@code STORE_FAILED}; {@code INVALID_ARGUMENT} without
+   *     {@link LicenseClientBuilder#activation}
+   */
+  public Activation activate(String key) {
+    return activationCalls().activate(Arguments.given("key", key));
+  }
+
+  /** {@return this machine's activations, by license id} It needs no network. */
+  public List<Activation> activations() {
+    return activationCalls().current();
+  }
+
+  /**
+   * Fetches a new file for each activation now, as after a renewal. A failure removes nothing.
+   *
+   * @return all activations
+   * @throws LicenseException {@code NOT_ACTIVATED}, {@code ACTIVATION_UNAVAILABLE}, or a refusal
+   */
+  public List<Activation> refresh() {
+    return activationCalls().refresh();
+  }
+
+  /** Releases this machine's place of every key, as {@link #deactivate(String)} does for one. */
+  public void deactivate() {
+    activationCalls().deactivate(null);
+  }
+
+  /**
+   * Releases this machine's place, and removes its files. Seats that are held stay.
+   *
+   * @param licenseId the activation's license
+   * @throws LicenseException as {@link #refresh}; {@code STORE_FAILED} if a file remains
+   */
+  public void deactivate(String licenseId) {
+    activationCalls().deactivate(Arguments.given("licenseId", licenseId));
+  }
+
+  /**
+   * Begins an activation on a machine without a network.
+   *
+   * @param key the license key as the user has typed it
+   * @return the text to exchange on the vendor's page for a license to {@link #install(String)}
+   */
+  public String activationRequest(String key) {
+    return activationCalls().request(Arguments.given("key", key)).toString();
   }
 
   /**
@@ -293,6 +346,12 @@ public final class LicenseClient implements AutoCloseable {
         options.retakes() ? retakes.checkout(sources(), order) : sources().checkout(order));
   }
 
+  private Activations activationCalls() {
+    checkOpen();
+    Arguments.check(options.activation() != null, "activation", "set in the builder for this call");
+    return sources.activations();
+  }
+
   private Borrowing borrowing(Path file) {
     Arguments.given("file", file);
     sources().requireServers();
@@ -321,22 +380,5 @@ public final class LicenseClient implements AutoCloseable {
 
   private String newId() {
     return Encodings.randomId(random, ID_BYTES);
-  }
-
-  private record ServerLender(Sources sources, double timeoutMs) implements Borrowing.Lender {
-    @Override
-    public OptionalDouble timeMs() {
-      return ((Body.Status) sources.ask(() -> Call.status(timeoutMs))).timeMs();
-    }
-
-    @Override
-    public String borrow(String id, Claim.Wanted wanted, JsonObject ends) {
-      return ((Body.Borrowed) sources.ask(() -> Call.borrow(id, wanted, ends, timeoutMs))).token();
-    }
-
-    @Override
-    public void giveBack(String id) {
-      sources.ask(() -> Call.giveBack(id, timeoutMs));
-    }
   }
 }

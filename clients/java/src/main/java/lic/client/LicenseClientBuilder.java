@@ -1,5 +1,6 @@
 package lic.client;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import lic.client.internal.license.Vendor;
 import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.runtime.HttpProxy;
 import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.VendorService;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.Identity;
 import lic.client.internal.site.Setting;
@@ -44,6 +46,7 @@ public final class LicenseClientBuilder {
   private Path licenseStore;
   private boolean retakes;
   private HttpProxy proxy;
+  private URI activation;
 
   LicenseClientBuilder(String vendor, String... keys) {
     Arguments.check(
@@ -257,6 +260,24 @@ public final class LicenseClientBuilder {
     return this;
   }
 
+  /**
+   * Lets users {@link LicenseClient#activate} the product with a key, and refreshes their licenses.
+   * It implies {@link #localLicenses}. Without it the client never contacts the vendor.
+   *
+   * @param url the vendor's service, with {@code https}; {@code http} is allowed on loopback
+   * @return this builder
+   */
+  public LicenseClientBuilder activation(String url) {
+    try {
+      activation = VendorService.parse(Arguments.given("activation", url));
+    } catch (IllegalArgumentException cause) {
+      throw Arguments.invalid(
+          "activation",
+          "an https URL without credentials, query or fragment; http is for loopback");
+    }
+    return this;
+  }
+
   /** {@return a new client} It looks for servers and license files only at its first call. */
   public LicenseClient build() {
     JsonObject who =
@@ -273,11 +294,12 @@ public final class LicenseClientBuilder {
             site,
             controlWait.toMillis(),
             closesAtExit,
-            localLicenses,
+            localLicenses || activation != null,
             trial,
             licenseStore,
             retakes,
             proxy,
+            activation,
             new Log(site.variable("LIC_LOG", "")));
     return new LicenseClient(options);
   }

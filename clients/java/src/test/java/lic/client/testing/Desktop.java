@@ -1,5 +1,6 @@
 package lic.client.testing;
 
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class Desktop {
   public String trial;
   public Setting fallback;
   public Path store;
+  public URI activation;
   public Log log = Log.NONE;
 
   /** Everything is below this directory. */
@@ -51,6 +53,7 @@ public final class Desktop {
         store,
         false,
         null,
+        activation,
         log);
   }
 

@@ -16,7 +16,7 @@ import lic.client.LicenseException;
 import lic.client.internal.json.MalformedException;
 
 /** The public key of a vendor or a server (docs/reference/license-file.md, What is signed). */
-public record VerifyingKey(PublicKey key) {
+public record VerifyingKey(PublicKey key, String written) {
   private static final String ED25519 = "ed25519:";
   private static final String RSA = "rsa:";
 
@@ -33,9 +33,10 @@ public record VerifyingKey(PublicKey key) {
   public static VerifyingKey parse(String text) {
     try {
       if (text.startsWith(ED25519)) {
-        return ed25519(Encodings.fromBase64url(text.substring(ED25519.length())));
+        return new VerifyingKey(
+            ed25519(Encodings.fromBase64url(text.substring(ED25519.length()))), text);
       } else if (text.startsWith(RSA)) {
-        return rsa(Encodings.fromBase64url(text.substring(RSA.length())));
+        return new VerifyingKey(rsa(Encodings.fromBase64url(text.substring(RSA.length()))), text);
       }
       throw new MalformedException("it begins with neither " + ED25519 + " nor " + RSA);
     } catch (NoSuchAlgorithmException cause) {
@@ -45,6 +46,11 @@ public record VerifyingKey(PublicKey key) {
     } catch (GeneralSecurityException cause) {
       throw new MalformedException("it is not a public key");
     }
+  }
+
+  /** The key's id, as in {@code signature.keyId}. */
+  public String id() {
+    return Encodings.shortHash(written, 16);
   }
 
   /** Whether the signature, in base64url, is by this key over the UTF-8 of the text. */
@@ -71,7 +77,7 @@ public record VerifyingKey(PublicKey key) {
     }
   }
 
-  private static VerifyingKey ed25519(byte[] bytes) throws GeneralSecurityException {
+  private static PublicKey ed25519(byte[] bytes) throws GeneralSecurityException {
     if (bytes.length != ED25519_KEY_BYTES) {
       throw new MalformedException("an Ed25519 key has 32 bytes");
     }
@@ -80,17 +86,16 @@ public record VerifyingKey(PublicKey key) {
             .put(ED25519_PREFIX)
             .put(bytes)
             .array();
-    return new VerifyingKey(
-        KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(info)));
+    return KeyFactory.getInstance("Ed25519").generatePublic(new X509EncodedKeySpec(info));
   }
 
-  private static VerifyingKey rsa(byte[] info) throws GeneralSecurityException {
+  private static PublicKey rsa(byte[] info) throws GeneralSecurityException {
     var key =
         (RSAPublicKey) KeyFactory.getInstance("RSA").generatePublic(new X509EncodedKeySpec(info));
     int bits = key.getModulus().bitLength();
     if (bits < RSA_BITS_MIN || bits > RSA_BITS_MAX) {
       throw new MalformedException("an RSA key has 2048 to 8192 bits");
     }
-    return new VerifyingKey(key);
+    return key;
   }
 }

@@ -41,6 +41,7 @@ public final class LocalSource implements SeatSource {
   private final JsonObject who;
   private final Clocks clocks;
   private final Threads threads;
+  private final Runnable beforeRenewal;
   private final String holderKey = Encodings.randomId(new SecureRandom(), 16);
   private final Lock lock = new ReentrantLock(true);
   private final Semaphore wakeUps = new Semaphore(0);
@@ -57,9 +58,15 @@ public final class LocalSource implements SeatSource {
   private volatile boolean isClosed;
   private Thread renewer;
 
-  /** Touches no file yet. */
+  /** Touches no file yet. {@code beforeRenewal} may {@link #replace} the edition. */
   public LocalSource(
-      LocalLicense license, Source name, Options options, Clocks clocks, Threads threads) {
+      LocalLicense license,
+      Source name,
+      Options options,
+      Clocks clocks,
+      Threads threads,
+      Runnable beforeRenewal) {
+    this.beforeRenewal = beforeRenewal;
     this.license = license;
     this.name = name;
     this.clocks = clocks;
@@ -211,6 +218,9 @@ public final class LocalSource implements SeatSource {
       try {
         double dueInMs = dueInMs();
         if (dueInMs <= 0) {
+          if (seats.stream().anyMatch(seat -> seat.end().isEmpty())) {
+            beforeRenewal.run();
+          }
           transact(List.of());
         } else if (wakeUps.tryAcquire((long) Math.ceil(dueInMs), TimeUnit.MILLISECONDS)) {
           wakeUps.drainPermits();

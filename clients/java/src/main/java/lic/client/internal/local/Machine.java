@@ -49,6 +49,11 @@ public final class Machine {
         .orElse(none + ", or ask for a license without host id.");
   }
 
+  /** Whether the host id has only the network cards that are up. */
+  public boolean doCardsVary() {
+    return facts().cards().isEmpty();
+  }
+
   /** Whether this is the named host. */
   public boolean isHost(String id) {
     return facts().isHost(id);

@@ -1,5 +1,6 @@
 package lic.client.internal.runtime;
 
+import java.net.URI;
 import java.nio.file.Path;
 import lic.client.internal.Log;
 import lic.client.internal.license.Vendor;
@@ -10,7 +11,7 @@ import lic.client.internal.site.Site;
 
 /**
  * What the product has decided. {@code servers}, {@code fallback}, {@code trial}, {@code
- * licenseStore} and {@code proxy} may be null.
+ * licenseStore}, {@code proxy} and {@code activation} may be null.
  */
 public record Options(
     String vendorName,
@@ -26,6 +27,7 @@ public record Options(
     Path licenseStore,
     boolean retakes,
     HttpProxy proxy,
+    URI activation,
     Log log) {
   /** Where the site names this vendor's servers and licenses. */
   public SettingPlaces places() {

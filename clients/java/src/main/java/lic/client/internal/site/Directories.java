@@ -48,6 +48,17 @@ public enum Directories {
     }
   }
 
+  /**
+   * Creates the user's directory for private files, which its owner could not read if they were
+   * root's.
+   */
+  public static void createOwn(Path directory) throws IOException {
+    OF_USER.create(directory);
+    if (attribute(directory, "uid") != 0 && Account.isRoot()) {
+      throw new IOException("root saves nothing private in the directory of another user");
+    }
+  }
+
   /** Whether this process is root's, and would create the directory inside another user's. */
   static boolean wouldIntrude(Path directory) {
     Path existing = directory;

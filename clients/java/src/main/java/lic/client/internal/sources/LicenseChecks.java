@@ -17,7 +17,9 @@ import lic.client.internal.site.Texts;
 /** Decides whether this product can use a license (docs/reference/local-licenses.md). */
 final class LicenseChecks {
   /** What a license adds to its setting. */
-  sealed interface Checked permits Usable, FailedSource {}
+  sealed interface Checked permits Usable, FailedSource {
+    Source name();
+  }
 
   /** A license that has passed. It is local if it has no {@code addresses}. */
   record Usable(Source name, String text, LocalLicense license, List<Address> addresses)
@@ -42,6 +44,10 @@ final class LicenseChecks {
     } catch (MalformedException cause) {
       return List.of(invalid(name, cause));
     }
+  }
+
+  boolean isHost(String hostId) {
+    return machine.isHost(hostId);
   }
 
   private Checked check(Source name, LicenseText text) {

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import lic.client.LicenseException;
 import lic.client.Source;
 import lic.client.internal.local.LocalSource;
 import lic.client.internal.runtime.Engine;
@@ -28,6 +29,9 @@ final class SourceList {
   /** The licenses of a setting. The license directories and the trial have no {@code setting}. */
   private record Group(Setting setting, List<LicenseChecks.Checked> licenses) {}
 
+  /** Null without the option {@code activation}. */
+  final ActivationRecords records;
+
   private final Options options;
   private final Clocks clocks;
   private final Threads threads;
@@ -46,18 +50,14 @@ final class SourceList {
     this.threads = threads;
     checks = new LicenseChecks(options);
     files = new LicenseFiles(checks);
+    records = options.activation() == null ? null : new ActivationRecords(options, checks, clocks);
   }
 
   /**
    * The sources as the license files are now. Throws the error of a setting that stops the client.
    */
   synchronized Plan scan() {
-    var installed =
-        new Group(
-            null,
-            options.localLicenses()
-                ? files.inDirectories(options.places().licenseDirectories())
-                : List.of());
+    var installed = new Group(null, options.localLicenses() ? inDirectories() : List.of());
     // A user who is told to write or correct a setting need not restart the product.
     if (settings.isEmpty() || settings.get(0).error() != null) {
       readSettings(!hasStarted && installed.licenses.isEmpty());
@@ -86,6 +86,17 @@ final class SourceList {
     return plan;
   }
 
+  /** Lets held seats continue under an activated file that any process has refreshed. */
+  void updateEditions() {
+    try {
+      if (records != null && !local.isEmpty()) {
+        scan();
+      }
+    } catch (LicenseException closedOrInterrupted) {
+      return;
+    }
+  }
+
   /** Does not wait for a scan, whose disk may hang. */
   List<Runnable> beginClose() {
     isClosed = true;
@@ -93,6 +104,21 @@ final class SourceList {
     local.values().forEach(source -> waits.addAll(source.beginClose()));
     servers.values().forEach(source -> waits.addAll(source.beginClose()));
     return waits;
+  }
+
+  /** An activated license comes first, and stands in for its file if that can't be used. */
+  private List<LicenseChecks.Checked> inDirectories() {
+    var licenses = new ArrayList<LicenseChecks.Checked>();
+    if (records != null) {
+      records.read().forEach(one -> licenses.add(one.license()));
+    }
+    List<Source> activated = licenses.stream().map(LicenseChecks.Checked::name).toList();
+    for (LicenseChecks.Checked one : files.inDirectories(options.places().licenseDirectories())) {
+      if (one instanceof LicenseChecks.Usable || !activated.contains(one.name())) {
+        licenses.add(one);
+      }
+    }
+    return licenses;
   }
 
   private void readSettings(boolean mayStopClient) {
@@ -175,7 +201,14 @@ final class SourceList {
     LocalSource source =
         local.computeIfAbsent(
             keyOf(usable),
-            key -> new LocalSource(usable.license(), usable.name(), options, clocks, threads));
+            key ->
+                new LocalSource(
+                    usable.license(),
+                    usable.name(),
+                    options,
+                    clocks,
+                    threads,
+                    this::updateEditions));
     source.replace(usable.license(), usable.name());
     return source;
   }

@@ -38,6 +38,9 @@ public final class Sources {
   private final Log log;
   private final CountDownLatch closed = new CountDownLatch(1);
 
+  /** Null without the option {@code activation}. */
+  private final Refresher refresher;
+
   /** Reads no setting or file yet. */
   public Sources(Options options, Clocks clocks, Threads threads) {
     this.options = options;
@@ -45,6 +48,16 @@ public final class Sources {
     list = new SourceList(options, clocks, threads);
     borrows = new OpenBorrows(options.vendor(), options.host(), clocks, threads);
     log = options.log();
+    refresher =
+        options.activation() == null
+            ? null
+            : new Refresher(
+                new Activations(options, list, clocks), clocks, threads, Refresher.CHECK_MS);
+  }
+
+  /** Only a client with the option {@code activation} has these calls. */
+  public Activations activations() {
+    return refresher.activations;
   }
 
   /**
@@ -52,10 +65,10 @@ public final class Sources {
    * checkout that waits for them polls.
    */
   public List<LicensedSeat> checkout(SeatSource.Order order) {
+    List<ActivationRecord> spent = refreshIfUrgent();
     double untilMs = clocks.now().monotonicMs() + order.waitMs();
     for (boolean isFirst = true; ; isFirst = false) {
-      var round = new Checkout(order, isFirst ? untilMs : Double.NEGATIVE_INFINITY);
-      round.run(list.scan(), isFirst);
+      Checkout round = isFirst ? firstRound(order, untilMs, spent) : laterRound(order);
       round.tryBorrow();
       if (round.isDone()) {
         if (log.isOn()) {
@@ -66,7 +79,7 @@ public final class Sources {
       LicenseException error = errorOf(round);
       double leftMs = untilMs - clocks.now().monotonicMs();
       if (order.waitMs() == 0 || !round.isLocalFull || error.code().equals("WAIT_OVER")) {
-        throw error;
+        throw spent.isEmpty() ? error : refresher.explained(error, spent);
       } else if (isFirst && order.onQueued() != null) {
         order.onQueued().accept(1);
       }
@@ -80,6 +93,7 @@ public final class Sources {
 
   /** The features of all sources that answer. The trial adds only those that no other one lists. */
   public List<LicensedFeature> features() {
+    revive(refreshIfUrgent());
     var round =
         new Round<List<LicensedFeature>>() {
           @Override
@@ -107,6 +121,7 @@ public final class Sources {
 
   /** Makes a consumption at the first servers that have the units. */
   public Body consume(Supplier<Call> calls) {
+    refreshIfUrgent();
     return resultsOf(new AtServers(calls, true), servers()).get(0);
   }
 
@@ -123,9 +138,35 @@ public final class Sources {
   /** Gives all seats back, and fails pending calls. Idempotent. */
   public void close() {
     closed.countDown();
+    if (refresher != null) {
+      refresher.close();
+    }
     var waits = new ArrayList<>(list.beginClose());
     waits.addAll(borrows.beginClose());
     waits.forEach(Runnable::run);
+  }
+
+  private Checkout firstRound(
+      SeatSource.Order order, double untilMs, List<ActivationRecord> spent) {
+    var round = new Checkout(order, untilMs);
+    round.run(list.scan(), true);
+    return !round.isDone() && revive(spent) ? laterRound(order) : round;
+  }
+
+  /** A later round waits in no queue, and skips servers with a recent outage. */
+  private Checkout laterRound(SeatSource.Order order) {
+    var round = new Checkout(order, Double.NEGATIVE_INFINITY);
+    round.run(list.scan(), false);
+    return round;
+  }
+
+  /** Returns the activations that are still spent. */
+  private List<ActivationRecord> refreshIfUrgent() {
+    return refresher == null ? List.of() : refresher.beforeCall();
+  }
+
+  private boolean revive(List<ActivationRecord> spent) {
+    return !spent.isEmpty() && refresher.revive(spent);
   }
 
   private SourceList.Plan servers() {

@@ -63,7 +63,8 @@ class LocalSourceTest {
             new Source(Source.Kind.FILE),
             desktop.options(),
             time,
-            threads);
+            threads,
+            () -> {});
     sources.add(source);
     return source.checkout(COMPARE).get(0);
   }

@@ -1,0 +1,23 @@
+package lic.client;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * This machine's place of one license key.
+ *
+ * @param licenseId the id of the license, which stays the same for this machine
+ * @param licensee the customer that the license is for
+ * @param paidUntil the end of what was paid for, without grace; empty if the license is permanent
+ * @param fileEndsAt when the license file stops working unless it is refreshed; empty for never
+ * @param isRunningOut whether the file ends soon, and before the paid end: ask the user to go
+ *     online
+ * @param problem the error code of this client's last refresh, if that failed
+ */
+public record Activation(
+    String licenseId,
+    String licensee,
+    Optional<Instant> paidUntil,
+    Optional<Instant> fileEndsAt,
+    boolean isRunningOut,
+    Optional<String> problem) {}

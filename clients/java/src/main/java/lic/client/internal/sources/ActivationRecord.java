@@ -1,0 +1,76 @@
+package lic.client.internal.sources;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import lic.client.Source;
+import lic.client.internal.json.JsonObject;
+
+/**
+ * An answer of the vendor's service (docs/reference/activation.md, Records).
+ *
+ * @param directory null until it is saved
+ */
+record ActivationRecord(
+    String text, JsonObject fields, LicenseChecks.Checked license, Path directory) {
+  private static final String ID = "[\\w.-]{1,128}";
+
+  /** Whether an object has the fields of a record. The ids become parts of a file's name. */
+  static boolean isWellFormed(JsonObject fields) {
+    Stream<String> times =
+        Stream.concat(
+            Stream.of("issuedAtMs", "refreshAtMs", "urgentAtMs"),
+            Stream.of("paidUntilMs", "fileEndsAtMs").filter(fields::has));
+    return Stream.of("license", "licenseId", "keyId", "hostId", "licensee", "token")
+            .allMatch(name -> fields.value(name) instanceof String)
+        && fields.text("licenseId").matches(ID)
+        && fields.text("keyId").matches(ID)
+        && fields.text("token").matches("(?s).{1,1024}")
+        && times.map(fields::value).allMatch(ActivationRecord::isWhole);
+  }
+
+  /** Returns the record as it is in a directory, where its license has a path. */
+  ActivationRecord in(Path place) {
+    var name = new Source(Source.Kind.FILE, Optional.of(place.resolve(fileName("lic"))));
+    LicenseChecks.Checked named =
+        license instanceof LicenseChecks.Usable one
+            ? new LicenseChecks.Usable(name, one.text(), one.license(), one.addresses())
+            : new FailedSource(name, ((FailedSource) license).error());
+    return new ActivationRecord(text, fields, named, place);
+  }
+
+  String id() {
+    return fields.text("licenseId");
+  }
+
+  String fileName(String extension) {
+    return "activated-" + id() + "." + fields.text("keyId") + "." + extension;
+  }
+
+  /** A time that is absent is infinite. */
+  double timeMs(String field) {
+    return fields.number(field, Double.POSITIVE_INFINITY);
+  }
+
+  boolean isUsable() {
+    return license instanceof LicenseChecks.Usable;
+  }
+
+  boolean isSpent(double nowMs) {
+    return !isUsable() || nowMs >= timeMs("fileEndsAtMs");
+  }
+
+  boolean isUrgent(double nowMs) {
+    return isSpent(nowMs) || nowMs >= timeMs("urgentAtMs");
+  }
+
+  boolean isDue(double nowMs) {
+    return isUrgent(nowMs) || nowMs >= timeMs("refreshAtMs");
+  }
+
+  private static boolean isWhole(Object value) {
+    return value instanceof Number number
+        && number.doubleValue() % 1 == 0
+        && Math.abs(number.doubleValue()) <= JsonObject.WHOLE_MAX;
+  }
+}
