@@ -4,7 +4,7 @@ module lic
     c_int64_t, c_loc, c_null_char, c_null_funptr, c_null_ptr, c_ptr, c_size_t, c_sizeof
   implicit none(type, external)
   private
-  public :: lic_host_id
+  public :: lic_host_id, lic_post_function
 
   !> The values of lic_error%status, which are those of lic_status.
   integer, parameter, public :: lic_ok = 0, lic_denied = 1, lic_unavailable = 2, lic_not_trusted = 3, &
@@ -25,6 +25,11 @@ module lic
     procedure :: checkout
     procedure :: features => list_features
     procedure :: install
+    procedure :: activate
+    procedure :: activations => list_activations
+    procedure :: refresh
+    procedure :: deactivate
+    procedure :: activation_request
     procedure :: close => close_client
   end type lic_client
 
@@ -48,8 +53,16 @@ module lic
     integer(c_int64_t) :: expires_at_ms = 0
   end type lic_feature
 
+  !> What a license key has given this machine. `problem` is the code of a failed refresh, and a time of 0 means never.
+  type, public :: lic_activation
+    character(:), allocatable :: license_id, licensee, problem
+    integer(c_int64_t) :: paid_until_ms = 0, file_ends_at_ms = 0
+    logical :: is_running_out = .false.
+  end type lic_activation
+
   type :: listing
     type(lic_feature), allocatable :: features(:)
+    type(lic_activation), allocatable :: activations(:)
   end type listing
 
   type, bind(c) :: c_entry
@@ -57,6 +70,13 @@ module lic
     type(c_ptr) :: feature, version, vendor_data, licensee, license_id, source, source_path
     integer(c_int64_t) :: expires_at_ms
   end type c_entry
+
+  type, bind(c) :: c_activation
+    integer(c_size_t) :: size
+    type(c_ptr) :: license_id, licensee, problem
+    integer(c_int64_t) :: paid_until_ms, file_ends_at_ms
+    integer(c_int32_t) :: is_running_out
+  end type c_activation
 
   type, bind(c) :: c_error
     integer(c_int) :: status
@@ -69,7 +89,8 @@ module lic
       host = c_null_ptr, project = c_null_ptr, product = c_null_ptr, booking = c_null_ptr, &
       revoked_licenses = c_null_ptr, revoked_server_keys = c_null_ptr
     integer(c_int32_t) :: timeout_ms = 0, offline = 0, local_licenses = 0, retake = 0
-    type(c_ptr) :: trial = c_null_ptr, license_store = c_null_ptr, proxy = c_null_ptr
+    type(c_ptr) :: trial = c_null_ptr, license_store = c_null_ptr, proxy = c_null_ptr, activation = c_null_ptr
+    type(c_funptr) :: post = c_null_funptr
   end type c_options
 
   type, bind(c) :: c_request
@@ -81,6 +102,14 @@ module lic
     type(c_ptr) :: context = c_null_ptr, borrow_file = c_null_ptr
     integer(c_int64_t) :: borrow_ms = 0, borrow_until_ms = 0
   end type c_request
+
+  abstract interface
+    !> The posting function of lic.h, such as post_with_curl in the C client's examples.
+    integer(c_int32_t) function lic_post_function(context, post) bind(c)
+      import :: c_int32_t, c_ptr
+      type(c_ptr), value :: context, post
+    end function lic_post_function
+  end interface
 
   interface
     integer(c_int) function c_open(options, client, error) bind(c, name='lic_open')
@@ -129,6 +158,41 @@ module lic
       type(c_error), intent(out) :: error
     end function c_install
 
+    integer(c_int) function c_activate(client, key, canceller, on_each, context, error) bind(c, name='lic_activate')
+      import :: c_char, c_error, c_funptr, c_int, c_ptr
+      type(c_ptr), value :: client, canceller, context
+      character(kind=c_char), intent(in) :: key(*)
+      type(c_funptr), value :: on_each
+      type(c_error), intent(out) :: error
+    end function c_activate
+
+    integer(c_int) function c_list_activations(client, on_each, context, error) bind(c, name='lic_list_activations')
+      import :: c_error, c_funptr, c_int, c_ptr
+      type(c_ptr), value :: client, context
+      type(c_funptr), value :: on_each
+      type(c_error), intent(out) :: error
+    end function c_list_activations
+
+    integer(c_int) function c_refresh(client, canceller, error) bind(c, name='lic_refresh')
+      import :: c_error, c_int, c_ptr
+      type(c_ptr), value :: client, canceller
+      type(c_error), intent(out) :: error
+    end function c_refresh
+
+    integer(c_int) function c_deactivate(client, license_id, canceller, error) bind(c, name='lic_deactivate')
+      import :: c_error, c_int, c_ptr
+      type(c_ptr), value :: client, license_id, canceller
+      type(c_error), intent(out) :: error
+    end function c_deactivate
+
+    integer(c_int) function c_activation_request(client, key, text, error) bind(c, name='lic_activation_request')
+      import :: c_char, c_error, c_int, c_ptr
+      type(c_ptr), value :: client
+      character(kind=c_char), intent(in) :: key(*)
+      character(kind=c_char), intent(out) :: text(4096)
+      type(c_error), intent(out) :: error
+    end function c_activation_request
+
     integer(c_int) function c_host_id(id, error) bind(c, name='lic_host_id')
       import :: c_char, c_error, c_int
       character(kind=c_char), intent(out) :: id(256)
@@ -154,13 +218,16 @@ module lic
 contains
 
   !> Makes the client, which connects at its first checkout. `vendor_keys` is the text of vendor.pub.
-  subroutine open_client(client, vendor, vendor_keys, error, servers, local_licenses, trial, license_store, retake, proxy)
+  !> `activation` is the URL of the vendor's service for license keys, and needs `post`.
+  subroutine open_client(client, vendor, vendor_keys, error, servers, local_licenses, trial, license_store, retake, &
+    proxy, activation, post)
     class(lic_client), intent(out) :: client
     character(*), intent(in) :: vendor, vendor_keys
     type(lic_error), intent(out) :: error
-    character(*), intent(in), optional :: servers, trial, license_store, proxy
+    character(*), intent(in), optional :: servers, trial, license_store, proxy, activation
+    procedure(lic_post_function), optional :: post
     logical, intent(in), optional :: local_licenses, retake
-    character(kind=c_char, len=:), allocatable, target :: c_vendor, c_keys, c_servers, c_trial, c_store, c_proxy
+    character(kind=c_char, len=:), allocatable, target :: c_vendor, c_keys, c_servers, c_trial, c_store, c_proxy, c_url
     type(c_options) :: options
     type(c_error) :: failure
 
@@ -171,6 +238,8 @@ contains
     if (present(trial)) call pass_text(trial, c_trial, options%trial)
     if (present(license_store)) call pass_text(license_store, c_store, options%license_store)
     if (present(proxy)) call pass_text(proxy, c_proxy, options%proxy)
+    if (present(activation)) call pass_text(activation, c_url, options%activation)
+    if (present(post)) options%post = c_funloc(post)
     if (present(local_licenses)) options%local_licenses = merge(1_c_int32_t, 0_c_int32_t, local_licenses)
     if (present(retake)) options%retake = merge(1_c_int32_t, 0_c_int32_t, retake)
     error%status = c_open(options, client%handle, failure)
@@ -232,6 +301,75 @@ contains
     call describe(error, failure)
     if (present(path)) path = text_of(chars)
   end subroutine install
+
+  !> Takes one of the key's places for this machine, and saves its license for the next checkout.
+  subroutine activate(client, key, error, activation)
+    class(lic_client), intent(in) :: client
+    character(*), intent(in) :: key
+    type(lic_error), intent(out) :: error
+    type(lic_activation), intent(out), optional :: activation
+    type(listing), target :: list
+    type(c_error) :: failure
+
+    allocate (list%activations(0))
+    error%status = c_activate(client%handle, trim(key)//c_null_char, c_null_ptr, c_funloc(add_activation), &
+      c_loc(list), failure)
+    call describe(error, failure)
+    if (present(activation) .and. error%status == lic_ok) activation = list%activations(1)
+  end subroutine activate
+
+  !> This machine's activations. It needs no network.
+  subroutine list_activations(client, activations, error)
+    class(lic_client), intent(in) :: client
+    type(lic_activation), allocatable, intent(out) :: activations(:)
+    type(lic_error), intent(out) :: error
+    type(listing), target :: list
+    type(c_error) :: failure
+
+    allocate (list%activations(0))
+    error%status = c_list_activations(client%handle, c_funloc(add_activation), c_loc(list), failure)
+    call describe(error, failure)
+    call move_alloc(list%activations, activations)
+  end subroutine list_activations
+
+  !> Fetches a new license for each activation. The client also does that by itself.
+  subroutine refresh(client, error)
+    class(lic_client), intent(in) :: client
+    type(lic_error), intent(out) :: error
+    type(c_error) :: failure
+
+    error%status = c_refresh(client%handle, c_null_ptr, failure)
+    call describe(error, failure)
+  end subroutine refresh
+
+  !> Releases this machine's place, by default for every key, and removes its files.
+  subroutine deactivate(client, error, license_id)
+    class(lic_client), intent(in) :: client
+    type(lic_error), intent(out) :: error
+    character(*), intent(in), optional :: license_id
+    character(kind=c_char, len=:), allocatable, target :: c_id
+    type(c_ptr) :: id
+    type(c_error) :: failure
+
+    id = c_null_ptr
+    if (present(license_id)) call pass_text(license_id, c_id, id)
+    error%status = c_deactivate(client%handle, id, c_null_ptr, failure)
+    call describe(error, failure)
+  end subroutine deactivate
+
+  !> The text that a user without a network exchanges on the service's page for a license for `install`.
+  subroutine activation_request(client, key, text, error)
+    class(lic_client), intent(in) :: client
+    character(*), intent(in) :: key
+    character(:), allocatable, intent(out) :: text
+    type(lic_error), intent(out) :: error
+    character(kind=c_char) :: chars(4096)
+    type(c_error) :: failure
+
+    error%status = c_activation_request(client%handle, trim(key)//c_null_char, chars, failure)
+    call describe(error, failure)
+    text = text_of(chars)
+  end subroutine activation_request
 
   !> This machine's host id, which the vendor needs for a single seat.
   subroutine lic_host_id(id, error)
@@ -326,6 +464,23 @@ contains
     call c_f_pointer(context, list)
     list%features = [list%features, one]
   end subroutine add_feature
+
+  !> The callback `on_activation`.
+  recursive subroutine add_activation(context, given) bind(c, name='')
+    type(c_ptr), value :: context
+    type(c_activation), intent(in) :: given
+    type(listing), pointer :: list
+    type(lic_activation) :: one
+
+    call read_text(given%license_id, one%license_id)
+    call read_text(given%licensee, one%licensee)
+    call read_text(given%problem, one%problem)
+    one%paid_until_ms = given%paid_until_ms
+    one%file_ends_at_ms = given%file_ends_at_ms
+    one%is_running_out = given%is_running_out /= 0
+    call c_f_pointer(context, list)
+    list%activations = [list%activations, one]
+  end subroutine add_activation
 
   subroutine read_text(address, text)
     type(c_ptr), intent(in) :: address

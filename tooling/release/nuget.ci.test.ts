@@ -133,6 +133,10 @@ describe.for([
     expect(await run(host('ShowsTheHostId'))).toEqual([expect.stringMatching(/^\S+$/), 'unloaded']);
   });
 
+  it('cancels an activation, and is unloaded during another', async () => {
+    expect(await run(host('WaitsForTheVendor'))).toEqual(['Canceled', 'unloaded']);
+  });
+
   it('is unloaded during a wait and during a callback, and may end the process in a callback', async () => {
     const lines = await run(host('WaitsInTheQueue', 'StaysInItsCallback', 'Holds', 'ExitsInItsCallback'));
     expect(lines).toEqual(['unloaded', 'the callback returns', 'unloaded', 'holds from server', 'unloaded']);

@@ -70,6 +70,7 @@ const passed = { code: 0, lines: expect.arrayContaining(['passed']), stderr: '' 
 describe('C++', { timeout }, () => {
   const sources = [
     'clients/cpp/examples/hold.cpp',
+    'clients/cpp/tests/license_key.cpp',
     'clients/cpp/tests/on_a_triad.cpp',
     'clients/cpp/tests/without_servers.cpp',
   ];
@@ -137,7 +138,7 @@ describe('Fortran', { timeout }, () => {
     expect(await run([await compileFortran(source, inTemporary('openmp'), options)])).toEqual(passed);
   });
 
-  it.for(['lic.f90', 'hold.f90', 'tests/openmp.f90', 'tests/without_servers.f90'])(
+  it.for(['lic.f90', 'hold.f90', 'tests/license_key.f90', 'tests/openmp.f90', 'tests/without_servers.f90'])(
     '%s is formatted as findent does it',
     async (name, { skip }) => {
       skip(needs('findent') !== '', needs('findent'));

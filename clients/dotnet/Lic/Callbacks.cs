@@ -14,6 +14,8 @@ internal static unsafe class Callbacks
     private static readonly QueuedFunction Queued = ReportPosition;
     private static readonly ChangeFunction Change = ReportChange;
     private static readonly FeatureFunction Feature = AddFeature;
+    private static readonly ActivationFunction Activated = AddActivation;
+    private static readonly PostFunction Post = HttpPost.Run;
 
     private static readonly ConcurrentDictionary<nint, object> Targets = new();
     private static long lastContext;
@@ -27,13 +29,23 @@ internal static unsafe class Callbacks
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate void FeatureFunction(nint context, Native.Feature* feature);
 
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate void ActivationFunction(nint context, Native.Activation* activation);
+
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate int PostFunction(nint context, Native.Post* post);
+
     public static nint OnQueued { get; } = Marshal.GetFunctionPointerForDelegate(Queued);
 
     public static nint OnChange { get; } = Marshal.GetFunctionPointerForDelegate(Change);
 
     public static nint OnFeature { get; } = Marshal.GetFunctionPointerForDelegate(Feature);
 
-    /// <summary>Returns a context for a request, or for a list of features.</summary>
+    public static nint OnActivation { get; } = Marshal.GetFunctionPointerForDelegate(Activated);
+
+    public static nint OnPost { get; } = Marshal.GetFunctionPointerForDelegate(Post);
+
+    /// <summary>Returns a context for a request, or for a list of features or activations.</summary>
     public static nint Register(object target)
     {
         var context = (nint)Interlocked.Increment(ref lastContext);
@@ -62,6 +74,15 @@ internal static unsafe class Callbacks
             Native.TextAt(feature->Source) ?? "",
             Native.TextAt(feature->SourcePath),
             Native.TimeOf(feature->ExpiresAtMs))));
+
+    private static void AddActivation(nint context, Native.Activation* activation) =>
+        Invoke<List<Activation>>(context, activations => activations.Add(new(
+            Native.TextAt(activation->LicenseId) ?? "",
+            Native.TextAt(activation->Licensee) ?? "",
+            Native.TimeOf(activation->PaidUntilMs),
+            Native.TimeOf(activation->FileEndsAtMs),
+            activation->IsRunningOut != 0,
+            Native.TextAt(activation->Problem))));
 
     /// <summary>An exception that reached the C library would end the program.</summary>
     private static void Invoke<T>(nint context, Action<T> callback)

@@ -28,6 +28,8 @@ public sealed unsafe class LicenseClient : IDisposable
 
     private delegate int Function(Native.Request* requests, nint* seats, Native.Error* error);
 
+    private delegate int Cancellable(NativeCall call, CancellerHandle canceller, Native.Error* error);
+
     /// <summary>Takes seats, and blocks until they are granted or denied.</summary>
     public Seat Checkout(SeatRequest request, CancellationToken cancellation = default) =>
         Call([request], (native, seat, error) => Native.lic_checkout(handle, native, seat, error), cancellation)[0];
@@ -126,6 +128,56 @@ public sealed unsafe class LicenseClient : IDisposable
         return Native.TextAt((nint)path) ?? "";
     }
 
+    /// <summary>
+    /// Takes one of the key's places for this machine, and saves its license for the next checkout. It needs
+    /// <see cref="LicenseOptions.Activation"/>, and blocks for up to 30 s.
+    /// </summary>
+    public Activation Activate(string key, CancellationToken cancellation = default)
+    {
+        _ = key ?? throw new ArgumentNullException(nameof(key));
+        List<Activation> list = [];
+        int Run(NativeCall call, CancellerHandle canceller, Native.Error* error) =>
+            Native.lic_activate(handle, call.Text(key), canceller, Callbacks.OnActivation, call.ContextOf(list), error);
+        Call(Run, cancellation);
+        return list[0];
+    }
+
+    /// <summary>This machine's activations, by license id. It needs no network.</summary>
+    public IReadOnlyList<Activation> Activations()
+    {
+        List<Activation> list = [];
+        using var call = new NativeCall();
+        Native.Error error;
+        Native.Check(Native.lic_list_activations(handle, Callbacks.OnActivation, call.ContextOf(list), &error), &error);
+        return list;
+    }
+
+    /// <summary>Fetches a new license for each activation. The client also does that by itself.</summary>
+    public IReadOnlyList<Activation> Refresh(CancellationToken cancellation = default)
+    {
+        Call((_, canceller, error) => Native.lic_refresh(handle, canceller, error), cancellation);
+        return Activations();
+    }
+
+    /// <summary>Releases this machine's place, by default for every key, and removes its files.</summary>
+    public void Deactivate(string? licenseId = null, CancellationToken cancellation = default) => Call(
+        (call, canceller, error) => Native.lic_deactivate(handle, call.Text(licenseId), canceller, error),
+        cancellation);
+
+    /// <summary>
+    /// The text that a user without a network exchanges on the service's page. The license that comes back goes to
+    /// <see cref="Install(string)"/>.
+    /// </summary>
+    public string ActivationRequest(string key)
+    {
+        _ = key ?? throw new ArgumentNullException(nameof(key));
+        using var call = new NativeCall();
+        var text = stackalloc byte[Native.ActivationRequestSize];
+        Native.Error error;
+        Native.Check(Native.lic_activation_request(handle, call.Text(key), text, &error), &error);
+        return Native.TextAt((nint)text) ?? "";
+    }
+
     /// <summary>This machine's host id, which the vendor needs for a single seat.</summary>
     public static string HostId()
     {
@@ -149,6 +201,27 @@ public sealed unsafe class LicenseClient : IDisposable
     /// <summary>Calls a function that takes requests, and returns the seats that it has granted.</summary>
     private List<Seat> Call(SeatRequest[] requests, Function function, CancellationToken cancellation)
     {
+        List<Seat> result = [];
+        int Run(NativeCall call, CancellerHandle canceller, Native.Error* error)
+        {
+            var natives = Array.ConvertAll(requests, request => call.RequestOf(request, canceller));
+            var seats = new nint[requests.Length];
+            Seat SeatAt(nint seat, int at) => new(this, call.HandleOf(seat, natives[at]));
+            fixed (Native.Request* first = natives)
+            fixed (nint* granted = seats)
+            {
+                var status = function(first, granted, error);
+                result.AddRange(seats.Where(seat => seat != 0).Select(SeatAt));
+                return status;
+            }
+        }
+        Call(Run, cancellation);
+        return result;
+    }
+
+    /// <summary>Calls a function that the token, disposal and unloading cancel.</summary>
+    private void Call(Cancellable function, CancellationToken cancellation)
+    {
         if (isDisposed != 0)
         {
             throw new ObjectDisposedException(GetType().FullName);
@@ -158,15 +231,7 @@ public sealed unsafe class LicenseClient : IDisposable
         using var onClose = closing.Token.Register(() => Native.lic_cancel(canceller));
         using var onUnload = Unloading.Token.Register(() => Native.lic_cancel(canceller));
         using var call = new NativeCall();
-        var natives = Array.ConvertAll(requests, request => call.RequestOf(request, canceller));
-        var seats = new nint[requests.Length];
         Native.Error error;
-        fixed (Native.Request* first = natives)
-        fixed (nint* granted = seats)
-        {
-            Native.Check(function(first, granted, &error), &error, cancellation);
-        }
-        Seat SeatAt(nint seat, int at) => new(this, call.HandleOf(seat, natives[at]));
-        return [.. seats.Where(seat => seat != 0).Select(SeatAt)];
+        Native.Check(function(call, canceller, &error), &error, cancellation);
     }
 }

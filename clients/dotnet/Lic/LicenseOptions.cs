@@ -53,6 +53,12 @@ public sealed record LicenseOptions(string Vendor, string VendorKeys)
     /// <summary>An HTTP proxy: <c>http://[user:password@]host:port</c>.</summary>
     public string? Proxy { get; init; }
 
+    /// <summary>
+    /// The URL of the vendor's service for license keys. It implies <see cref="LocalLicenses"/>. Without it, the client
+    /// never contacts the vendor.
+    /// </summary>
+    public string? Activation { get; init; }
+
     /// <summary>The vendor's name. The key of a booking is a secret, which must not reach a log.</summary>
     public override string ToString() => Vendor;
 }

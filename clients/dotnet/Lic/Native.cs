@@ -32,7 +32,21 @@ internal static unsafe class Native
         public nint Size, Vendor, VendorKeys, Servers, User, Host, Project, Product, Booking;
         public nint RevokedLicenses, RevokedServerKeys;
         public int TimeoutMs, Offline, LocalLicenses, Retake;
-        public nint Trial, LicenseStore, Proxy;
+        public nint Trial, LicenseStore, Proxy, Activation, Post;
+    }
+
+    [StructLayout(LayoutKind.Sequential)]
+    internal struct Post
+    {
+        public nint Size, Url, Body, Proxy;
+    }
+
+    [StructLayout(LayoutKind.Sequential)]
+    internal struct Activation
+    {
+        public nint Size, LicenseId, Licensee, Problem;
+        public long PaidUntilMs, FileEndsAtMs;
+        public int IsRunningOut;
     }
 
     [StructLayout(LayoutKind.Sequential)]
@@ -45,6 +59,8 @@ internal static unsafe class Native
     internal const int HostIdSize = 256;
 
     internal const int PathSize = 4096;
+
+    internal const int ActivationRequestSize = 4096;
 
     internal struct Request
     {
@@ -108,6 +124,31 @@ internal static unsafe class Native
 
     [DllImport(Library)]
     internal static extern void lic_seat_active(SeatHandle seat);
+
+    [DllImport(Library)]
+    internal static extern int lic_activate(
+        ClientHandle client, nint key, CancellerHandle canceller, nint onActivation, nint context, Error* error);
+
+    [DllImport(Library)]
+    internal static extern int lic_list_activations(ClientHandle client, nint onActivation, nint context, Error* error);
+
+    [DllImport(Library)]
+    internal static extern int lic_refresh(ClientHandle client, CancellerHandle canceller, Error* error);
+
+    [DllImport(Library)]
+    internal static extern int lic_deactivate(ClientHandle client, nint id, CancellerHandle canceller, Error* error);
+
+    [DllImport(Library)]
+    internal static extern int lic_activation_request(ClientHandle client, nint key, byte* text, Error* error);
+
+    [DllImport(Library)]
+    internal static extern int lic_post_receive(Post* post, byte* bytes, nint length);
+
+    [DllImport(Library)]
+    internal static extern void lic_post_fail(Post* post, byte* cause);
+
+    [DllImport(Library)]
+    internal static extern int lic_post_is_cancelled(Post* post);
 
     // The following take a pointer: they are called only while the seat can't be checked in.
 

@@ -30,6 +30,8 @@ internal sealed unsafe class NativeCall : IDisposable
         Trial = Text(options.Trial),
         LicenseStore = Text(options.LicenseStore),
         Proxy = Text(options.Proxy),
+        Activation = Text(options.Activation),
+        Post = options.Activation is null ? 0 : Callbacks.OnPost,
     };
 
     public Native.Request RequestOf(SeatRequest request, CancellerHandle canceller)

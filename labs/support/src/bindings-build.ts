@@ -82,7 +82,7 @@ export const dotnet = [
 ] as const;
 
 /** Builds the .NET projects, with their analyzers. Resolves to the command line of one of the programs. */
-export async function dotnetProgram(name: 'Hold' | 'Tests'): Promise<readonly string[]> {
+export async function dotnetProgram(name: 'Hold' | 'LicenseKey' | 'Tests'): Promise<readonly string[]> {
   const built = await builtOnce('dotnet', ['clients/dotnet'], (directory) => {
     const options = ['-c', 'Release', '-warnaserror', '-m:1', '--disable-build-servers', '--artifacts-path', directory];
     return outputOf([...dotnet, 'build', ...options], inRepository('clients/dotnet'));

@@ -1,4 +1,6 @@
 // Plug-ins that dispose of nothing. Each prints `revoke ID` when it needs a grant to be revoked.
+using System.Net;
+using System.Net.Sockets;
 using Lic;
 
 internal abstract class PlugIn
@@ -71,6 +73,27 @@ internal sealed class StaysInItsCallback : PlugIn
         called.Wait();
         GC.KeepAlive(seat);
     }
+}
+
+internal sealed class WaitsForTheVendor
+{
+    public WaitsForTheVendor()
+    {
+        var service = new TcpListener(IPAddress.Loopback, 0);
+        service.Start();
+        var options = new LicenseOptions("acme", Environment.GetEnvironmentVariable("LIC_VENDOR_KEY")!);
+        var client = new LicenseClient(options with { Activation = $"http://{service.LocalEndpoint}" });
+        using var cancellation = new CancellationTokenSource();
+        var cancelled = Task.Run(() => client.Activate("KEY", cancellation.Token), cancellation.Token);
+        using var first = service.AcceptTcpClient();
+        cancellation.Cancel();
+        Task.WaitAny(cancelled);
+        Console.WriteLine(cancelled.Status);
+        Task.Run(() => client.Activate("KEY"));
+        Unanswered = service.AcceptTcpClient();
+    }
+
+    public static TcpClient? Unanswered { get; private set; }
 }
 
 internal sealed class ExitsInItsCallback : PlugIn

@@ -1,0 +1,173 @@
+// Products in C++, Fortran and C# with the real service, and the HTTP clients that they post with: libcurl and that of
+// .NET. The conformance suite has the rules of the C library below them.
+
+import { once } from 'node:events';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { sha256Hex, signLicense } from '@lic/core';
+import { compileCpp, compileFortran, dotnetProgram, missingFor } from '@lic/support/bindings-build';
+import { needs } from '@lic/support/built-once';
+import { cSources } from '@lic/support/c-build';
+import { spawnSync } from '@lic/support/children';
+import { inRepository } from '@lic/support/repository';
+import { outputOf, sh } from '@lic/support/shell';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ServedOffice, vendorKey } from '../office-service/served-office.ts';
+import { NetworkNamespace } from '../slurm/network-namespace.ts';
+import { titled } from './builds.ts';
+
+const timeout = 600_000;
+const missing =
+  missingFor.cpp() ||
+  missingFor.fortran() ||
+  missingFor.dotnet() ||
+  needs('curl-config', 'tinyproxy', 'openssl', 'ip') ||
+  (spawnSync('unshare', ['--net', '--mount', 'true']).status === 0 ? '' : 'needs namespaces');
+
+const feature = { name: 'one', version: '1' };
+const trial = await signLicense({
+  terms: { vendor: 'acme', licensee: 'Trial', servers: [], features: [{ ...feature, count: 1, days: 30 }] },
+  id: 'TRIAL',
+  issuedAt: '2020-01-01T00:00:00Z',
+  privateKeyPem: vendorKey.privateKeyPem,
+});
+
+/** The first part of the path selects what goes wrong. */
+const faulty = createServer(({ url = '' }, response) => {
+  if (url.startsWith('/redirect')) response.writeHead(307, { location: '/huge' }).end();
+  else if (url.startsWith('/huge')) response.writeHead(200).end(' '.repeat(4 * 2 ** 20 + 1));
+  else {
+    const timer = setInterval(() => response.write(' '), 100);
+    response.on('close', () => clearInterval(timer));
+  }
+});
+
+let served: ServedOffice;
+let network: NetworkNamespace;
+const at = (...names: string[]): string => served.folder.at(...names);
+const faultyPort = (): number => (faulty.address() as AddressInfo).port;
+const serviceAt = (host: string): string => served.url.replace('127.0.0.1', host);
+const withCurl = (): readonly string[] => [at('curl_post.o'), '-lcurl'];
+const unavailable = (cause: string) => expect.stringMatching(new RegExp(`^ACTIVATION_UNAVAILABLE: .*(${cause})`, 'i'));
+
+async function setUp(): Promise<void> {
+  served = await ServedOffice.make();
+  await served.writeCatalog({ products: { studio: { features: [feature] } } });
+  const request = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30';
+  await sh(
+    `for ca in ours other; do mkdir $ca; ${request} -keyout $ca.key -out $ca/ca-certificates.crt -subj /CN=$ca; done
+     ${request} -keyout key.pem -out cert.pem -subj /CN=service -CA ours/ca-certificates.crt -CAkey ours.key \\
+       -addext subjectAltName=DNS:localhost,DNS:vendor.test -addext basicConstraints=CA:false
+     cc -c '-I${cSources}/include' '${cSources}/examples/curl_post.c'`,
+    at(),
+  );
+  await served.start('--tls-cert', at('cert.pem'), '--tls-key', at('key.pem'));
+  await once(faulty.listen(0, '127.0.0.1'), 'listening');
+  // Only the proxy knows the name vendor.test.
+  writeFileSync(at('hosts'), '127.0.0.1 vendor.test\n');
+  writeFileSync(at('proxy.conf'), 'Port 3128\nListen 127.0.0.1\nBasicAuth ann secret\n');
+  const proxy = `mount --bind '${at('hosts')}' /etc/hosts; tinyproxy -d -c '${at('proxy.conf')}' &
+    until [ $(ss -Hltn | wc -l) = 3 ]; do sleep 0.05; done`;
+  network = await NetworkNamespace.start(served.folder, [Number(new URL(served.url).port), faultyPort()], proxy);
+}
+
+interface Run {
+  /** The name of a machine, which has its own host id, home and trust store. */
+  readonly machine: string;
+  readonly key: string;
+  readonly url?: string;
+  readonly proxy?: string;
+  readonly trusts?: 'ours' | 'other';
+}
+
+async function run(product: readonly string[], steps: string, options: Run): Promise<readonly string[]> {
+  const { machine, key, url = serviceAt('localhost'), proxy = '', trusts = 'ours' } = options;
+  mkdirSync(at(machine), { recursive: true });
+  writeFileSync(at(machine, 'machine-id'), sha256Hex(machine).slice(0, 32));
+  const script = `export HOME="$PWD" XDG_CONFIG_HOME="$PWD" XDG_STATE_HOME="$PWD" LC_ALL=C.UTF-8
+    export SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt https_proxy=http://127.0.0.1:1 no_proxy=vendor.test
+    mount --bind machine-id /etc/machine-id; mount --bind ../${trusts} /etc/ssl/certs
+    for path in /sys/class /sys/block /var/lib; do mount -t tmpfs none $path; done; exec "$@"`;
+  const command = [...product, vendorKey.publicKey, trial, url, proxy, key, ...steps.split(' ')];
+  const inMachine = [...network.enter, 'unshare', '--mount', 'sh', '-ec', script, 'sh'];
+  return (await outputOf([...inMachine, ...command], at(machine))).trimEnd().split('\n');
+}
+
+describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout }, () => {
+  const products = new Map<string, readonly string[]>();
+  const runIn = (language: string, steps: string, options: Run) => run(products.get(language) ?? [], steps, options);
+
+  beforeAll(async () => {
+    await setUp();
+    const cpp = inRepository('clients/cpp/tests/license_key.cpp');
+    const fortran = inRepository('clients/fortran/tests/license_key.f90');
+    products.set('cpp', [await compileCpp(cpp, at('cpp'), withCurl())]);
+    products.set('fortran', [await compileFortran(fortran, at('fortran'), withCurl())]);
+    products.set('dotnet', await dotnetProgram('LicenseKey'));
+  }, timeout);
+
+  afterAll(async () => {
+    faulty.close().closeAllConnections();
+    await network?.[Symbol.asyncDispose]();
+    await served?.[Symbol.asyncDispose]();
+  });
+
+  it.for(['cpp', 'fortran', 'dotnet'])('%s goes from its trial to a key, a refresh and a move', async (language) => {
+    const key = await served.sell(language, { licensee: 'Änn', machines: 1 });
+    const on = (name: string, steps: string) => runIn(language, steps, { machine: `${language}-${name}`, key });
+    const activated = expect.stringMatching(/^Änn short \S+ \(\)$/);
+    const first = await on('old', 'checkout activate checkout refresh');
+    expect(first).toEqual(['trial', activated, 'file', first[1]]);
+    const [refusal, request = ''] = await on('new', 'activate request');
+    expect(refusal).toMatch(/^NO_PLACES: /);
+    expect(JSON.parse(request)).toMatchObject({ licActivation: 1, vendor: 'acme', key });
+    expect(await on('old', 'deactivate checkout')).toEqual(['released', 'trial']);
+    expect(await on('new', 'activate checkout')).toEqual([activated, 'file']);
+    const untrusted = { machine: `${language}-new`, key, trusts: 'other' } as const;
+    expect(await runIn(language, 'refresh list checkout', untrusted)).toEqual([
+      unavailable('certificate'),
+      expect.stringContaining('(ACTIVATION_UNAVAILABLE)'),
+      'file',
+    ]);
+  });
+
+  // Fortran posts with the same function as C++.
+  describe.concurrent.for(['cpp', 'dotnet'])('the HTTP client of %s', (language) => {
+    it('uses the proxy with its password, except on loopback', async () => {
+      const machine = `${language}-proxy`;
+      const key = await served.sell(machine);
+      const through = async (password: string, host: string) => {
+        const proxy = `http://ann:${password}@127.0.0.1:3128`;
+        return (await runIn(language, 'activate', { machine, key, proxy, url: serviceAt(host) })).join();
+      };
+      const refusal = await through('hunter2', 'vendor.test');
+      expect(refusal).toEqual(unavailable('\\b40[17]\\b'));
+      expect(refusal).not.toContain('hunter2');
+      expect(await through('s%65cret', 'vendor.test')).toContain(' short ');
+      expect(await through('hunter2', 'localhost')).toContain(' short ');
+    });
+
+    it("refuses another name's certificate, a redirect and a huge answer", async () => {
+      const ask = (url: string) => runIn(language, 'activate', { machine: `${language}-faults`, key: 'KEY', url });
+      expect(await ask(serviceAt('127.0.0.1'))).toEqual([unavailable('certificate.*name')]);
+      expect(await ask(`http://127.0.0.1:${faultyPort()}/redirect`)).toEqual([unavailable('status 307')]);
+      expect(await ask(`http://127.0.0.1:${faultyPort()}/huge`)).toEqual([unavailable('4 MiB|4194304')]);
+    });
+
+    it('works on, and exits, while the answer to an urgent refresh drips', async () => {
+      const machine = `${language}-drip`;
+      const key = await served.sell(machine);
+      await runIn(language, 'activate', { machine, key });
+      const names = () => readdirSync(at(machine, 'acme/licenses'));
+      const record = at(machine, 'acme/licenses', names().find((name) => name.endsWith('.json')) ?? '');
+      writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), urgentAtMs: 1 }));
+      const dripping = { machine, key, url: `http://127.0.0.1:${faultyPort()}/drip` };
+      const isRunningOut = expect.stringMatching(/ other \S+ \(\)$/);
+      expect(await runIn(language, 'checkout list', dripping)).toEqual(['file', isRunningOut]);
+      expect(names()).toContainEqual(expect.stringMatching(/\.paused$/));
+      if (process.env.LIC_LONG === '1')
+        expect(await runIn(language, 'refresh', dripping)).toEqual([unavailable('30 s|timed out')]);
+    });
+  });
+});

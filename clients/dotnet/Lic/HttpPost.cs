@@ -1,0 +1,82 @@
+using System.Net;
+#if !NET
+using System.Net.Http;
+#endif
+using System.Text;
+
+namespace Lic;
+
+/// <summary>The posting function of lic.h. The C library gives it a thread, and enforces the time limit.</summary>
+internal static unsafe class HttpPost
+{
+    private const int AnswerBytesMax = 4 * 1024 * 1024;
+
+    /// <summary>How soon a cancellation is noticed.</summary>
+    private const int PollMs = 20;
+
+    /// <summary>Returns the HTTP status, or 0. An exception that reached the C library would end the program.</summary>
+    public static int Run(nint _, Native.Post* post)
+    {
+        Unloading.EnterCallback();
+        try
+        {
+            return Send(post);
+        }
+        catch (Exception exception)
+        {
+            fixed (byte* cause = Encoding.UTF8.GetBytes(exception.GetBaseException().Message + '\0'))
+            {
+                Native.lic_post_fail(post, cause);
+            }
+            return 0;
+        }
+        finally
+        {
+            Unloading.LeaveCallback();
+        }
+    }
+
+    private static int Send(Native.Post* post)
+    {
+        using var handler = new HttpClientHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = false };
+        if (Native.TextAt(post->Proxy) is { Length: > 0 } proxy)
+        {
+            handler.UseProxy = true;
+            handler.Proxy = ProxyOf(proxy);
+        }
+        // Disposing of the client cancels its request.
+        using var http = new HttpClient(handler) { MaxResponseContentBufferSize = AnswerBytesMax };
+        http.DefaultRequestHeaders.ExpectContinue = false;
+        using var body = new StringContent(Native.TextAt(post->Body) ?? "", Encoding.UTF8, "application/json");
+        var pending = http.PostAsync(Native.TextAt(post->Url), body);
+        while (Task.WaitAny([pending], PollMs) < 0)
+        {
+            if (Native.lic_post_is_cancelled(post) != 0)
+            {
+                return 0;
+            }
+        }
+        using var response = pending.GetAwaiter().GetResult();
+        var answer = response.Content.ReadAsByteArrayAsync().GetAwaiter().GetResult();
+        fixed (byte* bytes = answer)
+        {
+            return Native.lic_post_receive(post, bytes, answer.Length) == 0 ? 0 : (int)response.StatusCode;
+        }
+    }
+
+    /// <summary>The address has no credentials, since the messages of exceptions repeat it.</summary>
+    private static WebProxy ProxyOf(string url)
+    {
+        const string scheme = "http://";
+        var at = url.LastIndexOf('@');
+        if (at < 0)
+        {
+            return new(url);
+        }
+        var parts = url.Remove(at).Remove(0, scheme.Length).Split([':'], 2).Select(Uri.UnescapeDataString).ToList();
+        return new(scheme + url.Remove(0, at + 1))
+        {
+            Credentials = new NetworkCredential(parts[0], parts.ElementAtOrDefault(1)),
+        };
+    }
+}
