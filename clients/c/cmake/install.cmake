@@ -6,6 +6,7 @@ set(package_directory "${CMAKE_INSTALL_LIBDIR}/cmake/lic")
 install(TARGETS ${libraries} EXPORT lic-targets)
 install(DIRECTORY include/ TYPE INCLUDE)
 install(FILES CHANGELOG.md LICENSE README.md TYPE DOC)
+install(DIRECTORY examples TYPE DOC)
 install(EXPORT lic-targets NAMESPACE lic:: DESTINATION "${package_directory}")
 
 configure_file(cmake/lic-config.cmake.in lic-config.cmake @ONLY)

@@ -52,6 +52,8 @@ endif()
 
 if(CMAKE_SYSTEM_NAME STREQUAL "Linux")
   add_test_program(allocations allocations/main_posix.c)
+  add_test_program(activation-allocations allocations/activation_posix.c)
+  target_link_options(activation-allocations PRIVATE LINKER:--wrap=calloc LINKER:--wrap=realloc)
 endif()
 
 if(LIC_BUILD_FUZZERS)

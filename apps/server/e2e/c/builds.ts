@@ -14,7 +14,8 @@ export const missingForWindows = (): string =>
   (existsSync(windowsOpenssl) ? '' : "needs conda-forge's openssl for win-64");
 
 /** With AddressSanitizer, UndefinedBehaviorSanitizer and libFuzzer. */
-export const sanitizedBuild = (): Promise<string> => builtC('fuzz', ['unit', 'scenarios', 'api', 'fuzz']);
+export const sanitizedBuild = (): Promise<string> =>
+  builtC('fuzz', ['unit', 'scenarios', 'api', 'fuzz', 'activation-allocations']);
 
 /** With ThreadSanitizer. */
 export const threadsBuild = (): Promise<string> => builtC('threads', ['api']);

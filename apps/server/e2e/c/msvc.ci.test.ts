@@ -50,7 +50,7 @@ it("the C client's sources have no names of gcc or POSIX that MSVC lacks", () =>
 it("the C client's portable sources are ISO C11 without variable-length arrays", { timeout: 300_000 }, async ({
   skip,
 }) => {
-  skip(missingForC('clang') !== '', missingForC('clang'));
+  skip(missingForC('clang', 'curl-config') !== '', missingForC('clang', 'curl-config'));
   const portable = files.filter(
     (path) => /(?<!windows)\.c$/.test(path) && !readFileSync(join(cSources, path), 'utf8').includes('_WIN32'),
   );

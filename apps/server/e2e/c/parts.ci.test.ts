@@ -9,6 +9,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { germanLocale, missingLocales, sanitizedBuild, titled } from './builds.ts';
+import { trial } from './licenses.ts';
 import { publicFunctions } from './released.ts';
 import { signatureCases } from './signatures.ts';
 
@@ -25,6 +26,11 @@ const grant = (feature: string, checkoutSeq: number) => ({
   ...{ id: `g${checkoutSeq}`, feature, version: '1', count: 1 },
   ...{ leaseMs: 60_000, state: 'active', checkoutSeq },
 });
+
+const record = {
+  ...{ license: '{}', licenseId: 'A-1', keyId: 'k', hostId: 'h', licensee: 'Ann', token: 't' },
+  ...{ issuedAtMs: 1, refreshAtMs: 2, urgentAtMs: 3, fileEndsAtMs: 4e12, paidUntilMs: 5e15 },
+};
 
 /** Letters are actions of the product or the network: see clients/c/tests/fuzz/fuzz.c. */
 const sessions = [
@@ -59,6 +65,8 @@ function seeds(): readonly string[] {
     ...['mDear {name},\r\n{\u00a0"a":{"b":"}\\""}}\n{"c":"d\ne"} Regards', 'm{\0"\0a\0"\0:\0[\0]\0}\0'],
     'h0123abcd\n{9A6C2D3E-1B5F}\n00:1b:21:0a:0b:0c\nt10.ATA  S1234567\n00-1B-21-0A-0B-0D',
     ...['phttp://ann:p%40ss@[::1]:3128/', 'pHTTP/1.1 407 Who?\r\nVia: a\r\n\r\n'],
+    ...['khttp://127.0.0.1:80/a/', 'khttps://[::1]', 'k{"error":{"code":"NO_PLACES","message":"a\\nb"}}'],
+    `k${JSON.stringify(record)}`,
     ...sessions.map((steps) => `s${steps.map(lineOf).join('\n')}`),
   ];
 }
@@ -98,6 +106,13 @@ describe.skipIf(missingClang !== '')(
       expect(await outputOf([join(programs, 'scenarios'), file, '3'], directory.path)).toBe('');
     });
 
+    it('a failed allocation leaks nothing, and loses no activation', { timeout: 600_000 }, async () => {
+      await using home = await TemporaryDirectory.make();
+      const env = [`XDG_CONFIG_HOME=${home.path}`, `LIC_TRIAL=${trial.path}`, `LIC_VENDOR_KEY=${trial.vendorKey}`];
+      const step = process.env.LIC_LONG === '1' ? '1' : '7';
+      expect(await outputOf(['env', ...env, join(programs, 'activation-allocations'), step])).toBe('');
+    });
+
     it('the C client verifies signatures by the strict rules', async () => {
       await using directory = await TemporaryDirectory.make();
       writeFileSync(directory.at('cases'), signatureCases());
@@ -126,7 +141,7 @@ describe.skipIf(missingClang !== '')(
   },
 );
 
-const missingLinters = missingForC('clang-format', 'clang-tidy');
+const missingLinters = missingForC('clang-format', 'clang-tidy', 'curl-config');
 
 describe.skipIf(missingLinters !== '')(titled('the sources of the C client', missingLinters), () => {
   const files = async (...patterns: readonly string[]) =>

@@ -259,7 +259,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       expect(await run(command, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
     });
 
-    it.for(['system', 'trial', 'sources'])('passes its tests without servers: %s', async (group) => {
+    it.for(['system', 'trial', 'sources', 'activation'])('passes its tests without servers: %s', async (group) => {
       await using home = await TemporaryDirectory.make();
       const command = `cd '${home.path}'; setarch --addr-no-randomize '${program}' ${group}`;
       expect(await run(command, { ...asTrial, XDG_CONFIG_HOME: home.path })).toBe('');
@@ -311,7 +311,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       return wine.run(join(build, 'tests/api.exe'), group).finally(() => Object.assign(wine.env, before));
     }
 
-    it.for(['system', 'trial', 'sources'])('passes its tests without servers: %s', async (group) => {
+    it.for(['system', 'trial', 'activation', 'sources'])('passes its tests without servers: %s', async (group) => {
       expect(await runWith(group, { ...asTrial, LIC_TRIAL: windowsPath(trial.path) })).toEqual({ code: 0, output: '' });
     });
 

@@ -44,8 +44,9 @@ void test_system(void);
 /** LIC_TRIAL names tests/trial.lic, and the setting is empty. */
 void test_trial(void);
 
-/** The same. It writes into the user's configuration directory, which has to be a temporary one. */
+/** The same. They write into the user's configuration directory, which has to be a temporary one. */
 void test_sources(void);
+void test_activation(void);
 
 /** The setting names a license for one seat of `one`. Prints its path. The store is in its default place. */
 void test_single_seat(void);

@@ -43,8 +43,9 @@ int main(int argc, char **argv) {
     const char *name;
     void (*test)(void);
   } groups[] = {
-      {"threads", test_threads}, {"borrows", test_borrows},         {"system", test_system},
-      {"trial", test_trial},     {"single-seat", test_single_seat}, {"sources", test_sources},
+      {"threads", test_threads},       {"borrows", test_borrows},         {"system", test_system},
+      {"trial", test_trial},           {"single-seat", test_single_seat}, {"sources", test_sources},
+      {"activation", test_activation},
   };
   for (size_t i = 0; argc == 2 && i < sizeof groups / sizeof *groups; i++) {
     if (!text_equal(groups[i].name, argv[1])) continue;

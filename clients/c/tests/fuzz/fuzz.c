@@ -124,9 +124,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
   static const struct {
     char letter;
     void (*fuzz)(const struct buffer *);
-  } targets[] = {{'j', fuzz_json},    {'a', fuzz_texts},   {'w', fuzz_signed},      {'t', fuzz_terms},
-                 {'f', fuzz_frames},  {'s', fuzz_session}, {'c', fuzz_setting},     {'l', fuzz_store},
-                 {'h', fuzz_host_id}, {'p', fuzz_proxy},   {'m', fuzz_license_text}};
+  } targets[] = {{'j', fuzz_json},    {'a', fuzz_texts},   {'w', fuzz_signed},       {'t', fuzz_terms},
+                 {'f', fuzz_frames},  {'s', fuzz_session}, {'c', fuzz_setting},      {'l', fuzz_store},
+                 {'h', fuzz_host_id}, {'p', fuzz_proxy},   {'m', fuzz_license_text}, {'k', fuzz_activation}};
   CHECK(crypto_start());
   for (size_t i = 0; size > 0 && i < sizeof targets / sizeof *targets; i++) {
     if (data[0] != (uint8_t)targets[i].letter) continue;

@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "activation/record.h"
+#include "activation/service.h"
 #include "check.h"
 #include "license/crypto.h"
 #include "license/host_id.h"
@@ -128,4 +130,21 @@ void fuzz_proxy(const struct buffer *input) {
   if (!proxy_parse(&proxy, input->bytes, &error)) return;
   CHECK((proxy.address.port == 0) == (input->bytes[0] == '\0'));
   CHECK(text_consists_of(proxy.credentials, LETTERS DIGITS "+/=") && strlen(proxy.credentials) % 4 == 0);
+}
+
+void fuzz_activation(const struct buffer *input) {
+  lic_error error;
+  bool is_loopback = false;
+  if (service_check_url(input->bytes, &is_loopback, &error)) CHECK(is_loopback || text_lower(input->bytes[4]) == 's');
+  service_read_refusal("https://vendor.example", 400, input, &error);
+  CHECK(error.status == LIC_DENIED || text_equal(error.code, "ACTIVATION_UNAVAILABLE"));
+  CHECK(strpbrk(error.message, "\r\n\x1b") == NULL);
+  struct record *record = record_parse(input);
+  if (record == NULL) return;
+  CHECK_FOR(record->stem, text_consists_of(record->stem, LETTERS DIGITS "._-") && strstr(record->stem, record->id));
+  record->is_usable = true;
+  CHECK(record_stage(record, LONG_AGO_MS) == RECORD_FRESH && record_stage(record, NEVER_MS) == RECORD_SPENT);
+  records_add(&record, record_parse(input));
+  CHECK(record->is_usable && record->next == NULL);
+  records_free(record);
 }

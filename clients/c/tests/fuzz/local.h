@@ -19,4 +19,7 @@ void fuzz_host_id(const struct buffer *input);
 /** A URL, which can't add a line to the request, or an answer. */
 void fuzz_proxy(const struct buffer *input);
 
+/** The service's URL, its refusal, or a record, whose files can't lie outside their directory. */
+void fuzz_activation(const struct buffer *input);
+
 #endif
