@@ -125,7 +125,9 @@ class _Stream(io.RawIOBase):
     def secure(self, host: str) -> None:
         with self._guard.lock:
             self._check()
-            context = ssl.create_default_context()
+            # Python's default context would also write the session's secrets into SSLKEYLOGFILE.
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.load_default_certs()
             context.minimum_version = ssl.TLSVersion.TLSv1_2
             self._socket = tls = context.wrap_socket(self._socket, server_hostname=host, do_handshake_on_connect=False)
             self._guard.sockets.add(self.sockets.enter_context(tls))
