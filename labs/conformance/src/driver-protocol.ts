@@ -78,7 +78,12 @@ export type Command = z.infer<typeof commandSchema>;
 /** The fields of the command with this name. */
 export type Fields<Name extends Command['do']> = Omit<Extract<Command, { do: Name }>, 'do'>;
 
-const optional = <Value>(schema: z.ZodType<Value>) => schema.nullish().transform((value) => value ?? undefined);
+/** A field that is absent and one that is null both become undefined, so that the answers of two drivers compare equal. */
+const optional = <Value>(schema: z.ZodType<Value>) =>
+  schema
+    .nullable()
+    .default(null)
+    .transform((value) => value ?? undefined);
 
 const seatSchema = z.object({
   feature: z.string(),
