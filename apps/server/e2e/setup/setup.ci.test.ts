@@ -82,6 +82,8 @@ it('registers nothing while a port is taken, and keeps the wait after a wiped di
     expect(await status()).toMatchObject({ open });
     expect(server.lines.join().includes('73 s')).toBe(!open);
   }
+  for (const name of ['setup.json', 'license.lic']) await rm(site.at('one', name));
+  expect(await runLic(single(key))).toMatchObject(failure(2, 'Repair or remove it'));
 });
 
 it('keeps the wait for a license that supersedes another', async () => {
@@ -126,17 +128,19 @@ it('lets a server from a file pull, and leaves a loss to the administrator', asy
   expect(existsSync(site.at('one/admin.secret'))).toBe(false);
   await sales.key('example', { replace: true });
   await vendor.run('issue', 'example', '--reduce', 'studio=5', '--yes');
-  expect(await pull()).toMatchObject(failure(2, '20 instead of 25'));
+  const held = await pull();
+  expect(held).toMatchObject(failure(2, '20 seats instead of 25'));
   const pulled = site.at('one/data/pulled.lic');
   await server.stop('SIGTERM');
   await using _restarted = new LicProcess('serve', '-c', config);
   await until('the notice', async () => (await ask('status')).stdout.includes('pulled from the vendor'));
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 
-  await ask('license', 'add', pulled, '--yes', '--token-file', site.at('one/data/admin.token'));
+  const [, advised = ''] = /Preview it with: .*?(license add .*) --dry-run/.exec(held.stderr) ?? [];
+  expect(await runLic([...advised.split(' '), '--yes'])).toMatchObject({ code: 0 });
   expect(await pull()).toMatchObject({ code: 0, stdout: expect.stringContaining('up to date') });
   expect(existsSync(pulled)).toBe(false);
   await vendor.run('issue', 'example', '--cancel', '--yes');
-  expect(await pull()).toMatchObject(failure(2, 'saved, but not loaded'));
+  expect(await pull()).toMatchObject(failure(1, 'SALE_ENDED'));
   expect(await status()).toMatchObject({ pools: [{ count: 20 }] });
 });

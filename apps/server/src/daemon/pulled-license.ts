@@ -3,7 +3,6 @@ import { addLicenses, type License, parseLicense, splitLicenses } from '@lic/cor
 import type { Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { readOwnFile } from '../files/read-own-file.ts';
-import { quoted } from '../system/shell-words.ts';
 
 const pollMs = 10_000;
 
@@ -14,9 +13,8 @@ export const pulledPath = (data: string): string => join(data, 'pulled.lic');
 export function changeBy(pulled: string, inForce: string, nowMs: number) {
   const licensesIn = (text: string): License[] => splitLicenses(text).map((one) => parseLicense(one));
   const before = licensesIn(inForce);
-  const { licenses, added, dropped } = addLicenses(before, licensesIn(pulled), nowMs);
-  const takesAway = dropped.some(({ license, reason }) => reason !== 'ended' && before.includes(license));
-  return added.length > 0 || takesAway ? { before, after: licenses } : undefined;
+  const { licenses, added } = addLicenses(before, licensesIn(pulled), nowMs);
+  return added.length > 0 ? { before, after: licenses } : undefined;
 }
 
 /** Tells the administrators about a pulled file that waits for them, since nobody reads the output of a timer. */
@@ -30,7 +28,7 @@ export class PulledLicense {
       .then(async (pulled) => changeBy(pulled, await readLicense(), runtime.now()))
       .catch(() => undefined);
     const text = 'A license that was pulled from the vendor needs an administrator.';
-    const advice = `Preview it with \`lic license add ${quoted(path)} --dry-run\`, and then load it.`;
+    const advice = `The file is ${path}. On that server, \`lic license pull\` says why, and how to load it.`;
     this.notices = change === undefined ? [] : [notice('LICENSE_NOT_LOADED', text, { about: 'pulled', advice })];
     runtime.setTimer(pollMs, () => void this.watch(runtime, data, readLicense), { keepAlive: false });
   }

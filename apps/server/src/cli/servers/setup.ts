@@ -14,6 +14,7 @@ import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
+import { resolveProxy } from '../../remote/server-list.ts';
 import { configureServer } from '../../site/by-key/configure-server.ts';
 import { finishSetup } from '../../site/by-key/finish-setup.ts';
 import { firstConfigIn, localServers, type SetupRecord, writeRecord } from '../../site/by-key/local-site.ts';
@@ -43,6 +44,7 @@ interface Configured {
 export async function setup(url: string, typedKey: string, options: SetupOptions): Promise<number> {
   enlargeThreadPool();
   checkedVendorUrl(url);
+  if (options.proxy !== undefined) resolveProxy(options);
   const key = parseLicenseKey(typedKey);
   const first = firstConfigIn(options.dir);
   const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
@@ -88,6 +90,10 @@ async function configure(
   };
   const known = task.site.find(({ record }) => record?.keyHash === keyHash);
   if (known?.record !== undefined) return remember(known.path, { ...known.record, isFirst: false });
+  // It might be this vendor's server, which must not get a second one beside it.
+  const broken = task.site.find(({ servers }) => servers.length === 0)?.path;
+  if (broken !== undefined)
+    throw usageError(`${broken} or its license can't be used, and lic serve --check says why. Repair or remove it.`);
   const issued = answer ?? (task.offline === true ? undefined : await obtainLicense(task).catch(reportOutage));
   return issued === undefined ? offlineRequest(task) : remember(await configureServer(task, issued), issued);
 }
@@ -107,6 +113,7 @@ async function readAnswer(path: string): Promise<Issued> {
 async function writeRequest(request: ServerBody<'register'>, url: string): Promise<number> {
   const path = resolve(`lic-request-${request.rank}.json`);
   await asOwner(path, () => replaceFile(path, `${JSON.stringify(request, null, 2)}\n`, 0o600));
+  print(plain(`This machine is number ${request.rank} of: ${request.servers.join(', ')}`));
   print(plain(`Wrote ${path}, which contains your key. Enter the request of each server at ${url}`));
   print('The last one returns lic-answer.json. Then repeat this command on each server with --answer lic-answer.json');
   return 1;

@@ -1,6 +1,5 @@
 import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { type License, verifyLicenses } from '@lic/core';
 import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
@@ -11,11 +10,9 @@ import { Questions } from '../setup/questions.ts';
 import { checkAndWrite, type ServerFiles } from '../setup/write-server.ts';
 import { isTriadOf } from '../vendors/choose-addresses.ts';
 import { draftVendor } from '../vendors/draft-vendor.ts';
+import { vendorKeyPath } from './local-site.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
 import { addressed } from './own-place.ts';
-
-/** The vendor's public key, for the commands of administrators. */
-export const vendorKeyPath = (config: string): string => join(dirname(config), 'vendor.pub');
 
 /** Writes the server's files, unless this machine serves the vendor already. Returns the configuration's path. */
 export async function configureServer(task: SetupTask, { license: licenseText, vendorKey }: Issued): Promise<string> {

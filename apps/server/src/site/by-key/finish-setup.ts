@@ -17,8 +17,7 @@ import { typedCommand } from '../../system/own-command.ts';
 import { userName } from '../../system/own-user.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { openingDelayNote } from '../setup/start-command.ts';
-import { vendorKeyPath } from './configure-server.ts';
-import { type SetupRecord, writeRecord } from './local-site.ts';
+import { type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -47,7 +46,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
     'Give your users:',
     `  ${serversVariable(license.vendor)}=${list}`,
     hasSecret
-      ? 'Open the console here, or wherever you copy these two files:'
+      ? 'Open the console on any machine, with your own copies of these two files:'
       : "Open the console with an administrator's secret. The first one is written on the first server:",
     `  ${typedCommand()} console --servers ${quoted(list)} --vendor-key ${quoted(vendorKeyPath(server.path))} --token-file ${hasSecret ? quoted(secret) : 'admin.secret'}`,
   ];
@@ -80,7 +79,8 @@ async function addAdministrator(server: OwnServer, path: string): Promise<object
     if (!existsSync(path))
       await replaceFile(path, `${Buffer.from(runtime.random(secretBytes)).toString('base64url')}\n`, 0o600);
     const { publicKey: key } = await adminKeyOf((await readFile(path, 'utf8')).trim());
-    const user = process.env['SUDO_USER'] ?? userName();
+    // This process may be acting as the server's account.
+    const user = process.env['SUDO_USER'] ?? process.env['USER'] ?? userName();
     const name = adminNamePattern.test(user) ? user : 'admin';
     const added = await server.ask({ verb: 'adminAdd', name, key, role: 'admin' });
     print(plain(`${name} is the first administrator. The secret is in ${path}`));

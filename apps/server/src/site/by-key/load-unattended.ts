@@ -6,7 +6,6 @@ import { whyNotUnattended } from '@lic/vendor';
 import { changeBy, pulledPath } from '../../daemon/pulled-license.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';
-import { quoted } from '../../system/shell-words.ts';
 import type { OwnServer } from './own-server.ts';
 
 /**
@@ -23,7 +22,7 @@ export async function loadUnattended(server: OwnServer, license: string) {
   await replaceFile(file, license);
   throw new LicError(
     'NOT_CONFIRMED',
-    `The vendor's file was saved, but not loaded. ${outcome} Preview it with: lic license add ${quoted(file)} --dry-run`,
+    `The vendor's file was saved, but not loaded. ${outcome} Preview it with: ${server.commandLine('license', 'add', file)} --dry-run`,
     { details: { file } },
   );
 }
@@ -41,7 +40,8 @@ async function tryToLoad(server: OwnServer, license: string) {
     const { message, result } = await server.ask({ verb: 'licenseAdd', license });
     return { changed: result.changed, message };
   } catch (error) {
-    const refusal = isLicError(error, 'ADMIN_FAILED') ? error.message : undefined;
+    const refusal =
+      isLicError(error) && ['ADMIN_FAILED', 'LICENSE_REFUSED'].includes(error.code) ? error.message : undefined;
     if (refusal === undefined || isOutcomeUnknown(error)) throw error;
     return refusal.replace('Nothing has changed. ', '').replace(/ To confirm the change.*/, '');
   }

@@ -47,6 +47,9 @@ export async function localServers(first: string): Promise<readonly LocalServer[
   return servers;
 }
 
+/** The vendor's public key, for the commands of administrators. */
+export const vendorKeyPath = (config: string): string => join(dirname(config), 'vendor.pub');
+
 const recordPath = (config: string): string => join(dirname(config), 'setup.json');
 
 async function readRecord(path: string): Promise<SetupRecord | undefined> {

@@ -6,7 +6,10 @@ import { readServerConfig, type ServerConfig } from '../../config/server-config.
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { askAdmin, connect } from '../../remote/requests.ts';
 import { type KnownServer, transportsWith } from '../../remote/server-list.ts';
+import { typedCommand } from '../../system/own-command.ts';
+import { quoted } from '../../system/shell-words.ts';
 import { localAddress } from '../setup/server-addresses.ts';
+import { vendorKeyPath } from './local-site.ts';
 
 /** The server of a configuration on this machine, which is asked with its own admin token. */
 export class OwnServer {
@@ -41,6 +44,13 @@ export class OwnServer {
   async ask<Request extends AdminRequest>(request: Request) {
     const { message, result } = await askAdmin([await this.#known()], this.#access(), request);
     return { message, result: result as VerbResult<Request['verb']> };
+  }
+
+  /** An administrative command for this server, as whoever can read its files would type it. */
+  commandLine(...words: readonly string[]): string {
+    const { listen, data } = this.config;
+    const access = ['--servers', localAddress(listen[0] ?? ''), '--vendor-key', vendorKeyPath(this.path)];
+    return [typedCommand(), ...[...words, ...access, '--token-file', adminTokenPath(data)].map(quoted)].join(' ');
   }
 
   #access() {
