@@ -166,6 +166,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key; a customer without one gets one")
     .option('--replace', 'make a new key; the old one stops working, and activated machines go on')
+    .option('--yes', "turn a single seat into a sale for one desktop, which can't be undone")
     .option('--json', 'one line of JSON')
     .action(runs(sales, 'key'));
   withOfficeOption(commands.command('release <customer> <machine>'))

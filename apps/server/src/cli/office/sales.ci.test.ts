@@ -50,4 +50,10 @@ it('a clerk sells, renews, releases and refunds without the signing key', async 
   expect(await clerk('sell site --product studio=25 --for 1y')).toContain('lic setup URL KEY');
   expect(await clerk('issue site --add studio=5')).toMatch(/before {2}25 seats.*\n {2}after {3}30 seats/);
   expect(await clerk('customers')).toMatch(/site .* active .*studio=30\nsolo .* cancelled/);
+
+  await clerk(
+    `issue seat --product studio=1 --for 1y --host-id host:m${'c'.repeat(16)} -k ${directory.at('vendor.key')}`,
+  );
+  expect(await clerk('office key seat')).toMatch(/add --yes.*exit 2/s);
+  expect(await service.find(await clerk('office key seat --yes'))).toMatchObject({ machines: [{ isOffline: true }] });
 });

@@ -33,11 +33,20 @@ export async function sell(customer: string, options: Omit<IssueOptions, 'reques
   return 0;
 }
 
+/** Options of `lic office key`. */
+export interface KeyOptions extends OfficeOptions {
+  readonly replace?: boolean;
+  readonly yes?: boolean;
+  readonly json?: boolean;
+}
+
 /** `lic office key CUSTOMER`. */
-export async function key(
-  customer: string,
-  { office, replace, json }: OfficeOptions & { readonly replace?: boolean; readonly json?: boolean },
-): Promise<number> {
+export async function key(customer: string, { office, replace, yes, json }: KeyOptions): Promise<number> {
+  const { hostId, trialDays } = await new Office(office).customer(customer);
+  if (hostId !== undefined && trialDays === undefined && yes !== true)
+    throw usageError(
+      `${customer} has a single seat and no key. With a key, its product must activate to get renewals, and lic issue writes no more files. To give it one, add --yes.`,
+    );
   using _ = backupReminder(office);
   const text = await new Sales(new Office(office)).key(customer, { replace });
   print(json === true ? JSON.stringify({ ok: true, customer, key: text }) : text);
