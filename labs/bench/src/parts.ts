@@ -17,6 +17,7 @@ import { measureDisk } from './floor/disk-rate.ts';
 import { measureFirstCheckouts } from './jobs/first-checkouts.ts';
 import { measureShortJobs } from './jobs/short-jobs.ts';
 import { printLedgerCosts } from './ledger/report.ts';
+import { measureActivations } from './office/activations.ts';
 import { measureOffice } from './office/office-costs.ts';
 import { measureColdStarts } from './peak-load/cold-start.ts';
 import { measurePeakFailovers } from './peak-load/failover.ts';
@@ -107,4 +108,5 @@ export const parts: Readonly<Record<string, Part>> = {
   ledger: ({ ledgerGrants }, report) => printLedgerCosts(ledgerGrants, (line) => report.note(line)),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),
+  activations: ({ office }, report) => measureActivations(office, report),
 };

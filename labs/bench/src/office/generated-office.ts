@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
 const sha256 = (text: string) => createHash('sha256').update(text);
@@ -10,22 +10,22 @@ function journalPath(office: string, customer: string): string {
 }
 
 /**
- * Copies a customer's journal under other names and server keys, because signing all orders would take hours. The
+ * Copies a customer's journal under other names, server keys and license keys, because all orders would take hours. The
  * copies get empty directories for their license files, which only their own orders would read.
  */
 export function copyCustomer(office: string, customer: string, copies: number): void {
   // These hashes would be wrong in a copy. Without them, each entry follows the one before.
   const journal = readFileSync(journalPath(office, customer), 'utf8').replaceAll(/"follows":\[.*?],/g, '');
-  const keyEnds = [...new Set(journal.match(/"key":"[^"]+/g))].map((key) => key.slice(-20));
+  const keyEnds = [...new Set(journal.match(/"(?:key|nonce":"\w+","hash)":"[^"]+/g))].map((key) => key.slice(-20));
   for (let number = 1; number <= copies; number++) {
     const name = `customer-${number}`;
     const copy = keyEnds.reduce(
-      (text, end) => text.replaceAll(end, sha256(`${name}${end}`).digest('base64url').slice(-end.length)),
+      (text, end) => text.replaceAll(end, sha256(`${name}${end}`).digest('hex').slice(-end.length)),
       journal.replaceAll(customer, name),
     );
     const path = journalPath(office, name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, copy);
-    mkdirSync(join(office, 'licenses', name));
+    if (existsSync(join(office, 'licenses', customer))) mkdirSync(join(office, 'licenses', name));
   }
 }
