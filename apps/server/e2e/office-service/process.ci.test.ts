@@ -102,7 +102,7 @@ it('serves its own certificate, rereads it at SIGHUP, and believes only the list
   const install = async () => {
     const { cert, key } = issue('127.0.0.1');
     await Promise.all([writeFile(certPath, cert), writeFile(keyPath, key)]);
-    return { ca: Buffer.from(cert), headers: { connection: 'close', 'x-forwarded-for': '192.0.2.9' } };
+    return { ca: Buffer.from(cert), headers: { 'x-forwarded-for': '192.0.2.9' } };
   };
   const first = await install();
   const addresses = ['--trusted-proxy', '127.0.0.2', '--metrics-from', '192.0.2.0/24'];

@@ -65,7 +65,11 @@ it.each<[string, string, HttpRequest]>([
   ['400 REQUEST_INVALID', '/v1/activate', { body: `{"key":${'['.repeat(30_000)}${']'.repeat(30_000)}}` }],
   ['200 OK', '/v1/vendor', { body: '{}'.padEnd(65_536) }],
   ['413 BODY_TOO_LARGE', '/v1/vendor', { body: '{}'.padEnd(65_537) }],
-  ['413 BODY_TOO_LARGE', '/v1/vendor', { body: '{}'.padEnd(1e6), headers: { 'transfer-encoding': 'chunked' } }],
+  [
+    '413 BODY_TOO_LARGE',
+    '/v1/vendor',
+    { body: '{}'.padEnd(1e6), headers: { connection: 'keep-alive', 'transfer-encoding': 'chunked' } },
+  ],
   ['401 UNAUTHORIZED', '/v1/orders', { body: {} }],
   ['403 FORBIDDEN', '/metrics', from('192.0.2.3')],
   ['403 FORBIDDEN', '/metrics', from('127.0.0.1')],

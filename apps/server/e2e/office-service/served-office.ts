@@ -77,8 +77,9 @@ export class ServedOffice implements AsyncDisposable {
     return runLic(command.split(' '), { LIC_OFFICE: this.folder.at('office') });
   }
 
+  /** Each request has its own connection, because the service may close an idle one while a test computes. */
   ask(path: string, request?: HttpRequest) {
-    return askHttp(this.url + path, request);
+    return askHttp(this.url + path, { ...request, headers: { connection: 'close', ...request?.headers } });
   }
 
   activate(...machine: Parameters<typeof activation>) {
