@@ -11,7 +11,9 @@ import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { showPlan } from './show-plan.ts';
 
 /** Options of `lic issue`. */
-export interface IssueOptions extends OfficeOptions, Omit<Order, 'customer' | 'requests' | 'products' | 'rehost'> {
+export interface IssueOptions
+  extends OfficeOptions,
+    Omit<Order, 'customer' | 'requests' | 'products' | 'rehost' | 'sale'> {
   readonly request?: readonly string[];
   readonly product?: Order['products'];
   readonly rehost?: string;

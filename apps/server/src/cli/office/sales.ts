@@ -6,8 +6,16 @@ import { usageError } from '../../system/usage-error.ts';
 import { carryOut, type IssueOptions } from './issue.ts';
 import type { OfficeOptions } from './office.ts';
 
+type SoldTerm = 'product' | 'for' | 'machines' | 'start' | 'maintenance' | 'termsOf' | 'licensee' | 'bindHosts';
+
+/** Options of `lic sell`. */
+export type SellOptions = Pick<
+  IssueOptions,
+  SoldTerm | 'supersedes' | 'reference' | 'note' | 'office' | 'key' | 'dryRun' | 'yes' | 'json'
+>;
+
 /** `lic sell CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */
-export async function sell(customer: string, options: Omit<IssueOptions, 'request' | 'rehost'>): Promise<number> {
+export async function sell(customer: string, options: SellOptions): Promise<number> {
   const { office: path, product, key: _key, dryRun: _dryRun, yes: _yes, json, ...terms } = options;
   const order: Order = { ...terms, customer, products: product, sale: true };
   const office = new Office(path);
