@@ -1,5 +1,4 @@
 // Turns an event of a payment provider into an order, and prints the answer. A shop does this in its webhook.
-import { json } from 'node:stream/consumers';
 
 /**
  * @typedef {object} PaymentEvent
@@ -24,10 +23,11 @@ function orderFor({ kind, subscription: customer, invoice: reference, buyer, pai
 }
 
 const { OFFICE_URL: url = 'http://127.0.0.1:8080', SHOP_TOKEN: token = '' } = process.env;
+const input = (await process.stdin.setEncoding('utf8').toArray()).join('');
 const response = await fetch(`${url}/v1/orders`, {
   method: 'POST',
   headers: { authorization: `Bearer ${token}`, 'content-type': 'application/json' },
-  body: JSON.stringify(orderFor(/** @type {PaymentEvent} */ (await json(process.stdin)))),
+  body: JSON.stringify(orderFor(/** @type {PaymentEvent} */ (JSON.parse(input)))),
 });
 process.stdout.write(`${await response.text()}\n`);
 // A webhook that fails makes the provider send its event again.

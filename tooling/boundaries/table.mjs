@@ -145,6 +145,7 @@ export const importOrder = {
     'issuing',
     'customers',
     'statements',
+    'office',
     'sales',
     'servers',
     'shop',
