@@ -9,6 +9,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { Office, Sales } from '@lic/vendor';
 import { afterEach, beforeEach, expect, it } from 'vitest';
+import { follow } from '../advice/follow.ts';
 import { Vendor } from './vendor.ts';
 
 const ready = 'Ctrl-C stops it';
@@ -137,7 +138,9 @@ it('lets a server from a file pull, and leaves a loss to the administrator', asy
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 
   const [, advised = ''] = /Preview it with: .*?(license add .*) --dry-run/.exec(held.stderr) ?? [];
-  expect(await runLic([...advised.split(' '), '--yes'])).toMatchObject({ code: 0 });
+  const load = async () => expect(await runLic([...advised.split(' '), '--yes'])).toMatchObject({ code: 0 });
+  const lic = (...args: string[]) => (args[0] === 'status' ? ask(...args) : runLic([...args, '--dir', site.at('one')]));
+  await follow({ lic, until }, 'LICENSE_NOT_LOADED', { 'lic license pull': { exitCode: 2, after: load } });
   expect(await pull()).toMatchObject({ code: 0, stdout: expect.stringContaining('up to date') });
   expect(existsSync(pulled)).toBe(false);
   await vendor.run('issue', 'example', '--cancel', '--yes');
