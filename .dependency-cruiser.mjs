@@ -6,7 +6,6 @@ import {
   mayImport,
   testFile,
   testsMayImport,
-  testsOfCommandMayImport,
   testsOfExamplesMayImport,
 } from './tooling/boundaries/table.mjs';
 
@@ -33,7 +32,7 @@ const importTable = Object.entries(mayImport).flatMap(([directory, allowed]) => 
       rule(
         'tests-import',
         { path: `^${directory}/.*(${testFile})` },
-        { path: inDirectories(never), pathNot: inDirectories(testsOfCommandMayImport) },
+        { path: inDirectories(never), pathNot: inDirectories(testsMayImport) },
       ),
     ];
   const isExample = directory.startsWith('examples/');

@@ -173,36 +173,18 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@axe-core/playwright':
-        specifier: 4.14.1
-        version: 4.14.1(playwright-core@1.66.0)
-      '@lic/simulator':
-        specifier: workspace:*
-        version: link:../../packages/simulator
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
-      '@types/oidc-provider':
-        specifier: 9.13.1
-        version: 9.13.1
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
-      esbuild:
-        specifier: 'catalog:'
-        version: 0.27.7
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
-      oidc-provider:
-        specifier: 9.16.1
-        version: 9.16.1
-      playwright-core:
-        specifier: 1.66.0
-        version: 1.66.0
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -385,6 +367,90 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+
+  labs/e2e:
+    devDependencies:
+      '@axe-core/playwright':
+        specifier: 4.14.1
+        version: 4.14.1(playwright-core@1.66.0)
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../../packages/consensus
+      '@lic/consensus-etcd':
+        specifier: workspace:*
+        version: link:../../packages/consensus-etcd
+      '@lic/console':
+        specifier: workspace:*
+        version: link:../../apps/console
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../../packages/overload
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
+      '@lic/server':
+        specifier: workspace:*
+        version: link:../../apps/server
+      '@lic/simulator':
+        specifier: workspace:*
+        version: link:../../packages/simulator
+      '@lic/sockets':
+        specifier: workspace:*
+        version: link:../../packages/sockets
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../packages/testkit
+      '@lic/transport-tcp':
+        specifier: workspace:*
+        version: link:../../packages/transport-tcp
+      '@lic/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      '@lic/usage':
+        specifier: workspace:*
+        version: link:../../packages/usage
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor
+      '@types/oidc-provider':
+        specifier: 9.13.1
+        version: 9.13.1
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.27.7
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      oidc-provider:
+        specifier: 9.16.1
+        version: 9.16.1
+      playwright-core:
+        specifier: 1.66.0
+        version: 1.66.0
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      yaml:
+        specifier: 'catalog:'
+        version: 2.9.1
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
 
   labs/fault-lab:
     dependencies:

@@ -9,7 +9,7 @@ const conditions = ['@lic/source', 'module', 'node', 'development|production'];
 
 /** These start servers or etcd as processes of their own, and mostly wait for them. */
 const endToEnd = [
-  'apps/server/e2e/**',
+  'labs/e2e/src/**',
   'packages/consensus-etcd/**',
   'labs/conformance/**',
   'labs/fault-lab/**',
@@ -19,17 +19,17 @@ const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 
 /** These run compilers or install the repository. Servers of concurrent tests would miss their election timeouts. */
 const installations = [
-  'apps/server/e2e/{installed,operations}/*.long.test.ts',
-  'apps/server/e2e/{bindings,python-package}.ci.test.ts',
-  'apps/server/e2e/c/*.{ci,long}.test.ts',
+  'labs/e2e/src/{installed,operations}/*.long.test.ts',
+  'labs/e2e/src/{bindings,python-package}.ci.test.ts',
+  'labs/e2e/src/c/*.{ci,long}.test.ts',
   'tooling/release/nuget.ci.test.ts',
 ];
 
 /** These run servers under a measured load, so no other test may run at the same time. */
 const floods = [
-  'apps/server/e2e/flood.long.test.ts',
+  'labs/e2e/src/flood.long.test.ts',
   'labs/bench/src/flood/all-kinds.long.test.ts',
-  'apps/server/e2e/operations/sizing.long.test.ts',
+  'labs/e2e/src/operations/sizing.long.test.ts',
 ];
 
 /** The global setup hides them from all other tests. */

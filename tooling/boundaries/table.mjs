@@ -66,6 +66,26 @@ export const mayImport = {
     'packages/transport-tcp',
     'packages/vendor',
   ],
+  'labs/e2e': [
+    'apps/console',
+    'apps/server',
+    'labs/support',
+    'packages/client',
+    'packages/consensus',
+    'packages/consensus-etcd',
+    'packages/core',
+    'packages/interfaces',
+    'packages/overload',
+    'packages/protocol',
+    'packages/runtime',
+    'packages/simulator',
+    'packages/sockets',
+    'packages/testkit',
+    'packages/transport-tcp',
+    'packages/transport-ws',
+    'packages/usage',
+    'packages/vendor',
+  ],
   'labs/fault-lab': [
     'apps/server',
     'labs/support',
@@ -183,9 +203,6 @@ export const deprecatedAliases = 'packages/interfaces/src/deprecated.ts';
 
 /** Tests may also import the compliance suites, the real runtime and the labs' test support. */
 export const testsMayImport = ['packages/testkit', 'packages/runtime', 'labs/support'];
-
-/** Tests of the `lic` command may also run it against servers on virtual time. */
-export const testsOfCommandMayImport = [...testsMayImport, 'packages/simulator'];
 
 /**
  * The labs import other packages by name. These files decode what servers write, so they import private modules by

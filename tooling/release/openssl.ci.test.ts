@@ -1,4 +1,4 @@
-// Which archive of OpenSSL a build gets. apps/server/e2e/c tests what is built from it.
+// Which archive of OpenSSL a build gets. labs/e2e/src/c tests what is built from it.
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { outputOf, sh } from '@lic/support/shell';

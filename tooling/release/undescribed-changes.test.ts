@@ -41,7 +41,7 @@ test('after a bump, the new version of the changelog has to have an entry', () =
 test.for([
   'packages/core/src/index.test.ts',
   'packages/core/src/testing/model.ts',
-  'apps/server/e2e/guide-stage.ts',
+  'labs/e2e/src/guide-stage.ts',
   'clients/c/README.md',
   'clients/c/tests/client.c',
 ])('%s needs no changeset', (path) => {

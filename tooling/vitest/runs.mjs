@@ -21,7 +21,7 @@ const socketTests = ['packages/sockets/src/node', 'packages/transport-tcp', 'pac
 
 /** The floods that depend most on Node, and all floods at once. */
 const longTestsOnNewestNode = [
-  'apps/server/e2e/flood.long.test.ts',
+  'labs/e2e/src/flood.long.test.ts',
   '--testNamePattern=checkouts: (pipelined|uploads|ws|all kinds)',
 ];
 

@@ -6,7 +6,7 @@ import { ciRun, longRun, longTests, runParts } from './runs.mjs';
 
 test('the long tests are the long files and all searches', () => {
   const paths = longTests();
-  expect(paths).toContain('apps/server/e2e/flood.long.test.ts');
+  expect(paths).toContain('labs/e2e/src/flood.long.test.ts');
   expect(paths).toContain('packages/simulator/src/seeds/seeds.ci.test.ts');
   expect(paths).toContain('packages/usage/src/node/independent-count.test.ts');
   expect(paths).toContain('packages/core/src/json/parse-json.test.ts');

@@ -1,6 +1,6 @@
 """What the conformance suite does not try on real servers, such as exits and forks.
 
-apps/server/e2e/python-package.ci.test.ts starts the servers, and sets LIC_TRIAD.
+labs/e2e/src/python-package.ci.test.ts starts the servers, and sets LIC_TRIAD.
 """
 
 from __future__ import annotations

@@ -7,7 +7,7 @@ import { execFileAsync } from './children.ts';
 import { inRepository } from './repository.ts';
 
 /** What tests import from a release. */
-export const libraryPath = inRepository('apps/server/e2e/released/library.ts');
+export const libraryPath = inRepository('labs/e2e/src/released/library.ts');
 
 /**
  * Bundles a release's `lic` and `library.ts` with their dependencies, laid out as the package `@lic/server`: a process

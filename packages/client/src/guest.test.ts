@@ -1,4 +1,4 @@
-// What a product may do to the client. apps/server/e2e/product/hosts.ci.test.ts has the cases that need a process.
+// What a product may do to the client. labs/e2e/src/product/hosts.ci.test.ts has the cases that need a process.
 import { silentLogger } from '@lic/interfaces';
 import { expect, test, vi } from 'vitest';
 import { createClient } from './client.ts';

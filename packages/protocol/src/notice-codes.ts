@@ -16,7 +16,7 @@ const renew = 'Load a new license with `lic license add FILE`.';
 
 /**
  * Every notice of a report. The table in docs/reference/notices.md is generated from it. Each command in an advice needs
- * a test in apps/server/e2e/advice.
+ * a test in labs/e2e/src/advice.
  */
 export const noticeCodes = {
   NO_QUORUM: {

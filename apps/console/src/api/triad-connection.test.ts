@@ -2,7 +2,7 @@ import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { connectionLimits, TriadConnection } from './triad-connection.ts';
 
-// The tests in apps/server/e2e/console have real servers. These are for the failures that are hard to arrange there.
+// The tests in labs/e2e/src/console have real servers. These are for the failures that are hard to arrange there.
 
 const { silenceMs, withoutQuorumMs } = connectionLimits;
 

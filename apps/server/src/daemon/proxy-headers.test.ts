@@ -15,7 +15,7 @@ import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { portIn } from '../config/address.ts';
 import { type Certificate, makeCertificate } from '../keys/certificate.ts';
 
-// The tests themselves are fake proxies here. Real ones are in e2e/operations/proxies.ci.test.ts.
+// The tests themselves are fake proxies here. labs/e2e/src/operations has real ones.
 
 const context = { runtime, logger: silentLogger };
 const headerOf = (client: string): string => `PROXY TCP4 ${client} 192.0.2.1 51000 7411\r\n`;

@@ -7,7 +7,7 @@ import { WebSocket as WebSocketOfWs } from 'ws';
 import { ws as nodeWs } from '../node/ws.ts';
 import { ws, wss } from './ws.ts';
 
-// The interface of browsers, as Node has it; before Node 22 as the package ws has it. apps/server/e2e tries Chromium's
+// The interface of browsers, as Node has it; before Node 22 as the package ws has it. labs/e2e/src tries Chromium's
 // own.
 class PlatformWebSocket extends WebSocketOfWs {
   constructor(address: string) {

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { batchLineCharsMax, windowsLaunch } from './windows-command.ts';
 
-/** A fake disk. e2e/windows runs real batch files. */
+/** A fake disk. labs/e2e/src/windows runs real batch files. */
 const files = ['C:\\node js\\npm', 'C:\\node js\\npm.CMD', 'C:\\bin\\npm.EXE', 'C:\\bin\\cc.EXE', 'C:\\bin\\cc.CMD'];
 const launch = (command: string, ...args: string[]) =>
   windowsLaunch(command, args, { env: { PATH: '"C:\\node js";;C:\\bin' }, isFile: (path) => files.includes(path) });

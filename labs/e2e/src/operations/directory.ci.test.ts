@@ -1,0 +1,183 @@
+// Groups from a real OpenLDAP server, as an administrator meets them.
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Client } from '@lic/client';
+import { readBackup } from '@lic/server/src/site/backup/read-backup.ts';
+import { quantile } from '@lic/support/quantiles';
+import { runLic } from '@lic/support/run-lic';
+import { type Slapd, slapdBase, startSlapd, whyNoSlapd } from '@lic/support/slapd';
+import { sleep, until } from '@lic/support/waiting';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { needsChromium } from '../browser/chromium.ts';
+import { Site } from '../console/site.ts';
+import { named } from './page.ts';
+
+const timeout = 300_000;
+const missing = whyNoSlapd === undefined ? needsChromium : ` (${whyNoSlapd})`;
+const guide = await readFile(new URL('../../../../docs/guides/administrator/directory.md', import.meta.url), 'utf8');
+const [guideConfig = '', guidePolicy = ''] = [...guide.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
+const policy = guidePolicy.replace('ou=groups,dc=example,dc=com', slapdBase);
+const everybody = Array.from({ length: 50_000 }, (_, at) => `user${at}`);
+const change = (rdn: string, how: string, value: string) =>
+  `dn: ${rdn},${slapdBase}\nchangetype: modify\n${how}: ${value.split(':')[0]}\n${value}\n`;
+
+/** The latencies of checkouts in ms, one after the other, until `work` has settled. */
+async function latenciesDuring(client: Client, work: Promise<unknown>): Promise<number[]> {
+  let isOver = false;
+  const ended = work.finally(() => (isOver = true));
+  const latencies: number[] = [];
+  const measure = async () => {
+    while (!isOver) {
+      const startMs = performance.now();
+      const grant = await client.checkout('viewer');
+      latencies.push(performance.now() - startMs);
+      await grant.checkin();
+      await sleep(5);
+    }
+  };
+  await Promise.all([measure(), ended]);
+  return latencies;
+}
+
+describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
+  let slapd: Slapd;
+  let site: Site;
+  const lic = (line: string) => runLic([...line.split(' '), '--dir', site.triad.triadPath]);
+  const apply = async (text: string) => {
+    const path = join(site.triad.directory, 'policy.yaml');
+    await writeFile(path, text);
+    return lic(`policy apply ${path}`);
+  };
+  const configure = async (directory: object) => {
+    for (const { config } of site.triad.servers)
+      await writeFile(config, JSON.stringify({ ...parse(await readFile(config, 'utf8')), directory }));
+  };
+  const noticeIs = (...codes: readonly string[]) =>
+    site.triad.until(
+      `the notices are ${codes.join()}`,
+      ({ noticeDetails = [] }) =>
+        noticeDetails.flatMap(({ code }) => (code.startsWith('DIRECTORY') ? code : [])).join() === codes.join(),
+    );
+
+  beforeAll(async () => {
+    slapd = await startSlapd({
+      groups: {
+        design: ['ann'],
+        layout: ['bob', 'cem'],
+        contractors: ['eve', 'fay', 'gus'],
+        agency: ['hal'],
+        everybody,
+      },
+    });
+    await slapd.modify(`dn: cn=design,${slapdBase}\nchangetype: modify\nadd: member\nmember: cn=layout,${slapdBase}\n`);
+    const features = ['compare', 'viewer'].map((name) => ({ name, version: '1.0', count: 2 }));
+    site = await Site.start(features, ['failback=sticky', 'profile=wan']);
+  }, timeout);
+  afterAll(() => Promise.all([site?.[Symbol.asyncDispose](), slapd?.[Symbol.asyncDispose]()]), timeout);
+
+  it('takes its settings on SIGHUP, and gives a new hire a reserved seat', async () => {
+    expect(await apply(policy)).toMatchObject({ code: 1, stderr: expect.stringContaining('has no directory') });
+    await configure({ ...parse(guideConfig).directory, ...slapd.config, every: '200ms' });
+    for (const { pid } of site.triad.servers) process.kill(pid, 'SIGHUP');
+    await until('the settings are in force', () => site.admin({ verb: 'directorySync' }));
+    expect((await apply(policy)).stdout).toContain('+ group design: the directory group "design", with 3 members');
+
+    const dee = site.client('Dee');
+    await expect(dee.checkout('compare')).rejects.toMatchObject({ code: 'RESERVED' });
+    const waiting = dee.checkout('compare', { wait: timeout });
+    await slapd.addMember('layout', 'dee');
+    await waiting;
+    expect((await lic('policy explain Dee compare')).stdout).toContain(
+      'group design: Dee is in the directory group "design", through its nested group "layout"',
+    );
+    expect(JSON.parse((await lic('report --json')).stdout).groups).toMatchObject([{ group: 'design', users: 1 }]);
+  });
+
+  it("shows the nested group on the user's page and the group's", async () => {
+    await using tab = await site.open(`${site.urlOf(1)}#/user?name=Dee`);
+    await tab.signIn(await site.addAdministrator('vera', 'viewer'));
+    await tab.shows(/from design, through layout/);
+    await tab.page.goto(`${site.urlOf(1)}#/groups?name=design`);
+    await tab.row('Members of design', /dee.*compare.*layout/).waitFor();
+  });
+
+  it('keeps the members after a wrong password, and until a loss is confirmed', async () => {
+    const reread = async (directory: object) => {
+      await configure(directory);
+      const command = named('lic serve --reread').split(' ').slice(1);
+      for (const { config } of site.triad.servers) expect((await runLic([...command, '-c', config])).code).toBe(0);
+    };
+    const passwordFile = join(site.triad.directory, 'password');
+    await writeFile(passwordFile, 'wrong-password');
+    await reread({ ...slapd.config, passwordFile });
+    await noticeIs('DIRECTORY_FAILING');
+    const failed = await lic('directory sync');
+    expect(failed).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/refused the name or the password.*design +4 /s),
+    });
+    expect(await site.triad.logs()).not.toContain('wrong-password');
+
+    await reread(slapd.config);
+    const checked = await runLic(['serve', '--check', '-c', site.triad.servers[0]!.config]);
+    expect(checked.stdout).toContain(`${slapdBase} can be read`);
+    await slapd.modify(`dn: cn=layout,${slapdBase}\nchangetype: delete\n`);
+    await slapd.modify(change('cn=design', 'delete', `member: cn=layout,${slapdBase}`));
+    const held = await lic('directory sync');
+    expect(held).toMatchObject({ code: 1, stdout: expect.stringContaining('would lose 3 of its 4 members') });
+    await noticeIs('DIRECTORY_UNCONFIRMED');
+    const confirmed = await lic(named('lic directory sync --confirm GROUP', { 'lic ': '', GROUP: 'design' }));
+    expect(confirmed).toMatchObject({ code: 0, stdout: expect.stringMatching(/design +1 +0 +3 +current/) });
+    await noticeIs();
+  });
+
+  it('keeps the exclusions of a hidden user and of a renamed nested group, under any domain', async () => {
+    await slapd.modify(change('cn=contractors', 'add', `member: cn=agency,${slapdBase}`));
+    expect((await lic('directory sync')).code).toBe(0);
+    await slapd.modify(change('uid=eve', 'add', 'description: hidden'));
+    await slapd.modify(`dn: cn=agency,${slapdBase}\nchangetype: modrdn\nnewrdn: cn=temps\ndeleteoldrdn: 1\n`);
+    expect(await lic('directory sync')).toMatchObject({
+      code: 1,
+      stdout: expect.stringMatching(/incomplete.*cn=agency.*uid=eve.*still apply to "hal"/s),
+    });
+    await noticeIs('DIRECTORY_INCOMPLETE');
+    expect((await lic(named('lic directory show', { 'lic ': '' }))).stdout).toContain('uid=eve');
+    for (const user of ['eve', 'hal', 'EXAMPLE\\fay', 'hal@other.test'])
+      await expect(site.client(user).checkout('compare')).rejects.toMatchObject({ code: 'EXCLUDED' });
+    await site.client('EXAMPLE\\ann').checkout('compare');
+    expect((await site.admin({ verb: 'groups', name: 'design' })).rows).toMatchObject([
+      { members: [{ name: 'ann', holds: ['compare'] }] },
+    ]);
+
+    const { stdout } = await apply(
+      policy.replace('groups:\n', 'groups:\n  more: { directory: contractors, members: [“ida”] }\n'),
+    );
+    expect(stdout).toMatch(/Warning.*line 4: the user "“ida”".*line 4: group more: 2 of its entries/s);
+  });
+
+  it('takes 50 000 members while checkouts go on, and keeps them in a backup', async () => {
+    const client = site.client('user49999');
+    await latenciesDuring(client, sleep(1_000));
+    const without = await latenciesDuring(client, sleep(2_000));
+    const groups = 'groups:\n  all: { directory: everybody }\n';
+    const applied = apply(`${policy.replace('groups:\n', groups)}  viewer:\n    max: [{ group: all, count: 1 }]\n`);
+    const phases = {
+      'the first sync': await latenciesDuring(client, applied),
+      'a later sync': await latenciesDuring(client, lic('directory sync')),
+      'no sync': await latenciesDuring(client, sleep(2_000)),
+    };
+    expect((await applied).stdout).toContain('with 50000 members');
+    for (const [phase, latencies] of Object.entries(phases)) {
+      const ratio = (share: number) => (quantile(latencies, share) / quantile(without, share)).toFixed(1);
+      process.stdout.write(`Checkouts with 50 000 members and ${phase}: median ×${ratio(0.5)}, p99 ×${ratio(0.99)}\n`);
+    }
+    await site.triad.agreed();
+    const { rows } = await site.admin({ verb: 'groups', name: 'all' });
+    expect(rows).toMatchObject([{ membersLeftOut: 48_000 }]);
+
+    const path = join(site.triad.directory, 'triad.backup');
+    expect((await lic(`backup ${path}`)).code).toBe(0);
+    expect((await readBackup(path)).ledger.groupsOf('user49999')).toEqual(['all']);
+  });
+});

@@ -1,0 +1,115 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { lic } from '@lic/server/src/testing/printed.ts';
+import { NetworkLab } from '@lic/support/network-lab';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { until } from '@lic/support/waiting';
+import { expect } from 'vitest';
+import { builtDeb } from '../installed/artifacts.ts';
+import { Machine, type MachineOptions } from './machine.ts';
+
+const names = ['lic1', 'lic2', 'lic3'] as const;
+type Three<Value> = [Value, Value, Value];
+
+/** A line for the configuration, by which checkouts open 13 s after each beginning instead of 73 s. */
+export const shortLease = 'lease: 10s';
+
+/** Bounds a wait for servers or Prometheus on a busy machine, ms. */
+const waitMsMax = 240_000;
+
+/** Waits until `probe` no longer fails. */
+export const eventually = (what: string, probe: () => Promise<unknown>): Promise<unknown> =>
+  until(what, async () => (await probe()) ?? true, { boundMs: waitMsMax });
+
+/** The four machines of docs/operations, the vendors, and the steps that are the same for the package and for containers. */
+export class Site implements AsyncDisposable {
+  readonly lab = new NetworkLab(['admin', ...names, 'acme', 'globex']);
+  admin!: Machine;
+  servers!: Three<Machine>;
+  readonly #machines: Machine[] = [];
+  readonly #vendors: TemporaryDirectory;
+  readonly #options: MachineOptions;
+
+  private constructor(vendors: TemporaryDirectory, options: MachineOptions) {
+    this.#vendors = vendors;
+    this.#options = options;
+  }
+
+  /** A site without machines. */
+  static async make(options: MachineOptions = {}): Promise<Site> {
+    return new Site(await TemporaryDirectory.make(), options);
+  }
+
+  /** Boots four machines, and installs the package on the admin machine. */
+  async boot(): Promise<void> {
+    this.admin = await this.#boot('admin');
+    await this.bootServers();
+    await this.admin.run('install');
+  }
+
+  /** Boots three empty machines. The earlier ones are lost. */
+  async bootServers(): Promise<void> {
+    for (const lost of this.#machines.splice(1)) await lost[Symbol.asyncDispose]();
+    this.servers = [await this.#boot('lic1'), await this.#boot('lic2'), await this.#boot('lic3')];
+  }
+
+  async #boot(name: string): Promise<Machine> {
+    const hosts = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
+    const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#options);
+    this.#machines.push(machine);
+    await machine.put('lic_1_all.deb', await readFile(await builtDeb()));
+    return machine;
+  }
+
+  /** Does the same on all three servers. */
+  onEach<Value>(work: (server: Machine, at: number) => Promise<Value>): Promise<Value[]> {
+    return Promise.all(this.servers.map(work));
+  }
+
+  /** The vendor's part: signs a license for the keys that the servers have printed, and gives it to all machines with the vendor's key. */
+  async sign(vendor: string, printed: readonly string[], files: { license: string; key: string }): Promise<void> {
+    const at = (name: string) => this.#vendors.at(vendor, name);
+    const servers = names.map((name, index) => ({
+      rank: index + 1,
+      name,
+      address: `tls://${name}.example.com:7411`,
+      key: /ed25519:[\w-]+/.exec(printed[index] ?? '')?.[0],
+    }));
+    const features = [{ name: 'compare', version: '1.0', count: 2 }];
+    // A vendor who has a key keeps it.
+    await lic('keygen', '-o', at('.'));
+    await writeFile(at('terms.json'), JSON.stringify({ vendor, licensee: 'Example', servers, features }));
+    const signed = await lic('sign', at('terms.json'), '-k', at('vendor.key'), '-o', at(files.license));
+    expect(signed.code, signed.stderr).toBe(0);
+    for (const machine of this.#machines) {
+      await machine.put(files.license, await readFile(at(files.license)));
+      await machine.put(files.key, await readFile(at('vendor.pub')));
+    }
+  }
+
+  /** Waits until all three servers are in sync and checkouts are open, and takes a seat. */
+  async serves(): Promise<void> {
+    await eventually('three servers in sync', async () =>
+      expect(await this.admin.sh('lic status')).toMatch(/^In sync: .* term \d+\.\n/),
+    );
+    expect(await this.admin.run('try')).toContain('at work under a seat');
+  }
+
+  /** Moves the first secret from lic1 to the admin machine, and writes the profile there. */
+  async becomeAdministrator(): Promise<void> {
+    await this.admin.put('admin.secret', await this.servers[0].get('admin.secret'));
+    await this.admin.run('profile');
+  }
+
+  /** Sets up Prometheus, and waits until it has scraped all three servers. */
+  async monitor(): Promise<void> {
+    await this.admin.run('prometheus');
+    await eventually('three scraped servers', async () =>
+      expect((await this.admin.run('scraped')).match(/ => 1 @/g)).toHaveLength(3),
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const part of [...this.#machines, this.#vendors]) await part[Symbol.asyncDispose]();
+    this.lab[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,39 @@
+// A real stand-by whose syncs `strace` delays. After fast syncs it syncs on its event loop, so the first slow one freezes it.
+import { spawn } from 'node:child_process';
+import { lic } from '@lic/server/src/testing/printed.ts';
+import { spawnSync } from '@lic/support/children';
+import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { until } from '@lic/support/waiting';
+import { expect, it } from 'vitest';
+
+const timeout = 120_000;
+
+it('a stand-by with slow syncs is not in sync and not ready, until its disk is fast', { timeout }, async ({ skip }) => {
+  skip(spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0, 'needs strace');
+  const features = [{ name: 'compare', version: '1.0', count: 5 }];
+  const settings = { failback: 'sticky' };
+  await using triad = await TriadUnderTest.startServers({ features, settings, hiddenScheme: 'ws' });
+  const run = (...args: readonly string[]) => lic(...args, '--dir', triad.triadPath);
+  const leader = await triad.healthyLeader();
+  const slow = (leader % 3) + 1;
+  const ready = async (rank: number): Promise<number> =>
+    (await fetch(`${triad.addresses('ws', rank)[0]?.replace('ws:', 'http:')}/ready`)).status;
+  expect(await ready(slow)).toBe(200);
+
+  const delay = ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:delay_enter=3s', '-o', '/dev/null'];
+  const tracer = spawn('strace', ['-f', ...delay, '-p', String(triad.pidOf(slow))]);
+  try {
+    await new Promise((resolve) => tracer.stderr.once('data', resolve));
+    // Any entry of the log will do.
+    expect(await run('drain', String(slow))).toMatchObject({ code: 0 });
+    await until('it is not ready', async () => (await ready(slow)) === 503);
+    const { stdout } = await run('status');
+    expect(stdout).toMatch(/^Degraded: .*A write to its disk .*\(DISK_SLOW\)/s);
+    expect(stdout).not.toContain('Start it');
+    expect(await ready((slow % 3) + 1)).toBe(200);
+  } finally {
+    tracer.kill();
+  }
+  await until('it is ready', async () => (await ready(slow)) === 200);
+  await until('the triad is in sync', async () => (await run('status')).stdout.startsWith('In sync'));
+});
