@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createClient, openBorrow } from '@lic/client';
 import { fileBorrowStore } from '@lic/client/node';
+import { hourMs } from '@lic/interfaces';
 import { consoleSteps, patternOf } from '@lic/support/console-blocks';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -14,7 +15,6 @@ const page = readFileSync(new URL('../../../docs/guides/vendor/named-and-borrowe
 /** Each command of the page with its output. */
 const steps = consoleSteps(page, 'borrow');
 
-const hourMs = 3_600_000;
 const features = [
   { name: 'compare', version: '12.0', count: 2, borrow: { longestSeconds: 7200, countMax: 2 } },
   { name: 'merge', version: '12.0', count: 1 },

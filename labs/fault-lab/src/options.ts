@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { minuteMs } from '@lic/interfaces';
 import { type FaultKind, faultKinds } from './nemesis/plan.ts';
 
 /** The options of the command line. */
@@ -32,8 +33,6 @@ const faultAliases: Readonly<Record<string, FaultKind>> = {
   pauseDesk: 'pauseClients',
 };
 
-const secondMs = 1_000;
-const minuteMs = 60 * secondMs;
 const minutesMax = 60;
 const seedMax = 2 ** 32 - 1;
 

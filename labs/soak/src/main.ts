@@ -4,7 +4,7 @@ import { openSync, writeSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { assertQuiet, commitMeasured, type Machine, machineFacts } from '@lic/bench/report/machine';
 import { missingForFaultLab } from '@lic/fault-lab/requirements';
-import { errorMessage } from '@lic/interfaces';
+import { errorMessage, hourMs } from '@lic/interfaces';
 import { checkSoak } from './checker/soak-checker.ts';
 import { measureCurve } from './curves/curves.ts';
 import { type CurvesLine, readCurves } from './curves/curves-record.ts';
@@ -16,7 +16,6 @@ import { runSoak } from './run.ts';
 import { readRecord, type SoakLine } from './soak-record.ts';
 
 const seedMax = 2 ** 32 - 1;
-const hourMs = 3_600_000;
 
 function readOptions(): Options | undefined {
   try {

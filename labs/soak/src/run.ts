@@ -1,6 +1,7 @@
 import { type NemesisLabParts, withNemesis } from '@lic/fault-lab/lab';
 import type { Episode } from '@lic/fault-lab/nemesis/plan';
 import { recover } from '@lic/fault-lab/recovery';
+import { hourMs } from '@lic/interfaces';
 import { licCommand } from '@lic/support/lic-process';
 import { sharedMs } from '@lic/support/process-usage';
 import { serverNames } from '@lic/support/triad-under-test';
@@ -27,7 +28,6 @@ const stormShare = 1 / 6;
 const snapshotEntries = 4_000;
 /** Room for logs, snapshots and a copy of all that; and for the usage record of an hour. */
 const diskBytes = { atFirst: 256 * 1_048_576, perHour: 64 * 1_048_576 };
-const hourMs = 3_600_000;
 /** Long enough for thousands of clients to reconnect at once. */
 const recoveryMsMax = 300_000;
 

@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import { type Entry, PresenceFilter, SizeLimitExceededError } from 'ldapts';
 import type { LdapConnection } from './connection.ts';
 import { allOf, anyOf, equals, groupFilter, hasClass, isGroup, leadingValue, partsOf, valuesOf } from './entries.ts';
@@ -10,7 +11,6 @@ const listedFrom = 1_000;
 const namesPerSearch = 100;
 /** The `pwdAccountLockedTime` of an account that an administrator has locked. Other values follow wrong passwords. */
 const lockedForGood = '000001010000Z';
-const dayMs = 86_400_000;
 /** An entry of these classes without a login name may have a hidden one. Others are placeholders or machines. */
 const userClasses = ['person', 'organizationalPerson', 'inetOrgPerson', 'account', 'posixAccount', 'alias'];
 /** The classes of groups that list their members in each attribute. */

@@ -49,6 +49,7 @@ export {
   type TurnShares,
 } from './deprecated.ts';
 export type { Directory, DirectoryMember, GroupReading, UnreadableEntries } from './directory.ts';
+export { dayMs, hourMs, minuteMs } from './durations.ts';
 export { type ErrorCode, errorCodes, type KnownErrorCode } from './error-codes.ts';
 export { errorCode, errorMessage, isLicError, LicError, type LicErrorOptions, tooManyRequests } from './errors.ts';
 export type { FileSystem, OpenFile, OpenMode } from './file-system.ts';

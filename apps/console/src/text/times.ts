@@ -1,8 +1,5 @@
+import { dayMs, minuteMs } from '@lic/interfaces';
 import { countText, numberText } from './numbers.ts';
-
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
-export const dayMs = 24 * hourMs;
 
 export const userZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 

@@ -1,8 +1,8 @@
+import { dayMs } from '@lic/interfaces';
 import { noticeCodes, noticeSeverities } from '@lic/protocol';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
 
-const dayMs = 86_400_000;
 /** The maximum number of webhooks, and of e-mail addresses. */
 const receiversMax = 20;
 

@@ -1,7 +1,6 @@
+import { dayMs } from '@lic/interfaces';
 import * as z from 'zod';
 import { durationSchema } from './duration.ts';
-
-const dayMs = 86_400_000;
 
 function isLdapUrl(text: string): boolean {
   if (!URL.canParse(text)) return false;

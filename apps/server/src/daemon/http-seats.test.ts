@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { adminKeyOf } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { spawnSync } from '@lic/support/children';
 import { askHttp, type HttpRequest } from '@lic/support/http-client';
 import { outputOf } from '@lic/support/shell';
@@ -12,7 +13,6 @@ import * as z from 'zod';
 import { InProcessTriad } from '../testing/in-process-triad.ts';
 import { LiveSettings } from './live-settings.ts';
 
-const dayMs = 86_400_000;
 const pool = (name: string, count: number, terms: object = { leaseSeconds: 60 }) => ({
   ...{ name, version: '12.0', count },
   ...terms,

@@ -1,4 +1,4 @@
-import { type Logger, silentLogger } from '@lic/interfaces';
+import { dayMs, type Logger, silentLogger } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';
@@ -6,7 +6,6 @@ import { expect, it } from 'vitest';
 import { type CertificateFiles, certificatesIn } from './certificate-files.ts';
 import { ListeningNotices } from './listening-notices.ts';
 
-const dayMs = 86_400_000;
 const newRuntime = () => createVirtualWorld({ seed: 1 }).runtime('server');
 
 function certificateUntil(endMs: number): CertificateFiles[] {

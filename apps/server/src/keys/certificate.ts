@@ -2,7 +2,7 @@ import { generateKeyPair } from 'node:crypto';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { errorCode } from '@lic/interfaces';
+import { dayMs, errorCode } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
@@ -16,7 +16,6 @@ export interface Certificate {
 }
 
 const serialBytes = 16;
-const dayMs = 86_400_000;
 /**
  * The expiry date of a certificate that never expires (RFC 5280, 4.1.2.5). Clients trust the certificate because the
  * identity key signs it.

@@ -1,7 +1,6 @@
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
+
 const secondMs = 1_000;
-const minuteMs = 60 * secondMs;
-const hourMs = 60 * minuteMs;
-const dayMs = 24 * hourMs;
 
 /** A duration in its two largest units: `4 s`, `3 min`, `2 h 5 min`, `6 d 1 h`. */
 export function spanText(ms: number): string {

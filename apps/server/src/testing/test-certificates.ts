@@ -1,7 +1,6 @@
 import { generateKeyPairSync } from 'node:crypto';
+import { dayMs } from '@lic/interfaces';
 import forge from 'node-forge';
-
-const dayMs = 86_400_000;
 
 /** A certificate and its private key, in PEM. */
 export interface TestCertificate {

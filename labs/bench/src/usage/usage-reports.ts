@@ -1,5 +1,6 @@
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { dayMs } from '@lic/interfaces';
 import { askHttp } from '@lic/support/http-client';
 import { childrenOf, peakResidentBytes } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
@@ -20,7 +21,6 @@ export interface UsagePlan {
   readonly seconds: number;
 }
 
-const dayMs = 86_400_000;
 const [wholeRecord, week] = ['all features, whole record', 'all features, a week'];
 const checkoutsPerSecond = 100;
 

@@ -1,10 +1,11 @@
 // Faults of the disk that no history has: they need a server, or real time.
 import { readdirSync, statSync } from 'node:fs';
+import { dayMs } from '@lic/interfaces';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { until } from '@lic/support/waiting';
 import { expectError } from '../runner/expectations.ts';
 import { Seat } from '../runner/product.ts';
-import { compare, dayMs } from '../scenarios/terms.ts';
+import { compare } from '../scenarios/terms.ts';
 import type { Case, Desk } from './desk.ts';
 import { login } from './machine/login.ts';
 import { workDirectory } from './machine/machine.ts';

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError } from '../runner/expectations.ts';
 import type { Scenario } from '../runner/scenario.ts';
-import { dayMs, features } from './terms.ts';
+import { features } from './terms.ts';
 
 const key = 'q0V3mJx1T8uYw5cN2rL-_A';
 

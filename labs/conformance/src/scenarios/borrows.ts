@@ -1,10 +1,11 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
+import { dayMs } from '@lic/interfaces';
 import { expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Scenario, Site } from '../runner/scenario.ts';
 import { strangersKey } from '../servers/vendor-keys.ts';
-import { borrowFile, compare, dayMs, evaluation, features } from './terms.ts';
+import { borrowFile, compare, evaluation, features } from './terms.ts';
 
 const lent = { longestSeconds: 7 * 86_400, countMax: 2 };
 

@@ -1,8 +1,9 @@
 import { readFile } from 'node:fs/promises';
+import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { listenAsProxy } from '../servers/http-proxy.ts';
-import { borrowFile, compare, dayMs, features } from './terms.ts';
+import { borrowFile, compare, features } from './terms.ts';
 
 const proxyUrl = (address: string, credentials: string): string => address.replace('tls://', `http://${credentials}@`);
 

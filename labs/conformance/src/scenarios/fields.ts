@@ -1,9 +1,10 @@
+import { dayMs } from '@lic/interfaces';
 import { sleep } from '@lic/support/waiting';
 import type { Fields } from '../driver-protocol.ts';
 import { expectError, expectFields, expectThat, Refusal } from '../runner/expectations.ts';
 import type { SeatRequest } from '../runner/product.ts';
 import type { FakeScenario } from '../runner/scenario.ts';
-import { borrowFile, compare, dayMs, features, merge } from './terms.ts';
+import { borrowFile, compare, features, merge } from './terms.ts';
 
 /** With the optional fields, so that a new field of a command does not compile until it is tried here. */
 type All<Name extends 'consume' | 'borrow' | 'openBorrow', Except extends keyof Fields<Name>> = Required<

@@ -1,9 +1,10 @@
+import { dayMs } from '@lic/interfaces';
 import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectThat, Refusal } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Seat } from '../runner/product.ts';
 import type { Scenario } from '../runner/scenario.ts';
-import { compare, dayMs, features } from './terms.ts';
+import { compare, features } from './terms.ts';
 
 const leaseMs = 2_000;
 /** For clocks that count whole milliseconds, or tick coarsely. */

@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { openLicense } from '@lic/client';
 import { fileLicenseStore, hostHere } from '@lic/client/node';
 import { type LicenseFeature, signLicense, type Terms } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { dayMs, errorCode } from '@lic/interfaces';
 import { vendor } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player, ProductOptions } from '../runner/player.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { strangersKey } from '../servers/vendor-keys.ts';
-import { dayMs, features } from './terms.ts';
+import { features } from './terms.ts';
 
 const vendorKeys = [vendor.publicKey];
 

@@ -1,12 +1,13 @@
 import { existsSync } from 'node:fs';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { dayMs } from '@lic/interfaces';
 import { vendor } from '@lic/support/fake-server';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player, ProductOptions } from '../runner/player.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { strangersKey } from '../servers/vendor-keys.ts';
-import { borrowFile, dayMs, features } from './terms.ts';
+import { borrowFile, features } from './terms.ts';
 
 const foreign = { features, vendor: 'globex', privateKeyPem: strangersKey.privateKeyPem };
 

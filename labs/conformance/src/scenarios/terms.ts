@@ -1,10 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import type { LicenseFeature } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import type { Player } from '../runner/player.ts';
 import type { TlsFake } from '../servers/tls-fake.ts';
-
-/** A day in milliseconds. */
-export const dayMs = 86_400_000;
 
 /** One seat, which may be borrowed for a week. */
 export const compare = {

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { ed25519Scheme } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { dayMs, errorCode } from '@lic/interfaces';
 import { lic } from '@lic/server/src/testing/printed.ts';
 import { until } from '@lic/support/waiting';
 import { createVirtualWorld } from '@lic/testkit';
@@ -11,7 +11,6 @@ import { httpProxy } from '@lic/transport-tcp';
 import { expect, it, vi } from 'vitest';
 import { desktopWithKey } from './key-service.ts';
 
-const dayMs = 86_400_000;
 const directory = '.config/acme/licenses';
 
 /** An activated product, whose timers run only in `advance`. */

@@ -1,7 +1,7 @@
 // What is particular to the JavaScript client. The conformance suite has the attempts that all clients resist.
 import { type BorrowStore, type Client, createClient, openBorrow, openLicense, type Revoked } from '@lic/client';
 import { type LicenseFeature, signLicense } from '@lic/core';
-import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
+import { type Connection, dayMs, type Frame, silentLogger, type Transport } from '@lic/interfaces';
 import type { WireGrant } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
@@ -11,7 +11,6 @@ import { tcp, tls } from '@lic/transport-tcp';
 import { ws, wss } from '@lic/transport-ws';
 import { describe, expect, it, onTestFinished } from 'vitest';
 
-const dayMs = 86_400_000;
 const context = { runtime, logger: silentLogger };
 const identity = { user: 'ann', host: 'desk' };
 const vendorKey = vendor.publicKey;

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createClient } from '@lic/client/node';
 import { sha256Hex, signLicense } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { builtRelease, whyNotBuilt } from '@lic/support/build-release';
 import { vendor } from '@lic/support/fake-server';
 import { releases } from '@lic/support/releases';
@@ -9,7 +10,6 @@ import { tls } from '@lic/transport-tcp';
 import { beforeEach, expect, it } from 'vitest';
 import type * as Library from './library.ts';
 
-const dayMs = 86_400_000;
 const { commit = '' } = releases.find(({ version }) => version === '0.3.0') ?? {};
 const { publicKey: vendorKey, privateKeyPem } = vendor;
 const features = [{ name: 'compare', version: '12.0', count: 2, days: 30 }];

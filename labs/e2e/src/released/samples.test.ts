@@ -14,7 +14,7 @@ import {
   verifyLicense,
   verifyLicenses,
 } from '@lic/core';
-import type { LogEntry } from '@lic/interfaces';
+import { dayMs, type LogEntry } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { readServerConfig } from '@lic/server/src/config/server-config.ts';
@@ -31,7 +31,6 @@ import { nameOf, releases, versionOf } from './releases.ts';
 import { copyOf, readSample, sampleOf } from './sample.ts';
 import { writeOffice } from './write-office.ts';
 
-const dayMs = 86_400_000;
 /** Writing a sample builds its release first. */
 const writingMsMax = 600_000;
 

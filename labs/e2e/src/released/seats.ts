@@ -1,13 +1,13 @@
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
+import { hourMs } from '@lic/interfaces';
 import type { Scheme, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { expect } from 'vitest';
 import { GrantWatch } from '../grant-watch.ts';
 import type { Version } from './releases.ts';
 
-const hourMs = 3_600_000;
 /** How long a request looks for a server, and waits in the queue, ms: longer than any outage here. */
 const timeoutMs = 60_000;
 

@@ -3,6 +3,7 @@ import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Client } from '@lic/client';
 import { administratorsVersion, ledgerVersions } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import { runLic } from '@lic/support/run-lic';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
@@ -13,7 +14,6 @@ import { describeEachRelease } from './each-release.ts';
 import { today, type Version } from './releases.ts';
 import { clientOf, features } from './seats.ts';
 
-const hourMs = 3_600_000;
 /** How long one operation has its seat, ms. */
 const holdMs = 20;
 const timeoutMs = 60_000;

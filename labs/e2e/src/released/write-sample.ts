@@ -1,6 +1,7 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { execFileAsync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
 import { inRepository } from '@lic/support/repository';
@@ -12,8 +13,6 @@ import { launchChromium } from '../browser/chromium.ts';
 import { TestProvider } from '../sign-in/test-provider.ts';
 import { packLogs } from './packed-logs.ts';
 import type { Version } from './releases.ts';
-
-const dayMs = 86_400_000;
 
 /** A feature for each kind of license term. */
 const features = [

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { type Client, connectTo, createClient, type ServerConnection } from '@lic/client';
+import { hourMs } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -15,7 +16,6 @@ import { missingForWrongClock, withClockOff } from '../servers/wrong-clock.ts';
 
 const missing = missingForSmallDisk() || missingForWrongClock();
 const boundMs = 180_000;
-const hourMs = 3_600_000;
 /** A policy of the largest size without rules. It only fills the log. */
 const largePolicy = `policy: 1\n#${'x'.repeat(399_900)}\n`;
 /** Several times the capacity of the preallocated segments. */

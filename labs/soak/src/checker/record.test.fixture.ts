@@ -1,6 +1,6 @@
+import { minuteMs } from '@lic/interfaces';
 import type { Part, SoakLine } from '../soak-record.ts';
 
-const minuteMs = 60_000;
 const everyMs = minuteMs / 6;
 const machine = {
   processors: 2,

@@ -1,6 +1,7 @@
 import { linePlot, type Plot, type PlotLine } from '@lic/bench/report/line-plot';
 import { table } from '@lic/bench/report/markdown';
 import { addedUp, latencyWithin } from '@lic/fault-lab/clients/latencies';
+import { minuteMs } from '@lic/interfaces';
 import { median, shown } from '../checker/growth.ts';
 import { checkSoak } from '../checker/soak-checker.ts';
 import type { Part, SoakLine } from '../soak-record.ts';
@@ -15,7 +16,6 @@ export interface SoakReport {
   readonly plots: Readonly<Record<string, string>>;
 }
 
-const minuteMs = 60_000;
 const megabyte = 1e6;
 /** A plot can't resolve more points. */
 const pointsMax = 120;

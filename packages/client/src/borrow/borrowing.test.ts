@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { hourMs } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -14,7 +15,6 @@ import { type ServedTriad, serveTriad } from '../testing/served-triad.ts';
 import { type OpenBorrowOptions, openBorrow as openBorrowWith } from './open-borrow.ts';
 import type { BorrowStore } from './stored-borrow.ts';
 
-const hourMs = 3_600_000;
 const feature = { name: 'compare', count: 2, borrow: { longestSeconds: 7200, countMax: 2 } };
 
 async function serving(features = [feature, { ...feature, name: 'merge' }]): Promise<ServedTriad> {

@@ -1,10 +1,10 @@
 import { ed25519Scheme, signBorrowToken, signLicense } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test } from 'vitest';
 import { openBorrow } from './open-borrow.ts';
 import { type BorrowStore, saveBorrow } from './stored-borrow.ts';
 
-const hourMs = 3_600_000;
 const keysOf = (seed: number) => ed25519Scheme.generate(new Uint8Array(32).fill(seed));
 const [vendor, server] = await Promise.all([keysOf(1), keysOf(2)]);
 const license = await signLicense({

@@ -1,5 +1,5 @@
 import { ed25519Scheme, hostBindingOf, type LicenseFeature, licenseLimits, signLicense, type Terms } from '@lic/core';
-import { silentLogger } from '@lic/interfaces';
+import { dayMs, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test, vi } from 'vitest';
 import type { Grant } from '../grant.ts';
@@ -7,7 +7,6 @@ import { thisMachine } from '../node.ts';
 import { fullDisk, memoryStore } from '../testing/borrow-stores.ts';
 import { type OpenLicenseOptions, openLicense } from './open-license.ts';
 
-const dayMs = 86_400_000;
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
 const servers = [{ rank: 1, name: 'primary', address: 'tls://lic1:7411', key: vendorKey }];
 

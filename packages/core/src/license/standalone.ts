@@ -1,8 +1,7 @@
+import { dayMs } from '@lic/interfaces';
 import { type LicenseIssue, show } from './checks/issues.ts';
 import type { License, LicenseFeature, Terms } from './license.ts';
 import { featureEndMs } from './validity.ts';
-
-const dayMs = 86_400_000;
 
 /** Fields that only a license without servers may have. */
 export function standaloneIssues({ servers, hostId, features }: Terms): readonly LicenseIssue[] {

@@ -1,6 +1,5 @@
+import { dayMs } from '@lic/interfaces';
 import { type LicenseFeature, releaseSchema } from './license.ts';
-
-const dayMs = 86_400_000;
 
 /** Whether `text` is a date without a time. */
 const isDate = (text: string): boolean => !text.includes('T');

@@ -1,10 +1,11 @@
+import { dayMs } from '@lic/interfaces';
+
 /**
  * The most records in a file, about 30 MB. A new file also begins with each UTC day. Both follow from two consecutive
  * records alone, so all servers have the same files.
  */
 export const usageFileRecordsMax = 100_000;
 
-const dayMs = 86_400_000;
 /** The fewest digits of a record number in a file name. With leading zeros, names sort like the records. */
 const nameDigits = 12;
 const namePattern = /^(\d{4,6}-\d\d-\d\d)-(\d{12,16})\.jsonl$/;

@@ -1,5 +1,5 @@
 import { type AddedLine, chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core';
-import type { FileSystem, OpenFile } from '@lic/interfaces';
+import { dayMs, type FileSystem, type OpenFile } from '@lic/interfaces';
 import { QuarantinedFiles } from './quarantined-files.ts';
 import {
   copyPart,
@@ -27,7 +27,6 @@ export interface UsagePage {
 const pageCharsMax = 256 * 1024;
 /** For how many readers the offset of the next line is cached. */
 const offsetsMax = 16;
-const dayMs = 86_400_000;
 const unfinished = 'unfinished.tmp';
 
 interface RecordFile {

@@ -1,5 +1,6 @@
+import { dayMs } from '@lic/interfaces';
 import { call, checkin, type Fields, holds, jump, result, type Scenario, type Steps, store } from './steps.ts';
-import { dayMs, setup } from './values.ts';
+import { setup } from './values.ts';
 
 /** A borrow for five days from the start. */
 const borrowed = store({ token: '$token', markMs: setup.wallMs });

@@ -1,8 +1,8 @@
 import { canonicalize, ed25519Scheme, sha256Hex, signBorrowToken } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { type WelcomeMessage, welcomeText } from '@lic/protocol';
 import { type Feature, keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 
-export const dayMs = 86_400_000;
 export const leaseMs = 60_000;
 
 const servers = (await nameServers(3)).map((one) => ({ ...one, address: `tls://lic${one.rank}.example.com:7411` }));

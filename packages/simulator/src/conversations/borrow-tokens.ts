@@ -1,4 +1,5 @@
 import { type BorrowTokenFields, canonicalize, signBorrowToken } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { lendable, licenseSets } from './license-sets.ts';
 import { licenseWithAllTerms, withUnknownTerms } from './license-terms.ts';
@@ -17,7 +18,6 @@ export interface BorrowTokenVector {
 
 type Case = readonly [name: string, error: string | null, changes: Partial<BorrowTokenVector>];
 
-const dayMs = 86_400_000;
 const sinceMs = Date.UTC(2026, 10, 24);
 
 /** Valid and invalid borrow tokens. They are the same in every run. */

@@ -1,9 +1,8 @@
+import { minuteMs } from '@lic/interfaces';
 import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
 import { type FaultInjector, type FaultTools, type Injected, someProduct } from './fault.ts';
 
 type ClockFault = 'drift' | 'clockStep' | 'clockLeap' | 'clientClockStep';
-
-const minuteMs = 60_000;
 
 /** Faults of clocks. Drift stays within the bound that the lease rule assumes. */
 export function clockFaults(tools: FaultTools): Record<ClockFault, FaultInjector> {

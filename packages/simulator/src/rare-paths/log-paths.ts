@@ -1,4 +1,5 @@
 import type { Ledger, LedgerCommand, LedgerEvent, LedgerResult } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import { seatPools } from '../checks/seat-pools.ts';
 import type { Coverage } from './rare-paths.ts';
 
@@ -27,7 +28,6 @@ interface Silence {
   readonly untilMs: number;
 }
 
-const hourMs = 3_600_000;
 /** Shorter silences do not count, ms. */
 const silenceMsMin = 500;
 /** The limit from a client's first frame after a silence until its session is resumed. */

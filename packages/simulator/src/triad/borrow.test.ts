@@ -1,5 +1,6 @@
 import { openBorrow } from '@lic/client';
 import { signBorrowToken, verifyBorrowToken } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import type { BorrowMessage } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
@@ -7,7 +8,6 @@ import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, nameServers, signFor, vendor } from '../cluster/cluster-license.ts';
 import { base64url, type ScriptedLink } from '../cluster/scripted-link.ts';
 
-const hourMs = 3_600_000;
 const features = [
   { name: 'compare', version: '12.0', count: 3, leaseSeconds: 10, borrow: { longestSeconds: 7200, countMax: 2 } },
 ];

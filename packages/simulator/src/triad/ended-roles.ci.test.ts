@@ -1,6 +1,7 @@
+import { hourMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import type { ClusterOptions } from '../cluster/cluster.ts';
-import { answered, hourMs, recover, restartAlone, roleAt, rolesAt, triadWith } from './ended-roles.test.fixture.ts';
+import { answered, recover, restartAlone, roleAt, rolesAt, triadWith } from './ended-roles.test.fixture.ts';
 
 it('a server without a quorum refuses a role that expired by the time in its log, although its clock was set back', async () => {
   const { cluster, leader, run } = await triadWith(['ann', 'temp']);

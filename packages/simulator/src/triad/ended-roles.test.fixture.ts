@@ -1,4 +1,5 @@
 import { type AdminRole, adminKeyOf } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { expect } from 'vitest';
 import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
@@ -6,7 +7,6 @@ import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 export const unauthorized = { t: 'error', code: 'UNAUTHORIZED' };
 export const answered = { t: 'adminAnswer' };
-export const hourMs = 3_600_000;
 const snapshotEntries = 40;
 
 /** The request that adds an administrator. By default the secret is the name. */

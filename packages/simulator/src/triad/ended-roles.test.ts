@@ -1,9 +1,9 @@
+import { hourMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import {
   adding,
   answered,
-  hourMs,
   recover,
   restartAlone,
   roleAt,

@@ -1,5 +1,6 @@
 import type { Grant } from '@lic/client';
 import { joinLicenses, licenseHash, parseLicense } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { virtualEpochMs } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
@@ -7,7 +8,6 @@ import { Cluster } from '../cluster/cluster.ts';
 import { type Feature, keyPair, vendor } from '../cluster/cluster-license.ts';
 import { ScriptedSession } from '../cluster/scripted-session.ts';
 
-const dayMs = 86_400_000;
 const compare = { name: 'compare', version: '12.0', count: 1, leaseSeconds: 10 };
 const inMs = (ms: number): string => new Date(virtualEpochMs + ms).toISOString();
 

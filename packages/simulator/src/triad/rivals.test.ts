@@ -1,4 +1,5 @@
 import { type Client, createClient } from '@lic/client';
+import { hourMs } from '@lic/interfaces';
 import { noticesOf } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
@@ -17,7 +18,6 @@ import {
 } from './rivals.test.fixture.ts';
 
 const denied = 'OTHER_INSTANCE';
-const hourMs = 3_600_000;
 
 /** A client that is given the addresses of some servers. */
 function clientOf(cluster: Cluster, ...ranks: readonly number[]): Client {

@@ -1,4 +1,5 @@
 import { ed25519Scheme } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import { type AdminRequest, noticesOf } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { usageFilesOf } from '../checks/usage-checks.ts';
@@ -7,7 +8,6 @@ import { Cluster } from '../cluster/cluster.ts';
 import { type KeyPair, keyPair } from '../cluster/cluster-license.ts';
 import { usageDirectory } from '../cluster/cluster-server.ts';
 
-const hourMs = 3_600_000;
 const features = [
   { name: 'compare', version: '12.0', count: 20, leaseSeconds: 10, borrow: { longestSeconds: 86_400, countMax: 3 } },
 ];

@@ -1,12 +1,12 @@
 import { adminKeyOf, sha256Hex, signInsVersion } from '@lic/core';
-import { type IdentityProvider, LicError } from '@lic/interfaces';
+import { hourMs, type IdentityProvider, LicError } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { AdminRequest } from '@lic/protocol';
 import type { SignInOptions } from '@lic/server-app';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ScriptedLink } from '../cluster/scripted-link.ts';
-import { adding, answered, hourMs, restartAlone, roleAt, rolesAt, unauthorized } from './ended-roles.test.fixture.ts';
+import { adding, answered, restartAlone, roleAt, rolesAt, unauthorized } from './ended-roles.test.fixture.ts';
 
 const lifetimeMs = 60_000;
 

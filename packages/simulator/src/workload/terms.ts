@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import { type SeededRandom, virtualEpochMs } from '@lic/testkit';
 import type { Feature } from '../cluster/cluster-license.ts';
 import { supportedUntil } from './identities.ts';
@@ -20,7 +21,6 @@ const shares = {
   named: 0.5,
 } as const;
 
-const dayMs = 86_400_000;
 /** Licensed periods begin and end within this time from the start of a run. */
 const periodMsMax = 12_000;
 

@@ -1,10 +1,11 @@
 import { parsePolicy } from '@lic/core/policy-text';
+import { hourMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';
 import { createMask } from '../records/mask.ts';
-import { hourMs, Story, timeAt } from '../testing/records.ts';
+import { Story, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 
 const story = new Story()

@@ -1,7 +1,7 @@
-import type { Runtime } from '@lic/interfaces';
+import { hourMs, type Runtime } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import type { EstimateQuery } from '../queries/usage-reader.ts';
-import { hourMs, msAt, Story, timeAt } from '../testing/records.ts';
+import { msAt, Story, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { directoryReader } from './directory-reader.ts';
 import { withEstimates } from './estimates.ts';

@@ -3,10 +3,11 @@ import { copyFile, readdir, readFile, rename, rm, stat, writeFile } from 'node:f
 import { syncBuiltinESMExports } from 'node:module';
 import { basename } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import { hourMs } from '@lic/interfaces';
 import { describe, expect, it, vi } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';
-import { hourMs, licenseOf, msAt, Story, timeAt } from '../testing/records.ts';
+import { licenseOf, msAt, Story, timeAt } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { directoryReader } from './directory-reader.ts';
 import { SummaryFile } from './summary-file.ts';

@@ -1,6 +1,7 @@
+import { hourMs } from '@lic/interfaces';
 import { usageSchema } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
-import { hourMs, msAt, Story, timeAt } from '../testing/records.ts';
+import { msAt, Story, timeAt } from '../testing/records.ts';
 import { CapacityReport } from './capacity-report.ts';
 import type { SummaryQuery } from './usage-reader.ts';
 

@@ -8,10 +8,11 @@ import {
   parseUsageLine,
   type UsageLine,
 } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { type Models, SeatEstimate } from '../renewal/estimate.ts';
 import { MonthTotals } from '../statement/month-totals.ts';
-import { hourMs, licenseOf, msAt } from '../testing/records.ts';
+import { licenseOf, msAt } from '../testing/records.ts';
 import { rowKey } from '../tracking/terms.ts';
 import { CapacityReport } from './capacity-report.ts';
 import type { SummaryQuery } from './usage-reader.ts';

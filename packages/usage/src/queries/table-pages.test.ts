@@ -1,6 +1,7 @@
+import { hourMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { summaryCsv } from '../csv/summary-csv.ts';
-import { hourMs, november, summaryWith } from '../testing/feature-rows.ts';
+import { november, summaryWith } from '../testing/feature-rows.ts';
 import { pageCharsMax, TablePages } from './table-pages.ts';
 import type { SummaryQuery } from './usage-reader.ts';
 

@@ -1,6 +1,7 @@
+import { hourMs } from '@lic/interfaces';
 import type { FeatureUse } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
-import { denied, featureRow, hourMs, november, summaryWith } from '../testing/feature-rows.ts';
+import { denied, featureRow, november, summaryWith } from '../testing/feature-rows.ts';
 import { advise } from './advise.ts';
 import { adviceReasons } from './recommend.ts';
 

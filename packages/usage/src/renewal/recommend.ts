@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import type { Advice, FeatureUse, Sizing } from '@lic/protocol/api';
 import { countText, hoursText, peopleText, percentText, unitOf } from './wording.ts';
 
@@ -46,8 +47,6 @@ export interface Recommendation extends Pick<Advice, 'action' | 'recommended' | 
 /** `count` is null if there is none to recommend. */
 type Finding = readonly [reason: Recommendation['reason'], count: number | null, text: string, range?: Advice['range']];
 type Counted = FeatureUse & { readonly licensed: number };
-
-const dayMs = 86_400_000;
 
 export const isUnused = ({ peak, grants, units }: FeatureUse): boolean => peak + grants + (units?.used ?? 0) === 0;
 

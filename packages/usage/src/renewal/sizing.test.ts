@@ -1,8 +1,9 @@
+import { hourMs } from '@lic/interfaces';
 import { usageSchema } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
 import { CapacityReport } from '../queries/capacity-report.ts';
 import type { SummaryQuery } from '../queries/usage-reader.ts';
-import { hourMs, msAt, Story, timeAt } from '../testing/records.ts';
+import { msAt, Story, timeAt } from '../testing/records.ts';
 import { advise } from './advise.ts';
 
 /** Until 18 November, so many people work for eight hours each day. */

@@ -1,4 +1,4 @@
-const hourMs = 3_600_000;
+import { hourMs } from '@lic/interfaces';
 
 /** `1 seat`, `1,200 seats`. */
 export const countText = (count: number, one: string, many = `${one}s`): string =>

@@ -1,10 +1,8 @@
 import type { RecordedSeats, UsageRecord } from '@lic/core';
+import { hourMs, minuteMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import type { UnchainedRecord } from '../records/mask.ts';
 import { type SummaryOptions, UsageReport } from './usage-summary.ts';
-
-const minuteMs = 60_000;
-const hourMs = 60 * minuteMs;
 
 /** A record at the given hour of 17 December 2026, UTC. Hours beyond 24 fall on the following days. */
 const at = (hour: number, record: UsageRecord): UnchainedRecord => ({

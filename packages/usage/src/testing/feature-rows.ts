@@ -1,6 +1,5 @@
 import type { FeatureUse, Usage } from '@lic/protocol/api';
 
-export const hourMs = 3_600_000;
 /** November 2026, UTC. */
 export const november = { from: '2026-11-01T00:00:00.000Z', to: '2026-12-01T00:00:00.000Z' };
 const nobody = { times: 0, people: 0 };

@@ -1,8 +1,8 @@
 import { appendFile } from 'node:fs/promises';
 import { beginsUsageFile, chainRecord, chainStart, type LicenseFeature, usageFileName } from '@lic/core';
+import { hourMs } from '@lic/interfaces';
 import type { UnchainedRecord } from '../records/mask.ts';
 
-export const hourMs = 3_600_000;
 /** Hours count from 20 October 2026, UTC. On the 25th, Berlin sets its clocks back. */
 export const msAt = (hour: number): number => Date.UTC(2026, 9, 20) + Math.round(hour * hourMs);
 export const timeAt = (hour: number): string => new Date(msAt(hour)).toISOString();

@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
+import { hourMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { directoryReader } from '../node/directory-reader.ts';
 import { createMask } from '../records/mask.ts';
-import { hourMs, msAt, Story } from '../testing/records.ts';
+import { msAt, Story } from '../testing/records.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import type { InForce } from './tracker-state.ts';
 

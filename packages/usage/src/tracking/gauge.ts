@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import { HoldTimes } from './hold-times.ts';
 import { ParallelJobs } from './parallel-jobs.ts';
 import { type Reading, SeriesWriter } from './series.ts';
@@ -132,5 +133,4 @@ export class Gauge implements Reading {
   }
 }
 
-const dayMs = 86_400_000;
 const roundingError = 1e-6;

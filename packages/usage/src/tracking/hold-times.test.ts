@@ -1,5 +1,6 @@
+import { hourMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import { hourMs, msAt } from '../testing/records.ts';
+import { msAt } from '../testing/records.ts';
 import { HoldTimes } from './hold-times.ts';
 
 /** Each entry is a number of holds, the hour at which they begin, and their hours. */

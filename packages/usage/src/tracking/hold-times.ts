@@ -1,6 +1,6 @@
+import { hourMs } from '@lic/interfaces';
 import { entryOf } from '../records/seat-records.ts';
 
-const hourMs = 3_600_000;
 /** The hold that is assumed until the record has one. */
 const defaultHoldMs = hourMs;
 /** Longer holds count as this long, so that no guess outlasts a week. */

@@ -1,11 +1,11 @@
+import { minuteMs } from '@lic/interfaces';
+
 /** A range of time, without its end. */
 export interface Range {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
-/** The servers' shortest step. */
-const minuteMs = 60_000;
 const spanMsMin = 15 * minuteMs;
 
 /** The range in whole minutes, moved and shortened until it lies within `bounds`. */

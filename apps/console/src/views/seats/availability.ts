@@ -1,8 +1,9 @@
 import type { StatusEvent } from '@lic/http-api';
+import { dayMs } from '@lic/interfaces';
 import { paidCount, stepsOfPool } from '@lic/protocol/api';
 import type { Pool } from '../../api/pools.ts';
 import { countText, numberText } from '../../text/numbers.ts';
-import { dayMs, elapsedText } from '../../text/times.ts';
+import { elapsedText } from '../../text/times.ts';
 
 /** The servers begin to warn this long before a feature expires. */
 export const endingSoonMs = 30 * dayMs;

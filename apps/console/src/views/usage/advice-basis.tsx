@@ -1,8 +1,8 @@
 import type { Usage } from '@lic/http-api';
+import { dayMs } from '@lic/interfaces';
 import { setParameters } from '../../page/route.ts';
 import { Choice } from '../../parts/choice.tsx';
 import { countText } from '../../text/numbers.ts';
-import { dayMs } from '../../text/times.ts';
 import type { Period } from './period.ts';
 
 const targets = ['90', '95', '99', '99.9', '100'].map((percent) => [percent, `${percent} %`] as const);

@@ -1,6 +1,7 @@
+import { dayMs } from '@lic/interfaces';
 import type { Query } from '../../api/endpoint.ts';
 import { linkTo, route } from '../../page/route.ts';
-import { dayMs, dayOf, userZone } from '../../text/times.ts';
+import { dayOf, userZone } from '../../text/times.ts';
 
 /** Longer periods are shown by month. */
 const daysShownMax = 100;

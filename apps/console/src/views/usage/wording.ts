@@ -1,10 +1,8 @@
-import { plain } from '@lic/interfaces';
+import { hourMs, plain } from '@lic/interfaces';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
 import type { Tone } from '../../parts/blocks.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
 import { dayOf } from '../../text/times.ts';
-
-const hourMs = 3_600_000;
 
 /** What a feature's counts are counts of. */
 export const unitOf = ({ kind }: Pick<FeatureUse, 'kind'>): string =>

@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import { nowMs } from '../../page/clock.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { Badge, Card } from '../../parts/blocks.tsx';
@@ -6,7 +7,7 @@ import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
 import { Tabs } from '../../parts/tabs.tsx';
 import { Feature, Host, Moment, Name } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
-import { dayMs, dayOf, elapsedText, userZone } from '../../text/times.ts';
+import { dayOf, elapsedText, userZone } from '../../text/times.ts';
 import { DenialReason } from '../holders/denial-reason.tsx';
 
 type UserEvent = RowOf<'usage/user'>;

@@ -1,4 +1,5 @@
 import type { UserPage } from '@lic/http-api';
+import { dayMs } from '@lic/interfaces';
 import type { ComponentChildren } from 'preact';
 import { nowMs } from '../../page/clock.ts';
 import { connection, hasRole } from '../../page/connection.ts';
@@ -9,7 +10,7 @@ import { Failure, Loaded } from '../../parts/loaded.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { ServerTable, Table } from '../../parts/table.tsx';
 import { Feature, Host, Name } from '../../parts/texts.tsx';
-import { dayMs, dayOf } from '../../text/times.ts';
+import { dayOf } from '../../text/times.ts';
 import { holdersRefreshMs } from '../holders/holder-lists.tsx';
 import { denialColumns, grantColumns, queueColumns } from '../holders/list-columns.tsx';
 import { CheckoutTrial } from './checkout-trial.tsx';

@@ -1,8 +1,8 @@
+import { hourMs } from '@lic/interfaces';
 import { plain, print, printTable, style } from '../../output/print.ts';
 
 /** The maximum number of names in one cell. */
 const namedMax = 3;
-const hourMs = 3_600_000;
 
 /** Formats times to the minute in a time zone: `2026-12-17 08:00`. */
 export function localTimes(timeZone: string): (time: string | number) => string {

@@ -1,6 +1,4 @@
-export const minuteMs = 60_000;
-export const hourMs = 60 * minuteMs;
-export const dayMs = 24 * hourMs;
+import { hourMs } from '@lic/interfaces';
 
 /**
  * An hour of an earlier day, in the time zone of this machine: whoever looks at the demo sees work in their own office

@@ -1,5 +1,5 @@
+import { hourMs, minuteMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
-import { hourMs, minuteMs } from './calendar.ts';
 import { scaled } from './features.ts';
 import type { Person } from './people.ts';
 

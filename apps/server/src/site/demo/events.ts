@@ -1,7 +1,8 @@
 import type { ActionFields, AdminRole, InstallCommand } from '@lic/core';
 import { parsePolicy } from '@lic/core/policy-text';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
 import { actionDetails } from '@lic/server-app';
-import { dayMs, hourMs, localMs, minuteMs, weekdayOf } from './calendar.ts';
+import { localMs, weekdayOf } from './calendar.ts';
 import { vaultOwners } from './demands.ts';
 import { demoPolicy } from './policy.ts';
 import { personNamed, plainJob, type Stage } from './work.ts';

@@ -1,6 +1,7 @@
 import { encodeBase64url, type GrantView } from '@lic/core';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
-import { dayMs, hourMs, localMs, minuteMs, weekdayOf } from './calendar.ts';
+import { localMs, weekdayOf } from './calendar.ts';
 import { type Demand, type Job, jobOf, randomDurationMs, randomJob } from './demands.ts';
 import type { Person } from './people.ts';
 import type { SimulatedTriad } from './simulated-triad.ts';

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { dayMs } from '@lic/interfaces';
 import type { ActivationFacts, SeatFacts } from '../../driver-protocol.ts';
 import { expectEqual, expectThat } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
-import { dayMs } from '../../scenarios/terms.ts';
 import type { Case, Desk } from '../desk.ts';
 import { login } from '../machine/login.ts';
 import { VendorSite } from './vendor-site.ts';

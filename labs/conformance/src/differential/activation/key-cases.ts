@@ -1,9 +1,9 @@
 // What users and vendors do with keys while the service works.
 import { keyIdOf } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { until } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
-import { dayMs } from '../../scenarios/terms.ts';
 import { nextKey, strangersKey } from '../../servers/vendor-keys.ts';
 import { activationCases, as, expectMessage } from './customer.ts';
 

@@ -1,7 +1,8 @@
 // A service that is down, and networks that answer in its place.
+
+import { dayMs } from '@lic/interfaces';
 import { until } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
-import { dayMs } from '../../scenarios/terms.ts';
 import { activationCases, as, expectMessage } from './customer.ts';
 import type { Fault } from './vendor-site.ts';
 

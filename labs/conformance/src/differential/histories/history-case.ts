@@ -1,5 +1,6 @@
 import { readdirSync, truncateSync } from 'node:fs';
 import { join } from 'node:path';
+import { minuteMs } from '@lic/interfaces';
 import { expectEqual, expectThat, Refusal } from '../../runner/expectations.ts';
 import type { Product, Seat } from '../../runner/product.ts';
 import { type Case, type Desk, orRefusal } from '../desk.ts';
@@ -10,7 +11,6 @@ import { unexplained } from './model.ts';
 import { brokenPromise } from './promises.ts';
 
 const issuedMs = Date.UTC(2030, 0, 1);
-const minuteMs = 60_000;
 
 const instant = (minutes: number): string => new Date(issuedMs + minutes * minuteMs).toISOString().replace('.000', '');
 /** Rounds away the real seconds that a case takes. */

@@ -1,6 +1,6 @@
+import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError, expectThat, Refusal } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
-import { dayMs } from '../../scenarios/terms.ts';
 import { strangersKey } from '../../servers/vendor-keys.ts';
 import { type Case, type Desk, orRefusal } from '../desk.ts';
 import { encodings } from '../encodings.ts';

@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorCode, silentLogger } from '@lic/interfaces';
+import { dayMs, errorCode, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, test, vi } from 'vitest';
 import { silentHoldersMax } from '../../standalone/ledger-transaction.ts';
 import { type Holder, parseStore, updateLicense } from '../../standalone/license-store.ts';
 import { shownHostId } from '../../standalone/shown-host-id.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
-import { dayMs, unsigned } from '../../testing/vectors/decisions.ts';
+import { unsigned } from '../../testing/vectors/decisions.ts';
 import { fileLicenseStore } from '../file-stores.ts';
 import { thisMachine } from '../this-machine.ts';
 import { localSource } from './local-source.ts';

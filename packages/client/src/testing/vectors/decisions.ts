@@ -1,5 +1,5 @@
 import { type License, type LicenseFeature, sha256Hex } from '@lic/core';
-import { silentLogger } from '@lic/interfaces';
+import { dayMs, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import type { FeatureRequest } from '../../options/options.ts';
 import { grantsIn } from '../../standalone/ledger-transaction.ts';
@@ -8,7 +8,6 @@ import { onlyStore } from '../../standalone/store-chain.ts';
 import { StoredLedger } from '../../standalone/stored-ledger.ts';
 import { memoryStore } from '../borrow-stores.ts';
 
-export const dayMs = 86_400_000;
 export const issuedMs = Date.parse('2026-01-01');
 
 /** A license for code that does not verify it. */

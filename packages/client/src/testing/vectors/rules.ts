@@ -1,8 +1,8 @@
 import { type HostFacts, hostBindingOf, hostIdOf, isHost, sha256Hex } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { dayMs, errorCode } from '@lic/interfaces';
 import { parseStore } from '../../standalone/license-store.ts';
 import { readClock } from '../../standalone/local-time.ts';
-import { dayMs, issuedMs, picker, unsigned } from './decisions.ts';
+import { issuedMs, picker, unsigned } from './decisions.ts';
 
 function orCode<Result>(run: () => Result): Result | { code: string } {
   try {

@@ -1,8 +1,8 @@
+import { dayMs } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { borrowsWithinCountVersion } from '../contract/ledger-versions.ts';
 import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 
-const dayMs = 86_400_000;
 const compare = { name: 'compare', count: 3, borrow: { longestSeconds: 30 * 86_400, countMax: 9 } };
 /** Lasts for the fixture's first ten days. */
 const ending = { ...compare, expiresAt: '2026-06-10' };

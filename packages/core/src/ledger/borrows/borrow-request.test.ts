@@ -1,3 +1,4 @@
+import { hourMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { encodeCommand } from '../commands/command-codec.ts';
 import { createLedger } from '../create-ledger.ts';
@@ -13,7 +14,6 @@ import {
 
 type CheckoutOptions = BorrowOptions & { readonly feature?: string; readonly host?: string };
 
-const hourMs = 3_600_000;
 const compare: TestFeature = {
   name: 'compare',
   count: 3,

@@ -1,10 +1,10 @@
+import { dayMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { parseLicense } from '../../license/parse-license.ts';
 import { earlyReturnsVersion } from '../contract/ledger-versions.ts';
 import { createLedger } from '../create-ledger.ts';
 import { LedgerFixture, licenseText, sessionId, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 
-const dayMs = 86_400_000;
 const lending = (terms: Partial<NonNullable<TestFeature['borrow']>> = {}): TestFeature => ({
   name: 'compare',
   count: 5,

@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { recoverVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { ledgerLimits } from '../contract/limits.ts';
@@ -12,7 +13,6 @@ import {
   type TestFeature,
 } from '../testing/ledger-fixture.ts';
 
-const dayMs = 86_400_000;
 const render: TestFeature = { name: 'render', count: 10, metered: 'month' };
 const install = (...features: TestFeature[]) => ({
   kind: 'install' as const,

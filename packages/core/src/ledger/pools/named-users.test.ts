@@ -1,7 +1,7 @@
+import { dayMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 
-const dayMs = 86_400_000;
 const cad: TestFeature = { name: 'cad', count: 2, named: { changesMax: 1, per: 'month' } };
 
 /** A fixture with one client per user name, each on its own host. */

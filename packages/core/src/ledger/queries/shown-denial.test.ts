@@ -1,10 +1,10 @@
+import { hourMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { ledgerLimits } from '../contract/limits.ts';
 import type { LedgerReply } from '../contract/replies.ts';
 import { LedgerFixture, licenseText, startMs, type TestFeature } from '../testing/ledger-fixture.ts';
 import { type DeniedAttempt, knownEndsMax } from './shown-denial.ts';
 
-const hourMs = 3_600_000;
 const borrow = { longestSeconds: 30 * 86_400, countMax: 2_000 };
 const ending = { expiresAt: '2026-06-10' };
 const renewed = { startsAt: '2026-06-11' };

@@ -1,7 +1,7 @@
+import { dayMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { LedgerFixture } from '../testing/ledger-fixture.ts';
 
-const dayMs = 86_400_000;
 const endMs = Date.UTC(2026, 5, 11);
 
 describe('days of grace', () => {

@@ -1,4 +1,6 @@
 // What a timeline says for a day is what the ledger grants on that day.
+
+import { dayMs } from '@lic/interfaces';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { LedgerFixture, licenseText, startMs, type TestFeature } from '../../ledger/testing/ledger-fixture.ts';
@@ -7,7 +9,6 @@ import { type SeatTimeline, seatTimelines, stepAt, stepCount } from './seat-time
 import { seatsServing } from './supplies.ts';
 import { timelineLosses } from './timeline-losses.ts';
 
-const dayMs = 86_400_000;
 const days = Array.from({ length: 12 }, (_, day) => startMs + day * dayMs);
 const cad = (version: string) => ({ name: 'cad', version });
 /** The features that products ask for. */

@@ -1,7 +1,7 @@
+import { dayMs } from '@lic/interfaces';
 import type { SeatStep, SeatTimeline } from './seat-timelines.ts';
 import type { TimelineLoss } from './timeline-losses.ts';
 
-const dayMs = 86_400_000;
 const months = 'January February March April May June July August September October November December';
 
 /** Options of {@link describeTimeline}. */

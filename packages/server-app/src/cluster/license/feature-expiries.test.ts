@@ -1,9 +1,9 @@
 import type { LicenseFeature } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { featureExpiryNotices } from './feature-expiries.ts';
 
-const dayMs = 86_400_000;
 const endMs = Date.UTC(2027, 0, 1);
 
 const compare = { name: 'compare', version: '12.0', count: 40 };

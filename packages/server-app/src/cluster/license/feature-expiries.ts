@@ -1,8 +1,8 @@
 import { describeTimeline, endText, paidCount, type SeatTimeline, stepAt, stepCount, timelineFrom } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { type Notice, type NoticeCode, type NoticeSeverity, notice } from '@lic/protocol';
 import { isUsable, type LicensedFeatures, LicenseTimelines } from './license-timelines.ts';
 
-const dayMs = 86_400_000;
 /** How long before and after its expiry a feature is reported, ms. */
 const noticeMs = 30 * dayMs;
 /** The times at which the stage of a feature can change, relative to a step of its timeline. */

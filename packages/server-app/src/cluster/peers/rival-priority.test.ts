@@ -1,9 +1,9 @@
+import { dayMs } from '@lic/interfaces';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { prevails, priorityLimits, type RivalPriority } from './rival-priority.ts';
 
 const { sameMs, headStartMs } = priorityLimits;
-const dayMs = 86_400_000;
 const base: RivalPriority = { vendor: 'acme', instance: 'b', serial: 1, rank: 2, servedMs: 60_000, isYielding: false };
 const recovered = (agoMs: number, atMs = 2) => ({ recovery: { atMs, agoMs } });
 

@@ -1,3 +1,4 @@
+import { dayMs } from '@lic/interfaces';
 import { type Notice, type NoticeSeverity, noticeSchema, noticeSeverities } from '@lic/protocol';
 import * as z from 'zod';
 import type { AlertChannel } from '../../options/alert-options.ts';
@@ -19,8 +20,6 @@ export const alertEntriesSchema = z.array(
 );
 
 export type AlertEntry = z.infer<typeof alertEntriesSchema>[number];
-
-const dayMs = 86_400_000;
 
 export const alertLimits = {
   /** Alerts of one code that fire at once. Further ones follow as these are resolved. */

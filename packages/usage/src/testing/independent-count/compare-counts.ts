@@ -1,6 +1,7 @@
 import { appendFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { dayMs } from '@lic/interfaces';
 import type { Usage } from '@lic/protocol/api';
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import { directoryReader } from '../../node.ts';
@@ -10,7 +11,7 @@ import { FigureSheet } from './figure-sheet.ts';
 import { rowOf } from './license-rows.ts';
 import { localTime, midnightMs, zones } from './local-time.ts';
 import { happeningsIn, isOf, levelIn, most, periodFigures, piecesOf, type Span, sum } from './own-count.ts';
-import { dayMs, days, groupNames, startMs, users } from './random-terms.ts';
+import { days, groupNames, startMs, users } from './random-terms.ts';
 import { quarterMs, SimulatedSite, stepMsMax } from './simulated-site.ts';
 
 const names = ['cad', 'view', 'edit', 'own', 'pages', 'solve', 'mesh', 'credits', 'office', 'write', 'draw', 'spare'];

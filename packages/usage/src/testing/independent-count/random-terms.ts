@@ -1,8 +1,7 @@
 import type { LicenseFeature } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
 
-export const minuteMs = 60_000;
-export const dayMs = 86_400_000;
 /** The days that follow have the end of a month, and changes of the clocks in Europe and in Australia. */
 export const startMs = Date.UTC(2026, 2, 27, 5, 7);
 export const days = 11;

@@ -8,18 +8,10 @@ import {
   ledgerVersions,
 } from '@lic/core';
 import { parsePolicy } from '@lic/core/policy-text';
+import { dayMs, minuteMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
 import { ClientLog, type Wanted } from './client-log.ts';
-import {
-  dayMs,
-  type Habits,
-  licenseText,
-  minuteMs,
-  randomLicenses,
-  randomPolicy,
-  startMs,
-  users,
-} from './random-terms.ts';
+import { type Habits, licenseText, randomLicenses, randomPolicy, startMs, users } from './random-terms.ts';
 
 type Unstamped<Command = LedgerCommand> = Command extends unknown ? Omit<Command, 'at'> : never;
 

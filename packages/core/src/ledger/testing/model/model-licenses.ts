@@ -1,9 +1,9 @@
+import { dayMs } from '@lic/interfaces';
 import type { PolicyDocument, PolicyRule } from '../../../policy/document.ts';
 import { licenseText, startMs, type TestFeature } from '../ledger-fixture.ts';
 
 // The licenses and policies that a random run of the ledger goes through.
 
-const dayMs = 86_400_000;
 const instant = (ms: number) => new Date(startMs + ms).toISOString();
 
 /** The license that a run begins with. */

@@ -1,10 +1,9 @@
+import { dayMs } from '@lic/interfaces';
 import { compareVersions } from '../../../license/feature-versions.ts';
 import type { LedgerSettings } from '../../commands/commands.ts';
 import type { TestFeature } from '../ledger-fixture.ts';
 
 // The license's terms, read directly from its fields.
-
-const dayMs = 86_400_000;
 
 /** A feature of a license, with its version. */
 export type ModelFeature = TestFeature & { readonly version: string };
