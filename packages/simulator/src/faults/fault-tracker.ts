@@ -41,7 +41,8 @@ export class FaultTracker {
   readonly #parts: FaultTrackerParts;
   readonly #ongoing = new Set<Disturbance>();
   readonly #endedMs = new Map<string, number>();
-  readonly #healthySinceMs = new Map<ClusterServer, number>();
+  /** Since when each server's process has been healthy. `boots` reveals a restart between two samples. */
+  readonly #healthy = new Map<ClusterServer, { readonly boots: number; readonly sinceMs: number }>();
   /** When a disturbance last began or ended, anywhere. */
   #changedMs = 0;
 
@@ -90,8 +91,9 @@ export class FaultTracker {
   sample(): void {
     const nowMs = this.#parts.nowMs();
     for (const server of this.#parts.servers) {
-      if (!isHealthy(server) || this.quietSinceMs([server.name]) === undefined) this.#healthySinceMs.delete(server);
-      else if (!this.#healthySinceMs.has(server)) this.#healthySinceMs.set(server, nowMs + this.#parts.inquiryMs);
+      if (!isHealthy(server) || this.quietSinceMs([server.name]) === undefined) this.#healthy.delete(server);
+      else if (this.#healthy.get(server)?.boots !== server.boots)
+        this.#healthy.set(server, { boots: server.boots, sinceMs: nowMs + this.#parts.inquiryMs });
     }
     for (const server of this.withLostDisk.keys()) this.#sampleLostDisk(server);
   }
@@ -104,7 +106,7 @@ export class FaultTracker {
     let sinceMs = this.quietSinceMs(servers.map(({ name }) => name));
     if (sinceMs === undefined) return undefined;
     for (const server of servers) {
-      const healthyMs = this.#healthySinceMs.get(server);
+      const healthyMs = this.#healthy.get(server)?.sinceMs;
       if (healthyMs === undefined) return undefined;
       sinceMs = Math.max(sinceMs, healthyMs);
     }
