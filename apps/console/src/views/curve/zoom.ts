@@ -8,7 +8,7 @@ export interface Range {
 
 const spanMsMin = 15 * minuteMs;
 
-/** The range in whole minutes, moved and shortened until it lies within `bounds`. */
+/** Rounds a range to minutes, the servers' shortest step, and moves and shortens it to lie within `bounds`. */
 export function fitted({ fromMs, toMs }: Range, bounds: Range): Range {
   const spanMs = Math.max(spanMsMin, Math.round((toMs - fromMs) / minuteMs) * minuteMs);
   const startMs = Math.round((fromMs + toMs - spanMs) / 2 / minuteMs) * minuteMs;
