@@ -1,4 +1,3 @@
-import { expectGenerated } from '@lic/server/src/testing/generated-part.ts';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
@@ -7,7 +6,7 @@ import { sharedRecordCases } from './differential/activation/directory-cases.ts'
 import { fixedCases } from './differential/fixed-cases.ts';
 import { missingForSearch, search } from './differential/search.ts';
 import { seedsFrom } from './differential/seeded-cases.ts';
-import { capabilityTable, explanation } from './report.ts';
+import { explanation } from './report.ts';
 import { exit, type Result, runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
@@ -58,10 +57,4 @@ it("each client refreshes and releases another language's activation", { timeout
   const teams = clients.map((client, at) => [client, clients.at(at - 1)!]);
   const findings = await search({ teams, ids: Object.keys(sharedRecordCases), directory: directory.path });
   expect(findings.map(({ report }) => report)).toEqual([]);
-});
-
-it('docs/guides/product/clients.md has the table of these results', ({ skip }) => {
-  const skipped = results.find(({ outcome }) => outcome === 'skipped');
-  if (skipped !== undefined) skip(skipped.reason);
-  expectGenerated('guides/product/clients.md', 'capabilities', capabilityTable(clients, results));
 });

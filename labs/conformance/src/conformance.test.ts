@@ -3,10 +3,8 @@ import { inRepository } from '@lic/support/repository';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
-import { registeredClients } from './clients/registration.ts';
 import { summary } from './report.ts';
 import { runSuite } from './runner/run-suite.ts';
-import { abilities } from './runner/scenario.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
 const page = (path: string): string => readFileSync(inRepository(`docs/guides/${path}`), 'utf8');
@@ -21,14 +19,8 @@ it('the built JavaScript client passes the quick scenarios against fake servers'
   expect(readFileSync(directory.at('driver.mjs'), 'utf8')).toContain('packages/client/dist/node.js');
 });
 
-it.for(registeredClients())('the client for $name is in the table that CI checks', (client, { skip }) => {
-  if (client.missing !== '') skip(client.missing);
-  expect(/^\| Capability \|.*/m.exec(page('product/clients.md'))?.[0]).toContain(`| ${client.name} |`);
-});
-
-it('scenarios have different names, and each ability has one', () => {
+it('scenarios have different names', () => {
   expect(new Set(scenarios.map(({ name }) => name)).size).toBe(scenarios.length);
-  expect(new Set(scenarios.map(({ ability }) => ability))).toEqual(new Set(Object.keys(abilities)));
 });
 
 it('each attempt in docs/guides/vendor/security.md that a client has to resist has a scenario', () => {

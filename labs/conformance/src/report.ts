@@ -1,6 +1,5 @@
 import type { ClientUnderTest } from './clients/client-under-test.ts';
 import type { Result } from './runner/run-suite.ts';
-import { abilities } from './runner/scenario.ts';
 
 const lineCharsMax = 260;
 
@@ -44,18 +43,4 @@ function totalOf(results: readonly Result[]): string {
   const reasons = [...new Set(having('skipped').map(({ reason }) => reason))].join('; ');
   const skipped = reasons === '' ? '' : `, ${having('skipped').length} skipped (${reasons})`;
   return `${having('passed').length} passed, ${having('failed').length} failed${skipped}`;
-}
-
-/** The table of clients and capabilities, in Markdown. A client has an ability if it has passed all its scenarios. */
-export function capabilityTable(clients: readonly ClientUnderTest[], results: readonly Result[]): string {
-  const row = (title: string, cell: (client: ClientUnderTest) => string) =>
-    `| ${[title, ...clients.map(cell)].join(' | ')} |`;
-  const tested = Object.entries(abilities).map(([ability, title]) =>
-    row(title, (client) => {
-      const own = results.filter((result) => result.client === client && result.scenario.ability === ability);
-      return own.length > 0 && own.every(({ outcome }) => outcome === 'passed') ? 'yes' : 'no';
-    }),
-  );
-  const head = [row('Capability', ({ name }) => name), `${'|---'.repeat(clients.length + 1)}|`];
-  return [...head, ...tested].join('\n');
 }

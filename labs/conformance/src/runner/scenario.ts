@@ -1,33 +1,8 @@
 import type { FeatureTerms, Triad, TriadKind } from '../servers/triad.ts';
 import type { Player } from './player.ts';
 
-/** What scenarios prove, as the rows of the table of clients. */
-export const abilities = {
-  checkout: 'Checkout of a count range, and of several features',
-  queue: 'Queue and cancel',
-  holds: '`holds` and change events',
-  idle: 'Idle reporting',
-  consume: 'Metered units',
-  borrow: 'Borrowing, offline use and return',
-  finding: "Finding the site's servers",
-  booking: "A scheduler's booking key",
-  failover: 'Failover, handover and relay',
-  licenses: 'Add-ons, RSA and key changes',
-  checks: 'Checks of servers, licenses and grants',
-  frames: 'Malformed and oversized frames',
-  releases: 'Servers of earlier releases',
-  localLicenses: 'Trials, single seats and license files',
-  features: 'List of features',
-  retake: 'Retaking a reclaimed seat',
-  log: 'Diagnostic log',
-  proxy: 'HTTP proxy',
-  presentBorrow: 'Presenting a borrow',
-  orBorrowed: 'Falling back to a borrow',
-} as const;
-
 interface Described {
   readonly name: string;
-  readonly ability: keyof typeof abilities;
   /** The attempts of docs/guides/vendor/security.md that it makes, in that page's words. */
   readonly attempts?: readonly string[];
 }

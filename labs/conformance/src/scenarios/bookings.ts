@@ -10,7 +10,6 @@ const key = 'q0V3mJx1T8uYw5cN2rL-_A';
 export const bookingScenarios: readonly Scenario[] = [
   {
     name: 'a job takes the seats of its booking, and they return to it',
-    ability: 'booking',
     triad: 'shared',
     features: { solve: { count: 2 }, mesh: { count: 1 } },
     async play(player, { triad, feature }) {
@@ -28,7 +27,6 @@ export const bookingScenarios: readonly Scenario[] = [
   },
   {
     name: 'a booking key is sent only in checkouts, to servers that know bookings, and if it is well-formed',
-    ability: 'booking',
     isSlow: true,
     async play(player) {
       const driver = player.startDriver({ LIC_BOOKING: key });

@@ -33,14 +33,12 @@ export const lentTerms = { count: 3, vendorData: 'gold', borrow: lent };
 export const borrowScenarios: readonly Scenario[] = [
   {
     name: 'a borrow works offline until it is returned',
-    ability: 'borrow',
     triad: 'shared',
     features: { lent: lentTerms },
     play: borrowAndReturn,
   },
   {
     name: 'a borrow that the license does not let return stays usable',
-    ability: 'borrow',
     attempts: ['borrow, copy the file, return, and repeat'],
     triad: 'shared',
     features: { kept: { count: 2, borrow: { ...lent, returnsMax: 0 } } },
@@ -55,7 +53,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a borrow is valid only on its host, unchanged, and until its end',
-    ability: 'borrow',
     attempts: ['use a borrow for longer, or on another machine'],
     async play(player) {
       const server = await player.fake({ features });
@@ -79,7 +76,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'an open borrow ends at its time, and its file remembers that',
-    ability: 'borrow',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features });
@@ -94,7 +90,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a wrong clock or a damaged file costs no seat',
-    ability: 'borrow',
     async play(player) {
       const server = await player.fake({ features, clockBehindMs: 3 * 3_600_000 });
       const product = await player.open(server);
@@ -109,7 +104,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: "a time is recorded only up to 30 days past a borrow's end",
-    ability: 'borrow',
     async play(player) {
       const server = await player.fake({ features });
       for (const days of [29, 31]) {
@@ -123,7 +117,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a forged borrow gets nothing beyond the license',
-    ability: 'checks',
     attempts: ['sign a borrow until 2099'],
     async play(player) {
       const maintained = { ...compare, supportedUntil: '2025-12-31' };
@@ -146,7 +139,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a borrow that the license does not cover is refused, and leaves no token',
-    ability: 'checks',
     async play(player) {
       for (const [feature, days, lie, code] of [
         ['compare', 8, {}, 'NOT_COVERED/BORROW'],

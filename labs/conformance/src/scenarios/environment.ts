@@ -16,7 +16,6 @@ async function writeList(directory: string, vendor: string, text: string): Promi
 export const environmentScenarios: readonly Scenario[] = [
   {
     name: "servers are found in the vendor's variable, then in LIC_SERVERS",
-    ability: 'finding',
     isSlow: true,
     async play(player) {
       const own = await player.fake({ features, id: 'OWN' });
@@ -38,7 +37,6 @@ export const environmentScenarios: readonly Scenario[] = [
   },
   {
     name: "servers are found in the vendor's file, then in the general one",
-    ability: 'finding',
     isSlow: true,
     async play(player) {
       const [own, general] = [

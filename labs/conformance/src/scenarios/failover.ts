@@ -28,7 +28,6 @@ export async function outlast(player: Player, site: Site, fault: (triad: Triad) 
 
 const onFault = (name: string, fault: (triad: Triad) => Promise<void>): TriadScenario => ({
   name: `seats and the queue outlast ${name}`,
-  ability: 'failover',
   triad: 'exclusive',
   features: outlastingTerms,
   play: (player, site) => outlast(player, site, fault),
@@ -44,7 +43,6 @@ export const failoverScenarios: readonly Scenario[] = [
   onFault('a frozen server', (triad) => triad.freezeLeader()),
   {
     name: 'a lost answer takes no second seat, and uses no units twice',
-    ability: 'failover',
     triad: 'shared',
     features: { solve: { count: 5 }, render: { count: 10, metered: 'once' } },
     async play(player, { triad, feature }) {
@@ -63,7 +61,6 @@ export const failoverScenarios: readonly Scenario[] = [
   },
   {
     name: 'a lost answer to the first checkout is asked for again in the same session',
-    ability: 'failover',
     async play(player) {
       const server = await player.fake({ features });
       server.answers = ({ t }) => {
@@ -81,7 +78,6 @@ export const failoverScenarios: readonly Scenario[] = [
   },
   {
     name: 'a request that a busy server has postponed is repeated',
-    ability: 'failover',
     async play(player) {
       const server = await player.fake({ features });
       const product = await player.open(server);
@@ -98,7 +94,6 @@ export const failoverScenarios: readonly Scenario[] = [
   },
   {
     name: 'a stand-by relays for a client that cannot reach the server in control',
-    ability: 'failover',
     triad: 'shared',
     features: { solve: { count: 1 } },
     async play(player, { triad, feature }) {
@@ -117,7 +112,6 @@ export const failoverScenarios: readonly Scenario[] = [
   },
   {
     name: 'the address of one stand-by is enough to find the server in control',
-    ability: 'failover',
     async play(player) {
       const leader = await player.fake({ features, id: 'ACME-2' });
       const control = { rank: 1, name: 'primary', key: leader.key, addresses: ['wss://127.0.0.1:1', leader.address] };
@@ -127,7 +121,6 @@ export const failoverScenarios: readonly Scenario[] = [
   },
   {
     name: 'a crowd returns politely: spread over time, and patient',
-    ability: 'failover',
     isSlow: true,
     async play(player) {
       const settings = { repeatAfterMs: 5_000, leaseMs: 60_000, returnOverMs };

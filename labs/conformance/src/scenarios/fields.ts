@@ -31,7 +31,6 @@ const licensed = [
 export const fieldScenarios: readonly FakeScenario[] = [
   {
     name: 'every field of a request reaches the server',
-    ability: 'checkout',
     async play(player) {
       const server = await player.fake({ features: licensed });
       const identity = { user: 'bob', host: 'desk' };
@@ -52,7 +51,6 @@ export const fieldScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'every field with which a borrow is opened is checked',
-    ability: 'borrow',
     async play(player) {
       const server = await player.fake({ features: [{ ...compare, supportedUntil: '2025-12-31' }, merge] });
       const right = {
@@ -85,7 +83,6 @@ export const fieldScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'the field "controlWaitMs" lets a checkout wait for longer than the default of 10 s',
-    ability: 'failover',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features, welcome: { state: 'isolated' } });
@@ -100,7 +97,6 @@ export const fieldScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'the driver refuses a field that it does not know',
-    ability: 'checkout',
     async play(player) {
       const server = await player.fake({ features });
       const product = await player.open(server);

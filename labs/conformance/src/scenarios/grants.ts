@@ -23,7 +23,6 @@ const ways = [
 const checkedGrants = ways.map(
   ([way, via]): FakeScenario => ({
     name: `a grant ${way} must match the request and the license`,
-    ability: 'checks',
     attempts: [lying],
     isSlow: via !== undefined,
     async play(player) {
@@ -66,7 +65,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   ...checkedGrants,
   {
     name: 'the key of an expired license grants nothing',
-    ability: 'checks',
     attempts: ['use an expired license, or a very long lease'],
     async play(player) {
       const product = await player.open(await player.fake({ features: evaluation }));
@@ -76,7 +74,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'a release after the end of maintenance is not covered',
-    ability: 'checks',
     async play(player) {
       const product = await player.open(await player.fake({ features: [{ ...merge, supportedUntil: '2025-12-31' }] }));
       await expectError(product.checkout('merge', { releasedAt: '2026-01-01' }), 'NOT_COVERED/RELEASE');
@@ -85,7 +82,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'one client gets no more than the count, however often it asks',
-    ability: 'checks',
     attempts: [lying],
     async play(player) {
       const product = await player.open(await player.fake({ features }));
@@ -97,7 +93,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'a second seat under the id of a held one is not accepted',
-    ability: 'checks',
     async play(player) {
       const grants: WireGrant[] = [];
       const server = await player.fake({ features, grants, lie: { id: 'g1' } });
@@ -117,7 +112,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'overdrafts, packages, suites, tokens and grace periods cover their seats and no more',
-    ability: 'checks',
     isSlow: true,
     async play(player) {
       for (const [what, feature, count] of allowances) {
@@ -129,7 +123,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'one wrong grant among several refuses all',
-    ability: 'checks',
     async play(player) {
       for (const [what, second, lie, reason] of [
         ['an unlicensed feature', 'enterprise', {}, 'FEATURE'],
@@ -147,7 +140,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'no more units are consumed than are licensed',
-    ability: 'checks',
     async play(player) {
       const metered = [{ name: 'scan', version: '12.0', count: 10, metered: 'once' } as const];
       const server = await player.fake({ features: metered });
@@ -164,7 +156,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'nothing is granted under a license that the server names and does not show',
-    ability: 'checks',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features, adds: { licenseHash: 'f'.repeat(64) } });
@@ -174,7 +165,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: "another triad's server keeps a seat alive only as far as its own license covers it",
-    ability: 'checks',
     attempts: ['keep a seat of the real servers alive'],
     async play(player) {
       const grants: WireGrant[] = [];
@@ -194,7 +184,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'a seat ends if a resume lists other seats under its id',
-    ability: 'checks',
     attempts: ['keep a seat of the real servers alive'],
     async play(player) {
       const grants: WireGrant[] = [];

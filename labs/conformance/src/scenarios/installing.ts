@@ -16,7 +16,6 @@ function edition(year: string, feature: Partial<LicenseFeature> = {}, name = 'ac
 export const installingScenarios: readonly Scenario[] = [
   {
     name: 'install: only a valid license of the vendor is saved, and no older edition replaces it',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const home = await player.file('home');

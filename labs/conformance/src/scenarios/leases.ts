@@ -42,7 +42,6 @@ async function seatNearExpiry(
 export const leaseScenarios: readonly Scenario[] = [
   {
     name: 'heartbeats keep a seat, which is lost a lease after the last answered one, and resumed',
-    ability: 'holds',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features, lie: { leaseMs } });
@@ -60,7 +59,6 @@ export const leaseScenarios: readonly Scenario[] = [
   },
   {
     name: 'a lease counts from the request, not from its late answer',
-    ability: 'holds',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features, lie: { leaseMs } });
@@ -84,7 +82,6 @@ export const leaseScenarios: readonly Scenario[] = [
   },
   {
     name: 'a seat ends two days after the expiry of its license, despite a lease of ten years',
-    ability: 'checks',
     attempts: ['use an expired license, or a very long lease'],
     isSlow: true,
     async play(player) {
@@ -96,7 +93,6 @@ export const leaseScenarios: readonly Scenario[] = [
   },
   {
     name: 'a seat outlasts its license if that was renewed meanwhile',
-    ability: 'licenses',
     isSlow: true,
     async play(player) {
       const { seat, endMs } = await seatNearExpiry(player, true);
@@ -106,7 +102,6 @@ export const leaseScenarios: readonly Scenario[] = [
   },
   {
     name: 'heartbeats report the time since the last activity',
-    ability: 'idle',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features, lie: { leaseMs } });
@@ -125,7 +120,6 @@ export const leaseScenarios: readonly Scenario[] = [
   },
   {
     name: 'a lease runs out behind a broken network before the servers give the seat away',
-    ability: 'holds',
     triad: 'shared',
     features: { solve: { count: 1, leaseSeconds: 2 } },
     async play(player, { triad, feature }) {

@@ -21,7 +21,6 @@ async function addOn(player: Player, { triad, feature, features, together }: Sit
 const onReleases = releases.map(
   (release): TriadScenario => ({
     name: `released servers of ${release.version}: checkout, consume, borrow, add-on and kill`,
-    ability: 'releases',
     triad: release,
     features: { ...outlastingTerms, base: { count: 1 }, lent: lentTerms, render: { count: 5, metered: 'once' } },
     async play(player, site) {
@@ -41,14 +40,12 @@ const onReleases = releases.map(
 export const licenseScenarios: readonly TriadScenario[] = [
   {
     name: 'an add-on is loaded while a product runs',
-    ability: 'licenses',
     triad: 'exclusive',
     features: { base: { count: 1 } },
     play: addOn,
   },
   {
     name: 'a seat ends if the new license lacks its feature',
-    ability: 'holds',
     triad: 'exclusive',
     features: { kept: { count: 1 }, dropped: { count: 1 } },
     async play(player, { triad, feature, features, together }) {
@@ -62,7 +59,6 @@ export const licenseScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a license with an RSA signature is accepted',
-    ability: 'licenses',
     triad: 'exclusive',
     features: { solve: { count: 1 } },
     async play(player, { triad, feature, together }) {
@@ -75,7 +71,6 @@ export const licenseScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a key change keeps the products that list both keys working',
-    ability: 'licenses',
     triad: 'exclusive',
     features: { solve: { count: 3 } },
     async play(player, { triad, feature, together }) {
@@ -90,7 +85,6 @@ export const licenseScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a self-signed license gives a connected product nothing',
-    ability: 'checks',
     attempts: ['load a self-signed license while products are connected'],
     triad: 'exclusive',
     features: { solve: { count: 2 } },

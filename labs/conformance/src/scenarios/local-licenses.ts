@@ -39,7 +39,6 @@ async function machineWith(player: Player, licenses: Readonly<Record<string, str
 export const localLicenseScenarios: readonly Scenario[] = [
   {
     name: 'local: one product runs as a trial, on a single seat, and on a triad through a kill -9',
-    ability: 'localLicenses',
     triad: 'exclusive',
     features: { solve: { count: 1 } },
     async play(player, { triad, feature, together }) {
@@ -71,7 +70,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   },
   {
     name: 'local: files come before servers, and a renewal replaces the old file',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features });
@@ -90,7 +88,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   },
   {
     name: 'local: a denial lists each source with its reason',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const { open, at, directory } = await machineWith(player, {
@@ -119,7 +116,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   },
   {
     name: 'local: a term is either applied or refused by its name, and never ignored',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const { open, licenseStore } = await machineWith(player, {
@@ -140,7 +136,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   },
   {
     name: 'local: no outage, missing file, denial or list of features starts the trial',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const [down, trial] = [await player.fake({ features }), await sign('TRIAL', { days: 30 })];
@@ -162,7 +157,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   ...[true, false].map(
     (isFirst): Scenario => ({
       name: `local: the first use and the count are shared with a product in JavaScript that starts ${isFirst ? 'later' : 'earlier'}`,
-      ability: 'localLicenses',
       isSlow: true,
       async play(player) {
         const text = await sign('TRIAL', { days: 30, count: 3 });
@@ -186,7 +180,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   ),
   {
     name: 'local: racing clients get exactly the count, with the seat of a killed process',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const text = await sign('SEATS', { count: 3 });
@@ -202,7 +195,6 @@ export const localLicenseScenarios: readonly Scenario[] = [
   },
   {
     name: 'local: a store that is damaged or unreadable is not taken for an empty one',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const { open, licenseStore, directory } = await machineWith(player, { 'a.lic': await sign('A', { days: 30 }) });

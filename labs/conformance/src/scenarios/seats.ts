@@ -5,7 +5,6 @@ import type { TriadScenario } from '../runner/scenario.ts';
 export const seatScenarios: readonly TriadScenario[] = [
   {
     name: 'a checkout takes a seat with the terms of the license, and a checkin frees it',
-    ability: 'checkout',
     attempts: ['take more seats than are licensed'],
     triad: 'shared',
     features: { solve: { count: 1, vendorData: 'größe=XL "quoted" \\ 😀', expiresAt: '2098-12-31' } },
@@ -26,7 +25,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a denial has its code, and leaves the other seats alone',
-    ability: 'checkout',
     triad: 'shared',
     features: { solve: { count: 2, supportedUntil: '2025-12-31' }, old: { count: 1, expiresAt: '2020-12-31' } },
     async play(player, { triad, feature }) {
@@ -41,7 +39,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a count range takes as many seats as are free',
-    ability: 'checkout',
     triad: 'shared',
     features: { solve: { count: 8 } },
     async play(player, { triad, feature }) {
@@ -53,7 +50,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'several features are granted together or not at all',
-    ability: 'checkout',
     triad: 'shared',
     features: { solve: { count: 4 }, mesh: { count: 1 } },
     async play(player, { triad, feature }) {
@@ -71,7 +67,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'shared and named seats count once, and an overdraft adds seats',
-    ability: 'checks',
     triad: 'shared',
     features: {
       shared: { count: 1, sharedBy: ['user', 'host'] },
@@ -87,7 +82,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'many threads share one client',
-    ability: 'checkout',
     triad: 'shared',
     features: { solve: { count: 12 } },
     async play(player, { triad, feature }) {
@@ -100,7 +94,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'the queue serves in order, and a cancelled checkout leaves it',
-    ability: 'queue',
     triad: 'shared',
     features: { solve: { count: 3 }, mesh: { count: 1 } },
     async play(player, { triad, feature }) {
@@ -124,7 +117,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a wait in the queue ends at its time',
-    ability: 'queue',
     triad: 'shared',
     features: { solve: { count: 1 } },
     async play(player, { triad, feature }) {
@@ -136,7 +128,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a revoked seat ends, and goes to the next in the queue',
-    ability: 'holds',
     triad: 'shared',
     // The lease is longer than any wait, so only the client's acknowledgement can free the seat.
     features: { solve: { count: 1, leaseSeconds: 3_600 } },
@@ -152,7 +143,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'an idle seat ends, unless its product never reports activity',
-    ability: 'idle',
     triad: 'shared',
     features: { solve: { count: 2, leaseSeconds: 6, policy: { idle: '1s' } } },
     async play(player, { triad, feature }) {
@@ -167,7 +157,6 @@ export const seatScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'metered units are consumed until none is left',
-    ability: 'consume',
     triad: 'shared',
     features: { render: { count: 10, metered: 'once' } },
     async play(player, { triad, feature }) {

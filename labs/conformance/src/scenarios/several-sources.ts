@@ -25,7 +25,6 @@ async function productWith(player: Player, variables: NodeJS.ProcessEnv, options
 export const severalSourcesScenarios: readonly Scenario[] = [
   {
     name: 'sources: a license that arrives later adds its servers, and the seats of both triads stay',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const [old, bought] = [await player.fake({ features, id: 'OLD' }), await player.fake({ features, id: 'NEW' })];
@@ -47,7 +46,6 @@ export const severalSourcesScenarios: readonly Scenario[] = [
   },
   {
     name: "sources: seats, units and borrows pass over another vendor's servers, which are then left alone",
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const render = { name: 'render', version: '12.0', count: 10, metered: 'once' } as const;
@@ -65,7 +63,6 @@ export const severalSourcesScenarios: readonly Scenario[] = [
   },
   {
     name: "sources: another vendor's servers rule out neither a borrow nor the wait for a local seat",
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const [other, own] = [await player.fake(foreign), await player.fake({ features })];
@@ -84,7 +81,6 @@ export const severalSourcesScenarios: readonly Scenario[] = [
   },
   {
     name: 'sources: the error about a host that ends in .lic says that no such file exists',
-    ability: 'localLicenses',
     isSlow: true,
     async play(player) {
       const down = await player.fake({ features });

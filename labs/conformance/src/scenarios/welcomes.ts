@@ -26,7 +26,6 @@ async function expectEachDistrusted(player: Player, cases: Record<string, Partia
 export const welcomeScenarios: readonly Scenario[] = [
   {
     name: 'a welcome must be signed for this connection and this certificate',
-    ability: 'checks',
     attempts: [relaying],
     play: (player) =>
       expectEachDistrusted(player, {
@@ -40,7 +39,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: "a server needs a license of the vendor that names the server's key",
-    ability: 'checks',
     attempts: ['run a server without a licensed key'],
     play: (player) =>
       expectEachDistrusted(player, {
@@ -54,7 +52,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'an edited license is refused',
-    ability: 'checks',
     attempts: ['edit the license'],
     async play(player) {
       const raised = await player.fake({ features });
@@ -77,7 +74,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a license with a term that the client does not know is refused',
-    ability: 'checks',
     async play(player) {
       const server = await player.fake({ features });
       const { signature, ...terms } = parseLicense(server.license);
@@ -91,7 +87,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a license that was reformatted by a mail program is accepted',
-    ability: 'checks',
     async play(player) {
       const server = await player.fake({ features, licensee: 'Example GmbH, Köln' });
       server.license = `\ufeff${server.license.replaceAll('\n', '\r\n\r\n').replaceAll('\n  ', '\n\u00a0\t')}`;
@@ -100,7 +95,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'the seats of a set of licenses add up, without those that are superseded',
-    ability: 'licenses',
     async play(player) {
       const server = await player.fake({ features });
       const renewal = await server.sign({ id: 'ACME-2', supersedes: ['EVAL-1'], features: [{ ...merge, count: 2 }] });
@@ -114,7 +108,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'an edited license with an RSA signature is refused',
-    ability: 'checks',
     isSlow: true,
     async play(player) {
       const { publicKey, privateKeyPem } = await rsaKey();
@@ -127,7 +120,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'revoked licenses and server keys are refused, also in a borrow',
-    ability: 'checks',
     attempts: ['publish the license and its keys'],
     async play(player) {
       const [leaked, other] = [await player.fake({ features }), await player.fake({ features, id: 'ACME-2' })];
@@ -141,7 +133,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a server that is not trusted counts as absent',
-    ability: 'checks',
     async play(player) {
       const forged = await player.fake({ features, privateKeyPem: strangersKey.privateKeyPem, welcome: { term: 9 } });
       const real = await player.fake({ features: [compare], id: 'ACME-2' });
@@ -154,7 +145,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a client never connects without TLS, whoever names the address',
-    ability: 'checks',
     attempts: [relaying, 'do the same to a product that allows `tcp://` or `ws://`'],
     isSlow: true,
     async play(player) {
@@ -172,7 +162,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a proxy that ends TLS in front of real servers is refused',
-    ability: 'checks',
     attempts: ['use a proxy that ends TLS', 'read names, or the secret of an administrator'],
     triad: 'shared',
     features: { solve: { count: 1 } },

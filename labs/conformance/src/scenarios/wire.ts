@@ -33,7 +33,6 @@ const malformed = {
 
 const unreadable = (kind: string, frames: Record<string, Buffer>): FakeScenario => ({
   name: `${kind} frames end the connection, and the seat continues on the next`,
-  ability: 'frames',
   async play(player) {
     const survive = async ([what, bytes]: [string, Buffer]): Promise<void> => {
       // Heartbeats are too rare to reveal a connection that is stuck.
@@ -57,7 +56,6 @@ export const wireScenarios: readonly FakeScenario[] = [
   { ...unreadable('malformed', malformed), isSlow: true },
   {
     name: 'a peer that answers the hello with garbage counts as absent',
-    ability: 'frames',
     isSlow: true,
     async play(player) {
       const real = await player.fake({ features });
@@ -81,7 +79,6 @@ export const wireScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'frames may arrive in pieces, between pings, and with unknown fields',
-    ability: 'frames',
     async play(player) {
       const unknown = { later: { list: [1.5, null, 'é\u0001😀'], '€': 1e21 } };
       const server = await player.fake({ features, welcome: unknown, lie: unknown, adds: unknown });
@@ -103,7 +100,6 @@ export const wireScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'a license of 1000 features is accepted',
-    ability: 'frames',
     isSlow: true,
     async play(player) {
       const many = Array.from({ length: 1_000 }, (_, at) => ({ ...merge, name: `module-${at}` }));
