@@ -50,7 +50,9 @@ describe('a product that bundles the client and its WebSocket transport', () => 
     const { bytes, text } = await bundle({ platform: 'browser' });
     console.log(`A page loads ${(bytes / 1_000).toFixed(1)} kB for licensing (minified, gzipped)`);
     expect(bytes).toBeLessThanOrEqual(browserBytesMax);
-    expect(text, 'the timelines of licenses are for servers and commands').not.toMatch(/February|withOverdraft/);
+    expect(text, 'the timelines of licenses are for servers and commands').not.toMatch(
+      /overdraft included|withOverdraft/,
+    );
   });
 
   it('contains no code for HTTP proxies under Node, since it does not import it', async () => {

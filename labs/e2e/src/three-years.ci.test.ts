@@ -150,7 +150,7 @@ it('docs/guides/vendor/office.md: three years of one customer without a denial',
   expect(await check('2027-05')).toContain('No findings.');
   const renewal = await issueAndLoad('renew');
   expect(renewal).toMatch(/^example .* 2028-01-10 /m);
-  expect(renewal).toContain('30 seats until 10 January 2028, then 20');
+  expect(renewal).toContain('30 seats until 2028-01-10, then 20');
   await expectSeats({ compare: 30, merge: 25 });
   await travelTo('2028-01-10T23:59:56');
   await statusWhen('the second year', ({ licenseTime }) => (licenseTime ?? '') >= '2028-01-11');

@@ -17,7 +17,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
   it("shows each feature's timeline", async () => {
     await using tab = await site.open();
     await tab.go('License');
-    expect(await textOf(tab.row('Licensed features', 'solver'))).toMatch(/12 seats until \d+ \w+ \d{4}\s+\d+ days/);
+    expect(await textOf(tab.row('Licensed features', 'solver'))).toMatch(/12 seats until \d{4}-\d\d-\d\d\s+\d+ days/);
   });
 
   it('has no axe accessibility violations in any view', async () => {
@@ -80,7 +80,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.button('Remove ACME-0045').click();
     expect(await textOf(tab.row('Seats over time', 'merge'))).toMatch(/then 2 permanently.*Fewer seats/s);
     expect(await tab.flaws()).toEqual([]);
-    expect(await tab.confirm('Remove the license')).toContain('has no seats instead of 2 from 1 March 2099');
+    expect(await tab.confirm('Remove the license')).toContain('has no seats instead of 2 from 2099-03-01');
     await tab.row('License files', 'ACME-0045').waitFor({ state: 'detached' });
     await tab.row('License files', 'ACME-0043').waitFor();
   });

@@ -72,7 +72,7 @@ describeEarlyReleases((released) => {
     await triad.healthyLeader();
     expect(await lic('license', 'add', later)).toMatchObject({ code: 0, stdout: expect.stringContaining('is added') });
     // An older server is asked first.
-    expect(await lic('reload', first)).toMatchObject({ code: 0, stderr: expect.stringContaining('1 January 2099') });
+    expect(await lic('reload', first)).toMatchObject({ code: 0, stderr: expect.stringContaining('2099-01-01') });
   });
 
   it("as clients of today's servers, which load a self-signed license for a moment", { timeout: 120_000 }, async () => {

@@ -48,6 +48,6 @@ it('words only the terms that a feature has, with exact durations', () => {
     ['Count', '5'],
     ['Valid until', '2030-01-02 UTC'],
     ['Borrowing', 'up to 2 may be borrowed, for at most 1 d 1 h 1 min', "borrowed seats can't be returned early"],
-    ['Grace', 'days of grace until 2030-01-05 UTC'],
+    ['Grace', '3 days of grace, until 2030-01-05 UTC'],
   ]);
 });

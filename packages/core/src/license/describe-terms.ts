@@ -16,6 +16,7 @@ type Wording<Source> = {
 };
 
 const nameOf = ({ name, version }: { readonly name: string; readonly version: string }) => `${name} ${version}`;
+const daysText = (days: number) => `${days} ${days === 1 ? 'day' : 'days'}`;
 
 const featureWording: Wording<Omit<LicenseFeature, 'name' | 'version'>> = {
   count: ['Count', String],
@@ -26,7 +27,7 @@ const featureWording: Wording<Omit<LicenseFeature, 'name' | 'version'>> = {
   metered: ['Metered', (per) => `units are used up, and ${per === 'once' ? 'never renewed' : `renewed each ${per}`}`],
   startsAt: ['Starts', (at) => `${at.slice(0, 16).replace('T', ' ')} UTC`],
   expiresAt: ['Valid until', (expiresAt) => endText(featureEndMs({ expiresAt }))],
-  days: ['Trial', (days) => `${days} ${days === 1 ? 'day' : 'days'} from first use`],
+  days: ['Trial', (days) => `${daysText(days)} from first use`],
   borrow: [
     'Borrowing',
     ({ countMax, longestSeconds, returnsMax, returnsPer }) => [
@@ -47,8 +48,8 @@ const featureWording: Wording<Omit<LicenseFeature, 'name' | 'version'>> = {
     'Grace',
     (graceDays, { days, expiresAt }) =>
       days === undefined && expiresAt !== undefined
-        ? `days of grace until ${endText(featureGraceEndMs({ expiresAt, graceDays }))}`
-        : `days of grace: ${graceDays}`,
+        ? `${daysText(graceDays)} of grace, until ${endText(featureGraceEndMs({ expiresAt, graceDays }))}`
+        : `${daysText(graceDays)} of grace`,
   ],
   supportedUntil: [
     'Maintenance',

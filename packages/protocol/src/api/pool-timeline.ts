@@ -34,7 +34,7 @@ export function stepsOfPool(pool: Pool, timeMs: number): SeatStep[] {
   });
 }
 
-/** A pool's timeline for people: "30 seats until 10 January 2027, then 20 until 10 January 2028". */
+/** A pool's timeline for people: "30 seats until 2027-01-10, then 20 until 2028-01-10". */
 export function describePool(pool: Pool, timeMs: number, options?: TimelineTextOptions): string {
   return describeTimeline({ ...pool, steps: stepsOfPool(pool, timeMs) }, options);
 }

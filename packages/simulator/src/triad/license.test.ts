@@ -203,7 +203,7 @@ it('says in the status and in the log of each server that a feature expires, and
   const isLogged = (text: string) =>
     cluster.servers.map(({ logger }) => logger.lines.filter(({ message }) => message.includes(text)).length);
   await cluster.run(15_000);
-  const soon = 'These features expire within a day: compare 12.0 (3 seats until 1 January 2026 00:01 UTC)';
+  const soon = 'These features expire within a day: compare 12.0 (3 seats until 2026-01-01 00:01 UTC)';
   expect((await cluster.status(cluster.server(2))).notices).toEqual([expect.stringContaining(soon)]);
   expect(isLogged(soon)).toEqual([1, 1, 1]);
   await cluster.run(70_000);

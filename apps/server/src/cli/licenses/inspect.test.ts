@@ -41,9 +41,7 @@ describe('lic inspect', () => {
   it('shows the timeline of a set, from several files or from one', async () => {
     await writeFile(directory.at('both'), (await textOf('base')) + (await textOf('add-on')));
     for (const files of [['base', 'add-on'], ['both']])
-      expect((await inspect(...files)).stdout).toMatch(
-        /^cad +1\.0 +30 seats until 10 January 2999, then 20 permanently$/m,
-      );
+      expect((await inspect(...files)).stdout).toMatch(/^cad +1\.0 +30 seats until 2999-01-10, then 20 permanently$/m);
     expect(await json('base', 'add-on')).toMatchObject({
       valid: true,
       hash: (await json('both')).hash,

@@ -88,7 +88,7 @@ describe('on three servers', { timeout }, () => {
     [{ expiresAt: '2020-12-31' }, /^All features have expired.*is denied: compare 12\.0 \(2020-12-31 UTC\)/s],
     [
       { startsAt: '2999-01-01' },
-      /^The licensed period has not begun.*FEATURE_GAP.* no seats until 31 December 2998, then 40/s,
+      /^The licensed period has not begun.*FEATURE_GAP.* no seats until 2998-12-31, then 40/s,
     ],
   ])('status fails and has no free seats with %o', async (period, text) => {
     await load({ ...compare, ...period });
@@ -101,7 +101,7 @@ describe('on three servers', { timeout }, () => {
     await rename(await triad.sign([{ ...compare, count: 2, expiresAt: '2998-12-31' }]), running);
     const renewal = await triad.sign([{ ...compare, count: 1, startsAt: '2999-01-01' }]);
     expect(await triad.lic('reload', running, renewal, '--yes')).toMatchObject({ code: 0 });
-    expect(await shown()).toMatch(/^compare .* 2 seats until 31 December 2998, then 1 permanently$/m);
+    expect(await shown()).toMatch(/^compare .* 2 seats until 2998-12-31, then 1 permanently$/m);
     await using client = triad.client('ann');
     await client.checkout('compare', { count: 2 });
     for (const command of [['checkout'], ['checkout', '--wait', '0.1'], ['explain']]) {

@@ -2,8 +2,6 @@ import { dayMs } from '@lic/interfaces';
 import type { SeatStep, SeatTimeline } from './seat-timelines.ts';
 import type { TimelineLoss } from './timeline-losses.ts';
 
-const months = 'January February March April May June July August September October November December';
-
 /** Options of {@link describeTimeline}. */
 export interface TimelineTextOptions {
   /** Later steps are only counted. Default: 6. */
@@ -11,7 +9,7 @@ export interface TimelineTextOptions {
 }
 
 /**
- * A timeline for people: "30 seats until 10 January 2027, then 20 until 10 January 2028". Days are in UTC, and "until"
+ * A timeline for people: "30 seats until 2027-01-10, then 20 until 2028-01-10". Days are in UTC, and "until"
  * includes the day, as `expiresAt` does. The last step of no seats is left unsaid.
  */
 export function describeTimeline(
@@ -30,7 +28,7 @@ export function describeTimeline(
   return texts.join(', then ');
 }
 
-/** A loss for people: `"compare" 12.0 has 10 seats instead of 20 from 11 January 2027`, or "from now on". */
+/** A loss for people: `"compare" 12.0 has 10 seats instead of 20 from 2027-01-11`, or "from now on". */
 export function describeLoss(loss: TimelineLoss, nowMs: number): string {
   const after = amountText(loss.after, loss.metered, loss.isOfTokens === true);
   const when = loss.atMs <= nowMs ? 'now on' : firstDayText(loss.atMs);
@@ -38,14 +36,14 @@ export function describeLoss(loss: TimelineLoss, nowMs: number): string {
   return `"${loss.feature}" ${loss.version} has ${after} instead of ${loss.before}${overdraft} from ${when}`;
 }
 
-/** When something begins: "11 January 2027", with the time if it is not midnight in UTC. */
+/** When something begins: "2027-01-11", with the time if it is not midnight in UTC. */
 export function firstDayText(atMs: number): string {
-  const at = new Date(atMs);
-  const day = `${at.getUTCDate()} ${months.split(' ')[at.getUTCMonth()]} ${at.getUTCFullYear()}`;
-  return atMs % dayMs === 0 ? day : `${day} ${at.toISOString().slice(-13, -8)} UTC`;
+  const iso = new Date(atMs).toISOString();
+  const day = iso.slice(0, iso.indexOf('T'));
+  return atMs % dayMs === 0 ? day : `${day} ${iso.slice(-13, -8)} UTC`;
 }
 
-/** The last day before `endMs`, such as "10 January 2027", or `endMs` with its time if it is not midnight in UTC. */
+/** The last day before `endMs`, such as "2027-01-10", or `endMs` with its time if it is not midnight in UTC. */
 export function lastDayText(endMs: number): string {
   return firstDayText(endMs % dayMs === 0 ? endMs - dayMs : endMs);
 }

@@ -20,31 +20,25 @@ const compare = { name: 'compare', version: '12.0' };
 describe('a timeline', () => {
   it.each<[string, Entry[]]>([
     ['10 seats permanently', [{}]],
-    ['1 seat until 10 January 2027 12:30 UTC', [{ count: 1, expiresAt: '2027-01-10T12:30:00Z' }]],
+    ['1 seat until 2027-01-10 12:30 UTC', [{ count: 1, expiresAt: '2027-01-10T12:30:00Z' }]],
     ['expired', [{ expiresAt: '2026-11-30' }]],
-    [
-      '30 seats until 10 January 2027, then 20 permanently',
-      [{ expiresAt: '2027-01-10' }, { count: 20, version: '12' }],
-    ],
-    ['no seats until 31 January 2027, then 10 permanently', [{ startsAt: '2027-02-01' }]],
+    ['30 seats until 2027-01-10, then 20 permanently', [{ expiresAt: '2027-01-10' }, { count: 20, version: '12' }]],
+    ['no seats until 2027-01-31, then 10 permanently', [{ startsAt: '2027-02-01' }]],
     ['10 seats permanently', [{ expiresAt: '2027-01-10' }, { startsAt: '2027-01-11' }]],
     [
-      '10 seats until 10 January 2027, then none until 11 January 2027, then 10 until 11 January 2028',
+      '10 seats until 2027-01-10, then none until 2027-01-11, then 10 until 2028-01-11',
       [{ expiresAt: '2027-01-10' }, { startsAt: '2027-01-12', expiresAt: '2028-01-11' }],
     ],
+    ['10 seats until 2027-01-10, then 10 in grace until 2027-01-15', [{ expiresAt: '2027-01-10', graceDays: 5 }]],
     [
-      '10 seats until 10 January 2027, then 10 in grace until 15 January 2027',
-      [{ expiresAt: '2027-01-10', graceDays: 5 }],
-    ],
-    [
-      '10 seats until 10 January 2027, then 15 (10 in grace) until 15 January 2027, then 5 permanently',
+      '10 seats until 2027-01-10, then 15 (10 in grace) until 2027-01-15, then 5 permanently',
       [
         { expiresAt: '2027-01-10', graceDays: 5 },
         { count: 5, startsAt: '2027-01-11' },
       ],
     ],
     [
-      'uncounted seats until 10 January 2027, then 10 (+2 overdraft) permanently',
+      'uncounted seats until 2027-01-10, then 10 (+2 overdraft) permanently',
       [{ count: 'uncounted', expiresAt: '2027-01-10' }, { overdraft: 2 }],
     ],
     ['10 units a month permanently', [{ metered: 'month' }]],
@@ -64,7 +58,7 @@ describe('a timeline', () => {
 
   it('counts the steps that it has no room for', () => {
     const [timeline] = timelines([1, 2, 3].map((day) => ({ expiresAt: `2027-01-0${day}` })));
-    expect(describeTimeline(timeline!, { stepsMax: 1 })).toBe('30 seats until 1 January 2027, then 2 more changes');
+    expect(describeTimeline(timeline!, { stepsMax: 1 })).toBe('30 seats until 2027-01-01, then 2 more changes');
   });
 });
 
@@ -91,7 +85,7 @@ describe('a change of licenses', () => {
     ['12.0 has no seats instead of 10 from now on', [{}], [{ metered: 'day' }]],
     ['12.0 has 10 seats instead of 20 from now on', [{}, { version: '13' }], [{ version: '13' }]],
     ['12.0 has 10 seats instead of uncounted from now on', [{ count: 'uncounted' }], [{}]],
-    ['12.0 has 4 seats instead of 10 from 11 January 2027', [{}], [{ expiresAt: '2027-01-10' }, { count: 4 }]],
+    ['12.0 has 4 seats instead of 10 from 2027-01-11', [{}], [{ expiresAt: '2027-01-10' }, { count: 4 }]],
     ['12.0 has 10 seats instead of 12 (overdraft included) from now on', [{ overdraft: 2 }], [{}]],
     ['12.0 has 5 units a day instead of 10 from now on', [{ metered: 'day' }], [{ metered: 'day', count: 5 }]],
     [
@@ -111,7 +105,7 @@ describe('a change of licenses', () => {
   it('names the earliest loss first', () => {
     expect(losses([{}, { name: 'merge' }], [{ expiresAt: '2027-01-10' }])).toEqual([
       '"merge" 12.0 has no seats instead of 10 from now on',
-      '"compare" 12.0 has no seats instead of 10 from 11 January 2027',
+      '"compare" 12.0 has no seats instead of 10 from 2027-01-11',
     ]);
   });
 });
