@@ -1,8 +1,9 @@
 import { parseLicense, recoverVersion, versionNeededBy } from '@lic/core';
 import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
+import type { MemberContext } from '../cluster/replica/context.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
-import { SessionService, type SessionServiceParts } from './session-service.ts';
+import type { SessionService } from './session-service.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
 export interface Recovery {
@@ -11,7 +12,13 @@ export interface Recovery {
   done(): Promise<void>;
 }
 
-export interface LeadershipTermParts extends SessionServiceParts {
+export interface LeadershipTermParts
+  extends Pick<
+    MemberContext,
+    'options' | 'runtime' | 'logger' | 'ledger' | 'license' | 'clock' | 'status' | 'propose'
+  > {
+  /** Creates the service for the sessions of a new term. */
+  readonly createSessions: () => SessionService;
   /** All servers were started `--new`. */
   readonly isNew: boolean;
   readonly recovery: Recovery;
@@ -96,7 +103,7 @@ export class LeadershipTerm {
     const meeting = rivals.lead();
     if (meeting !== undefined) await meeting;
     if (this.#term !== term) return;
-    this.#serve(new SessionService(this.#parts));
+    this.#serve(this.#parts.createSessions());
     if (!ledger.summary().isOpen) this.#enableCheckouts(term, ledger.longestHoldMs());
   }
 

@@ -26,7 +26,22 @@ import { SessionEvents } from './session-events.ts';
 import { replyMessage } from './session-replies.ts';
 import { UnknownReturns } from './unknown-returns.ts';
 
-export interface SessionServiceParts extends MemberContext {
+interface SessionServiceParts
+  extends Pick<
+    MemberContext,
+    | 'options'
+    | 'runtime'
+    | 'logger'
+    | 'ledger'
+    | 'signerGuard'
+    | 'peers'
+    | 'clock'
+    | 'status'
+    | 'isOverloaded'
+    | 'consensus'
+    | 'propose'
+    | 'isHalted'
+  > {
   readonly activeClock: ActiveClock;
   readonly borrows: BorrowService;
 }
@@ -58,30 +73,46 @@ export class SessionService {
   #isStopped = false;
 
   constructor(parts: SessionServiceParts) {
-    const { ledger, options, runtime, activeClock } = parts;
+    const { options, runtime, logger, ledger, signerGuard, peers } = parts;
+    const { clock, status, isOverloaded, propose, isHalted, activeClock } = parts;
     const bindings = new Bindings(options.returnMsOfClient);
     this.#bindings = bindings;
     this.#parts = parts;
     this.#holds = new HoldTimers({
-      ...parts,
+      runtime,
+      logger,
+      ledger,
+      propose,
       clock: activeClock,
       onReclaiming: (session) => bindings.unbind(session),
     });
-    this.#queue = new SeatAssigner({ bindings, ...parts });
-    this.#deadlines = new DeadlineScheduler(parts);
+    this.#queue = new SeatAssigner({ bindings, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
+    this.#deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose });
     this.#endings = new EndingGrants(ledger.endingGrants());
-    this.#idle = new IdleMonitor(parts);
+    this.#idle = new IdleMonitor({ logger, ledger, propose });
     this.activity = new ClientActivity({ ledger, bindings, holds: this.#holds });
     this.#shares = new AddressShares(ledger, options);
     this.#unknownReturns = new UnknownReturns(runtime, () => ledger.longestHoldMs());
-    this.#disconnects = new Disconnects(parts);
+    this.#disconnects = new Disconnects({ logger, ledger, propose });
     this.#storm = new StormDetector(runtime);
-    this.#leases = new LeaseExtender({ returnMs: () => bindings.returnMs, ...parts });
+    this.#leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
     this.#leases.start();
-    this.#receipts = new ReceiptSigner(parts);
-    this.#proposer = new RequestProposer({ queue: this.#queue, shares: this.#shares, ...parts });
+    this.#receipts = new ReceiptSigner({ options, runtime, logger, ledger, peers });
+    this.#proposer = new RequestProposer({
+      queue: this.#queue,
+      shares: this.#shares,
+      ledger,
+      clock,
+      status,
+      propose,
+      isHalted,
+    });
     this.#events = new SessionEvents({
-      ...parts,
+      options,
+      logger,
+      ledger,
+      signerGuard,
+      propose,
       bindings,
       holds: this.#holds,
       endings: this.#endings,

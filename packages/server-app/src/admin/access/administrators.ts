@@ -26,12 +26,17 @@ const reportedMs = 24 * 60 * 60_000;
 /** The number of their addresses that are remembered. */
 const sendersMax = 100;
 
+type AdministratorsParts = Pick<
+  ServerContext,
+  'options' | 'runtime' | 'logger' | 'self' | 'ledger' | 'roster' | 'peers' | 'calls' | 'clock' | 'status'
+>;
+
 /**
  * Authenticates administrative requests. A signature is valid once, on one connection to one server. `lic` 0.0.0 sends
  * the token itself (docs/reference/administration-requests.md, Administrators).
  */
 export class Administrators {
-  readonly #context: ServerContext;
+  readonly #context: AdministratorsParts;
   readonly #attempts: FailedAttempts;
   readonly #tokens: ServerTokens;
   readonly #roles: RolesInForce;
@@ -41,12 +46,13 @@ export class Administrators {
   /** The newest id that was signed on each connection. */
   readonly #newestId = new WeakMap<ClientLink, number>();
 
-  constructor(context: ServerContext) {
+  constructor(context: AdministratorsParts) {
+    const { options, runtime, logger, ledger, peers, calls, clock, status } = context;
     this.#context = context;
-    this.#attempts = new FailedAttempts(context);
-    this.#tokens = new ServerTokens(context);
-    this.#roles = new RolesInForce(context);
-    this.#bearerKeys = new BearerKeys(context.runtime, (key) => this.#roles.find(key) !== undefined);
+    this.#attempts = new FailedAttempts({ runtime, logger });
+    this.#tokens = new ServerTokens({ options, runtime, peers, calls });
+    this.#roles = new RolesInForce({ runtime, ledger, clock, status });
+    this.#bearerKeys = new BearerKeys(runtime, (key) => this.#roles.find(key) !== undefined);
   }
 
   /** Whether a long message may be read. The message is then authenticated like any other. */

@@ -71,12 +71,14 @@ export class QueryService {
   #licenses: Licenses & { readonly hash: string | null } = { hash: null, licenses: [] };
 
   constructor(parts: QueryServiceParts) {
-    const { runtime, ledger } = parts;
+    const { options, runtime, logger, self, ledger, license, peers, calls, clock, status, usage, activity } = parts;
     this.#parts = parts;
     this.#denials = new RecentDenials(ledger);
-    this.#record = new RecordQueries(parts);
-    this.#statements = new Statements(parts, () => this.#record.reader());
-    this.#activity = leaderActivity(parts);
+    this.#record = new RecordQueries({ options, runtime, logger, ledger, clock, usage });
+    this.#statements = new Statements({ options, runtime, self, ledger, license, peers, calls, clock, status }, () =>
+      this.#record.reader(),
+    );
+    this.#activity = leaderActivity({ runtime, self, calls, status, activity });
     const surveys = new ConcurrencyLimiter(limits.queries.searches, tooManyRequests);
     this.#lanes = {
       // Callers share a survey, and its time is spent waiting.

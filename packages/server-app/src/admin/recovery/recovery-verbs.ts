@@ -31,9 +31,9 @@ export interface RecoveryContext extends Pick<ServerContext, 'runtime' | 'self' 
   /** Resolves when this server has formed or found its triad. */
   readonly joined: Promise<void>;
   /** Restarts this server after one peer round, so that the caller is answered first. */
-  restart(request: RestartRequest): void;
+  readonly restart: (request: RestartRequest) => void;
   /** Takes this server out of consensus until its restart. */
-  suspend(why: string): void;
+  readonly suspend: (why: string) => void;
   /** Records in the log that entries may be lost. Throws if this server is not the leader. */
-  recover(): Promise<void>;
+  readonly recover: () => Promise<void>;
 }

@@ -28,7 +28,11 @@ const registrationSchema = z.strictObject({
 });
 type Registration = z.infer<typeof registrationSchema>;
 
-export interface SignInParts extends ServerContext {
+export interface SignInParts
+  extends Pick<
+    ServerContext,
+    'options' | 'runtime' | 'logger' | 'self' | 'ledger' | 'peers' | 'calls' | 'clock' | 'status'
+  > {
   /** Undefined until the server has joined its triad. */
   readonly propose: () => Propose | undefined;
 }

@@ -27,7 +27,25 @@ export interface OutcomeOf<Name extends AdminRequest['verb']> {
 }
 
 /** The context of the verbs of the leader. */
-export interface VerbContext extends MemberContext {
+export interface VerbContext
+  extends Pick<
+    MemberContext,
+    | 'options'
+    | 'runtime'
+    | 'logger'
+    | 'self'
+    | 'logRules'
+    | 'ledger'
+    | 'license'
+    | 'signerGuard'
+    | 'roster'
+    | 'peers'
+    | 'calls'
+    | 'clock'
+    | 'status'
+    | 'consensus'
+    | 'propose'
+  > {
   readonly administrators: Pick<Administrators, 'checkRole'>;
   readonly alerts: Pick<AlertService, 'test'>;
   readonly reports: NoticeSource;

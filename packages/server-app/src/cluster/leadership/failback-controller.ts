@@ -35,6 +35,23 @@ const optionalTransfers: ReadonlySet<string> = new Set<ControlReason>(['failback
 const expectSchema = z.object({ suspend: z.boolean(), reason: z.string().default('handover') });
 const gaveBackSchema = z.object({ waitMs: z.number().min(0) });
 
+type FailbackControllerParts = Pick<
+  MemberContext,
+  | 'options'
+  | 'runtime'
+  | 'logger'
+  | 'timing'
+  | 'self'
+  | 'ledger'
+  | 'roster'
+  | 'peers'
+  | 'calls'
+  | 'clock'
+  | 'status'
+  | 'isOverloaded'
+  | 'consensus'
+>;
+
 /**
  * Transfers leadership: back to the best-ranked server, away from a server that is drained, stopping or has an alarm,
  * and to the server that an operator names. It also sets whether consensus may elect this server.
@@ -43,7 +60,7 @@ export class FailbackController extends PeriodicTask {
   /** When and why this server last became the leader. */
   gained: StatusReport['control'];
   readonly history: ControlHistory;
-  readonly #parts: MemberContext;
+  readonly #parts: FailbackControllerParts;
   readonly #isCertificateRefused: () => boolean;
   /** The last other server that was the leader since this server's last term. */
   #predecessor: PeerId | undefined;
@@ -72,18 +89,18 @@ export class FailbackController extends PeriodicTask {
   /** Stand-bys whose loss was logged. */
   readonly #lost = new Set<PeerId>();
 
-  constructor(parts: MemberContext, isCertificateRefused: () => boolean) {
+  constructor(parts: FailbackControllerParts, isCertificateRefused: () => boolean) {
     super(parts.runtime);
+    const { options, runtime, timing, self, peers, calls, status, consensus } = parts;
     this.#parts = parts;
     this.#isCertificateRefused = isCertificateRefused;
-    this.history = new ControlHistory(parts);
-    const { calls, runtime, options, timing } = parts;
+    this.history = new ControlHistory({ self, peers, calls, status, consensus });
     const rounds = timing.roundMs > lanRoundMs ? failbackRounds.slower : failbackRounds.lan;
     this.#initialWaitMs = options.failbackAfterMs ?? timing.roundMs * rounds;
     this.#waitMs = this.#initialWaitMs;
-    parts.status.onChange(() => {
-      const { leader } = parts.consensus.status();
-      if (leader !== null && leader !== parts.self) this.#predecessor = leader;
+    status.onChange(() => {
+      const { leader } = consensus.status();
+      if (leader !== null && leader !== self) this.#predecessor = leader;
     });
     calls.handle('control.expect', (params) => {
       const { suspend, reason } = expectSchema.parse(params);
@@ -107,7 +124,7 @@ export class FailbackController extends PeriodicTask {
       this.#stopping.add(from);
       return null;
     });
-    parts.peers.channel('control').onLink(({ peer, bootId }) => {
+    peers.channel('control').onLink(({ peer, bootId }) => {
       // The stopping process was replaced.
       if (this.#bootIds.get(peer) !== bootId) this.#stopping.delete(peer);
       this.#bootIds.set(peer, bootId);

@@ -127,12 +127,12 @@ export class PeerDialler {
   }
 
   async #authenticate(
-    parts: Pick<Parameters<typeof runHandshake>[0], 'connection' | 'dialled' | 'signal'>,
+    { connection, dialled, signal }: Pick<Parameters<typeof runHandshake>[0], 'connection' | 'dialled' | 'signal'>,
     address: string,
   ): Promise<ProvenConnection> {
     const { runtime, scheme, self } = this.#context;
     try {
-      return await runHandshake({ runtime, scheme, self, ...parts });
+      return await runHandshake({ runtime, scheme, self, connection, dialled, signal });
     } catch (error) {
       this.#owner.onRefused(error, address);
       throw error;

@@ -9,7 +9,11 @@ import type { ServerContext } from '../replica/context.ts';
 import type { RivalWatch } from './rival-watch.ts';
 import { ServiceAge } from './service-age.ts';
 
-export interface RivalMeetingsParts extends ServerContext {
+export interface RivalMeetingsParts
+  extends Pick<
+    ServerContext,
+    'runtime' | 'timing' | 'self' | 'ledger' | 'roster' | 'peers' | 'calls' | 'clock' | 'status'
+  > {
   /** Undefined until the server has joined its triad. */
   readonly watch: () => RivalWatch | undefined;
 }
@@ -38,9 +42,9 @@ export class RivalMeetings implements RivalHandler {
   #pending: { readonly serial: number; readonly untilMs: number } | undefined;
 
   constructor(parts: RivalMeetingsParts) {
+    const { runtime, timing, ledger, peers, calls, status } = parts;
     this.#parts = parts;
-    this.#age = new ServiceAge(parts);
-    const { calls } = parts;
+    this.#age = new ServiceAge({ runtime, timing, ledger, peers, calls, status });
     calls.handle('rivals.open', () => this.#open());
     calls.handle('rivals.answer', (params) => this.#answer(answerSchema.parse(params)));
     calls.handle('rivals.conclude', (params) => this.#conclude(concludeSchema.parse(params)));

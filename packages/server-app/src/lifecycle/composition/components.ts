@@ -47,7 +47,7 @@ export interface ServerParts {
 }
 
 /** The components of every server, whether or not it has joined its triad. */
-export interface ComposedServer extends ClusterRoom, ObserveRoom, AdminRoom, EdgeRoom {
+export interface ComposedServer extends ClusterComponents, ObserveComponents, AdminComponents, EdgeComponents {
   readonly stateMachine: LedgerStateMachine;
   readonly activeClock: ActiveClock;
   /** Undefined if no usage record is kept. */
@@ -56,19 +56,19 @@ export interface ComposedServer extends ClusterRoom, ObserveRoom, AdminRoom, Edg
   member: Member | undefined;
 }
 
-/** The inputs of a room's composition. */
-export interface RoomParts extends ServerParts {
-  readonly context: ServerContext;
+/** The inputs of a layer's composition. */
+export interface LayerParts extends ServerParts {
+  readonly context: ClusterComponents;
   readonly usage: UsageRecorder | undefined;
-  /** The finished server, for callbacks into rooms that are composed later. Don't call it during the composition. */
+  /** The finished server, for callbacks into layers that are composed later. Don't call it during the composition. */
   readonly server: () => ComposedServer;
 }
 
-export interface ClusterRoom extends ServerContext {
+export interface ClusterComponents extends ServerContext {
   readonly serverAddresses: ServerAddresses;
 }
 
-export interface ObserveRoom {
+export interface ObserveComponents {
   readonly reports: StatusService;
   readonly alerts: AlertService;
   readonly demand: DemandWatch;
@@ -76,7 +76,7 @@ export interface ObserveRoom {
   readonly rollbacks: RollbackDetector;
 }
 
-export interface AdminRoom {
+export interface AdminComponents {
   readonly administrators: Administrators;
   readonly localActions: LocalActions;
   readonly queries: QueryService;
@@ -84,7 +84,7 @@ export interface AdminRoom {
   readonly signIns: SignInService;
 }
 
-export interface EdgeRoom {
+export interface EdgeComponents {
   readonly hub: ClientHub;
   readonly router: ClientRouter;
   readonly pages: WebPages;
@@ -92,7 +92,7 @@ export interface EdgeRoom {
 }
 
 /** The cluster components of a server that has joined its triad. */
-export interface MemberClusterRoom {
+export interface MemberClusterComponents {
   readonly failback: FailbackController;
   readonly states: StateHashMonitor;
   readonly versions: LedgerVersionUpgrader;
@@ -103,7 +103,7 @@ export interface MemberClusterRoom {
 }
 
 /** The components of a server that has joined its triad. */
-export interface Member extends MemberContext, MemberClusterRoom {
+export interface Member extends MemberContext, MemberClusterComponents {
   readonly term: LeadershipTerm;
   readonly admin: AdminService;
   readonly signer: UsageSigner;

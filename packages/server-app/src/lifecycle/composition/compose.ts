@@ -6,18 +6,18 @@ import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
 import { Readiness } from '../../observe/watchers/readiness.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
 import { BorrowService } from '../../sessions/borrow-service.ts';
-import { LeadershipTerm } from '../../sessions/leadership-term.ts';
 import { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { UsageSigner } from '../../usage/usage-signer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
-import { composeAdmin, composeMemberAdmin } from './admin-room.ts';
-import { composeCluster, composeMemberCluster } from './cluster-room.ts';
-import type { ComposedServer, Member, RoomParts, ServerParts } from './components.ts';
-import { composeEdge, isOverloaded } from './edge-room.ts';
-import { composeObserve, factsOf } from './observe-room.ts';
+import { composeAdmin, composeMemberAdmin } from './admin-components.ts';
+import { composeCluster, composeMemberCluster } from './cluster-components.ts';
+import type { ComposedServer, LayerParts, Member, ServerParts } from './components.ts';
+import { composeEdge, isOverloaded } from './edge-components.ts';
+import { composeObserve, factsOf } from './observe-components.ts';
 import { composeConsensus, composeStateMachine, followConsensus, watchDataDirectory } from './replicated-log.ts';
+import { composeTerm } from './session-components.ts';
 
-/** Creates the components that a server has from its start, room by room. Nothing is dialled, read or written yet. */
+/** Creates the components that a server has from its start, layer by layer. Nothing is dialled, read or written yet. */
 export function composeServer(parts: ServerParts): ComposedServer {
   const { options, supervisor } = parts;
   const context = composeCluster(parts, {
@@ -25,18 +25,20 @@ export function composeServer(parts: ServerParts): ComposedServer {
     isOverloaded: () => isOverloaded(server, supervisor),
     rivalWatch: () => server.member?.rivals,
   });
-  const usage = options.usage && new UsageRecorder({ ...context, usage: options.usage });
-  const room: RoomParts = { ...parts, context, usage, server: () => server };
-  const observe = composeObserve(room);
-  const admin = composeAdmin(room);
-  const edge = composeEdge(room, { ...context, ...observe, ...admin });
+  const { runtime, logger, self, ledger, roster, calls } = context;
+  const usage =
+    options.usage && new UsageRecorder({ runtime, logger, self, ledger, roster, calls, usage: options.usage });
+  const layerParts: LayerParts = { ...parts, context, usage, server: () => server };
+  const observe = composeObserve(layerParts);
+  const admin = composeAdmin(layerParts);
+  const edge = composeEdge(layerParts, observe, admin);
   const server: ComposedServer = {
     ...context,
     ...observe,
     ...admin,
     ...edge,
     usage,
-    stateMachine: composeStateMachine(room),
+    stateMachine: composeStateMachine(layerParts),
     activeClock: new ActiveClock(options.runtime, options.settings.marginMs, context.isOverloaded),
     member: undefined,
   };
@@ -45,30 +47,25 @@ export function composeServer(parts: ServerParts): ComposedServer {
 
 /** Creates the components that a server has as a member of its triad. It takes no part before `consensus.start`. */
 export function composeMember(server: ComposedServer, joined: JoinedLog, parts: ServerParts): Member {
-  const { activeClock, localActions, rollbacks, usage, logRules } = server;
+  const { activeClock, localActions, rollbacks, usage, reports, demand } = server;
   const { consensus, gate, propose } = composeConsensus(server, joined);
   const context: MemberContext = { ...server, consensus, propose, isHalted: () => states.isHalted || rivals.isHalted };
+  const { options, runtime, logger, timing, logRules, ledger, license, peers, clock, status } = context;
   const cluster = composeMemberCluster(context, parts);
   const { failback, states, versions, rivals, duplicates, members } = cluster;
-  const borrows = new BorrowService(context);
-  const term = new LeadershipTerm({
-    ...context,
-    activeClock,
-    borrows,
-    rivals,
-    isNew: joined.formed.isNew,
-    recovery: parts.backend.recovery,
-    versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
-  });
-  const signer = new UsageSigner({ ...context, gate });
-  const directory = new DirectorySync(context);
-  const admin = composeMemberAdmin(server, { ...context, failback, states, borrows, term, signer, directory });
+  const borrows = new BorrowService({ options, logRules, ledger, peers, propose });
+  const { isNew } = joined.formed;
+  const { recovery } = parts.backend;
+  const term = composeTerm(context, { activeClock, borrows, rivals, versions, isNew, recovery });
+  const signer = new UsageSigner({ options, runtime, logger, ledger, clock, status, consensus, propose, gate });
+  const directory = new DirectorySync({ options, runtime, logger, ledger, status, propose });
+  const admin = composeMemberAdmin(server, context, { failback, states, borrows, term, signer, directory });
   if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
-  const noticeLog = new LicenseNoticeLog(context);
-  const disk = new DiskWatch(context);
-  const readiness = new Readiness(context, disk);
+  const noticeLog = new LicenseNoticeLog({ runtime, logger, timing, ledger, license, clock, consensus });
+  const disk = new DiskWatch({ options, runtime, timing, consensus });
+  const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
   const tasks = [
     failback,
     states,
@@ -82,7 +79,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     noticeLog,
     disk,
     readiness,
-    new AcknowledgementSweeper({ ...server, propose }),
+    new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand }),
     rollbacks,
     ...detectors,
   ];

@@ -9,12 +9,12 @@ import { timeTakeovers } from '../../observe/metrics/takeover-timer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
 import { LostTriadDetector } from '../log-backend/lost-triad-detector.ts';
 import { isRolledBack } from '../log-backend/rolled-back.ts';
-import type { ComposedServer, Member, RoomParts, ServerParts } from './components.ts';
+import type { ComposedServer, LayerParts, Member, ServerParts } from './components.ts';
 
 const lostText = 'Its triad continues as a new instance, and this server has no data of that instance yet.';
 
-/** Makes the ledger the state machine of consensus, and passes each applied command's events on to the rooms. */
-export function composeStateMachine({ context, usage, server }: RoomParts): LedgerStateMachine {
+/** Makes the ledger the state machine of consensus, and passes each applied command's events on to the components. */
+export function composeStateMachine({ context, usage, server }: LayerParts): LedgerStateMachine {
   const { ledger, logger, license, roster, signerGuard, status } = context;
   const followLicense = (): void => {
     const inForce = ledger.license();
@@ -69,7 +69,7 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
   return { consensus, gate, propose: createPropose(metered, ledger, () => clock.stampMs(), gate) };
 }
 
-/** Passes the events of consensus on to the rooms. */
+/** Passes the events of consensus on to the components. */
 export function followConsensus({ status, hub, roster }: ComposedServer, member: Member): void {
   const { consensus, failback, term } = member;
   consensus.on({

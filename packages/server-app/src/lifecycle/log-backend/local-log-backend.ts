@@ -49,16 +49,28 @@ export class LocalLogBackend implements LogBackend {
     return { license: initial, throughIndex };
   }
 
-  async join({ peers, ...parts }: JoinParts): Promise<JoinedLog> {
+  async join({ self, peers, calls, endpoints, licenseHash, signal, onWaiting }: JoinParts): Promise<JoinedLog> {
     const { runtime, logger, isNew, consensus, store } = this.#options;
     const { opening, contents } = this.#directory!;
     const recordStore = await opening;
-    const options = { runtime, logger, isNew, recordStore, override: this.#override, network: peers, ...parts };
-    const { formed, incarnation, isRecovering } = await formTriad(options);
+    const { formed, incarnation, isRecovering } = await formTriad({
+      runtime,
+      logger,
+      isNew,
+      recordStore,
+      override: this.#override,
+      network: peers,
+      self,
+      calls,
+      endpoints,
+      licenseHash,
+      signal,
+      onWaiting,
+    });
     return {
       formed,
       isContinued: !isRecovering && (contents.entries.length > 0 || contents.snapshot !== undefined),
-      self: { id: parts.self, incarnation },
+      self: { id: self, incarnation },
       create: (context) => consensus({ ...context, store, contents, isRecovering }),
     };
   }
@@ -68,8 +80,21 @@ export class LocalLogBackend implements LogBackend {
   }
 
   verbs(context: RecoveryContext): RecoveryVerbs {
+    const { runtime, self, license, status, joined, restart, suspend, recover } = context;
     const { store } = this.#options;
-    return new LocalRecoveryVerbs({ ...context, store, override: this.#override, directory: () => this.#directory });
+    return new LocalRecoveryVerbs({
+      runtime,
+      self,
+      license,
+      status,
+      joined,
+      restart,
+      suspend,
+      recover,
+      store,
+      override: this.#override,
+      directory: () => this.#directory,
+    });
   }
 
   restartResynced(why: string): RestartRequest {

@@ -51,7 +51,7 @@ export interface JoinParts extends Pick<ServerContext, 'self' | 'peers' | 'calls
   readonly licenseHash: string;
   readonly signal: AbortSignal;
   /** Called whenever what it waits for changes, with a sentence for status and log. */
-  onWaiting(reason: string): void;
+  readonly onWaiting: (reason: string) => void;
 }
 
 /** The triad that a server has joined. */

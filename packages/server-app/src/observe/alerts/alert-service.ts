@@ -9,7 +9,11 @@ import { AlertRegistry, alertEntriesSchema } from './alert-registry.ts';
 import { AlertSender } from './alert-sender.ts';
 import type { DemandWatch } from './demand-watch.ts';
 
-export interface AlertServiceParts extends ServerContext {
+export interface AlertServiceParts
+  extends Pick<
+    ServerContext,
+    'options' | 'runtime' | 'logger' | 'self' | 'ledger' | 'license' | 'roster' | 'peers' | 'calls' | 'clock' | 'status'
+  > {
   readonly report: () => Promise<StatusReport>;
   readonly demand: DemandWatch;
 }
@@ -40,9 +44,10 @@ export class AlertService extends PeriodicTask {
 
   constructor(parts: AlertServiceParts) {
     super(parts.runtime);
+    const { options, runtime, logger, self, ledger, license, roster, clock } = parts;
     this.#parts = parts;
-    this.#file = new AlertFile(parts);
-    this.#sender = new AlertSender(parts);
+    this.#file = new AlertFile({ options, logger });
+    this.#sender = new AlertSender({ runtime, logger, self, ledger, license, roster, clock });
     parts.calls.handle('alerts.share', async (params) => {
       this.#registry.merge(alertEntriesSchema.parse(params));
       await this.#readFile();

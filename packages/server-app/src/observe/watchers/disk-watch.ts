@@ -13,13 +13,15 @@ const rememberedMs = 60_000;
 /** How long a leader's step-down is reported, ms. */
 const stepDownNoticeMs = 3_600_000;
 
+type DiskWatchParts = Pick<MemberContext, 'runtime' | 'timing' | 'options' | 'consensus'>;
+
 /**
  * Finds out whether the disk of the log is too slow for consensus: a write takes longer than the maximum election
  * timeout, at which a leader steps down and a follower stops voting. The disk counts as slow until a write is fast
  * again. An idle server writes no log, so the disk is probed then.
  */
 export class DiskWatch extends PeriodicTask {
-  readonly #parts: Pick<MemberContext, 'runtime' | 'timing' | 'options' | 'consensus'>;
+  readonly #parts: DiskWatchParts;
   /** The newest write that has ended, of the log or of a probe. */
   #last: Write | undefined;
   /** When the first of the slow writes in a row began, monotonic ms. Undefined if the last write was fast. */
@@ -28,7 +30,7 @@ export class DiskWatch extends PeriodicTask {
   #probedMs: number;
   #stepDown: { readonly atMs: number; readonly wallMs: number } | undefined;
 
-  constructor(parts: MemberContext) {
+  constructor(parts: DiskWatchParts) {
     super(parts.runtime, pollMs);
     this.#parts = parts;
     const { runtime, timing, consensus } = parts;

@@ -6,19 +6,21 @@ import type { DiskWatch } from './disk-watch.ts';
 /** A slow disk or a backlog makes a server unready once it has lasted this many maximum election timeouts. */
 const graceTimeouts = 5;
 
+type ReadinessParts = Pick<MemberContext, 'runtime' | 'timing' | 'status' | 'consensus'>;
+
 /**
  * Decides `/ready`: whether this server serves, or could vote and acknowledge now. The loss of another server or of the
  * quorum changes nothing, or one fault would take the healthy servers out of a proxy as well.
  */
 export class Readiness extends PeriodicTask {
-  readonly #parts: Pick<MemberContext, 'runtime' | 'timing' | 'status' | 'consensus'>;
+  readonly #parts: ReadinessParts;
   readonly #disk: Pick<DiskWatch, 'slowForMs'>;
   /** The leader's commit index at the previous run. A busy follower is always behind the newest one. */
   #targetIndex: number | undefined;
   /** When this server was last caught up, monotonic ms. A server that has just started has no grace. */
   #caughtUpMs = -Infinity;
 
-  constructor(parts: MemberContext, disk: Pick<DiskWatch, 'slowForMs'>) {
+  constructor(parts: ReadinessParts, disk: Pick<DiskWatch, 'slowForMs'>) {
     super(parts.runtime);
     this.#parts = parts;
     this.#disk = disk;

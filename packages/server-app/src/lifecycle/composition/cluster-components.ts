@@ -19,7 +19,7 @@ import { RivalMeetings } from '../../cluster/rivals/rival-meetings.ts';
 import { RivalWatch } from '../../cluster/rivals/rival-watch.ts';
 import { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 import { ServerAddresses } from '../../cluster/roster/server-addresses.ts';
-import type { ClusterRoom, MemberClusterRoom, ServerParts } from './components.ts';
+import type { ClusterComponents, MemberClusterComponents, ServerParts } from './components.ts';
 
 const resyncedText =
   'Its state differed from that of the other servers, so it discarded the state and is reloading it.';
@@ -34,7 +34,7 @@ interface ClusterCallbacks extends Pick<ServerContext, 'facts' | 'isOverloaded'>
 export function composeCluster(
   { options, transports, backend }: ServerParts,
   { facts, isOverloaded, rivalWatch }: ClusterCallbacks,
-): ClusterRoom {
+): ClusterComponents {
   const { runtime, logger, identity, scheme, timing } = options;
   const { rules: logRules } = backend;
   const bootId = generateId(runtime);
@@ -73,7 +73,7 @@ export function composeCluster(
   const status = new ServerStatus({ logRules, ledger, roster, peers, clock });
   clock.onChange(() => status.changed());
   const signerGuard = new SignerGuard({ runtime, logger, self, ledger, license });
-  const context: ClusterRoom = {
+  const context: ClusterComponents = {
     options,
     runtime,
     logger,
@@ -93,7 +93,18 @@ export function composeCluster(
     facts,
     isOverloaded,
   };
-  const meetings = new RivalMeetings({ ...context, watch: rivalWatch });
+  const meetings = new RivalMeetings({
+    runtime,
+    timing,
+    self,
+    ledger,
+    roster,
+    peers,
+    calls,
+    clock,
+    status,
+    watch: rivalWatch,
+  });
   return context;
 }
 
@@ -101,16 +112,28 @@ export function composeCluster(
 export function composeMemberCluster(
   context: MemberContext,
   { backend, supervisor, recovery }: ServerParts,
-): MemberClusterRoom {
-  const { options, consensus, peers, status, logRules } = context;
+): MemberClusterComponents {
+  const { options, runtime, logger, timing, self, bootId, logRules, ledger, roster } = context;
+  const { peers, calls, clock, status, facts, isOverloaded, consensus, propose } = context;
   const suspensions = new Suspensions(consensus);
   const checkIdentity = (): void => suspensions.set('identity', peers.identityInUse ? identityInUseText : null);
   peers.onChange(checkIdentity);
   checkIdentity();
 
-  const failback = new FailbackController(context, () => supervisor.isCertificateRefused());
+  const failback = new FailbackController(
+    { options, runtime, logger, timing, self, ledger, roster, peers, calls, clock, status, isOverloaded, consensus },
+    () => supervisor.isCertificateRefused(),
+  );
   const states = new StateHashMonitor({
-    ...context,
+    runtime,
+    logger,
+    timing,
+    self,
+    logRules,
+    roster,
+    calls,
+    facts,
+    consensus,
     failback,
     onOdd: (why) => {
       suspensions.set('state', why);
@@ -118,13 +141,36 @@ export function composeMemberCluster(
     },
   });
   const versions = new LedgerVersionUpgrader({
-    ...context,
+    runtime,
+    logger,
+    timing,
+    self,
+    ledger,
+    roster,
+    calls,
+    consensus,
+    propose,
     versionMax: (options.ledgerVersions ?? ledgerVersions).max,
     absentMsMax: logRules.versionWaitMs.upgrade,
   });
-  const rivals = new RivalWatch({ ...context, raiseVersion: () => versions.raiseAmongMembers() });
+  const rivals = new RivalWatch({
+    runtime,
+    logger,
+    timing,
+    ledger,
+    roster,
+    status,
+    propose,
+    raiseVersion: () => versions.raiseAmongMembers(),
+  });
   const duplicates = new DuplicateIdentityDetector({
-    ...context,
+    runtime,
+    logger,
+    timing,
+    bootId,
+    roster,
+    peers,
+    calls,
     onConflict: (why) => {
       status.hasDuplicate = true;
       suspensions.set('clone', why);
@@ -136,7 +182,13 @@ export function composeMemberCluster(
     },
   });
   const members = new MembershipReconciler({
-    ...context,
+    runtime,
+    logger,
+    timing,
+    self,
+    ledger,
+    roster,
+    consensus,
     failback,
     nextStep: backend.nextMemberStep,
     isPaused: () => backend.recovery.isDue(),

@@ -8,13 +8,28 @@ import { SignInService } from '../../admin/sign-in/sign-in-service.ts';
 import { AdminService } from '../../admin/verbs/admin-service.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import type { BorrowService } from '../../sessions/borrow-service.ts';
-import type { AdminRoom, ComposedServer, Member, RoomParts } from './components.ts';
+import type { AdminComponents, ComposedServer, LayerParts, Member } from './components.ts';
 
 /** Creates the admin components of every server: authentication, queries, recovery and sign-in. */
-export function composeAdmin({ backend, recovery, context, usage, server }: RoomParts): AdminRoom {
-  const administrators = new Administrators(context);
+export function composeAdmin({ backend, recovery, context, usage, server }: LayerParts): AdminComponents {
+  const { options, runtime, logger, self, ledger, license, roster, peers, calls, clock, status } = context;
+  const administrators = new Administrators({
+    options,
+    runtime,
+    logger,
+    self,
+    ledger,
+    roster,
+    peers,
+    calls,
+    clock,
+    status,
+  });
   const localActions = new LocalActions({
-    ...context,
+    options,
+    runtime,
+    logger,
+    ledger,
     record: async (action) => {
       const { member } = server();
       if (member === undefined) throw new LicError('NOT_READY', 'This server has not joined its triad.');
@@ -22,16 +37,33 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Room
     },
   });
   const queries = new QueryService({
-    ...context,
+    options,
+    runtime,
+    logger,
+    self,
+    ledger,
+    license,
+    roster,
+    peers,
+    calls,
+    clock,
+    status,
     administrators,
     usage,
     activity: () => server().member?.term.sessions?.activity.report(),
   });
   const recoveries = new RecoveryService({
-    ...context,
+    logger,
+    self,
+    roster,
+    calls,
     verbs: backend.verbs({
-      ...context,
-      ...recovery,
+      runtime,
+      self,
+      license,
+      status,
+      joined: recovery.joined,
+      restart: recovery.restart,
       suspend: (why) => server().member?.suspensions.set('superseded', why),
       recover: async () => server().member?.term.recover(),
     }),
@@ -42,23 +74,54 @@ export function composeAdmin({ backend, recovery, context, usage, server }: Room
       await member.duplicates.keep(peer, process);
     },
   });
-  const signIns = new SignInService({ ...context, propose: () => server().member?.propose });
+  const signIns = new SignInService({
+    options,
+    runtime,
+    logger,
+    self,
+    ledger,
+    peers,
+    calls,
+    clock,
+    status,
+    propose: () => server().member?.propose,
+  });
   return { administrators, localActions, queries, recoveries, signIns };
 }
 
 /** Creates the service for the admin requests that the leader carries out. */
 export function composeMemberAdmin(
   { administrators, alerts, reports }: ComposedServer,
-  parts: MemberContext &
-    Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & { readonly borrows: BorrowService },
+  context: MemberContext,
+  parts: Pick<Member, 'failback' | 'states' | 'term' | 'signer' | 'directory'> & { readonly borrows: BorrowService },
 ): AdminService {
-  const { states, term, isHalted } = parts;
+  const { failback, signer, directory, borrows, states, term } = parts;
+  const { options, runtime, logger, self, logRules, ledger, license, signerGuard } = context;
+  const { roster, peers, calls, clock, status, consensus, propose, isHalted } = context;
   return new AdminService({
-    ...parts,
+    options,
+    runtime,
+    logger,
+    self,
+    logRules,
+    ledger,
+    license,
+    signerGuard,
+    roster,
+    peers,
+    calls,
+    clock,
+    status,
+    consensus,
+    propose,
+    failback,
+    signer,
+    directory,
+    borrows,
     administrators,
     alerts,
     reports,
-    backups: new BackupService({ ...parts, isHalted: () => states.isHalted }),
+    backups: new BackupService({ runtime, self, ledger, roster, signer, isHalted: () => states.isHalted }),
     recover: () => term.recover(),
     contextOf: (features) => term.sessions?.contextOf(features) ?? { isPastQueue: false, isHalted: isHalted() },
   });

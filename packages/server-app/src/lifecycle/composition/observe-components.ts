@@ -7,16 +7,27 @@ import { StatusService } from '../../observe/status/status-service.ts';
 import { AddressCheck } from '../../observe/watchers/address-check.ts';
 import { choosesServer, RelayWatch } from '../../observe/watchers/relay-watch.ts';
 import { RollbackDetector } from '../../observe/watchers/rollback-detector.ts';
-import type { ComposedServer, ObserveRoom, RoomParts } from './components.ts';
+import type { ComposedServer, LayerParts, ObserveComponents } from './components.ts';
 
 /** Creates status reports, alerts, and the watchers whose notices they carry. */
-export function composeObserve({ options, transports, context, usage, server }: RoomParts): ObserveRoom {
-  const rollbacks = new RollbackDetector({ ...context, usage });
-  const demand = new DemandWatch(context);
-  const relayWatch = new RelayWatch(context);
+export function composeObserve({ options, transports, context, usage, server }: LayerParts): ObserveComponents {
+  const { runtime, logger, timing, self, ledger, license, roster, peers, calls, clock, status, facts } = context;
+  const rollbacks = new RollbackDetector({ options, runtime, logger, ledger, roster, peers, calls, status, usage });
+  const demand = new DemandWatch({ options, runtime, ledger, clock });
+  const relayWatch = new RelayWatch({ runtime, self, roster, status });
   const reports = new StatusService({
-    ...context,
-    addresses: options.checksAddresses === true ? new AddressCheck({ ...context, transports }) : undefined,
+    runtime,
+    logger,
+    timing,
+    ledger,
+    roster,
+    peers,
+    calls,
+    clock,
+    status,
+    facts,
+    addresses:
+      options.checksAddresses === true ? new AddressCheck({ runtime, roster, peers, calls, transports }) : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
     notices: () => [...relayWatch.notices(server().hub.relayed(choosesServer)), ...demand.notices()],
@@ -24,7 +35,21 @@ export function composeObserve({ options, transports, context, usage, server }: 
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),
   });
-  const alerts = new AlertService({ ...context, demand, report: () => reports.brief() });
+  const alerts = new AlertService({
+    options,
+    runtime,
+    logger,
+    self,
+    ledger,
+    license,
+    roster,
+    peers,
+    calls,
+    clock,
+    status,
+    demand,
+    report: () => reports.brief(),
+  });
   return { reports, alerts, demand, relayWatch, rollbacks };
 }
 

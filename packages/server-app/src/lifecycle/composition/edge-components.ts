@@ -10,29 +10,41 @@ import { Relays } from '../../edge/relay/relays.ts';
 import { choosesServer } from '../../observe/watchers/relay-watch.ts';
 import { ClientRouter } from '../routing/client-router.ts';
 import { makeWelcome } from '../routing/welcome.ts';
-import type { AdminRoom, ClusterRoom, ComposedServer, EdgeRoom, ObserveRoom, RoomParts } from './components.ts';
+import type { AdminComponents, ComposedServer, EdgeComponents, LayerParts, ObserveComponents } from './components.ts';
 
-/** Creates the components that hold the clients' connections, and routes their messages to the other rooms. */
+/** Creates the components that hold the clients' connections, and routes their messages to the services. */
 export function composeEdge(
-  { options, context, usage, server }: RoomParts,
-  rooms: ClusterRoom & ObserveRoom & AdminRoom,
-): EdgeRoom {
-  const { runtime, logger, ledger, roster, peers, status, signerGuard } = context;
-  const { serverAddresses, administrators, recoveries, relayWatch, rollbacks } = rooms;
+  { options, context, usage, server }: LayerParts,
+  observe: ObserveComponents,
+  admin: AdminComponents,
+): EdgeComponents {
+  const { reports, relayWatch, rollbacks } = observe;
+  const { localActions, queries, signIns, administrators, recoveries } = admin;
+  const { runtime, logger, timing, ledger, signerGuard, roster, peers, status, serverAddresses } = context;
   const sessions = () => server().member?.term.sessions;
   const counts = new ConnectionCounts((address) => serverAddresses.isPlain(address));
   const relays = new Relays({
-    ...context,
+    logger,
+    peers,
+    status,
     accept: (connection, relayedBy) => hub.acceptRelayed(connection, relayedBy),
     onEnded: (client) => announcer.relayEnded(client),
   });
   const announcer = new LeaderAnnouncer({ status, relays, broadcast: (message) => hub.broadcast(message) });
   const router = new ClientRouter({
-    ...rooms,
+    runtime,
+    logger,
+    signerGuard,
+    status,
+    administrators,
+    localActions,
+    queries,
+    signIns,
+    reports,
     relays,
     usage,
     sessions,
-    detour: new ClientDetour({ ...context, announce: (link) => announcer.announceTo(link) }),
+    detour: new ClientDetour({ runtime, timing, ledger, announce: (link) => announcer.announceTo(link) }),
     admin: () => server().member?.admin,
     recovery: recoveries,
   });

@@ -1,0 +1,52 @@
+import type { MemberContext } from '../../cluster/replica/context.ts';
+import type { ActiveClock } from '../../sessions/active-clock.ts';
+import type { BorrowService } from '../../sessions/borrow-service.ts';
+import { LeadershipTerm, type LeadershipTermParts } from '../../sessions/leadership-term.ts';
+import { SessionService } from '../../sessions/session-service.ts';
+import type { Member } from './components.ts';
+
+interface TermParts extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'rivals'>, Pick<Member, 'versions'> {
+  readonly activeClock: ActiveClock;
+  readonly borrows: BorrowService;
+}
+
+/** Creates the component that serves sessions, with a new `SessionService` in each of this server's terms as leader. */
+export function composeTerm(
+  context: MemberContext,
+  { activeClock, borrows, rivals, versions, isNew, recovery }: TermParts,
+): LeadershipTerm {
+  const { options, runtime, logger, logRules, ledger, license, signerGuard } = context;
+  const { peers, clock, status, isOverloaded, consensus, propose, isHalted } = context;
+  const createSessions = () =>
+    new SessionService({
+      options,
+      runtime,
+      logger,
+      ledger,
+      signerGuard,
+      peers,
+      clock,
+      status,
+      isOverloaded,
+      consensus,
+      propose,
+      isHalted,
+      activeClock,
+      borrows,
+    });
+  return new LeadershipTerm({
+    options,
+    runtime,
+    logger,
+    ledger,
+    license,
+    clock,
+    status,
+    propose,
+    createSessions,
+    rivals,
+    isNew,
+    recovery,
+    versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
+  });
+}
