@@ -45,9 +45,12 @@ final class Build {
     // a product starts.
     run("javac", FROM_SOURCES + checks + " -g -XDstringConcat=inline -d", classes.getParent());
     Files.createDirectories(classes.resolve("META-INF"));
-    for (String name : List.of("LICENSE", "CHANGELOG.md")) {
-      Path copy = classes.resolve("META-INF").resolve(name);
-      Files.copy(Path.of(name), copy, StandardCopyOption.REPLACE_EXISTING);
+    for (Path file : List.of(Path.of("LICENSE"), Path.of("../../CHANGELOG.md"))) {
+      // A copy of this directory alone has no changelog.
+      if (Files.exists(file)) {
+        Path copy = classes.resolve("META-INF").resolve(file.getFileName());
+        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+      }
     }
     run("jar", "--create --file", stem + ".jar", "-C", classes, ".");
     if (List.of(args).contains("--all")) {

@@ -45,6 +45,12 @@
         <targetPath>META-INF</targetPath>
         <includes>
           <include>LICENSE</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>../..</directory>
+        <targetPath>META-INF</targetPath>
+        <includes>
           <include>CHANGELOG.md</include>
         </includes>
       </resource>

@@ -30,7 +30,6 @@ Description-Content-Type: text/markdown
 {(ROOT / "README.md").read_text("utf-8")}""".encode()
 WHEEL = b"Wheel-Version: 1.0\nGenerator: lic\nRoot-Is-Purelib: true\nTag: py3-none-any\n"
 PACKAGE = ("lic_client/*.py", "lic_client/py.typed")
-NOTICES = ("LICENSE", "CHANGELOG.md")
 
 
 def build_wheel(wheel_directory: str, config_settings: object = None, metadata_directory: object = None) -> str:
@@ -42,7 +41,7 @@ def build_editable(wheel_directory: str, config_settings: object = None, metadat
 
 
 def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
-    files = {**_read(*PACKAGE, "pyproject.toml", "build_backend.py", "README.md", *NOTICES), "PKG-INFO": METADATA}
+    files = {**_read(*PACKAGE, "pyproject.toml", "build_backend.py", "README.md"), **_notices(), "PKG-INFO": METADATA}
     path = Path(sdist_directory, f"{STEM}.tar.gz")
     with tarfile.open(path, "w:gz") as archive:
         for name, content in files.items():
@@ -52,13 +51,18 @@ def build_sdist(sdist_directory: str, config_settings: object = None) -> str:
     return path.name
 
 
-def _read(*patterns: str) -> dict[str, bytes]:
-    paths = sorted(path for pattern in patterns for path in ROOT.glob(pattern))
-    return {path.relative_to(ROOT).as_posix(): path.read_bytes() for path in paths}
+def _notices() -> dict[str, bytes]:
+    # A source archive has its own copy of the repository's changelog.
+    return {**_read("LICENSE"), **(_read("CHANGELOG.md") or _read("CHANGELOG.md", root=ROOT.parent.parent))}
+
+
+def _read(*patterns: str, root: Path = ROOT) -> dict[str, bytes]:
+    paths = sorted(path for pattern in patterns for path in root.glob(pattern))
+    return {path.relative_to(root).as_posix(): path.read_bytes() for path in paths}
 
 
 def _write_wheel(directory: str, package: dict[str, bytes]) -> str:
-    about = {"METADATA": METADATA, "WHEEL": WHEEL, **_read(*NOTICES)}
+    about = {"METADATA": METADATA, "WHEEL": WHEEL, **_notices()}
     files = {**package, **{f"{STEM}.dist-info/{name}": content for name, content in about.items()}}
     record = f"{STEM}.dist-info/RECORD"
     rows = "".join(f"{name},sha256={_digest(content)},{len(content)}\n" for name, content in files.items())

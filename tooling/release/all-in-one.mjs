@@ -2,14 +2,16 @@
 // they depend on in `dist/node_modules`. A package from git can't depend on its siblings.
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { serverDirectory } from '../bundle-command.mjs';
+import { commandScript, serverDirectory } from '../bundle-command.mjs';
 import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
 import { root } from '../process.mjs';
-import { write, writeJson } from './files.mjs';
+import { inTemporaryDirectory, write, writeJson } from './files.mjs';
+import { manualPages, writeManual } from './manual.mjs';
+import { packStaged } from './pack.mjs';
 import { shippedDependenciesOf, stagePackage } from './stage.mjs';
 
 /** The packages that each entry point in the root's `exports` re-exports. */
-const entryPoints = {
+export const entryPoints = {
   index: ['@lic/client', '@lic/transport-tcp', '@lic/transport-ws'],
   browser: ['@lic/client', '@lic/transport-ws'],
   node: ['@lic/client/node'],
@@ -17,9 +19,8 @@ const entryPoints = {
   vendor: ['@lic/vendor'],
 };
 
-/** Writes the root's `dist` from the built packages. */
-export const assembleAllInOne = async () => {
-  const dist = join(root, 'dist');
+/** Writes the package's `dist` from the built packages. @param {string} dist */
+const assemble = async (dist) => {
   rmSync(dist, { recursive: true, force: true });
   const directories = withDependencies([serverDirectory, join(root, 'packages/vendor')], shippedDependenciesOf);
   // If a package is needed in two versions, the first goes to the top level, and the second below each package that
@@ -42,3 +43,27 @@ export const assembleAllInOne = async () => {
   }
   writeJson(join(dist, 'cjs/package.json'), { type: 'commonjs' });
 };
+
+/** Makes the repository's root the package, for npm to install from git or to pack. */
+export const assembleAllInOne = () => assemble(join(root, 'dist'));
+
+/**
+ * Packs the built packages as `lic-VERSION.tgz`, and resolves to its path. Unlike the root, this package has no scripts,
+ * and can be published.
+ *
+ * @param {string} destination
+ */
+export const packAllInOne = (destination) =>
+  inTemporaryDirectory(async (stage) => {
+    await assemble(join(stage, 'dist'));
+    const server = join(stage, 'dist/node_modules/@lic/server');
+    for (const path of ['bin', 'slurm', commandScript])
+      cpSync(join(server, path), join(stage, 'apps/server', path), { recursive: true });
+    for (const name of ['LICENSE', 'THIRD-PARTY-LICENSES']) cpSync(join(server, name), join(stage, name));
+    writeManual(root, stage, manualPages());
+    const manifest = manifestOf(root);
+    const files = [...(manifest.files ?? []), 'manual', 'THIRD-PARTY-LICENSES'];
+    writeJson(join(stage, 'package.json'), { ...manifest, files, private: undefined, scripts: undefined });
+    await packStaged([stage], destination);
+    return join(destination, `lic-${manifest.version}.tgz`);
+  });

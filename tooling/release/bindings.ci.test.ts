@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { packBindings } from './bindings.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 
-test('the archive of each binding has its sources, its README, its changelog and the license', async () => {
+test('the archive of each binding has its sources, its README, the changelog and the license', async () => {
   const listings = await inTemporaryDirectory(async (directory) =>
     (await packBindings(directory)).map((path) => execFileSync('tar', ['-tzf', path], { encoding: 'utf8' })),
   );

@@ -1,19 +1,68 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { regroup } from './changelog.cjs';
+import { manifestOf } from '../packages.mjs';
+import { root } from '../process.mjs';
+import { changelogFile, hasEntryFor, parseChangeset, withVersion } from './changelog.mjs';
 
-const earlier = '## 0.1.0\n\n### New\n\n- Seats.\n';
+const parts = ['@lic/server', '@lic/client-c', '@lic/client-cpp', '@lic/core'];
+const [preface, earlier] = ['# Changelog\n\nAll parts.\n\n', '## 0.1.0\n\nSeats.\n'];
 
-test('the newest version is grouped by what users have to know, and earlier versions stay', () => {
-  const minor = '### Minor Changes\n\n- Backups,\n  in one file.\n\n- Upgrade: Add `--yes`.\n';
-  const grouped = regroup(`# lic\n\n## 0.2.0\n\n${minor}\n### Patch Changes\n\n- A crash.\n\n${earlier}`);
-  const groups =
-    '### When you upgrade\n\n- Add `--yes`.\n\n### New\n\n- Backups,\n  in one file.\n\n### Fixed\n\n- A crash.\n';
-  expect(grouped).toBe(`# lic\n\n## 0.2.0\n\n${groups}\n${earlier}`);
-  expect(regroup(grouped)).toBe(grouped);
+function bumped(...changesets: (readonly [file: string, names: string, bump: string, text: string])[]): string {
+  const changes = changesets.map(([file, names, bump, text]) => {
+    const header = names.split(' ').map((name) => `'@lic/${name}': ${bump}\n`);
+    return parseChangeset(file, `---\n${header.join('')}---\n\n${text}\n`);
+  });
+  return withVersion(preface + earlier, { version: '0.2.0', changes, parts });
+}
+
+test('a new version has each change once, grouped by what users have to know, and earlier versions stay', () => {
+  expect(
+    bumped(
+      ['a', 'core', 'patch', 'A crash.'],
+      ['b', 'core client-c server', 'minor', 'Backups,\nin one file.'],
+      ['c', 'server', 'patch', 'Upgrade: Add `--yes`.'],
+      ['d', 'server', 'minor', 'Summary: This version has backups.'],
+      ['e', 'server', 'none', 'Nothing for users.'],
+    ),
+  ).toBe(`${preface}## 0.2.0
+
+This version has backups.
+
+### When you upgrade
+
+- **Server:** Add \`--yes\`.
+
+### New
+
+- **Server, C:** Backups,
+  in one file. (Also in \`core\`.)
+
+### Fixed
+
+- **\`core\`:** A crash.
+
+${earlier}`);
 });
 
-test('a version without changes says so', () => {
-  expect(regroup('# lic\n\n## 0.2.0\n\n### Patch Changes\n')).toBe(
-    '# lic\n\n## 0.2.0\n\nNo changes in this package.\n',
+test('numbered changesets come first, the others follow by product, and empty groups are left out', () => {
+  const changelog = bumped(
+    ['a', 'core', 'minor', 'fifth'],
+    ['b', 'client-c', 'minor', 'fourth'],
+    ['c', 'server', 'minor', 'third'],
+    ['10-d', 'server', 'minor', 'second'],
+    ['9-e', 'core', 'minor', 'first'],
   );
+  expect(changelog.match(/(?<=\*\* |### ).+/g)).toEqual(['New', 'first', 'second', 'third', 'fourth', 'fifth']);
+});
+
+test.for(['core', 'client-cpp', 'server client-c core', 'server client-c client-cpp core'])(
+  'an entry for %s counts for exactly these parts',
+  (names) => {
+    const changelog = bumped(['a', names, 'patch', 'Unlike C, `core` and\nthe Server.']);
+    expect(parts.filter((name) => hasEntryFor(changelog, name))).toEqual(names.split(' ').map((one) => `@lic/${one}`));
+  },
+);
+
+test('the changelog begins with the current version', () => {
+  expect(/^## (.+)/m.exec(readFileSync(changelogFile, 'utf8'))?.[1]).toBe(manifestOf(root).version);
 });

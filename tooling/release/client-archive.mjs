@@ -1,11 +1,13 @@
 import { cpSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { root, succeed } from '../process.mjs';
+import { changelogFile } from './changelog.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { writeManual } from './manual.mjs';
 
 /**
- * Packs a directory that `fill` fills, with the manual of the client in `sources`. Resolves to the archive's path.
+ * Packs a directory that `fill` fills, with the changelog and the manual of the client in `sources`. Resolves to the
+ * archive's path.
  *
  * @param {string} sources
  * @param {string} stem The archive's path without `.tar.gz`. Its last part names the packed directory.
@@ -16,6 +18,7 @@ export const archive = (sources, stem, fill) =>
     const tree = join(parent, basename(stem));
     await fill(tree);
     rmSync(join(tree, 'package.json'), { force: true });
+    cpSync(changelogFile, join(tree, 'CHANGELOG.md'));
     writeManual(sources, tree);
     await succeed('tar', ['-czf', `${stem}.tar.gz`, '-C', parent, basename(stem)]);
     return `${stem}.tar.gz`;

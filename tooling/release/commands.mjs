@@ -1,13 +1,14 @@
 // The commands that make release artifacts. Each takes the output directory.
-import { readFileSync, rmSync, statSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { serverDirectory } from '../bundle-command.mjs';
-import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from '../packages.mjs';
+import { clientDirectories, manifestOf, publishedDirectories } from '../packages.mjs';
 import { root, StepError, succeed } from '../process.mjs';
+import { packAllInOne } from './all-in-one.mjs';
 import { makeBinary, writeLicenseTexts } from './binary.mjs';
 import { setDotnetVersion } from './bindings.mjs';
 import { setCClientVersion } from './c-client.mjs';
-import { regroup } from './changelog.cjs';
+import { changelogFile, pendingChanges, withVersion } from './changelog.mjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
 import { write, writeJson } from './files.mjs';
@@ -32,8 +33,8 @@ const report = (path, { version }) => {
 /** @param {string} directory */
 export const pack = async (directory) => {
   const tarballs = await packAll(directory);
-  console.log(`Wrote ${tarballs.length} tarballs. To install all:\n  npm install ${join(directory, '*.tgz')}`);
-  console.log(`Each package needs these tarballs:\n${tarballsNeeded().join('\n')}`);
+  console.log(`Wrote ${tarballs.length} separate packages. Each needs these tarballs:\n${tarballsNeeded().join('\n')}`);
+  console.log(`Wrote the all-in-one package. To install it:\n  npm install ${await packAllInOne(directory)}`);
 };
 
 /** Makes an executable, with its license texts beside it. @param {string} directory @param {NodeBuild} node */
@@ -62,20 +63,19 @@ export const deb = async (directory) => {
 /** Loaded on demand, since an installation from git needs none of it. @param {string} directory */
 export const release = async (directory) => (await import('./release.mjs')).release(directory);
 
-/** Turns the changesets into the next version and the changelogs of the published packages and the clients. */
+/** Turns the changesets into the next version and its section of the changelog. */
 export const bump = async () => {
   const missing = missingCommit(lastRelease().commit);
   if (missing !== '') throw new StepError(`Checking the changesets ${missing}`);
   await assertDescribedSince(lastRelease());
+  const changes = pendingChanges();
+  if (changes.every(({ packages }) => packages.length === 0))
+    throw new StepError('No changeset describes a change. Add one with: npx --no changeset');
   await succeed('changeset', ['version']);
-  for (const directory of packageDirectories())
-    if (manifestOf(directory).private === true) rmSync(join(directory, 'CHANGELOG.md'), { force: true });
-  for (const directory of [...publishedDirectories(), ...clientDirectories()]) {
-    const changelog = join(directory, 'CHANGELOG.md');
-    write(changelog, regroup(readFileSync(changelog, 'utf8')));
-  }
-  // Changesets knows neither the root's manifest nor the sources of the clients.
   const { version } = manifestOf(serverDirectory);
+  const parts = [...publishedDirectories(), ...clientDirectories()].map((directory) => manifestOf(directory).name);
+  write(changelogFile, withVersion(readFileSync(changelogFile, 'utf8'), { version, changes, parts }));
+  // Changesets knows neither the root's manifest nor the sources of the clients.
   writeJson(join(root, 'package.json'), { ...manifestOf(root), version });
   write(join(root, 'clients/python/lic_client/_version.py'), `__version__ = "${version}"\n`);
   setJavaVersion(version);

@@ -8,7 +8,7 @@ import { root, succeed } from '../process.mjs';
 import { binaryNotices, makeBinary } from './binary.mjs';
 import { debianDependencies } from './embedded-node.mjs';
 import { inTemporaryDirectory, write } from './files.mjs';
-import { writeManual } from './manual.mjs';
+import { manualPages, writeManual } from './manual.mjs';
 
 /** Where the files of the repository are installed. */
 const layout = {
@@ -74,15 +74,10 @@ const install = (from, to) => {
 
 /** @param {string} directory @param {string} notices */
 const writeDocumentation = (directory, notices) => {
-  const pages = pathsIn(join(root, 'docs')).filter((path) => path.endsWith('.md'));
-  writeManual(
-    root,
-    directory,
-    pages.map((path) => join(root, 'docs', path)),
-  );
+  writeManual(root, directory, manualPages());
   const own = 'lic is under the Apache License 2.0: /usr/share/common-licenses/Apache-2.0.';
   write(join(directory, 'copyright'), `${own}\n\n${notices}`);
-  write(join(directory, 'changelog.gz'), gzipSync(read('apps/server/CHANGELOG.md'), { level: 9 }));
+  write(join(directory, 'changelog.gz'), gzipSync(read('CHANGELOG.md'), { level: 9 }));
 };
 
 /** @param {string} tree @param {Record<string, string>} fields */

@@ -1,11 +1,17 @@
 // A package is read without the repository, so it contains the pages that its README links to.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { root } from '../process.mjs';
 import { write } from './files.mjs';
 
 /** A label may contain brackets, as in `host[:port]`. */
 const linkPattern = /!?\[((?:[^[\]]|\[[^[\]]*\])*)\]\((?!https?:|mailto:)([^)#\s]+)(#[^)]*)?\)/g;
+
+/** The paths of all pages in `docs`. */
+export const manualPages = () =>
+  readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => path.endsWith('.md'))
+    .map((path) => join(root, 'docs', path));
 
 /**
  * Writes the README of the directory `from` to the directory `to`, and the pages that it links to below `manual`. A

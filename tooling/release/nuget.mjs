@@ -4,6 +4,7 @@ import { basename, join, resolve } from 'node:path';
 import { mono, oldestDotnetSdk } from '../ci/conda-programs.mjs';
 import { manifestOf } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
+import { changelogFile } from './changelog.mjs';
 import { inTemporaryDirectory, write } from './files.mjs';
 import { writeManual } from './manual.mjs';
 
@@ -68,7 +69,7 @@ export const packNuget = async (directory) => {
       cpSync(join(tree, 'THIRD-PARTY-LICENSES'), join(files, 'THIRD-PARTY-LICENSES', `${runtime}.txt`));
     }
     cpSync(join(root, 'LICENSE'), join(files, 'LICENSE'));
-    cpSync(join(sources, 'CHANGELOG.md'), join(files, 'CHANGELOG.md'));
+    cpSync(changelogFile, join(files, 'CHANGELOG.md'));
     writeManual(sources, files);
     const outputs = ['--artifacts-path', join(work, 'artifacts'), '--output', resolve(directory)];
     await buildWithDotnet(work, ['pack', join(sources, 'Lic'), `-p:LicPackageFiles=${files}`, ...outputs]);

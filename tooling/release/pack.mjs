@@ -1,10 +1,18 @@
 // `npm run pack`: a tarball for each published package.
-import { mkdirSync } from 'node:fs';
+import { cpSync, mkdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
 import { succeed } from '../process.mjs';
+import { changelogFile } from './changelog.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { shippedDependenciesOf, stagePackage } from './stage.mjs';
+
+/** Adds the changelog to staged packages, and packs them. @param {readonly string[]} staged @param {string} destination */
+export const packStaged = async (staged, destination) => {
+  for (const directory of staged) cpSync(changelogFile, join(directory, 'CHANGELOG.md'));
+  mkdirSync(destination, { recursive: true });
+  await succeed('npm', ['pack', '--loglevel=error', '--pack-destination', destination, ...staged]);
+};
 
 /** Packs the built packages into a directory, and returns the paths of the tarballs. @param {string} destination */
 export const packAll = (destination) =>
@@ -12,8 +20,7 @@ export const packAll = (destination) =>
     const directories = publishedDirectories();
     const staged = (/** @type {string} */ directory) => join(stage, basename(directory));
     for (const directory of directories) await stagePackage(directory, staged(directory));
-    mkdirSync(destination, { recursive: true });
-    await succeed('npm', ['pack', '--loglevel=error', '--pack-destination', destination, ...directories.map(staged)]);
+    await packStaged(directories.map(staged), destination);
     return directories.map((directory) =>
       join(destination, `lic-${basename(directory)}-${manifestOf(directory).version}.tgz`),
     );

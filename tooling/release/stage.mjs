@@ -27,7 +27,7 @@ export const stagePackage = async (from, to) => {
   if (from === serverDirectory) await succeed(process.execPath, [compiler, '-p', join(from, 'tsconfig.exports.json')]);
   const manifest = publishedManifest(from);
   const built = builtFiles(from, manifest);
-  const extras = ['CHANGELOG.md', commandScript, ...built.map((file) => `${file}.map`)];
+  const extras = [commandScript, ...built.map((file) => `${file}.map`)];
   for (const file of [...built, ...extras.filter((name) => existsSync(join(from, name)))])
     cpSync(join(from, file), join(to, file));
   for (const name of (manifestOf(from).files ?? []).filter((entry) => !/^(!|dist)/.test(entry)))

@@ -1,10 +1,11 @@
-// Without a changeset, a changed package's changelog would say "No changes in this package".
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+// Without a changeset, the changelog would say nothing about a changed package.
+import { readFileSync } from 'node:fs';
+import { relative, sep } from 'node:path';
 import { clientDirectories, manifestOf, publishedDirectories } from '../packages.mjs';
 import { root, StepError, succeed } from '../process.mjs';
+import { changelogFile, hasEntryFor, pendingChanges } from './changelog.mjs';
 
-/** @typedef {{ name: string; directory: string; changelog: string }} Part A published package, or a client. */
+/** @typedef {{ name: string; directory: string }} Part A published package, or a client. */
 
 /** Sources that reach users through another directory than their own. */
 const shippedWith = Object.entries({
@@ -27,24 +28,21 @@ const ownerOf = (path) => {
   return other ?? /^(clients\/[^/]+|(apps|packages)\/[^/]+(?=\/(src|bin)\/))/.exec(path)?.[0];
 };
 
-/** The packages that get a line from a changeset. @param {string} changeset */
-const namedBy = (changeset) => {
-  const [, header = '', summary = ''] = changeset.split(/^---/m);
-  return summary.trim() === '' ? [] : (header.match(/@lic\/[\w-]+(?=['"]: *['"]?(major|minor|patch))/g) ?? []);
-};
-
 /**
- * Throws if a part has changed since the released version, and neither a changeset nor a newer version in its changelog
+ * Throws if a part has changed since the released version, and neither a changeset nor a newer version in the changelog
  * says how.
  *
- * @param {{ released: string; changed: readonly string[]; parts: readonly Part[]; changesets: readonly string[] }} tree
+ * @param {{ released: string; changed: readonly string[]; parts: readonly Part[]; changelog: string;
+ *   changes: readonly import('./changelog.mjs').Change[] }} tree
  */
-export const assertDescribed = ({ released, changed, parts, changesets }) => {
-  const named = new Set(changesets.flatMap(namedBy));
-  const lines = parts.flatMap(({ name, directory, changelog }) => {
-    const [newer = ''] = changelog.split(new RegExp(`^## ${released}$`, 'm'));
+export const assertDescribed = ({ released, changed, parts, changelog, changes }) => {
+  const named = new Set(changes.flatMap(({ group, packages }) => (group === 'Summary' ? [] : packages)));
+  const [newer = ''] = changelog.split(new RegExp(`^## ${released}$`, 'm'));
+  const lines = parts.flatMap(({ name, directory }) => {
     const path = changed.find((one) => ownerOf(one) === directory);
-    return path === undefined || named.has(name) || /^- /m.test(newer) ? [] : [`  ${name}, for example in ${path}`];
+    return path === undefined || named.has(name) || hasEntryFor(newer, name)
+      ? []
+      : [`  ${name}, for example in ${path}`];
   });
   if (lines.length > 0)
     throw new StepError(
@@ -63,16 +61,14 @@ const changedSince = async ({ version, commit }) => {
 
 /** Applies {@link assertDescribed} to the working tree. @param {{ version: string; commit: string }} release */
 export const assertDescribedSince = async (release) => {
-  /** @param {string} path */
-  const read = (path) => (existsSync(path) ? readFileSync(path, 'utf8') : '');
   assertDescribed({
     released: release.version,
     changed: await changedSince(release),
     parts: [...publishedDirectories(), ...clientDirectories()].map((directory) => ({
       name: manifestOf(directory).name,
       directory: relative(root, directory).replaceAll(sep, '/'),
-      changelog: read(join(directory, 'CHANGELOG.md')),
     })),
-    changesets: readdirSync(join(root, '.changeset')).map((name) => read(join(root, '.changeset', name))),
+    changelog: readFileSync(changelogFile, 'utf8'),
+    changes: pendingChanges(),
   });
 };

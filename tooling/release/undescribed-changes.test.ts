@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { parseChangeset } from './changelog.mjs';
 import { assertDescribed } from './undescribed-changes.mjs';
 
 const names = {
@@ -9,9 +10,10 @@ const names = {
 };
 
 function check(path: string, { changeset = '', newer = '' } = {}): () => void {
-  const changelog = `# lic\n\n${newer}## 0.3.0\n\n### New\n\n- Bookings.\n`;
-  const parts = Object.entries(names).map(([directory, name]) => ({ name, directory, changelog }));
-  return () => assertDescribed({ released: '0.3.0', changed: [path], parts, changesets: [changeset] });
+  const changelog = `# lic\n\n${newer}## 0.3.0\n\n### New\n\n- **All:** Bookings.\n`;
+  const parts = Object.entries(names).map(([directory, name]) => ({ name, directory }));
+  const changes = [parseChangeset('change.md', changeset)];
+  return () => assertDescribed({ released: '0.3.0', changed: [path], parts, changelog, changes });
 }
 
 test.for([
@@ -28,14 +30,15 @@ test.for([
   `---\n'@lic/client-cpp': patch\n---\n\nUnlike '@lic/client-c': patch\n`,
   `---\n'@lic/client-c': none\n---\n\nA crash.\n`,
   `---\n'@lic/client-c': patch\n---\n`,
+  `---\n'@lic/client-c': patch\n---\n\nSummary: Fewer crashes.\n`,
 ])('the changeset %j describes no change of the C client', (changeset) => {
   expect(check('clients/c/src/client.c', { changeset })).toThrow('@lic/client-c,');
 });
 
-test('after a bump, the new version of the changelog has to have an entry', () => {
+test('after a bump, the new version of the changelog has to have an entry for the part', () => {
   const path = 'packages/core/src/index.ts';
-  expect(check(path, { newer: '## 0.4.0\n\nNo changes in this package.\n\n' })).toThrow('@lic/core');
-  expect(check(path, { newer: '## 0.4.0\n\n### Fixed\n\n- A crash.\n\n' })).not.toThrow();
+  expect(check(path, { newer: '## 0.4.0\n\n### Fixed\n\n- **Server:** A crash.\n\n' })).toThrow('@lic/core');
+  expect(check(path, { newer: '## 0.4.0\n\n### Fixed\n\n- **`core`:** A crash.\n\n' })).not.toThrow();
 });
 
 test.for([
