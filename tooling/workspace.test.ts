@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join, relative } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { mayImport, testsMayImport, testsOfExamplesMayImport } from './boundaries/table.mjs';
-import { clientDirectories, manifestOf, packageDirectories } from './packages.mjs';
+import { clientDirectories, manifestOf, packageDirectories, publishedDirectories } from './packages.mjs';
 import { root } from './process.mjs';
 
 const directoryOf = new Map(
@@ -26,6 +26,12 @@ test.each([...directoryOf.values(), 'tooling'])('%s has the scripts that turbo a
   expect(Object.keys(scripts)).toEqual(expect.arrayContaining(['build', 'test', 'typecheck', 'lint']));
   // Without `--passWithNoTests`, vitest fails if it finds no test.
   expect(scripts.test).toBe('vitest run');
+});
+
+test('the page of packages lists every published package', () => {
+  const page = readFileSync(join(root, 'docs/reference/packages.md'), 'utf8');
+  const names = publishedDirectories().map((directory) => manifestOf(directory).name);
+  expect(page.match(/(?<=\[`)@lic\/[\w-]+/g)?.toSorted()).toEqual(names.toSorted());
 });
 
 test.each(clientDirectories().map((path) => basename(path)))('changesets can name the client %s', (language) => {
