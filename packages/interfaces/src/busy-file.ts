@@ -5,7 +5,10 @@ import type { Runtime } from './runtime.ts';
 export const busyFileMsMax = 10_000;
 const pauseMsMax = 200;
 
-/** Windows uses the first two codes also for missing permissions, so only time tells the two cases apart. */
+/**
+ * The error codes of a file in use. Windows uses the first two codes also for missing permissions, so only time tells
+ * the two cases apart.
+ */
 const busyCodes: ReadonlySet<string> = new Set(['EPERM', 'EACCES', 'EBUSY']);
 
 /** What {@link retryWhileBusy} depends on. */

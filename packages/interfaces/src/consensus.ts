@@ -36,9 +36,9 @@ export interface ConsensusStatus {
   readonly histories?: readonly PeerHistory[] | undefined;
 }
 
-/** What decides whether a server with its own log could vote and acknowledge now. */
+/** The state of a server's own log, which decides whether it could vote and acknowledge now. */
 export interface LocalLogStatus {
-  /** False after a start, until the other servers have confirmed that the log is not an older copy. */
+  /** Whether the other servers have confirmed, since this server started, that its log is not an older copy. */
   readonly isConfirmed: boolean;
   /** The commit index in the newest heartbeat from a leader; 0 before the first one. */
   readonly leaderCommitIndex: number;
@@ -50,9 +50,9 @@ export interface LocalLogStatus {
 
 /** How another server's committed entries differ from this server's log (guarantee M3 Lost disks). */
 export type PeerHistory =
-  /** Both have committed other entries after `sharedIndex`, so neither accepts the other's messages. */
+  /** The two servers have committed different entries after `sharedIndex`, so neither accepts the other's messages. */
   | { readonly id: PeerId; readonly relation: 'other'; readonly sharedIndex: number }
-  /** It has committed entries that this server lacks, and yet no leader has been elected for some seconds. */
+  /** The peer has committed entries that this server lacks, and yet no leader has been elected for some seconds. */
   | { readonly id: PeerId; readonly relation: 'newer' };
 
 /** A leader's view of one other member. */
@@ -186,7 +186,10 @@ export interface Consensus<Result> {
  */
 export interface Member {
   readonly id: PeerId;
-  /** Random, created with the data directory and again after damage; 22 characters of base64url. */
+  /**
+   * The random id of the member's data directory, created with the data directory and again after damage; 22 characters
+   * of base64url.
+   */
   readonly incarnation: string;
 }
 
@@ -235,7 +238,7 @@ export interface ConsensusContext {
 
 /** The context of an engine that keeps the log on the servers' own disks. */
 export interface DiskConsensusContext extends ConsensusContext {
-  /** Its owner has already opened it, and got `contents`. Consensus closes it in `stop`. */
+  /** The log store. Its owner has already opened it, and got `contents`. Consensus closes it in `stop`. */
   readonly store: LogStore;
   readonly contents: StoreContents;
   /**

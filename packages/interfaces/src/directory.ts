@@ -13,7 +13,9 @@ export interface UnreadableEntries {
   readonly count: number;
   /** The names of the first few. */
   readonly examples: readonly string[];
-  /** They may stand for users whom the reading lacks. False if it has them all, as disabled members. */
+  /**
+   * Whether the entries may stand for users who are missing from the reading. False if it lists them all as disabled.
+   */
   readonly mayHideUsers: boolean;
 }
 

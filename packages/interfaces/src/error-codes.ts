@@ -216,8 +216,8 @@ export const errorCodes = [
   'YAML_INVALID',
 ] as const;
 
-/** One of {@link errorCodes}. */
+/** The code of an error that lic itself throws. */
 export type KnownErrorCode = (typeof errorCodes)[number];
 
-/** The code of a `LicError`. Transports, engines and stores of your own may have codes of their own. */
+/** The stable code of a `LicError`. Custom transports, engines and stores may add codes of their own. */
 export type ErrorCode = KnownErrorCode | (string & {});

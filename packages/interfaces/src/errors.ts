@@ -2,6 +2,7 @@ import type { ErrorCode } from './error-codes.ts';
 
 const brand = Symbol.for('@lic/error');
 
+/** The optional properties of a new {@link LicError}. */
 export interface LicErrorOptions {
   /** Whether a retry, perhaps with another server, can help. Default `false`. */
   readonly retryable?: boolean;
@@ -16,8 +17,11 @@ export interface LicErrorOptions {
  * `code` is stable.
  */
 export class LicError extends Error {
+  /** The stable code of the error. Programs should test the code, since the message may change. */
   readonly code: ErrorCode;
+  /** Whether a retry, perhaps with another server, can help. */
   readonly retryable: boolean;
+  /** Machine-readable facts that belong to the code, such as a field's path or a limit. */
   readonly details: Readonly<Record<string, unknown>>;
 
   constructor(code: ErrorCode, message: string, options: LicErrorOptions = {}) {

@@ -4,7 +4,7 @@ import { LicError } from './errors.ts';
 export interface ReadBodyOptions {
   /** The longest body that is read. Default: its `content-length`, or 4 MiB if it comes in chunks. */
   readonly bytesMax?: number;
-  /** Called with the memory that the body takes, whenever that grows. */
+  /** Called with the number of bytes that the body occupies in memory, whenever that number grows. */
   readonly onGrow?: (bytes: number) => void;
 }
 
@@ -23,16 +23,17 @@ export interface HttpExchange {
   /** Whether the client has used TLS, to this server or to a trusted proxy. */
   readonly isEncrypted: boolean;
   /**
-   * Set only if a trusted proxy has forwarded the request: whether the client has used TLS, and the request has crossed
-   * no network without TLS since.
+   * Whether the client has used TLS, and the request has crossed no network without TLS since. Set only if a trusted
+   * proxy has forwarded the request.
    */
   readonly isConfidential?: boolean | undefined;
+  /** The request method, such as `GET`. */
   readonly method: string;
   /** Path and query, as they were sent. */
   readonly target: string;
-  /** With names in lower case. A body that comes in chunks has no `content-length`. */
+  /** The request headers, with names in lower case. A chunked body has no `content-length`. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Aborted if the connection ends before the answer is sent. */
+  /** A signal that aborts if the connection ends before the answer is sent. */
   readonly signal: AbortSignal;
   /**
    * Reads the whole body. The client gets backpressure until then. Rejects with `BODY_TOO_LARGE`, or if the connection

@@ -5,7 +5,7 @@ export interface VerifiedToken {
   /** The provider's id of the person. */
   readonly subject: string;
   readonly claims: Readonly<Record<string, unknown>>;
-  /** UTC milliseconds. */
+  /** When the token expires, in UTC milliseconds. */
   readonly expiresAtMs: number;
 }
 
@@ -13,7 +13,7 @@ export interface VerifiedToken {
 export interface RedirectRequest {
   /** Where the provider sends the browser afterwards. */
   readonly uri: string;
-  /** Returned in that redirect, so that the client recognizes it. */
+  /** A value that the provider returns in its redirect, so that the client recognizes the sign-in. */
   readonly state: string;
   /** The SHA-256 of the client's verifier, in base64url (RFC 7636). */
   readonly challenge: string;
@@ -32,7 +32,7 @@ export interface DeviceAuthorization {
   /** The page that the person opens, and the code to enter or compare there. */
   readonly url: string;
   readonly userCode: string;
-  /** For {@link IdentityProvider.pollDevice}. It is opaque, and valid only at the object that has issued it. */
+  /** The opaque ticket for {@link IdentityProvider.pollDevice}. It is valid only at the object that has issued it. */
   readonly ticket: string;
   /** The pause between polls. */
   readonly intervalMs: number;
@@ -47,12 +47,15 @@ export interface DeviceAuthorization {
  * provider gives no usable answer, and with `SIGN_IN_REFUSED` if it refuses or its token is not valid.
  */
 export interface IdentityProvider {
-  /** For people, such as `login.example.com`. */
+  /** The provider's name for display, such as `login.example.com`. */
   readonly name: string;
   /** Resolves to the URL that the person's browser has to open. */
   startRedirect(binding: string, request: RedirectRequest): Promise<string>;
   finishRedirect(binding: string, response: RedirectResponse): Promise<VerifiedToken>;
   startDevice(binding: string): Promise<DeviceAuthorization>;
-  /** `pending`: the person has not finished. `slowDown`: the same, and the provider asks for longer pauses. */
+  /**
+   * Polls a device sign-in. Returns `pending` until the person has finished, or `slowDown` if the provider also asks
+   * for longer pauses.
+   */
   pollDevice(binding: string, ticket: string): Promise<VerifiedToken | 'pending' | 'slowDown'>;
 }

@@ -17,7 +17,7 @@ export interface Vote {
 
 /** Describes a snapshot. */
 export interface SnapshotMeta {
-  /** The last entry that it includes. */
+  /** The index of the last entry that the snapshot includes. */
   readonly index: number;
   /** That entry's term. */
   readonly term: number;
@@ -31,7 +31,7 @@ export interface SnapshotMeta {
  */
 export interface StoreDamage {
   readonly file: string;
-  /** Bytes from the file's start. */
+  /** The position of the damage, in bytes from the file's start. */
   readonly offset: number;
   readonly what: string;
 }

@@ -6,13 +6,13 @@ export type LogFields = Readonly<Record<string, unknown>>;
 
 /** The logger that the application passes to all packages. No method throws. */
 export interface Logger {
-  /** For debugging. */
+  /** Logs details for debugging. */
   debug(message: string, fields?: LogFields): void;
-  /** Events that administrators look for later: leadership gained, a license loaded. */
+  /** Logs an event that administrators may look for later, such as a change of leader or a loaded license. */
   info(message: string, fields?: LogFields): void;
-  /** Degraded, or about to be: a stand-by lost, a clock alarm. */
+  /** Logs that the service is degraded or soon will be, such as a lost stand-by or a clock alarm. */
   warn(message: string, fields?: LogFields): void;
-  /** Something failed that should not have. */
+  /** Logs an unexpected failure. */
   error(message: string, fields?: LogFields): void;
   /** Returns a logger that adds `fields` to every line. */
   child(fields: LogFields): Logger;

@@ -17,14 +17,17 @@ export type Resolver = (host: string, options: { all?: boolean | undefined }, fo
 export interface LookupOptions {
   readonly runtime: Pick<Runtime, 'setTimer'>;
   readonly signal?: AbortSignal | undefined;
-  /** Default: `lookupLimits.lookupMsMax`. The lookup itself continues, and its answer serves the next caller. */
+  /**
+   * The longest wait for the resolver. Default: `lookupLimits.lookupMsMax`. The lookup itself continues, and its answer
+   * serves the next caller.
+   */
   readonly lookupMsMax?: number | undefined;
   readonly onLookup?: LookupListener | undefined;
 }
 
 interface Answer {
   readonly addresses: HostAddress[];
-  /** The resolver is not asked again yet. */
+  /** Whether the answer is still used without asking the resolver again. */
   isFresh: boolean;
   /** The last lookup was slow, or the running one is, so callers don't wait for it. */
   isSlow: boolean;
@@ -38,7 +41,7 @@ interface Answer {
 export class NameCache {
   readonly #resolver: Resolver;
   readonly #running = new Map<string, Promise<HostAddress[]>>();
-  /** The oldest answer comes first. */
+  /** The latest answer for each name, oldest first. */
   readonly #answers = new Map<string, Answer>();
   readonly #postponed = new Set<string>();
   #isQuick = false;
@@ -47,7 +50,7 @@ export class NameCache {
     this.#resolver = resolver;
   }
 
-  /** Rejects with an error that `lookupFailureOf` explains, or with the signal's reason. */
+  /** Resolves a name. Rejects with an error that `lookupFailureOf` explains, or with the signal's reason. */
   async addressesOf(host: string, options: LookupOptions): Promise<HostAddress[]> {
     const { runtime, signal, lookupMsMax = lookupLimits.lookupMsMax, onLookup } = options;
     signal?.throwIfAborted();

@@ -6,7 +6,7 @@ export type PeerId = string;
 /** A named channel of an authenticated link to a peer. Frames are ordered. */
 export interface PeerLink {
   readonly peer: PeerId;
-  /** Changes with each start of the peer's process. */
+  /** An id that changes with each start of the peer's process. */
   readonly bootId: string;
   /**
    * Sends one binary frame. Returns `false` above the high-water mark: then hold back bulk data. Frames are dropped

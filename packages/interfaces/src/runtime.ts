@@ -4,6 +4,7 @@ export interface Timer {
   cancel(): void;
 }
 
+/** Options of {@link Runtime.setTimer}. */
 export interface TimerOptions {
   /**
    * Whether the pending timer keeps the process alive. Default `true`. A client sets `false` while it holds no grant.

@@ -6,10 +6,10 @@ const nothing: readonly never[] = [];
  * are added meanwhile.
  */
 export class SmallMap<Key extends NonNullable<unknown>, Value> {
-  /** Undefined unless there is exactly one entry, and no `#many`. */
+  /** The key of the only entry. Undefined if the map is empty, or uses `#many`. */
   #key: Key | undefined;
   #value: Value | undefined;
-  /** Has all entries from the second one on, until it is empty again. */
+  /** Holds all entries once a second one is added, until the map is empty again. */
   #many: Map<Key, Value> | undefined;
 
   get size(): number {

@@ -23,6 +23,7 @@ export type CloseKind = 'local' | 'orderly' | 'reset' | 'timeout' | 'protocol' |
 
 /** Why a connection ended. */
 export interface CloseReason {
+  /** How the connection ended. */
   readonly kind: CloseKind;
   /** One sentence for the log. */
   readonly message: string;
@@ -54,6 +55,7 @@ export interface RemoteEnd {
 
 /** An open, ordered, bidirectional connection for frames. No method throws, even after the connection has ended. */
 export interface Connection {
+  /** What is known about the other end, such as its address and certificate. */
   readonly remote: RemoteEnd;
   /**
    * This side's certificate, in the form of {@link RemoteEnd}; absent if it has none. If both sides sign the
@@ -107,6 +109,7 @@ export interface Connection {
   markAs?(kind: 'peer' | 'session'): void;
 }
 
+/** Options of {@link Transport.dial}. */
 export interface DialOptions {
   /**
    * If it aborts, the promise rejects with its reason, and no connection stays open. It has no effect once the
@@ -114,9 +117,9 @@ export interface DialOptions {
    */
   readonly signal?: AbortSignal;
   /**
-   * The caller compares {@link RemoteEnd.certificateSha256} with what the other side has signed, and trusts nothing
-   * before. So any certificate is accepted, unless the transport's options name authorities. Otherwise, or if a
-   * transport can't report the certificate, the transport checks it as its platform does.
+   * Set if the caller compares {@link RemoteEnd.certificateSha256} with what the other side has signed, and trusts
+   * nothing until then. So any certificate is accepted, unless the transport's options name authorities. Otherwise, or
+   * if a transport can't report the certificate, the transport checks it as its platform does.
    */
   readonly takesAnyCertificate?: boolean;
   /**
@@ -125,8 +128,8 @@ export interface DialOptions {
    */
   readonly silenceMsMax?: number;
   /**
-   * The caller is another server of the triad. A busy listener accepts such connections first, if the transport can
-   * recognise them.
+   * Set if the caller is another server of the triad. A busy listener accepts such connections first, if the transport
+   * can recognise them.
    */
   readonly isPeer?: boolean;
   /**
@@ -139,10 +142,11 @@ export interface DialOptions {
    * that wait itself. A transport that can't detect it does not call this.
    */
   readonly onLookup?: LookupListener;
-  /** The limit of that wait, in milliseconds. Default: the transport's. */
+  /** The longest wait for the resolver, in milliseconds. Default: the transport's own limit. */
   readonly lookupMsMax?: number;
 }
 
+/** Options of {@link Transport.listen}. */
 export interface ListenOptions {
   /** Called once for each accepted connection. */
   readonly onConnection: (connection: Connection) => void;
@@ -159,14 +163,14 @@ export interface ListenOptions {
    */
   readonly acceptsPlain?: boolean;
   /**
-   * Anybody may connect, and honest connections send short frames unless they are marked as peers. A transport may then
-   * read all other bytes slowly, including bytes that were sent before a close.
+   * Set if anybody may connect, and honest connections send short frames unless they are marked as peers. A transport
+   * may then read all other bytes slowly, including bytes that were sent before a close.
    */
   readonly expectsFloods?: boolean;
   /**
-   * Whether another server can do more for clients, as at a stand-by. If so, and many clients wait for their
-   * handshakes, a transport may delay them for a few seconds: most are served by the other server meanwhile, and close
-   * their connections.
+   * Returns whether clients are better served by another server, as is the case on a stand-by. If so, and many clients
+   * wait for their handshakes, a transport may delay them for a few seconds: most are served by the other server
+   * meanwhile, and close their connections.
    */
   readonly isSecondary?: () => boolean;
   /**
@@ -219,10 +223,16 @@ export interface Transport {
   listen(address: string, options: ListenOptions): Promise<Listener>;
 }
 
+/** The services that a client or server passes to a {@link TransportFactory}. */
 export interface TransportContext {
+  /** The source of the transport's clocks, timers and randomness. */
   readonly runtime: Runtime;
+  /** The logger for the transport's own messages. */
   readonly logger: Logger;
 }
 
-/** The result of `tcp(options)`. Products pass factories, and the client or server passes the context. */
+/**
+ * A function that creates a transport, such as the result of `tcp(options)`. A product passes the factory, and the
+ * client or server calls it with its context.
+ */
 export type TransportFactory = (context: TransportContext) => Transport;

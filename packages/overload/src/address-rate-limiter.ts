@@ -10,7 +10,7 @@ class AddressBucket extends TokenBucket {
 /** Delays the connections of an address that does something too often. It never refuses anything. */
 export class AddressRateLimiter {
   readonly #clock: Pick<Clock, 'monotonic'>;
-  /** The address that was seen first is first. */
+  /** The token bucket of each address, in the order in which the addresses were first seen. */
   readonly #buckets = new Map<string, AddressBucket>();
 
   constructor(clock: Pick<Clock, 'monotonic'>) {

@@ -3,7 +3,7 @@
  * each other key by one item at a time.
  */
 export class FairQueue<Item> {
-  /** The first key is next. Sets, since items may also be removed from the middle. */
+  /** The items of each key, with the next key to serve first. They are sets, since any item may be deleted. */
   readonly #byKey = new Map<string, Set<Item>>();
   #size = 0;
 
@@ -16,7 +16,7 @@ export class FairQueue<Item> {
     return this.#byKey.get(key)?.size ?? 0;
   }
 
-  /** An item that is already queued keeps its position. */
+  /** Queues an item. An item that is already queued keeps its position. */
   add(key: string, item: Item): void {
     const items = this.#byKey.get(key);
     if (items === undefined) this.#byKey.set(key, new Set([item]));
@@ -39,7 +39,7 @@ export class FairQueue<Item> {
     return undefined;
   }
 
-  /** Returns whether the item was waiting. */
+  /** Removes an item, and returns whether it was queued. */
   delete(key: string, item: Item): boolean {
     const items = this.#byKey.get(key);
     if (items?.delete(item) !== true) return false;

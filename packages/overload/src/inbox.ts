@@ -92,7 +92,7 @@ export class Inbox implements MessageSource {
     return !this.#isPaused && this.#delay === undefined && this.#inFlight < inFlightMax;
   }
 
-  /** A message has arrived. */
+  /** Handles a received message at once if the limits allow it, and queues it otherwise. */
   add(message: Message): void {
     const { scheduler } = this.#group;
     if (this.#waiting === undefined && this.#mayHandle && scheduler.mayHandleNow(this)) {
@@ -142,7 +142,7 @@ export class Inbox implements MessageSource {
     this.#bucket?.refund();
   }
 
-  /** Handles no message for so long. */
+  /** Suspends the handling of messages for `delayMs`. */
   delay(delayMs: number): void {
     if (delayMs === 0) return;
     const onOver = (): void => {

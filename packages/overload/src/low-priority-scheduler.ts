@@ -34,7 +34,7 @@ export class LowPriorityScheduler {
     else this.#runNext();
   }
 
-  /** Two timers in a row measure the task together with what its callers do with the result. */
+  /** Runs the next task. Two timers in a row measure its time together with what its callers do with the result. */
   #runNext(): void {
     const clock = this.#clock;
     let beganMs = 0;

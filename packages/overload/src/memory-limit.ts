@@ -6,7 +6,7 @@ export class MemoryLimit<Holder> {
   readonly #bytesMax: number | (() => number);
   readonly #evict: (holder: Holder) => void;
   readonly #victim: 'oldest' | 'largest';
-  /** Oldest first. */
+  /** The bytes of each holder, with the oldest holder first. */
   readonly #held = new Map<Holder, number>();
   #total = 0;
 

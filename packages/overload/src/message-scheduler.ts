@@ -100,7 +100,9 @@ export class MessageScheduler {
     if (this.#queuedAtMs.delete(source) && source.hasSession) this.#sessionsQueued--;
   }
 
-  /** Time that was spent on other work refills the slice. */
+  /**
+   * Whether the time slice and the in-flight limit allow another message. Time spent on other work refills the slice.
+   */
   #hasCapacity(hasSession = false): boolean {
     const { sliceMsMax, longSliceMsMax, inFlightMax } = limits.messages;
     const nowMs = this.#clock.monotonic();

@@ -1,7 +1,7 @@
 /** The rate and the size of a {@link TokenBucket}. */
 export interface Rate {
   readonly perSecond: number;
-  /** So many tokens may be taken at once before the rate applies. */
+  /** The size of the bucket: how many tokens may be taken at once before the rate applies. */
   readonly burst: number;
 }
 
@@ -35,7 +35,7 @@ export class TokenBucket {
     return this.#rate.burst * this.tokenMs;
   }
 
-  /** Takes tokens if the bucket has enough. Returns whether it had. */
+  /** Takes tokens if the bucket has enough, and returns whether it did. */
   take(nowMs: number, tokens = 1): boolean {
     const fullAtMs = Math.max(this.#fullAtMs, nowMs) + tokens * this.tokenMs;
     if (fullAtMs > nowMs + this.#burstMs) return false;

@@ -16,7 +16,7 @@ export const checkoutItem = {
   version: nameSchema.optional(),
   /** The release date of the product. */
   releasedAt: releaseSchema.optional(),
-  /** A property by which the license may share seats, besides user and host. */
+  /** The user's display. The license may share seats by it or by `shareKey`, as well as by user and host. */
   display: nameSchema.optional(),
   shareKey: nameSchema.optional(),
   count: countSchema,

@@ -6,11 +6,11 @@ import { ifUsed } from './if-used.ts';
 import { protocolLimits } from './limits.ts';
 import { id128Schema, nameSchema, nonceSchema } from './values.ts';
 
-/** Repeated by the answer. A client uses each id once on a connection. */
+/** The id of a request, which the answer repeats. A client uses each id only once on a connection. */
 const id = z.int().min(1);
 /**
- * Makes it safe to repeat a request of a session (guarantee I5 Exactly once): see `SessionRequest`
- * in @lic/core.
+ * The fields that make it safe to repeat a request of a session (guarantee I5 Exactly once): see `SessionRequest` in
+ * @lic/core.
  */
 const sessionRequest = {
   id,
@@ -26,7 +26,7 @@ const secret = nonceSchema;
 export const helloSchema = z.object({
   t: z.literal('hello'),
   protocol: z.object({ min: z.int().min(1), max: z.int().min(1) }),
-  /** Random for each connection; the server signs it with its identity key. */
+  /** A random value for each connection. The server signs it with its identity key. */
   nonce: nonceSchema,
   /** The client library and its version, for the log. */
   agent: nameSchema,
@@ -35,38 +35,42 @@ export const helloSchema = z.object({
   /** Asks a stand-by to relay requests to the leader. Without it they are answered `NOT_IN_CONTROL`. */
   relay: z.boolean().optional(),
   /**
-   * The client measures answer times and tries servers one after the other. Other clients connect to all servers when
-   * an answer takes longer than `settings.repeatAfterMs`, so they are given a longer time when there are many clients.
+   * Set if the client measures answer times and tries servers one after the other. Other clients connect to all servers
+   * when an answer takes longer than `settings.repeatAfterMs`, so they are given a longer time when there are many
+   * clients.
    */
   patient: z.boolean().optional(),
   /** The last `receipt` that the client got from any of the servers. */
   receipt: z.string().max(protocolLimits.receiptCharsMax).optional(),
 });
 
-/** Opens the session. Only with `seq` 1. */
+/** The client's identity and secret, which open the session. Only the request with `seq` 1 has them. */
 const opening = z
   .strictObject({
     secret,
     user: nameSchema,
     host: nameSchema,
-    /** For rules of the policy; from protocol version 2 on. */
+    /** The client's project and product, which rules of the policy can match. From protocol version 2 on. */
     project: nameSchema.optional(),
     product: nameSchema.optional(),
   })
   .optional();
 
-/** Takes one sequence number for each feature, from `seq` on. */
+/** Requests seats. A checkout uses one sequence number for each feature, starting at `seq`. */
 export const checkoutSchema = z.strictObject({
   t: z.literal('checkout'),
   ...sessionRequest,
   ...checkoutItem,
   opening,
-  /** Further features, each once, granted together or not at all. With `waitMs` only in a booking; from protocol version 2 on. */
+  /**
+   * Further features, which are granted together with the first or not at all. No feature may be named twice, and only
+   * a booking may combine this field with `waitMs`. From protocol version 2 on.
+   */
   more: moreItems.optional(),
   waitMs: z.number().min(0).max(protocolLimits.waitMsMax).optional(),
   /**
-   * The key of a booking to take the seats from. An unknown key is ignored. Only to servers whose welcome has
-   * `bookings`, like `book`.
+   * The key of a booking to take the seats from. An unknown key is ignored. A client sends this field and `book` only
+   * to servers whose welcome has `bookings`.
    */
   booking: id128Schema.optional(),
   /**
@@ -91,7 +95,7 @@ export const borrowSchema = z.strictObject({
   releasedAt: releaseSchema.optional(),
   display: nameSchema.optional(),
   count: countSchema,
-  /** A duration, ms, or a time: UTC milliseconds. */
+  /** When the borrow expires: after a duration, or at a time in UTC milliseconds. */
   ends: z.union([
     z.strictObject({ inMs: z.number().min(1).max(protocolLimits.borrowMsMax) }),
     z.strictObject({ atMs: z.number().min(1).max(Number.MAX_SAFE_INTEGER) }),
@@ -145,7 +149,7 @@ export const resumeSchema = z.strictObject({
   secret,
   /** The epoch that the client knows. */
   epoch: z.int().min(0),
-  /** The same for all repeats of one resume. */
+  /** The id of this resume, which is the same in all its retries. */
   request: id128Schema,
   attempt: z.int().min(1),
 });
@@ -154,7 +158,7 @@ export const heartbeatSchema = z.strictObject({
   t: z.literal('heartbeat'),
   session: id128Schema,
   epoch: z.int().min(1),
-  /** Increases with each heartbeat; the answer repeats it. */
+  /** A counter that increases with each heartbeat. The answer repeats it. */
   number: z.int().min(1),
   /** How long grants have been idle, if the product reports activity; from protocol version 2 on. */
   idle: z
@@ -163,14 +167,16 @@ export const heartbeatSchema = z.strictObject({
     .optional(),
 });
 
-/** Proves an administrator's key: see `adminText`. Only to servers whose welcome has a `challenge`. */
+/**
+ * Proves an administrator's key: see `adminText`. A client sends it only to servers whose welcome has a `challenge`.
+ */
 const proof = z.strictObject({ key: nameSchema, signature: nameSchema });
 
 /** Asks for a status report. Users and hosts are masked unless the sender is an administrator. */
 export const statusSchema = z.strictObject({
   t: z.literal('status'),
   id,
-  /** The secret itself, for servers whose welcome has no `challenge`. */
+  /** The administrator's secret, for servers whose welcome has no `challenge`. */
   token: nameSchema.optional(),
   proof: proof.optional(),
 });
@@ -212,8 +218,10 @@ export type CheckoutMessage = z.infer<typeof checkoutSchema>;
 export type BorrowMessage = z.infer<typeof borrowSchema>;
 export type ConsumeMessage = z.infer<typeof consumeSchema>;
 export type ResumeMessage = z.infer<typeof resumeSchema>;
+/** The message that carries an administrative request and its sender's credentials. */
 export type AdminMessage = z.infer<typeof adminSchema>;
 export type StatusMessage = z.infer<typeof statusSchema>;
+/** An administrative request: a `verb`, such as `reload`, with the fields of that verb. */
 export type AdminRequest = AdminMessage['request'];
 /** Requests of a session that go through the log and are safe to repeat. */
 export type SessionMessage = Extract<ClientMessage, { seq: number }>;

@@ -111,7 +111,7 @@ export function decodeServerMessage(text: string): ServerMessage {
   return decode(text, checkServerMessage, protocolLimits.answerBytesMax);
 }
 
-/** The text frame of a client message. Only the types check it. */
+/** Encodes a client message as a text frame. The message is not validated at run time. */
 export function encodeClientMessage(message: ClientMessage): string {
   if (message.t !== 'admin') return JSON.stringify(message);
   // `senderOfLong` needs id and sender at the beginning.

@@ -47,7 +47,7 @@ export const errorCodes = {
   BORROW_REFUSED: { retryable: false },
   /** The triad has already formed. */
   FORM_NOT_NEEDED: { retryable: false },
-  /** Two servers that can form a triad are needed, no more and no fewer. */
+  /** Forming a triad by command needs exactly two servers that are able to form it. */
   FORM_NOT_POSSIBLE: { retryable: true },
   /** There is a quorum, or another server can restore it. */
   RECOVER_NOT_NEEDED: { retryable: false },

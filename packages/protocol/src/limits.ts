@@ -2,39 +2,43 @@ import { policyLimits } from '@lic/core';
 
 /** Limits of the client protocol. An error names the limit that a message exceeds. */
 export const protocolLimits = {
-  /** A client message, UTF-8. The longest are a policy, and a borrow token with its license. */
+  /** The maximum size of a client message in UTF-8. The longest are a policy, and a borrow token with its license. */
   messageBytesMax: 512 * 1024,
-  /** Objects, arrays and their members in a client message. A heartbeat with 10 000 idle grants has 30 000. */
+  /**
+   * The maximum number of objects, arrays and their members in a client message. A heartbeat with 10 000 idle grants
+   * has 30 000.
+   */
   messagePartsMax: 32_768,
-  /** Nesting depth of a client message. */
+  /** The maximum nesting depth of a client message. */
   messageDepthMax: 16,
   /**
-   * An administrator's `reload` or `licenseAdd`, with whole licenses: the only longer messages. The server checks its
-   * token before parsing it, so that others can't keep the server busy with long messages.
+   * The maximum size of an administrator's `reload` or `licenseAdd`, which contain whole licenses. Only these may
+   * exceed `messageBytesMax`. The server checks the sender before it parses such a message, so that others can't keep
+   * it busy with long messages.
    */
   reloadBytesMax: 2 * 1024 * 1024,
   /**
-   * A server message, UTF-8: the answer to `resume` lists up to `grantsMax` grants. The same as the frame limit of the
-   * transports.
+   * The maximum size of a server message in UTF-8, which equals the frame limit of the transports. The answer to
+   * `resume` may list `grantsMax` grants.
    */
   answerBytesMax: 16 * 1024 * 1024,
-  /** A policy file. */
+  /** The maximum length of a policy file. */
   policyCharsMax: policyLimits.charsMax,
   nameCharsMax: 128,
-  /** A day. */
+  /** The longest wait in a queue: one day. */
   waitMsMax: 86_400_000,
-  /** 366 days. */
+  /** The longest borrow: 366 days. */
   borrowMsMax: 31_622_400_000,
   /** The longest validity of an administrator's role, if it expires at all: ten years. */
   rightMsMax: 316_224_000_000,
   countMax: 1_000_000,
-  /** Features of one checkout besides its first. */
+  /** The maximum number of features in one checkout, besides its first. */
   moreFeaturesMax: 31,
-  /** Grants in one list. */
+  /** The maximum number of grants in one list. */
   grantsMax: 10_000,
-  /** An identity provider's redirect query, or the ticket of a device sign-in. */
+  /** The maximum length of an identity provider's redirect query, or of the ticket of a device sign-in. */
   signInCharsMax: 8_192,
-  /** A receipt, characters. */
+  /** The maximum length of a receipt. */
   receiptCharsMax: 512,
 } as const;
 

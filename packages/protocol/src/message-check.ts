@@ -2,7 +2,7 @@ import { inWords } from '@lic/core';
 import type * as z from 'zod';
 import { compile } from '#compile';
 
-/** Like zod's `safeParse`. */
+/** Validates a message and returns the result, like zod's `safeParse`. */
 export type MessageCheck<Message> = (value: unknown) => z.ZodSafeParseResult<Message>;
 
 /** Checks messages of several types. */

@@ -21,17 +21,20 @@ const id = z.int().min(1);
  */
 export const welcomeSchema = z.object({
   t: z.literal('welcome'),
+  /** The negotiated protocol version. */
   protocol: z.int().min(1),
   /** The client's nonce, repeated. */
   nonce: nonceSchema,
+  /** The public identity key, name and rank of the answering server. */
   server: z.object({ key: z.string(), name: z.string(), rank: z.int() }),
   /**
-   * Random for each connection: administrators sign it with their requests. Servers of 0.0.0 send none, and take the
-   * secret itself.
+   * A random value for each connection, which administrators sign together with their requests. Servers of 0.0.0 send
+   * none, and expect the administrator's secret instead.
    */
   challenge: nonceSchema.optional(),
   /** The triad instance, or null while forming. */
   instance: z.string().nullable(),
+  /** An id that changes with each start of the server. */
   bootId: z.string(),
   /**
    * SHA-256 of the server's certificate on this connection, in hex; absent without TLS. If the client sees another
@@ -41,12 +44,16 @@ export const welcomeSchema = z.object({
     .string()
     .regex(/^[0-9a-f]{64}$/, 'expected 64 lower-case hexadecimal digits')
     .optional(),
+  /** The hash of the server's licenses, or null if it has none. */
   licenseHash: z.string().nullable(),
   /**
-   * The licenses in force, one after the other; while forming, those in the file. Absent if the client named this hash.
+   * The texts of the licenses in force, concatenated. While the triad is forming, they come from the server's license
+   * file. Absent if the client's hello had the same `licenseHash`.
    */
   license: z.string().max(protocolLimits.reloadBytesMax).optional(),
+  /** The server's state in its triad. */
   state: serverStateSchema,
+  /** The server's current Raft term. */
   term: z.int(),
   /** The leader, as far as this server knows. */
   control: controlHintSchema.nullable(),
@@ -58,14 +65,16 @@ export const welcomeSchema = z.object({
   bookings: z.boolean().optional(),
   /** All servers, with the addresses that clients may connect to. */
   servers: z.array(controlHintSchema),
+  /** The timing that the server asks its clients to use. */
   settings: z.object({
     /** After this time without an answer the client repeats a request through other servers. */
     repeatAfterMs: z.number(),
     /** Default lease, for sessions without grants. */
     leaseMs: z.number(),
-    /** As in `heartbeatAnswer`. */
+    /** The interval over which clients that only hold seats should spread their reconnects, as in `heartbeatAnswer`. */
     returnOverMs: z.number().optional(),
   }),
+  /** The signature of the welcome, made with the server's identity key. */
   signature: z.string(),
 });
 
@@ -85,14 +94,17 @@ export const controlMessageSchema = z.object({
 /** Leadership is about to be transferred: finish pending requests, then connect to `to`. */
 export const movingSchema = z.object({ t: z.literal('moving'), to: controlHintSchema.nullable(), reason: z.string() });
 
-/** While many clients are connected: the leases that this answer renews are longer by this amount, ms. */
+/** The time that is added to each lease that this answer renews. Set only while many clients are connected. */
 const leaseExtensionMs = z.number().optional();
-/** Opaque. A client repeats the last one in each hello, so that servers notice if all of them have lost data. */
+/**
+ * An opaque value. A client repeats its latest receipt in each hello, so that servers notice if all of them have lost
+ * data.
+ */
 const receipt = z.string().max(protocolLimits.receiptCharsMax).optional();
 
 /**
- * The license in force. A client accepts the answer only if it has verified that license. Servers before 0.2.0 name
- * none.
+ * The hash of the license in force. A client accepts the answer only if it has verified that license. Servers before
+ * 0.2.0 name none.
  */
 const licenseHash = z.string().optional();
 
@@ -110,8 +122,8 @@ export const heartbeatAnswerSchema = z.object({
   receipt,
   ending: z.array(z.object({ grant: z.string(), reason: endReasonSchema, note: z.string().optional() })),
   /**
-   * If there are many clients: the interval over which clients that only hold seats should spread their reconnects
-   * after losing their server, ms.
+   * The interval over which clients that only hold seats should spread their reconnects after losing their server. Set
+   * only while many clients are connected.
    */
   returnOverMs: z.number().optional(),
 });
@@ -172,9 +184,9 @@ export const consumedSchema = z.object({
   consumption: consumptionSchema,
   licenseHash,
 });
-/** No borrow with this id exists now. */
+/** The answer to `return`: no borrow with that id exists any more. */
 export const returnedSchema = z.object({ t: z.literal('returned'), id });
-/** The servers know the borrow, or it has ended. */
+/** The answer to `present`: the servers know the borrow, or it has ended. */
 export const presentedSchema = z.object({ t: z.literal('presented'), id });
 export const resumedSchema = z.object({
   t: z.literal('resumed'),
@@ -206,9 +218,9 @@ export const errorSchema = z.object({
   code: z.string(),
   message: z.string(),
   retryable: z.boolean(),
-  /** With `ENDED`. */
+  /** Why the session or grant has ended. Set with the code `ENDED`. */
   reason: endReasonSchema.optional(),
-  /** With `NOT_IN_CONTROL`: the leader, if known. */
+  /** The leader, if it is known. Set with the code `NOT_IN_CONTROL`. */
   control: controlHintSchema.nullable().optional(),
   details: z.record(z.string(), z.unknown()).optional(),
 });
@@ -246,5 +258,8 @@ export const serverMessageSchema = z.discriminatedUnion('t', [
 ]);
 
 export type ServerMessage = z.infer<typeof serverMessageSchema>;
+/**
+ * A server's signed answer to a client's hello. It proves the server's identity, and names the license and the leader.
+ */
 export type WelcomeMessage = z.infer<typeof welcomeSchema>;
 export type ErrorMessage = z.infer<typeof errorSchema>;

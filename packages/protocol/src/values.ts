@@ -38,20 +38,20 @@ export const grantSchema = z.object({
   feature: z.string(),
   version: z.string(),
   count,
-  /** License time, UTC milliseconds. */
+  /** The license time of the grant, in UTC milliseconds. */
   sinceMs: z.number(),
   leaseMs: ms,
   reclaim: z.enum(['lease', 'disconnect']),
   state: z.enum(['active', 'ending']),
   /** License time at which the feature expires, without its grace period. Absent if it is permanent. */
   expiresAtMs: z.number().optional(),
-  /** Granted in the grace period, after the feature expired. */
+  /** Set if the seats were granted in the grace period, after the feature expired. */
   inGrace: z.boolean().optional(),
   /** The grant exceeded the licensed count. */
   overdraft: z.boolean().optional(),
   /** Grants with the same `share` use the same seats. */
   share: z.string().optional(),
-  /** Absent if the grant takes seats of the feature itself. */
+  /** The suite seats or tokens that the grant takes. Absent if it takes seats of the feature itself. */
   takes: takesSchema.optional(),
   /** Text of the vendor for the product, from the license. */
   vendorData: z.string().optional(),
@@ -61,12 +61,12 @@ export const grantSchema = z.object({
 
 /** Borrowed seats, for the client that borrowed them. */
 export const borrowedSchema = z.object({
-  /** As in reports: `b12`. */
+  /** The public id of the borrow, as reports show it: `b12`. */
   id: z.string(),
   feature: z.string(),
   version: z.string(),
   count,
-  /** License time, UTC milliseconds. */
+  /** The license time at which the borrow began, in UTC milliseconds. */
   sinceMs: z.number(),
   untilMs: z.number(),
 });
@@ -82,7 +82,7 @@ export const consumptionSchema = z.object({
   resetsAtMs: z.number().optional(),
   /** The units exceeded the licensed count. */
   overdraft: z.boolean().optional(),
-  /** Used in the grace period. */
+  /** Set if the units were used in the grace period. */
   inGrace: z.boolean().optional(),
 });
 
@@ -96,17 +96,29 @@ export const queuePlaceSchema = z.object({
 });
 
 export const denialSchema = z.object({
+  /** The stable code of the denial, such as `NO_SEATS`. */
   code: z.string(),
+  /** The name of the denied feature. */
   feature: z.string(),
+  /** A text for the user: what was denied, why, and what can be done. */
   message: z.string(),
+  /** The number of seats or units that were requested. */
   requested: z.number(),
+  /** The number of licensed seats or units that could serve the request. */
   count: z.number().optional(),
+  /** The number of seats or units that may be taken above `count`. */
   overdraft: z.number().optional(),
+  /** The number of seats in use, or of used units. */
   inUse: z.number().optional(),
+  /** The number of checkouts in the feature's queue. */
   queued: z.number().optional(),
+  /** Up to ten holders of the seats, the oldest grants first. */
   holders: z.array(z.object({ user: z.string(), host: z.string(), count: z.number(), sinceMs: z.number() })).optional(),
+  /** The time until checkouts open. Set with `NOT_OPEN_YET`. */
   leftMs: z.number().optional(),
+  /** The versions that are licensed. Set with `VERSION_NOT_LICENSED`. */
   versions: z.array(z.string()).optional(),
+  /** The end of maintenance, in UTC milliseconds. Set with `RELEASE_NOT_COVERED`. */
   supportedUntilMs: z.number().optional(),
   /**
    * The rule that decided: a field of the license, a line of the policy, or a limit or state of the servers; from
@@ -117,24 +129,27 @@ export const denialSchema = z.object({
   earliestMs: z.number().optional(),
 });
 
-/** In ascending severity. `info`: no action is needed; `critical`: users are affected, or soon will be. */
+/**
+ * The severities of notices, in ascending order. `info`: no action is needed; `critical`: users are affected, or soon
+ * will be.
+ */
 export const noticeSeverities = ['info', 'warning', 'critical'] as const;
 
 /** Something that an administrator should know. */
 export const noticeSchema = z.object({
-  /** Unique in a report, and the same for as long as the cause lasts. */
+  /** The id of the notice. It is unique in a report, and stays the same for as long as the cause lasts. */
   id: z.string(),
-  /** One of `noticeCodes`. A newer server may have others. */
+  /** The kind of notice: one of `noticeCodes`. A newer server may send other codes. */
   code: z.string(),
   severity: z.enum(noticeSeverities),
-  /** The name of the server that it is about. The text does not repeat it. */
+  /** The name of the server that the notice is about. The text does not repeat it. */
   server: z.string().optional(),
-  /** Set if it is about exactly one feature. */
+  /** The feature that the notice is about, if there is exactly one. */
   feature: z.string().optional(),
   text: z.string(),
   /** The remedy. Commands and keys are in backticks. */
   advice: z.string(),
-  /** Set while it is acknowledged: since when (ISO time) and, for administrators, by whom and why. */
+  /** The acknowledgement, if the notice has one: its ISO time and, for administrators, its author and note. */
   acknowledged: z.object({ at: z.string(), by: z.string().optional(), note: z.string().optional() }).optional(),
 });
 
@@ -149,10 +164,13 @@ export const controlChangeSchema = z.object({
 
 /** The output of `lic status --json` (docs/reference/administration-requests.md, Every field of a report). */
 export const statusReportSchema = z.object({
+  /** Whether the servers have a quorum, and so can grant seats. */
   quorum: z.boolean(),
+  /** Whether the data may be outdated, because no leader has confirmed it. */
   stale: z.boolean(),
-  /** With `stale`: the ISO time of the data. */
+  /** The ISO time at which the data was current. Set only if the report is `stale`. */
   asOf: z.string().optional(),
+  /** Whether the triad is not in sync, for example because a server is unreachable. */
   degraded: z.boolean(),
   /** Rank of the leader, or null. */
   inControl: z.int().nullable(),
@@ -163,18 +181,25 @@ export const statusReportSchema = z.object({
   control: z.object({ since: z.string(), reason: z.string(), from: z.string().optional() }).optional(),
   /** The latest changes of the leader, newest first. Absent if there was none. */
   controlChanges: z.array(controlChangeSchema).optional(),
+  /** The current Raft term. */
   term: z.int(),
+  /** The hash of the licenses in force, or null if there are none. */
   licenseHash: z.string().nullable(),
+  /** The license time on which the servers agree, in ISO format. */
   licenseTime: z.string().nullable(),
+  /** Whether checkouts are open. They are closed for a while after the servers were formed or recovered. */
   open: z.boolean(),
+  /** The hash of the ledger at `hashIndex`. */
   stateHash: z.string().nullable(),
+  /** The log index that `stateHash` belongs to. */
   hashIndex: z.int().nullable(),
+  /** The state of each server. */
   servers: z.array(
     z.object({
       rank: z.int(),
       name: z.string(),
       state: z.union([serverStateSchema, z.literal('unreachable')]),
-      /** Its role in the consensus configuration. `none`: the license names it, but it has not joined. */
+      /** The server's role in the consensus configuration. `none`: the license names it, but it has not joined. */
       member: z.enum(['voter', 'learner', 'none']).optional(),
       addresses: z.array(z.string()),
       pid: z.int().optional(),
@@ -185,24 +210,25 @@ export const statusReportSchema = z.object({
       drained: z.boolean().optional(),
       clockOffsetMs: z.number().optional(),
       clockAlarm: z.boolean().optional(),
-      /** Connections of clients. */
+      /** The number of client connections. */
       clients: z.int().optional(),
-      /** Free space on the disk of its data directory. */
+      /** Free space on the disk of the server's data directory. */
       diskFreeBytes: z.number().optional(),
-      /** Clients whose requests it relays to the leader. */
+      /** The number of clients whose requests the server relays to the leader. */
       relays: z.int().optional(),
       /**
-       * While TLS addresses still accept plain connections: the number of clients, and the names of the servers, that
-       * use such connections.
+       * The number of clients, and the names of the servers, that connect without TLS. Set only while TLS addresses
+       * still accept plain connections.
        */
       plain: z.object({ clients: z.int(), servers: z.array(z.string()) }).optional(),
-      /** For administrators: the id of its machine, as `lic identity` prints it. */
+      /** The id of the server's machine, as `lic identity` prints it. Only administrators see it. */
       hostId: z.string().optional(),
-      /** For administrators: the web pages whose clients are connected, those with the most connections first. */
+      /** The web origins whose clients are connected, sorted by most connections. Only administrators see them. */
       origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
       trouble: z.string().optional(),
     }),
   ),
+  /** The seats or units of each feature and version. */
   pools: z.array(
     z.object({
       feature: z.string(),
@@ -215,40 +241,48 @@ export const statusReportSchema = z.object({
       borrowed: z.int().optional(),
       /** Seats in `inUse` that are booked, and that no checkout uses now. */
       booked: z.int().optional(),
-      /** Seats that the policy keeps free for certain clients: of `free`, and beyond that of the overdraft. */
+      /**
+       * The number of seats that the policy reserves for certain clients. They are part of `free`, and any excess is
+       * part of the overdraft.
+       */
       reserved: z.int().optional(),
-      /** For whom: `by` is the key of the rule, such as `user` or `group`. Names are masked like those of holders. */
+      /**
+       * The reservations behind `reserved`. `by` is the key of the rule, such as `user` or `group`. Names are masked
+       * like those of holders.
+       */
       reservations: z.array(z.object({ by: z.string(), name: z.string(), count: z.int() })).optional(),
       /**
        * For metered features: the period of the counter. `inUse` units are used and `free` are left until `resetsAt`.
        */
       metered: z.enum(['day', 'month', 'year', 'once']).optional(),
       resetsAt: z.string().optional(),
-      /** Seats allowed above the count, and those of them in use. */
+      /** The number of seats that may be taken above the count. */
       overdraft: z.int().optional(),
+      /** The number of overdraft seats in use. */
       overdrawn: z.int().optional(),
-      /** Only while it grants nothing because its next period has not begun. */
+      /** When the next licensed period begins. Set only while the pool grants nothing until then. */
       startsAt: z.string().optional(),
       expiresAt: z.string().optional(),
-      /** With a grace period: its end, and whether it has begun. */
+      /** The end of the grace period, if the license has one. */
       graceUntil: z.string().optional(),
+      /** Whether the feature has expired, and is in its grace period. */
       inGrace: z.boolean().optional(),
       /**
-       * The licensed count from now on, each until the next begins; the last lasts forever. Absent if `count` and
-       * `expiresAt` say it all.
+       * The licensed count from now on, as steps. Each step lasts until the next begins, and the last one lasts
+       * forever. Absent if it adds nothing to `count` and `expiresAt`.
        */
       timeline: z
         .array(
           z.object({
             count: z.union([z.int(), z.literal('uncounted')]),
-            /** The count without what is in its grace period, if that differs. */
+            /** The count without the seats that are in their grace period. Absent if it equals `count`. */
             withoutGrace: z.int().optional(),
             overdraft: z.int().optional(),
             until: z.string().optional(),
           }),
         )
         .optional(),
-      /** With named users: seats that have a user, and how many may change their user until `until`. */
+      /** The number of seats that have a named user, and the reassignments that remain until `until`. */
       named: z.object({ seats: z.int(), changesLeft: z.int(), until: z.string() }).optional(),
       /**
        * If the license limits early returns: the borrowed seats that may still be returned early until `until`. Without
@@ -263,6 +297,7 @@ export const statusReportSchema = z.object({
       tokens: z.array(z.object({ name: z.string(), version: z.string(), tokens: z.int() })).optional(),
     }),
   ),
+  /** The current grants, including lingering and borrowed seats. See also `grantsCut`. */
   grants: z.array(
     z.object({
       id: z.string(),
@@ -273,17 +308,17 @@ export const statusReportSchema = z.object({
       host: z.string(),
       since: z.string(),
       state: z.enum(['active', 'lingering', 'ending', 'borrowed']),
-      /** Lingering: when the seats become free. Borrowed: when the borrow expires. */
+      /** When lingering seats become free, or when a borrow expires. */
       until: z.string().optional(),
       /** Grants with the same `share` use the same seats. */
       share: z.string().optional(),
-      /** Absent if the grant takes seats of the feature itself. */
+      /** The suite seats or tokens that the grant takes. Absent if it takes seats of the feature itself. */
       takes: takesSchema.optional(),
       /** For a booking: the seats that were booked. `count` of them are not used by any checkout now. */
       booked: z.int().optional(),
-      /** Its seats were drawn from a booking. */
+      /** Set if the seats were drawn from a booking. */
       fromBooking: z.boolean().optional(),
-      /** For `lic remove`; only if users and hosts are shown. */
+      /** The session that holds the grant, for `lic remove`. Present only if users and hosts are shown. */
       session: z.string().optional(),
       inGrace: z.boolean().optional(),
       overdraft: z.boolean().optional(),
@@ -293,6 +328,7 @@ export const statusReportSchema = z.object({
   ),
   /** More grants exist than the report lists. */
   grantsCut: z.boolean(),
+  /** The number of client sessions. */
   sessions: z.int(),
   /** Notices as sentences, without those that `quorum` and `servers` show. */
   notices: z.array(z.string()),
@@ -309,5 +345,7 @@ export type WireGrant = z.infer<typeof grantSchema>;
 export type WireBorrow = z.infer<typeof borrowedSchema>;
 export type WireConsumption = z.infer<typeof consumptionSchema>;
 export type WireQueuePlace = z.infer<typeof queuePlaceSchema>;
+/** A server's explanation of why it did not grant a request. */
 export type WireDenial = z.infer<typeof denialSchema>;
+/** The state of the servers, their seats and their grants, as `lic status --json` prints it. */
 export type StatusReport = z.infer<typeof statusReportSchema>;

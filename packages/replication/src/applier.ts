@@ -16,7 +16,7 @@ export interface ApplierEvents<Result> {
   onBatchEnd?(entries: readonly LogEntry[]): void;
   /** A command is being prepared. It is not applied before the promise resolves. */
   onPreparing?(): Promise<void>;
-  /** That command was applied, which took `forMs` with its listeners. */
+  /** A prepared command was applied, which took `forMs`, including its listeners. */
   onPreparedApplied?(forMs: number): void;
   /** The state machine can't continue: it can't prepare or apply a command, or refuses a snapshot. */
   onRefused(why: string): void;
@@ -33,7 +33,7 @@ export class Applier<Result> {
   readonly #runtime: Runtime;
   readonly #events: ApplierEvents<Result>;
   #queue: (readonly LogEntry[] | Replacement)[] = [];
-  /** The next entry in the first batch. */
+  /** The position of the next entry within the first batch of the queue. */
   #at = 0;
   #isBusy = false;
   #isStopped = false;
@@ -64,7 +64,7 @@ export class Applier<Result> {
     this.#queue.push(item);
   }
 
-  /** Applies and reports nothing from now on. */
+  /** Stops applying entries and reporting events, permanently. */
   stop(): void {
     this.#isStopped = true;
     this.#queue = [];
@@ -135,7 +135,7 @@ export class Applier<Result> {
     this.run();
   }
 
-  /** Returns false if the command has to be prepared first, or can't be applied. */
+  /** Applies a command. Returns false if it has to be prepared first, or can't be applied. */
   #apply(entry: LogEntry): boolean {
     try {
       const preparing = this.#machine.prepare(entry.data);

@@ -9,7 +9,7 @@ interface Barrier {
 
 /** Callers that wait for a read round to be confirmed. All that wait for the same round share one promise. */
 export class Barriers {
-  /** In the order of their rounds: seldom more than two. */
+  /** The pending barriers, in the order of their rounds. There are seldom more than two. */
   #waiting: readonly Barrier[] = [];
 
   /** Settles when `round` is confirmed or has failed. */

@@ -269,7 +269,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
     for (const listener of this.#listeners) listener.onControlGained?.(controlTerm);
   }
 
-  /** `notTaken` is the error for calls that certainly had no effect. */
+  /** Fails all pending calls and notifies listeners. `notTaken` is the error for calls that certainly had no effect. */
   #loseLeadership(why: string, notTaken: LicError): void {
     const term = this.#leaderTerm;
     this.#leaderTerm = 0;

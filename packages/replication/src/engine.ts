@@ -23,7 +23,7 @@ export interface Engine {
   readonly members: readonly ConfiguredMember[];
   readonly isChangingMembers: boolean;
   readonly trouble: string | null;
-  /** While `isolated`: what can't be reached, unless it is the other servers. */
+  /** Why the server is `isolated`, if what it can't reach is something other than its peers. */
   readonly isolatedBecause?: string | undefined;
   progress(): Pick<ConsensusStatus, 'commitIndex' | 'appliedIndex' | 'lastIndex' | 'peers' | 'localLog' | 'histories'>;
   /**
@@ -51,10 +51,7 @@ export interface Engine {
 
 /** The events of an engine, in log order. */
 export interface EngineEvents<Result> {
-  /**
-   * The oldest command that was not sent yet is in the log at `index`, or on its way there: from now on it may take
-   * effect.
-   */
+  /** Reports that the oldest unsent command is being appended at `index`. From now on it may take effect. */
   onSent(index: number, term: number): void;
   onApplied(entry: LogEntry, result: Result): void;
   /** Read rounds up to this one are confirmed, and the entries that were committed then are applied. */

@@ -4,7 +4,7 @@ interface Current {
   readonly to: PeerId;
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
-  /** Starts when this server stops being the leader. */
+  /** The timeout for learning of the new leader. It starts when this server steps down. */
   timer: Timer | undefined;
 }
 

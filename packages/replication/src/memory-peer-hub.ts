@@ -17,9 +17,9 @@ interface Server {
 export class MemoryPeerHub {
   readonly #schedule: (deliver: () => void, to: PeerId) => void;
   readonly #servers = new Map<PeerId, Server>();
-  /** `from>to`: frames are lost without an event. */
+  /** The directions, as `from>to`, in which frames are silently dropped. */
   readonly #silent = new Set<string>();
-  /** `a|b`, sorted: no link. */
+  /** The pairs of servers, as a sorted `a|b`, whose link is closed. */
   readonly #closed = new Set<string>();
   #links: MemoryLink[] = [];
   #boots = 0;

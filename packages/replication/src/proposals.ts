@@ -1,6 +1,6 @@
 import { type Applied, consensusErrors, LicError, type LogEntry } from '@lic/interfaces';
 
-/** Slots of answered callers that are kept before the list is copied. */
+/** The number of answered proposals at which the pending list is compacted. */
 const answeredMax = 1_024;
 
 /** A command whose caller waits for its result. */
@@ -55,7 +55,7 @@ export class Proposals<Result> {
     this.bytes += proposal.command.length;
   }
 
-  /** The oldest proposal that was not sent yet may take effect from now on, as the entry at `index`. */
+  /** Records the log position of the oldest unsent proposal, which may take effect from now on. */
   sent(index: number, term: number): void {
     const last = this.#places.at(-1);
     if (this.#places.length >= this.#pending.length || (last !== undefined && last.index >= index))
@@ -90,7 +90,10 @@ export class Proposals<Result> {
     return held;
   }
 
-  /** Leadership is lost. Commands that were sent may still be applied; the others certainly are not. */
+  /**
+   * Rejects all proposals after a loss of leadership. Commands that were sent may still be applied; the others
+   * certainly are not.
+   */
   fail(why: string, notTaken: LicError): void {
     const pending = this.#pending.slice(this.#next) as Proposal<Result>[];
     const sentCount = this.#places.length - this.#next;

@@ -33,7 +33,7 @@ import type { Raft, RaftConfig, RaftState } from './state.ts';
  * continuing could do harm.
  */
 export interface RaftCore {
-  /** Plain data, read only. */
+  /** The core's state, which callers must only read. */
   readonly state: RaftState;
   /** Handles one input that happened at `now` (monotonic milliseconds). Then call {@link RaftCore.ready}. */
   step(input: RaftInput, now: number): void;

@@ -25,12 +25,13 @@ export function restartTimer(raft: Raft): void {
 }
 
 /**
- * Suspends the election timeout and CheckQuorum after a command that has blocked this server for longer than a round.
- * The others get as long again, and one election timeout. Only liveness depends on these timeouts.
+ * Suspends the election timeout and CheckQuorum after a command has blocked this server for longer than a round. The
+ * other servers apply the same command, so they get the same time plus one election timeout. Only liveness depends on
+ * these timeouts.
  */
 export function graceAfterStall({ state, config }: Raft, forMs: number): void {
   if (forMs <= config.timing.roundMs) return;
-  // Neither the disk nor the followers are to blame for answers that this server could not read.
+  // The stall does not count against the disk or the followers, since this server could not read their answers.
   for (const peer of state.peers.values()) peer.answeredAt = Math.min(state.now, peer.answeredAt + forMs);
   if (state.write !== null) state.write = { ...state.write, at: Math.min(state.now, state.write.at + forMs) };
   const isInTouch = state.role === 'leader' || state.heardAt > Number.NEGATIVE_INFINITY;
@@ -42,7 +43,7 @@ export function graceEnd(state: RaftState): number {
   return state.graceUntil ?? Number.NEGATIVE_INFINITY;
 }
 
-/** After this instant, a follower forgets a silent leader. */
+/** The time after which a follower forgets a silent leader. */
 export function leaderExpiresAt({ state, config }: Raft): number {
   if (state.leader === null) return Number.POSITIVE_INFINITY;
   return Math.max(state.leaderKnownAt + config.timing.electionTimeoutMaxMs, graceEnd(state));

@@ -28,7 +28,8 @@ function canVote(raft: Raft): boolean {
 }
 
 /**
- * Whether this server may campaign at all (etcd: `promotable`). A server that is not electable only campaigns later.
+ * Whether this server may campaign at all (etcd: `promotable`). A server that is not `electable` may too, but it waits
+ * longer.
  */
 function canCampaign(raft: Raft): boolean {
   const { state, config } = raft;
@@ -198,8 +199,8 @@ function isFresh(state: RaftState): boolean {
 
 /**
  * Grants a pre-vote that was rejected because this server had not lost the leader yet, if its sender has the better
- * rank or the longer log. Otherwise this server would campaign first: against the rank, or in vain. Returns whether it
- * was granted; this server then waits a moment.
+ * rank or the longer log. Otherwise this server would campaign first, and either win against the better rank or lose
+ * for its shorter log. Returns whether it was granted; this server then waits a moment.
  */
 function grantRefused(raft: Raft): boolean {
   const { state } = raft;
@@ -269,7 +270,7 @@ export function onVoteReply(raft: Raft, from: PeerId, message: VoteReply): void 
   tallyVotes(raft);
 }
 
-/** Remembers that a server which voted in `term`, also for itself, has that term on disk. */
+/** Records that a peer has `term` on disk, which its vote or its vote request in that term proves. */
 function noteTerm(raft: Raft, id: PeerId, incarnation: string, term: number): void {
   noteAcknowledged(raft, { id, incarnation, term, index: 0, entryTerm: 0 });
 }

@@ -1,7 +1,10 @@
 import { endOf, isBelow } from './log.ts';
 import type { LogEnd, RaftState } from './state.ts';
 
-/** Whether a log that ends at `end` may be elected at time `at`: it is as up to date as every floor that lasts. */
+/**
+ * Whether a log that ends at `end` may be elected at time `at`: it must be at least as up to date as every unexpired
+ * floor.
+ */
 export function meetsFloors({ floors = [], now }: RaftState, end: LogEnd, at = now): boolean {
   return floors.every((floor) => floor.until < at || !isBelow(end, floor));
 }

@@ -13,7 +13,7 @@ export interface RaftStart {
   readonly snapshot?: SnapshotMeta | undefined;
   readonly entries: readonly LogEntry[];
   readonly members: readonly Member[];
-  /** Monotonic milliseconds. */
+  /** The start time, in monotonic milliseconds. */
   readonly now: number;
   /** Seed of the random parts of election timeouts. */
   readonly seed: number;
@@ -61,7 +61,10 @@ function assertStored({ vote, entries }: RaftStart, log: RaftLog): void {
   if (newest > vote.term) violated(`on disk are entries of term ${newest}, and the term there is ${vote.term}`);
 }
 
-/** A snapshot may reach the disk before its term does. In that term this server has not voted. */
+/**
+ * The term and vote to start with. A snapshot may reach the disk before its term does; the server then starts in the
+ * snapshot's term, in which it has not voted.
+ */
 export function currentVote(vote: Vote, log: RaftLog): Vote {
   return lastTerm(log) > vote.term ? { term: lastTerm(log), votedFor: null } : { ...vote };
 }

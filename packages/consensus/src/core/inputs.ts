@@ -33,7 +33,9 @@ export type RaftInput =
   | { readonly kind: 'unmute' }
   /** Replaces the floors of elections. A leader that lacks a committed entry steps down. */
   | { readonly kind: 'floors'; readonly floors: readonly ElectionFloor[] }
-  /** The uncommitted entries from `index` on are not the leader's, although they have the same terms. */
+  /**
+   * Discards the uncommitted entries from `index` on, which differ from the leader's although their terms are equal.
+   */
   | { readonly kind: 'truncate'; readonly index: number }
   /** A snapshot of this server's state machine is on disk. */
   | { readonly kind: 'snapshotSaved'; readonly meta: SnapshotMeta }
@@ -49,7 +51,7 @@ export type RaftInput =
 /** The next write for the store. Only one is in flight at a time. */
 export interface WriteRequest {
   readonly id: number;
-  /** Passed to `LogStore.resetTo` before the rest is written. */
+  /** The snapshot to pass to `LogStore.resetTo` before the rest is written, if the log was replaced. */
   readonly reset: SnapshotMeta | null;
   readonly vote: Vote | null;
   readonly entries: readonly LogEntry[];
@@ -65,7 +67,7 @@ export interface Ready {
   /** Restore the state machine from this snapshot, the newest stored one, before applying anything else. */
   readonly restore: SnapshotMeta | null;
   readonly committed: readonly LogEntry[];
-  /** Read barriers of this term that wait for this round, or an earlier one, are confirmed. */
+  /** The highest confirmed round. Read barriers of this term that wait for it, or for an earlier one, can resolve. */
   readonly readsThrough: number;
   /** Peers that need the newest stored snapshot. */
   readonly snapshotsFor: readonly PeerId[];

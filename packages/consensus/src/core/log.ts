@@ -23,7 +23,10 @@ export function entriesBetween(log: RaftLog, from: number, to: number): LogEntry
   return entries;
 }
 
-/** The last entry of a message that begins with `from`, within `bytesMax` and `entriesMax`, but at least one entry. */
+/**
+ * The last index and the size of an append that starts at `from`. It stays within `bytesMax` and `entriesMax`, but
+ * always has at least one entry.
+ */
 export function batchEnd(
   log: RaftLog,
   from: number,

@@ -72,8 +72,8 @@ function whyNotPromotable(raft: Raft, { id, incarnation }: ConfiguredMember): st
   if (progress === undefined) return `${id} is not a member yet; add it as a learner first`;
   if (progress.incarnation !== incarnation || state.now - progress.answeredAt > config.timing.electionTimeoutMaxMs)
     return `${id} does not answer under the incarnation ${incarnation}`;
-  // At least the term's first entry: a server that has acknowledged nothing in this term may not have passed its
-  // rollback check.
+  // The server must have at least the term's first entry: a server that has acknowledged nothing in this term may not
+  // have passed its rollback check.
   const needed = Math.max(state.roundCommit, state.termStart);
   if (progress.match < needed) return `${id} is not caught up: it has the log up to ${progress.match} of ${needed}`;
   return null;

@@ -58,12 +58,15 @@ export interface Append {
   readonly prevIndex: number;
   readonly prevTerm: number;
   readonly commit: number;
-  /** The receiver must reply even if the message has nothing new. */
+  /** Whether the receiver must reply even if the message has nothing new. */
   readonly probe: boolean;
   readonly entries: readonly LogEntry[];
 }
 
-/** The sender's log on disk equals the leader's up to `match`. One reply answers all appends of one sync. */
+/**
+ * Acknowledges appends: the sender's log on disk equals the leader's up to `match`. One reply answers all appends of
+ * one sync.
+ */
 export interface AppendReply {
   readonly type: 'appendReply';
   readonly term: number;
@@ -155,9 +158,9 @@ export interface SnapshotChunk {
   readonly type: 'snapshot';
   readonly term: number;
   readonly meta: SnapshotMeta;
-  /** From 0, without gaps. */
+  /** The number of this chunk. Chunks are numbered from 0, without gaps. */
   readonly sequence: number;
-  /** In the last chunk: the CRC-32 of all data. Null in all earlier chunks. */
+  /** The CRC-32 of the whole snapshot in the last chunk, and null in all earlier chunks. */
   readonly checksum: number | null;
   readonly data: Uint8Array;
 }

@@ -3,7 +3,9 @@ import { lastIndex } from './log.ts';
 import { configuration, isVoterIn, quorumOf, replacedConfiguration } from './membership.ts';
 import type { Progress, Raft, RaftState } from './state.ts';
 
-/** A new leader assumes that each follower's log equals its own. */
+/**
+ * The initial progress of a follower. The leader assumes that the follower's log equals its own, and probes from there.
+ */
 export function newProgress(state: RaftState): Progress {
   return {
     mode: 'probe',

@@ -5,7 +5,7 @@ import { lastIndex } from './log.ts';
 
 /** The writes of `lic recover` before the server takes part again. */
 export interface RecoveryWrite {
-  /** Passed to `LogStore.resetTo` before the rest is written. */
+  /** The snapshot to pass to `LogStore.resetTo` before the rest is written, if the log does not follow it. */
   readonly reset: SnapshotMeta | null;
   readonly vote: Vote;
   readonly entry: LogEntry;

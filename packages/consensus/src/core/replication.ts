@@ -38,7 +38,8 @@ export function onAppend(raft: Raft, from: PeerId, message: Append): void {
   // Entries that can't be stored are ignored; the leader continues without this server.
   if (isMuted(state) || state.disk !== 'well') return;
   const end = message.prevIndex + message.entries.length;
-  // Committed entries equal the leader's. Where older copies of disks break that, the history guard drops the append.
+  // The consistency check is skipped below the commit index, where entries equal the leader's. If disks restored from
+  // older copies break that rule, the history guard drops the append.
   if (message.prevIndex >= state.commit && termAt(state.log, message.prevIndex) !== message.prevTerm) {
     refuse(raft, from, message);
     return;

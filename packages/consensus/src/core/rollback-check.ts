@@ -45,7 +45,8 @@ export function onWitnessQuestion(raft: Raft, from: PeerId, message: WitnessQues
 }
 
 /**
- * Handles a peer's answer to the rollback check. If the disk lacks what the peer knows of, it is an older copy (I8).
+ * Handles a peer's answer to the rollback check. If the disk lacks something that the peer saw acknowledged, it was
+ * restored from an older copy, and the server mutes itself (I8).
  */
 export function onWitnessAnswer(raft: Raft, from: PeerId, message: WitnessAnswer): void {
   const { state } = raft;

@@ -14,13 +14,13 @@ export interface RaftConfig {
 
 /** Limits of appends to one peer. */
 export interface AppendLimits {
-  /** Data of one append in bytes, unless a single entry is larger. */
+  /** The maximum size of the entries in one append. A single larger entry is still sent, alone. */
   readonly bytesMax: number;
-  /** Entries of one append. */
+  /** The maximum number of entries in one append. */
   readonly entriesMax: number;
   /**
-   * The appends in flight (etcd: `MaxInflightMsgs`). The limit is low, so that waiting entries are sent in larger
-   * batches.
+   * The maximum number of appends in flight (etcd: `MaxInflightMsgs`). The limit is low, so that waiting entries are
+   * sent in larger batches.
    */
   readonly inFlightMax: number;
 }
@@ -46,7 +46,10 @@ export type MuteReason = 'damaged' | 'rolledBack' | 'fenced' | 'suspended';
 /** The state of the link to a peer. */
 export interface LinkState {
   up: boolean;
-  /** The link is above its high-water mark. No bulk data is sent then, so that heartbeats and votes are not delayed. */
+  /**
+   * Whether the link is above its high-water mark. No bulk data is sent then, so that heartbeats and votes are not
+   * delayed.
+   */
   congested: boolean;
   /** When the oldest unanswered request was sent; null if there is none. */
   askedAt: number | null;
@@ -54,6 +57,7 @@ export interface LinkState {
   incarnation: string | null;
 }
 
+/** The write that the store is performing, with the log's last index, its `resets` and the time when it began. */
 export interface InFlightWrite {
   readonly id: number;
   readonly vote: Vote | null;
@@ -68,13 +72,18 @@ export interface RaftLog {
   baseIndex: number;
   baseTerm: number;
   entries: LogEntry[];
-  /** The last entry that was passed to the store. */
+  /** The index of the last entry that was passed to the store. Invariant: `durableTo` ≤ `savedTo` ≤ the last index. */
   savedTo: number;
-  /** The last entry that the store reported to be on disk. */
+  /**
+   * The index of the last entry that the store has synced. No entry above it is acknowledged, or counts as the leader's
+   * own copy in a quorum.
+   */
   durableTo: number;
-  /** The log was replaced by this snapshot, and the store has not been told yet. */
+  /** The snapshot that has replaced the log, until the next write passes it to the store. Otherwise null. */
   resetTo: SnapshotMeta | null;
-  /** Counts resets. A write that began before a reset proves nothing about the log after it. */
+  /**
+   * How often a snapshot has replaced the log. A write that began before a reset proves nothing about the log after it.
+   */
   resets: number;
 }
 
@@ -93,20 +102,30 @@ export interface InFlightAppend {
 /** A follower's progress, as the leader sees it. Like etcd's `tracker.Progress`. */
 export interface Progress {
   /**
+   * How the leader sends entries to this follower:
    * - `probe`: one append at a time, until the leader knows where the logs diverge.
    * - `replicate`: appends are pipelined.
    * - `snapshot`: a snapshot is being sent.
    */
   mode: 'probe' | 'replicate' | 'snapshot';
-  /** The follower's log on disk equals the leader's up to this index. */
+  /**
+   * The index up to which the follower's log on disk is known to equal the leader's. It only rises, unless the follower
+   * replies under a new incarnation, which resets it to 0.
+   */
   match: number;
-  /** The next entry to send. */
+  /**
+   * The index of the next entry to send to this follower. In `replicate` mode it advances as appends are sent, without
+   * waiting for their acknowledgement.
+   */
   next: number;
   /** The incarnation that acknowledged `match`. Only the configured incarnation counts. */
   incarnation: string;
-  /** The latest round at the time of this incarnation's first reply in this term. */
+  /**
+   * The leader's latest round when this incarnation first replied in this term. A new incarnation is readmitted as a
+   * voter only after the other voters have acknowledged a later round.
+   */
   heardRound: number;
-  /** In mode `probe`: an append is unanswered. */
+  /** Whether a probe is unanswered. While it is, no further append is sent. */
   probing: boolean;
   inFlight: InFlightAppend[];
   inFlightBytes: number;
@@ -118,7 +137,7 @@ export interface Progress {
   round: number;
   /** When the follower last replied in this term. CheckQuorum reads it. */
   answeredAt: number;
-  /** No snapshot is sent before this time, because the last transfer failed. */
+  /** The earliest time for the next snapshot transfer, as a backoff after a failed one. */
   snapshotAfter: number;
 }
 
@@ -128,7 +147,10 @@ export interface LogEnd {
   readonly lastTerm: number;
 }
 
-/** No log that is less up to date than this one is elected until `until`, which is Infinity for a committed entry. */
+/**
+ * A lower bound on the log of a new leader. Before the time `until`, this server supports no candidate whose log is
+ * less up to date. `until` is Infinity if the bound is a committed entry.
+ */
 export interface ElectionFloor extends LogEnd {
   readonly until: number;
 }
@@ -136,7 +158,7 @@ export interface ElectionFloor extends LogEnd {
 /** A summary of the stored log, for the rollback check. */
 export interface StoredLog {
   readonly term: number;
-  /** The last entry in the log or in a snapshot. */
+  /** The index of the last entry in the log or in a snapshot. */
   readonly last: number;
   /** The first index of each term, rising. Nothing is known of earlier indexes. */
   readonly terms: readonly { readonly from: number; readonly term: number }[];
@@ -168,14 +190,15 @@ export interface RaftState {
   /** Why this server last stepped down; null if it never has. */
   stepDownReason: StepDownReason | null;
 
+  /** The highest index that is known to be committed. It never decreases, and never exceeds the log's last index. */
   commit: number;
-  /** The last committed entry that `ready` returned. */
+  /** The index of the last committed entry that `ready` has returned. Invariant: `applied` ≤ `handedOut` ≤ `commit`. */
   handedOut: number;
   applied: number;
 
   /** Why this server is muted; empty if it is not. */
   mutes: Set<MuteReason>;
-  /** The rollback check has passed, so this server may vote and acknowledge. */
+  /** Whether the rollback check has passed. Until it has, this server neither votes nor acknowledges. */
   isProved: boolean;
   /**
    * The term in which the rollback check passed; Infinity until then. Acknowledgements of earlier terms are from before
@@ -187,7 +210,7 @@ export interface RaftState {
   /** The peers that have not answered the rollback check yet, and when they were last asked. */
   toAsk: Set<PeerId>;
   askedWitnessesAt: number;
-  /** Until when the rollback check waits for the last of those peers. */
+  /** The time at which the rollback check stops waiting for all peers, and the answers of a quorum suffice. */
   provingUntil: number;
   /** The latest acknowledgement of each other member, for that member's rollback check. */
   witnessed: Map<PeerId, Acknowledged>;
@@ -207,17 +230,28 @@ export interface RaftState {
   /** The election timer expires `timeoutMs` after `timerFrom`. */
   timerFrom: number;
   timeoutMs: number;
-  /** Until then the others' silence is expected, because they may still apply a long command. */
+  /**
+   * The time until which silent peers cause no election and no step-down, because they may still apply a slow command.
+   */
   graceUntil?: number;
-  /** After the leader's link closed: until when refused pre-votes are repeated, and when the next is due. */
+  /**
+   * After the link to the leader has closed, rejected pre-votes are retried until `urgentUntil`. The next retry is due
+   * at `askAt`.
+   */
   urgentUntil: number;
   askAt: number;
   votes: Map<PeerId, boolean>;
-  /** The latest pre-vote that was rejected because of a recent message from the leader. */
+  /**
+   * The best-ranked recent pre-vote that was rejected while a leader was known. It may be granted after all if the link
+   * to the leader closes.
+   */
   refused: { readonly from: PeerId; readonly message: PreVote; readonly at: number } | null;
   /** The current campaign is a leadership transfer. */
   transferCampaign: boolean;
-  /** The logs of peers, as far as this server takes them into account before it votes, also for itself. */
+  /**
+   * The lower bounds that the history guard derives from the peers' logs. A candidate, this server included, must meet
+   * them to get this server's vote.
+   */
   floors?: readonly ElectionFloor[];
 
   /**
@@ -228,17 +262,18 @@ export interface RaftState {
   acked: number;
   ackOwed: boolean;
 
-  /** Leader state. */
+  /** The progress of each other member. Empty unless this server is the leader. */
   peers: Map<PeerId, Progress>;
   /** The index of the no-op entry that began this leader's term. */
   termStart: number;
+  /** The number of the leader's latest heartbeat round in this term. `roundAt` is when it began. */
   round: number;
   roundAt: number;
   /** The commit index when the latest round began. A follower with a lower match index lags by more than one round. */
   roundCommit: number;
   /** Pending ReadIndex requests: for each round, the commit index that has to be applied. */
   reads: { round: number; index: number }[];
-  /** Reads that wait for this round, or an earlier one, are confirmed. */
+  /** The highest round whose reads are confirmed: a quorum has acknowledged it, and its commit index is applied. */
   readsThrough: number;
   transfer: { readonly to: PeerId; readonly until: number; told: boolean } | null;
 

@@ -2,8 +2,8 @@ import type { Runtime } from '@lic/interfaces';
 import type { RaftState } from '../core/state.ts';
 
 /**
- * A follower applies committed commands in batches, after this delay. Under load it needs a fifth less CPU time than
- * with 1 ms. Milliseconds.
+ * The delay after which a follower applies committed commands as a batch. Under load, this needs a fifth less CPU time
+ * than a delay of 1 ms.
  */
 export const applyAfterMs = 20;
 
@@ -23,14 +23,14 @@ export class ApplyTimer {
     this.#apply = apply;
   }
 
-  /** Does nothing if the timer is set already. */
+  /** Starts the timer, unless it is running already. */
   set(): void {
     if (this.#isSet) return;
     this.#isSet = true;
     const { term } = this.#state;
     const onDue = (): void => {
       this.#isSet = false;
-      // Clients wait for the first acknowledgements after an election.
+      // After an election the timer starts again, because clients wait for this follower's first acknowledgements.
       if (this.#state.term === term) this.#apply();
       else this.set();
     };

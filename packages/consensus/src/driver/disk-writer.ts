@@ -8,10 +8,7 @@ export const fullDiskRetryMs = 1_000;
 export interface DiskWriterEvents {
   /** The write is on disk. */
   onStored(id: number): void;
-  /**
-   * `full`: the disk accepts no writes for now, and the same write is retried. `failed`: final until the store is
-   * opened again.
-   */
+  /** Reports a failed write. With `full`, the same write is retried. `failed` is final until the store is reopened. */
   onTrouble(state: 'full' | 'failed', text: string): void;
 }
 
@@ -23,7 +20,7 @@ export class DiskWriter {
   readonly #runtime: Runtime;
   readonly #events: DiskWriterEvents;
   #stopped = false;
-  /** The write that is in flight; 0: none. */
+  /** The id of the write in flight; 0 if there is none. */
   #inFlight = 0;
 
   constructor(store: LogStore, runtime: Runtime, events: DiskWriterEvents) {
@@ -61,7 +58,7 @@ export class DiskWriter {
     );
   }
 
-  /** Ends all events. */
+  /** Stops reporting events and retrying writes. */
   stop(): void {
     this.#stopped = true;
   }

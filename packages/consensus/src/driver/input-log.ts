@@ -9,12 +9,12 @@ interface Slot {
   what: string;
   peer: string;
   term: number;
-  /** Mostly a log index, and a number of entries. */
+  /** The input's main number, which is usually a log index. `count` is usually a number of entries. */
   index: number;
   count: number;
 }
 
-/** The newest inputs of a core, for the report after a violated invariant. They become text only then. */
+/** A ring buffer of a core's latest inputs, for the report after a violated invariant. They are formatted only then. */
 export class InputLog {
   readonly #slots: Slot[] = [];
   #next = 0;

@@ -4,7 +4,7 @@ import { appendLimits } from '../core/replication.ts';
 export interface RaftOptions {
   /** A snapshot is taken after this many applied entries. Default 16 384. */
   readonly snapshotEntries?: number;
-  /** … or after this many bytes of commands. Default 64 MiB. */
+  /** A snapshot is also taken after this many bytes of commands. Default 64 MiB. */
   readonly snapshotBytes?: number;
   /**
    * The number of entries before a snapshot that stay in memory, so that a follower needs no snapshot after a short
@@ -15,11 +15,11 @@ export interface RaftOptions {
   readonly inFlightBytesMax?: number;
   /** Commands in flight; more are refused as `BUSY`. Default 65 536. */
   readonly inFlightMax?: number;
-  /** Data of one append to a follower in bytes, unless a single command is larger. Default 256 KiB. */
+  /** The maximum size of one append to a follower, unless a single command is larger. Default 256 KiB. */
   readonly appendBytesMax?: number;
-  /** Entries of one append. Default 16 384. */
+  /** The maximum number of entries in one append. Default 16 384. */
   readonly appendEntriesMax?: number;
-  /** Appends in flight to one follower. Default 8. */
+  /** The maximum number of appends in flight to one follower. Default 8. */
   readonly appendsInFlightMax?: number;
   /**
    * How long a starting server waits for the last peers to answer its rollback check before it votes

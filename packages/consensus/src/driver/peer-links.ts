@@ -29,7 +29,7 @@ export class PeerLinks {
     this.#logger = logger;
   }
 
-  /** Takes the network's links. Those that are up are reported at once. */
+  /** Subscribes to the network's links. Those that are up are reported at once. */
   start(network: PeerNetwork): void {
     network.channel(consensusChannel).onLink((link) => this.#take(link));
     network.onLost((peer) => {
@@ -55,7 +55,7 @@ export class PeerLinks {
     return this.#current.get(peer);
   }
 
-  /** Sends and reports nothing from now on. */
+  /** Stops sending messages and reporting events. */
   stop(): void {
     this.#isStopped = true;
     this.#current.clear();

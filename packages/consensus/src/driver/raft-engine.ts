@@ -59,7 +59,7 @@ export class RaftEngine<Result> implements Engine {
   #isFlushing = false;
   #isMoreToDo = false;
   #wasLeader = false;
-  /** Listeners are notified of changes after the write that has just begun. */
+  /** Whether the notification of listeners was deferred until after the write that has just begun. */
   #isReportDue = false;
   #isStopped = false;
   #leaderCommitIndex = 0;
@@ -135,7 +135,8 @@ export class RaftEngine<Result> implements Engine {
         this.#snapshotting.count(entry.data.length);
         events.onApplied(entry, result);
       },
-      // Reported at once, so that a leader becomes active before the commands that follow are applied.
+      // A no-op or configuration entry is reported at once, so that a leader becomes active before the commands that
+      // follow are applied.
       onOwnEntry: ({ index }) => this.#onApplied(index),
       onApplied: (index) => this.#onApplied(index),
       // A command that needs preparing may take long. The followers must apply it at the same time, or they would take
@@ -401,7 +402,7 @@ export class RaftEngine<Result> implements Engine {
     this.#context.logger.error('consensus violated an invariant and has stopped', { err: error, report });
     this.#troubles.set('fenced', errorMessage(error));
     this.#end();
-    // Not `queueMicrotask`, which a test with a server in its process may fake.
+    // This avoids `queueMicrotask`, which a test with an in-process server may have faked.
     void Promise.resolve().then(() => this.#events.onChange());
   }
 
@@ -427,7 +428,7 @@ export class RaftEngine<Result> implements Engine {
     // A follower may block its event loop for a write: the others only wait for its acknowledgement, which needs the
     // write anyway.
     if (ready.write !== null) this.#writer.write(ready.write, this.#core.state.role !== 'leader');
-    // Before any client is answered, so that the commit survives a `kill -9`.
+    // The commit index is stored before any client is answered, so that it survives a `kill -9`.
     this.#context.store.noteCommit?.(Math.min(this.#core.state.commit, this.#core.state.log.durableTo));
     if (ready.restore !== null) this.#applier.add(this.#restore);
     if (ready.committed.length > 0) this.#applier.add(ready.committed);
@@ -445,8 +446,9 @@ export class RaftEngine<Result> implements Engine {
   }
 
   /**
-   * An election waits for the followers' writes, and listeners are slow when there are many clients. So a follower
-   * reports changes after its synchronous write. A leader reports at once, also when it has just stepped down.
+   * Notifies listeners of changes. An election waits for the followers' writes, and listeners are slow when there are
+   * many clients. So a follower reports changes after its synchronous write. A leader reports at once, also when it has
+   * just stepped down.
    */
   #report(isWriting: boolean): void {
     const isLeader = this.#core.state.role === 'leader';
@@ -484,7 +486,10 @@ export class RaftEngine<Result> implements Engine {
     if (isCurrent && !this.#isStopped) this.#snapshotting.maybe(index);
   }
 
-  /** A leader that can't read its snapshot transfers leadership. */
+  /**
+   * Reports why the snapshot is unreadable, or that it was read (null). A leader that can't read it transfers
+   * leadership.
+   */
   #onRestoring(why: string | null): void {
     if (why === null) {
       if (this.#troubles.clear('restoring')) this.#events.onChange();

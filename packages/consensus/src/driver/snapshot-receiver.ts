@@ -27,9 +27,9 @@ interface Incoming {
   readonly from: PeerId;
   readonly meta: SnapshotMeta;
   readonly chunkQueue: ChunkQueue;
-  /** The next chunk. */
+  /** The sequence number of the next chunk to accept. */
   expected: number;
-  /** The last chunk on disk; -1: none yet. */
+  /** The sequence number of the last chunk that the store has written; -1 before the first. */
   taken: number;
   checksum: number;
   isComplete: boolean;
@@ -42,7 +42,10 @@ interface Incoming {
 export class SnapshotReceiver {
   readonly #parts: SnapshotReceiverParts;
   #incoming: Incoming | undefined;
-  /** The store is still busy. Another snapshot has to wait, since the log is reset to the newest one. */
+  /**
+   * Whether the store is still saving a snapshot. Another snapshot has to wait, since the log is reset to the newest
+   * one.
+   */
   #isSaving = false;
   #idleTimer: Timer | undefined;
 

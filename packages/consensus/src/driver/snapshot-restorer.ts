@@ -27,7 +27,7 @@ export class SnapshotRestorer<Result> {
     this.#parts = parts;
   }
 
-  /** Ends the repeated attempts. */
+  /** Stops retrying the restore. */
   stop(): void {
     this.#isStopped = true;
   }

@@ -3,7 +3,10 @@ import { errorMessage, type LogStore, type PeerId, type PeerLink, type Runtime, 
 import type { SnapshotReply } from '../core/messages.ts';
 import { encodeMessage } from '../wire/codec.ts';
 
-/** Chunks in flight to one peer. Each has at most 256 KiB, and is kept until the peer has it on disk. */
+/**
+ * The maximum number of chunks in flight to one peer. Each has at most 256 KiB, and is kept until the peer has it on
+ * disk.
+ */
 export const snapshotChunksInFlightMax = 4;
 /** The timeout of a transfer that makes no progress. */
 export const snapshotIdleMsMax = 10_000;

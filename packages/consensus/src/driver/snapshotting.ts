@@ -15,8 +15,9 @@ const growthMax = 8;
 /** A snapshot above this size is taken only once the log has grown by {@link logShare} of the last snapshot's size. */
 const largeSnapshotBytes = 1_024 * 1_024;
 /**
- * With this share, a busy server writes at most four times as much for snapshots as for its log, and replays a
- * moderately long log when it starts.
+ * The growth of the log between two large snapshots, as a fraction of the snapshot's size. With this value, a busy
+ * server writes at most four times as much for snapshots as for its log, and replays a moderately long log when it
+ * starts.
  */
 const logShare = 1 / 4;
 /** Pauses between the chunks of a snapshot, as a multiple of the work on them. Commands are handled meanwhile. */
@@ -30,7 +31,9 @@ export interface SnapshottingParts<Result> {
   readonly snapshotEntries: number;
   readonly snapshotBytes: number;
   readonly keepEntries: number;
-  /** From 0 to 1: staggers the servers' snapshots within the interval. */
+  /**
+   * This server's offset within the snapshot interval, from 0 to 1. It keeps servers from taking snapshots together.
+   */
   readonly phase: number;
   /** Describes a snapshot at `index`, where the state machine is now. */
   metaAt(index: number): SnapshotMeta;

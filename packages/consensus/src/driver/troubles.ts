@@ -2,6 +2,7 @@
 const kinds = ['fenced', 'suspended', 'history', 'stored', 'disk', 'restoring'] as const;
 
 /**
+ * Why a server does not take part:
  * - `fenced`: it can't apply the log further, or an invariant is violated. Final.
  * - `suspended`: the application has paused it.
  * - `history`: a quorum of servers has committed other entries than it has.
@@ -33,14 +34,14 @@ export class Troubles {
     return this.#texts.has(kind);
   }
 
-  /** Returns whether the problem is new. */
+  /** Records a problem, and returns whether it is new. */
   set(kind: TroubleKind, text: string): boolean {
     const isFirst = !this.#texts.has(kind);
     this.#texts.set(kind, text);
     return isFirst;
   }
 
-  /** Returns whether there was such a problem. */
+  /** Clears a problem, and returns whether it was set. */
   clear(kind: TroubleKind): boolean {
     return this.#texts.delete(kind);
   }

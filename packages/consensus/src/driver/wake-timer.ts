@@ -5,7 +5,7 @@ import type { Runtime, Timer } from '@lic/interfaces';
  * deadline. Milliseconds.
  */
 const stallMs = 50;
-/** Time for the event loop to handle them. Milliseconds. */
+/** The time that the event loop gets to handle the messages that arrived during a stall. */
 const catchUpMs = 10;
 /** The longest timer. Every runtime supports at least that. */
 const sleepMsMax = 60_000;

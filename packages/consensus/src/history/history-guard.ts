@@ -9,7 +9,7 @@ import type { ElectionFloor, Raft } from '../core/state.ts';
 import { compactedHistory, forkIndex, type History, historyOf, historyThrough, termIn } from './history.ts';
 import type { HistoryReport } from './history-report.ts';
 
-/** What the guard does to the outside. */
+/** The callbacks through which the guard acts on the links and the core. */
 export interface HistoryGuardEffects {
   send(to: PeerId, report: HistoryReport): void;
   step(input: RaftInput): void;
@@ -19,18 +19,18 @@ export interface HistoryGuardEffects {
 
 /** What is known of a peer since its link came up. */
 interface LinkedPeer {
-  /** Undefined for a server before 0.5.0, which sends none. */
+  /** The peer's latest report. Undefined until one arrives; servers before 0.5.0 send none. */
   report?: HistoryReport;
   reportedAt: number;
   /** The {@link forkIndex} of the two histories. */
   fork: number;
   /** As the leader of `term`, the peer has sent an entry that contradicts the committed entry at `index`. */
   contradiction?: { readonly term: number; readonly index: number };
-  /** Both servers have committed different entries at this index; 0 if that is not known. */
+  /** The index at which the two servers have committed different entries; 0 if no conflict is known. */
   conflictIndex: number;
 }
 
-/** How long a starting server leaves the election to a longer log, in maximum election timeouts. */
+/** How long a starting server defers to a peer with a longer log in elections, in maximum election timeouts. */
 const longerLogTimeouts = 1.5;
 /** A peer counts as `newer` if it has not been elected within this many maximum election timeouts. */
 const newerTimeouts = 3;
@@ -52,7 +52,7 @@ export class HistoryGuard {
   #resets: number;
   #hasKnownLeader = false;
 
-  /** `raft` is only read. */
+  /** The guard reads `raft`, and changes it only through `effects`. */
   constructor(
     raft: Raft,
     stored: { readonly history: History; readonly commitIndex: number },
@@ -149,7 +149,7 @@ export class HistoryGuard {
     this.#setFloors();
   }
 
-  /** The message as the core may see it; null if the core must not. */
+  /** Filters an incoming message. Returns the message to pass to the core, perhaps altered, or null to drop it. */
   admit(from: PeerId, message: Message): Message | null {
     const peer = this.#peers.get(from);
     if (peer === undefined) return message;
@@ -159,7 +159,7 @@ export class HistoryGuard {
       case 'preVote':
       case 'vote': {
         const lacksCommitted = isReportOf(peer, message.lastTerm) && peer.fork <= this.commitIndex;
-        // The core refuses an empty log, however high the terms of the real one are.
+        // The candidate's log is presented as empty, so that the core refuses it however high its real terms are.
         return lacksCommitted ? { ...message, lastIndex: 0, lastTerm: 0 } : message;
       }
       case 'append':
@@ -187,7 +187,7 @@ export class HistoryGuard {
       if (differsAt <= committed) this.#conflict(from, peer, differsAt);
       return false;
     }
-    // Raft takes entries of the same index and term for equal, so it would keep these.
+    // Raft assumes that entries with the same index and term are equal, so it would not truncate these itself.
     const index = Math.min(differsAt, this.#reusesTerm(peer, fork) ? fork : Number.POSITIVE_INFINITY);
     if (index <= lastIndex(state.log)) {
       this.#effects.step({ kind: 'truncate', index });
@@ -196,7 +196,7 @@ export class HistoryGuard {
     return true;
   }
 
-  /** Whether one term has begun in both logs after their fork. */
+  /** Whether both logs use the same term number after their fork. */
   #reusesTerm({ report }: LinkedPeer, fork: number): boolean {
     if (!Number.isFinite(fork)) return false;
     return this.#history.some(({ index, term }) => index >= fork && report?.history.some((one) => one.term === term));
@@ -227,7 +227,7 @@ export class HistoryGuard {
     if (peer.fork <= Math.min(this.commitIndex, peer.report?.commitIndex ?? 0)) this.#conflict(id, peer, peer.fork);
   }
 
-  /** From now on the link carries no message of Raft, and the core treats it as closed. */
+  /** Records a conflict with a peer. Its link then carries no Raft messages, and the core treats it as closed. */
   #conflict(id: PeerId, peer: LinkedPeer, index: number): void {
     if (peer.conflictIndex > 0) return;
     peer.conflictIndex = index;
@@ -251,8 +251,9 @@ export class HistoryGuard {
   }
 
   /**
-   * A leader needs every entry that a peer knows to be committed. After a start, the longest log is also preferred for a
-   * moment, because its last entries may have been committed without any server knowing it.
+   * Passes the election floors to the core. A leader needs every entry that a peer knows to be committed. After a
+   * start, the longest log is also preferred for a moment, because its last entries may have been committed without any
+   * server knowing it.
    */
   #setFloors(): void {
     const peers = [...this.#peers.values()].filter(({ conflictIndex }) => conflictIndex === 0);

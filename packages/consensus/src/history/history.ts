@@ -21,7 +21,7 @@ export type History = readonly TermStart[];
 
 /** A history keeps this many terms, the newest ones. */
 export const historyTermsMax = 1_024;
-/** The bytes of the id of a run. */
+/** The size of the random id that identifies a leader's process (its *run*). */
 export const leaderRunBytes = 8;
 
 /** The term of the entry at `index`; undefined if the history does not reach back to it. */

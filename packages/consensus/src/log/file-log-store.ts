@@ -42,9 +42,9 @@ const batchBytesMax = 8 * 1_024 * 1_024;
 const sealAfterMs = 50;
 
 interface Operation {
-  /** Consecutive writes share a sync. Absent: `run` does something else. */
+  /** The data to write, or undefined if the operation calls `run` instead. Consecutive writes share a sync. */
   readonly write: LogWrite | undefined;
-  /** Whether it is also allowed on a damaged store. */
+  /** Whether the operation is also allowed on a damaged store. */
   readonly despiteDamage: boolean;
   /** Earlier snapshots that this operation, and the writes after it, have to wait for. */
   readonly after: Promise<unknown> | undefined;
@@ -67,7 +67,7 @@ class FileLogStore implements LogStore {
   #damage: StoreDamage | undefined;
   #unlock: (() => Promise<void>) | undefined;
   #storeDirectory: StoreDirectory | undefined;
-  /** Undefined while the store is damaged. */
+  /** The writer of the log. Undefined while the store is closed or damaged. */
   #writer: LogWriter | undefined;
   #queue: Operation[] = [];
   #isPumping = false;
@@ -140,7 +140,7 @@ class FileLogStore implements LogStore {
         throw error;
       }
     };
-    // Begins after all earlier calls. Later writes may overtake it.
+    // The snapshot begins after all earlier calls. Later writes may overtake it.
     const turn = this.#enqueue({ after: undefined, run: () => Promise.resolve() });
     const saved = Promise.all([turn, this.#snapshots]).then(() =>
       this.#attempt(
@@ -387,7 +387,10 @@ class FileLogStore implements LogStore {
     }
   }
 
-  /** A new commit index is sealed at once, because the process may be killed right after it has answered a client. */
+  /**
+   * Seals the last batch once the log is idle. A new commit index is sealed at once, because the process may be killed
+   * right after it has answered a client.
+   */
   #sealWhenIdle(): void {
     if (this.#writer?.isUnsealed !== true) return;
     if (this.#writer.hasNewCommit && this.#failure === undefined) this.#seal();

@@ -30,13 +30,14 @@ const directoryMode = 0o700;
  */
 const inlineBytesMax = 64 * 1_024;
 /**
- * A synchronous write that took longer shows that the system makes writers wait for the disk. For a while writes go to
- * threads then, so that heartbeats continue.
+ * The duration above which a synchronous write counts as slow, because the system makes writers wait for the disk.
+ * Writes then use the thread pool for `inThreadsForMs`, so that heartbeats continue.
  */
 const slowWriteMs = 25;
 const inThreadsForMs = 10_000;
 /**
- * An idle process syncs synchronously while that usually takes less, which saves the wake-up of a thread. Milliseconds.
+ * A sync marked `inPlace` blocks the event loop while the average sync is faster than this. That saves a thread
+ * wake-up.
  */
 const blockingSyncMsMax = 5;
 /** Weight of the newest sync in the moving average. */
@@ -68,7 +69,7 @@ export function nodeFileSystem(
       try {
         for (const directory of made) await this.syncFolder(dirname(directory));
       } catch (error) {
-        // The next call syncs only the directories that it creates.
+        // The new directories are removed again, because a retry syncs only the directories that it creates.
         for (const directory of made) await call((done) => rmdir(directory, done)).catch(() => {});
         throw error;
       }
@@ -101,7 +102,7 @@ export function asBusyError(error: unknown): unknown {
   return new DiskError('EBUSY', errorMessage(error), { cause: error });
 }
 
-/** Uses a descriptor and callbacks, since each call of a `FileHandle` costs a few microseconds more. */
+/** Wraps a file descriptor. It uses callbacks, since each call of a `FileHandle` costs a few microseconds more. */
 function openFile(descriptor: number, clock?: Pick<Runtime, 'monotonic'>): OpenFile {
   let inlineFromMs = Number.NEGATIVE_INFINITY;
   let usualSyncMs = blockingSyncMsMax;
@@ -170,9 +171,9 @@ export async function writeFully(
   }
 }
 
-/** Bytes that can't be read. */
+/** The error for a read that failed at `offset`. */
 export class ReadFailure extends DiskError {
-  /** From the file's start. */
+  /** The position of the failed read, in bytes from the file's start. */
   readonly offset: number;
 
   constructor(cause: unknown, offset: number) {

@@ -17,7 +17,7 @@ import { rewriteTail } from './tail-rewrite.ts';
 /** A segment that holds part of the log. */
 export interface UsedSegment {
   readonly number: number;
-  /** The highest index of an entry in it that was not replaced later. */
+  /** The highest index among the segment's entries that were not replaced later. */
   lastIndex: number;
 }
 
@@ -33,15 +33,15 @@ export interface LogTail {
 
 export interface RecoveredLog {
   readonly vote: Vote;
-  /** The entry before the first. Its term is unknown if it was replaced and then compacted. */
+  /** The entry that precedes `entries`. Its term is unknown if it was replaced and then compacted. */
   readonly base: { readonly index: number; readonly term: number | undefined };
   readonly entries: LogEntry[];
   /** The highest index that a footer or the last seal calls committed, or 0. */
   readonly commitIndex: number;
   readonly damage: StoreDamage | undefined;
-  /** Ascending. The log continues in the last. */
+  /** The segments in use, in ascending order. The log continues in the last one. */
   readonly segments: readonly UsedSegment[];
-  /** Undefined if nothing was ever written. */
+  /** The position at which the log continues. Undefined if nothing was ever written, or if the log is damaged. */
   readonly tail: LogTail | undefined;
   /** A segment after the tail that was prepared but never used. */
   readonly preparedSegment: number | undefined;
@@ -56,9 +56,9 @@ interface Candidate {
   readonly sizeBytes: number;
   readonly header: SegmentHeader | undefined;
   readonly crc: number;
-  /** Its header is valid, but belongs to another segment. */
+  /** Whether the file has a valid header that belongs to another segment. */
   readonly isMisplaced: boolean;
-  /** Its header can't be read. */
+  /** The error, if the file's header can't be read. */
   readonly unreadable: ReadFailure | undefined;
 }
 
@@ -78,7 +78,7 @@ export async function recoverLog(
   let { tail, preparedSegment } = recovery;
   if (damage === undefined && tail !== undefined && !tail.isSealed) {
     const { segment: number, sizeBytes, offset } = tail;
-    // Not if another segment follows it: after the gap that segment would count as the whole log.
+    // The prepared segment is not used up if another follows it: after the gap, that one would count as the whole log.
     const spareSegment = recovery.obsolete.length === 0 ? preparedSegment : undefined;
     const settled = await rewriteTail(fileSystem, directory, { number, sizeBytes, offset, spareSegment });
     tail = { ...tail, sizeBytes: settled };
@@ -151,10 +151,10 @@ class Recovery {
   obsolete: number[] = [];
   /** The name of the file that is being read. */
   #reading = '';
-  /** The first invalid record in the segment that was read last. */
+  /** The offset of the first invalid record in the segment that was read last. */
   #brokenFirstOffset = segmentHeaderBytes;
 
-  /** Unreadable bytes are damage, since it is unknown whether they were synced. */
+  /** Reads the segments. Unreadable bytes count as damage, since they may have been synced. */
   async read(candidates: readonly Candidate[]): Promise<void> {
     try {
       await this.#read(candidates);
@@ -217,7 +217,7 @@ class Recovery {
     return end;
   }
 
-  /** Returns false if the entry would leave a gap, which no store writes. */
+  /** Replays a record. Returns false if its entry would leave a gap, which no store writes. */
   #apply(record: BatchRecord, used: UsedSegment): boolean {
     if (record.type === 'vote') {
       this.vote = record.vote;
@@ -297,7 +297,7 @@ class Recovery {
   }
 }
 
-/** Segments get their name only once they are complete, so one that is too short was truncated. */
+/** Whether a segment was truncated. A segment gets its name only at its full size, so a shorter file is damaged. */
 function isCutOff({ sizeBytes, header }: Candidate): boolean {
   return sizeBytes < (header?.sizeBytes ?? segmentHeaderBytes);
 }

@@ -12,7 +12,7 @@ import { rewriteTail } from './tail-rewrite.ts';
 /** The state that each write changes: where the log begins and ends, term and vote. */
 export interface LogState {
   readonly vote: Vote;
-  /** The entry before the first that is kept. */
+  /** The index of the entry that precedes the first retained entry. */
   readonly baseIndex: number;
   readonly lastIndex: number;
   readonly lastTerm: number;
@@ -36,18 +36,18 @@ interface CurrentSegment {
   /** Where the next batch goes. */
   offset: number;
   chain: number;
-  /** No batch was synced in it yet: the next one is written together with the header. */
+  /** Whether the segment has no synced batch yet. Its first batch is written together with the header. */
   isFresh: boolean;
   isSealed: boolean;
   /** A sync failed. The segment's valid part is copied into another file before the next write. */
   isInDoubt: boolean;
 }
 
-/** Name of that file until it is complete. */
+/** The temporary name of the copy that replaces a segment after a failed sync. */
 const movingName = 'log-moved.tmp';
 
 /**
- * Appends batches, each with one write and one sync. One call at a time. Throws the file system's errors, or
+ * Appends batches, each with one write and one sync. Calls must not overlap. Throws the file system's errors, or
  * `STORE_GAP`.
  */
 export class LogWriter {
@@ -99,7 +99,7 @@ export class LogWriter {
     return current !== undefined && !current.isFresh && !current.isSealed && !current.isInDoubt;
   }
 
-  /** Whether no footer or seal has been begun since the commit index rose. */
+  /** Whether the commit index has risen since the last footer or seal was encoded. */
   get hasNewCommit(): boolean {
     return this.#hasNewCommit;
   }

@@ -5,9 +5,9 @@ import { errorCode } from '@lic/interfaces';
 /** Identifies a process, so that a leftover lock can be told from a live one. */
 export interface ProcessIdentity {
   readonly pid: number;
-  /** When it started, in the system's own units, since process ids are reused. `0`: unknown. */
+  /** When the process started, in the system's own units; `0` if unknown. It tells apart processes with the same id. */
   readonly startedAt: string;
-  /** Changes with each start of the machine. `0`: unknown. */
+  /** An id that changes with each boot of the machine; `0` if unknown. */
   readonly bootId: string;
   isAlive(other: Omit<ProcessIdentity, 'isAlive'>): Promise<boolean>;
 }
@@ -16,7 +16,7 @@ export interface ProcessIdentity {
 export interface ProcessTable {
   readonly platform: string;
   readonly pid: number;
-  /** Undefined if there is no such file. Throws other errors. */
+  /** Reads a text file. Returns undefined if it does not exist, and throws all other errors. */
   readText(path: string): Promise<string | undefined>;
   /** Output of a program; undefined if it does not exist or fails. */
   run(program: string, args: readonly string[]): Promise<string | undefined>;
@@ -71,7 +71,7 @@ function digitsOf(text: string | undefined): string | undefined {
   return /^\s*(\d+)\s*$/.exec(text ?? '')?.[1];
 }
 
-/** Those programs usually take less than a second. Milliseconds. */
+/** The timeout for `ps` and PowerShell, which usually take less than a second. */
 const answerMsMax = 10_000;
 
 const processTable: ProcessTable = {

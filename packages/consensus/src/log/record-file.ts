@@ -7,10 +7,13 @@ import { storeVersion } from './store-errors.ts';
 /** The small records beside the log: the server's own metadata, and the history of the compacted entries. */
 export type RecordKind = 'owner' | 'history';
 
-/** The maximum size of such a record. */
+/** The maximum size of an owner or history record. */
 export const recordFileBytesMax = 64 * 1_024;
 
-/** `lic-own` and a line feed; then version, CRC of what follows, length, the record. */
+/**
+ * The file's first bytes: `lic-own` and a line feed. They are followed by the version, a CRC of the rest, the length
+ * and the record.
+ */
 const magic = Uint8Array.of(0x6c, 0x69, 0x63, 0x2d, 0x6f, 0x77, 0x6e, 0x0a);
 const headerBytes = 20;
 const version = 1;

@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib';
 import type { LogEntry, Vote } from '@lic/interfaces';
 
-/** The fixed part of a record. Records are aligned to 8 bytes; payloads are padded with zeros. */
+/** The size of the fixed part of a record. Records are aligned to 8 bytes; payloads are padded with zeros. */
 export const recordHeaderBytes = 32;
 /** The largest payload. A record that claims more is damaged. */
 export const payloadBytesMax = 16 * 1_024 * 1_024;
@@ -21,7 +21,7 @@ export type LogRecord = { readonly recordBytes: number; readonly crc: number } &
   | { readonly type: 'footer'; readonly batch: number; readonly commitIndex: number }
 );
 
-/** Size of a record with such a payload. */
+/** The size of a record with a payload of `payloadBytes`, including its header and padding. */
 export function recordBytes(payloadBytes: number): number {
   return recordHeaderBytes + ((payloadBytes + 7) & ~7);
 }
@@ -88,7 +88,7 @@ export class RecordEncoder {
     this.#mark(types.seal, batch, segmentNumber, commitIndex);
   }
 
-  /** Footers and seals also have a CRC of their own, so that they can be recognized after damage. */
+  /** Encodes a footer or seal. These marks also have an unchained CRC, so that they can be recognized after damage. */
   #mark(type: number, batch: number, segmentNumber: number, commitIndex: number): void {
     const start = this.#length;
     this.#fixedPart(type, 0, batch, commitIndex, 0);

@@ -10,7 +10,7 @@ import { encodeSegmentHeader, segmentHeaderBytes } from './segment-header.ts';
 /** The usable part of a damaged log. */
 export interface IntactLog {
   readonly vote: Vote;
-  /** The entry before the first. */
+  /** The entry that precedes `entries`. */
   readonly base: { readonly index: number; readonly term: number };
   readonly entries: readonly LogEntry[];
 }

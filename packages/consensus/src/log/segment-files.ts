@@ -10,8 +10,9 @@ export interface ReadySegment {
 }
 
 /**
- * Linux may cache the bytes of one write as one unit, and then walks all of that unit for each later write and sync
- * within it. With 1 MiB a sync took a sixth more CPU time, and counted as 1 MiB written.
+ * The block with which segments are zero-filled. It is small because Linux may cache the bytes of one write as one
+ * unit, and then walks all of that unit for each later write and sync within it. With 1 MiB a sync took a sixth more
+ * CPU time, and counted as 1 MiB written.
  */
 const zeros = new Uint8Array(128 * 1_024);
 const namePattern = /^log-(\d{10})\.seg$/;
@@ -104,7 +105,10 @@ export class SegmentFiles {
     if (ready !== undefined && 'file' in ready) await ready.file.close();
   }
 
-  /** A segment of another size may have been enlarged by a process that died before that was durable. */
+  /**
+   * Opens an existing prepared segment. One of another size is recreated, because the process that enlarged it may have
+   * died before the sync.
+   */
   async #reuse(): Promise<ReadySegment> {
     const file = await this.#fileSystem.open(join(this.#directory, segmentName(this.#number)), 'update');
     const sizeBytes = await file.sizeBytes().catch(() => 0);
@@ -113,7 +117,7 @@ export class SegmentFiles {
     return this.#make();
   }
 
-  /** Only a complete segment gets its name, so one that is too short later was truncated. */
+  /** Creates a zero-filled segment. It gets its name only when complete, so a short segment always means truncation. */
   async #make(): Promise<ReadySegment> {
     const temporary = join(this.#directory, preparingName);
     // A file whose sync failed is not used again.

@@ -2,10 +2,10 @@ import { crc32 } from 'node:zlib';
 import type { Vote } from '@lic/interfaces';
 import { getInteger, putInteger } from './record-format.ts';
 
-/** Records follow the header. */
+/** The size of a segment's header, and so the offset of its first record. */
 export const segmentHeaderBytes = 4_096;
 export const formatVersion = 1;
-/** Characters of a member's id: in UTF-8 it has to fit into the header. */
+/** The maximum length of the member id in a vote, which has to fit into the header in UTF-8. */
 export const votedForCharactersMax = 1_024;
 
 /** The state of the log when a segment began, so that it can be read without the segments before. */
@@ -17,19 +17,20 @@ export interface SegmentHeader {
   readonly batch: number;
   /** The CRC of that batch's footer, which chains the segments. */
   readonly chain: number;
-  /** The last entry of the previous segment. */
+  /** The index of the entry that precedes this segment. */
   readonly lastIndex: number;
-  /** 0 if unknown: that entry was replaced and then compacted. */
+  /** The term of the entry at `lastIndex`. It is 0 if unknown, because that entry was replaced and then compacted. */
   readonly lastTerm: number;
   /** All earlier segments are obsolete (`resetTo`). */
   readonly isReset: boolean;
   readonly vote: Vote;
 }
 
-/** `lic-log` and a line feed. */
+/** The first bytes of a segment: `lic-log` and a line feed. */
 const magic = Uint8Array.of(0x6c, 0x69, 0x63, 0x2d, 0x6c, 0x6f, 0x67, 0x0a);
 /**
- * Offsets. Magic, version and CRC (of the 4 096 bytes, its own field zero) keep their places in every future version.
+ * The offsets of the header's fields. Magic, version and CRC (of the 4 096 bytes, its own field zero) keep their places
+ * in every future version.
  */
 const at = {
   version: 8,

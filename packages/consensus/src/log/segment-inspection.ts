@@ -5,13 +5,16 @@ import { decodeSegmentHeader, segmentHeaderBytes } from './segment-header.ts';
 /** The complete batches of a segment file. */
 export interface SegmentInspection {
   readonly number: number;
-  /** The entry before the first; nothing before this segment counts if `isReset`. Term 0: unknown. */
+  /**
+   * The index and term (0 if unknown) of the entry that precedes the segment. With `isReset`, earlier segments are
+   * obsolete.
+   */
   readonly baseIndex: number;
   readonly baseTerm: number;
   readonly isReset: boolean;
   /** Entries as they were written. One with an earlier index replaces that entry and all after it. */
   readonly entries: readonly LogEntry[];
-  /** After the last complete batch; the number of that batch, and where it begins. */
+  /** The offset at which the last complete batch ends. `batch` is its number, and `lastBatchOffset` its start. */
   readonly offset: number;
   readonly batch: number;
   readonly lastBatchOffset: number;

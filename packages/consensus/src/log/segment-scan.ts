@@ -18,13 +18,13 @@ export type BatchRecord = Exclude<LogRecord, { readonly type: 'footer' }>;
 
 /** The end of the valid batches in a segment. */
 export interface SegmentEnd {
-  /** After the last valid batch. */
+  /** The offset at which the last valid batch ends. */
   readonly offset: number;
   /** Where the last valid batch begins; `offset` if there is none in this segment. */
   readonly lastBatchOffset: number;
   readonly batch: number;
   readonly chain: number;
-  /** The first invalid record: `offset`, or inside the batch that begins there. */
+  /** The offset of the first invalid record. It is `offset`, or lies inside the batch that begins there. */
   readonly brokenOffset: number;
 }
 
@@ -113,7 +113,7 @@ export async function scanRest(
 ): Promise<SegmentRest> {
   const { number, offset, batch } = segment;
   const sizeBytes = await file.sizeBytes();
-  // One byte more than there is, so that a short file is read in one go.
+  // The buffer is one byte longer than the rest of the file, so that a single read finds the end of a short file.
   const bytes = Buffer.alloc(Math.max(recordHeaderBytes, Math.min(windowBytes, sizeBytes - offset + 1)));
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const zeros = Buffer.alloc(bytes.byteLength);

@@ -16,12 +16,12 @@ const version = 1;
 const temporaryName = 'snapshot.tmp';
 const namePattern = /^snapshot-(\d{16})-(\d{16})\.snap$/;
 /**
- * `lic-snap`. Then version, CRC of the header with its own field zero, index, term, length of the configuration,
- * configuration.
+ * The first bytes of a snapshot file: `lic-snap`. They are followed by the version, the header's CRC (computed with
+ * that field zero), the index, the term, the configuration's length and the configuration.
  */
 const magic = Uint8Array.of(0x6c, 0x69, 0x63, 0x2d, 0x73, 0x6e, 0x61, 0x70);
 const at = { version: 8, crc: 12, index: 16, term: 24, configBytes: 32, config: 36 } as const;
-/** Length of the body in 8 bytes, SHA-256 of all before. */
+/** The size of the trailer: the body's length in 8 bytes, and the SHA-256 of everything before the hash. */
 const trailerBytes = 40;
 const configBytesMax = 1_024 * 1_024;
 

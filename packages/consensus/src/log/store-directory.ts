@@ -30,7 +30,7 @@ interface DamagedDirectory {
   readonly segmentNumbers: readonly number[];
 }
 
-/** Exists while a wipe is not finished. */
+/** The name of the marker file that exists while a wipe is unfinished. */
 const wipingName = 'wiping';
 
 /** The directory of a store: opens, wipes and salvages it, and keeps its snapshots and the owner's record. */
@@ -38,9 +38,9 @@ export class StoreDirectory {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #segmentBytes: number;
-  /** Newest first; the second is the reserve, a fallback in case the newest is damaged. */
+  /** The stored snapshots, newest first. The second is the reserve, a fallback in case the newest is damaged. */
   #snapshots: SnapshotName[] = [];
-  /** Older ones that still have to be removed. */
+  /** Older snapshots that still have to be removed. */
   #surplus: SnapshotName[] = [];
   #owner: Uint8Array | undefined;
   #history: Uint8Array | undefined;
@@ -87,7 +87,7 @@ export class StoreDirectory {
     await this.#keepSnapshots(2);
   }
 
-  /** The history changes only with a new term, so most snapshots need not write it. */
+  /** Writes the history if it has changed. It changes only with a new term, so most snapshots skip this write. */
   async #saveHistory(record: Uint8Array): Promise<void> {
     if (this.#history !== undefined && Buffer.compare(this.#history, record) === 0) return;
     this.#history = undefined;
@@ -188,7 +188,7 @@ export class StoreDirectory {
     }
 
     for (const { name } of damaged) await this.#fileSystem.remove(join(this.#directory, name));
-    // The newest first, each durably: a gap before an obsolete segment would look like damage.
+    // Segments are removed newest first, each durably: a gap before an obsolete segment would look like damage.
     for (const number of [...log.obsolete].sort((a, b) => b - a)) {
       await this.#fileSystem.remove(join(this.#directory, segmentName(number)));
       await this.#fileSystem.syncFolder(this.#directory);
@@ -262,7 +262,7 @@ function contains({ base, entries }: RecoveredLog, { index, term }: SnapshotMeta
   return entries[index - base.index - 1]?.term === term;
 }
 
-/** If snapshots are damaged or missing, the log must lead from the newest valid one to at least where they were. */
+/** Reports damage unless the log bridges the gap from the newest valid snapshot to any damaged or missing newer one. */
 function snapshotDamage(
   { base, entries }: RecoveredLog,
   newest: SnapshotMeta | undefined,

@@ -48,7 +48,7 @@ function storeBlocked(directory: string, cause: unknown): LicError {
   );
 }
 
-/** It is unknown whether the write is on disk, and the cause is temporary. */
+/** The error for a failed sync with a temporary cause. It is unknown whether the write is on disk. */
 function storeInDoubt(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',
@@ -57,7 +57,7 @@ function storeInDoubt(directory: string, cause: unknown): LicError {
   );
 }
 
-/** Final until the store is opened again. */
+/** The error for a disk failure, which is final until the store is opened again. */
 function storeFailed(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_FAILED',

@@ -6,7 +6,7 @@ import { preparingName, segmentName, writeZeros } from './segment-files.ts';
 export interface UnsyncedTail {
   readonly number: number;
   readonly sizeBytes: number;
-  /** After its last valid batch. */
+  /** The offset at which the segment's last valid batch ends. */
   readonly offset: number;
   /** An unused segment, full of zeros, that may take the copy. */
   readonly spareSegment?: number | undefined;

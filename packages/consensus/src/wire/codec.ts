@@ -14,7 +14,7 @@ const entryHeadBytes = 17;
 /** Upper bound for a text: three bytes of UTF-8 per UTF-16 unit, and its length. */
 const textSize = (text: string) => 2 + 3 * text.length;
 
-// The second byte, from 1. Numbers are never reused.
+// The message types. A frame's second byte is the position in this list, from 1. Numbers are never reused.
 const types = [
   'preVote',
   'vote',

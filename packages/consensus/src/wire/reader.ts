@@ -70,7 +70,7 @@ export class Reader {
     return value;
   }
 
-  /** A view of the frame, not a copy. */
+  /** Reads a byte string, and returns it as a view of the frame, not a copy. */
   bytes(): Uint8Array {
     const count = this.count();
     if (this.#at + count > this.#frame.length) this.fail('the frame ends early');

@@ -18,16 +18,21 @@ const nameCharsMax = 128;
 const name = z.string().min(1).max(nameCharsMax);
 
 /**
- * Proves to a client that it has borrowed seats, without a connection to any server. The leader at that time signed it
- * with its identity key, which a license of the vendor names.
+ * A borrow token proves to a client that it has borrowed seats, without a connection to any server. The leader that
+ * granted the borrow signs the token with its identity key, which the vendor's license names.
  */
 const borrowTokenSchema = z.strictObject({
+  /** The version of the token format. */
   licBorrow: z.literal(1),
   /** The id of the borrow. Anybody who has the token, and so the id, may return the borrow. */
   borrow: z.string().regex(/^[A-Za-z0-9_-]{22}$/, 'expected 22 characters of base64url'),
+  /** The name of the borrowed feature. */
   feature: name,
+  /** The licensed version of the borrowed seats. */
   version: name,
+  /** The number of borrowed seats. */
   count: z.int().min(1).max(licenseLimits.countMax),
+  /** The user who borrowed the seats. */
   user: name,
   /** The client's host. The token is not valid on any other host. */
   host: name,
@@ -35,6 +40,7 @@ const borrowTokenSchema = z.strictObject({
   sinceMs: z.int().min(0),
   /** The expiry of the borrow in license time, UTC milliseconds. */
   untilMs: z.int().min(0),
+  /** The vendor's data for the product, from the license. */
   vendorData: z.string().max(licenseLimits.vendorDataCharsMax).optional(),
   /** The triad instance that granted the borrow. */
   instance: name,
@@ -42,11 +48,11 @@ const borrowTokenSchema = z.strictObject({
   licenses: z.array(z.string().max(licenseLimits.textBytesMax)).min(1).max(licensesMax),
   /** The public identity key of the server that signed the token. */
   server: z.string().max(nameCharsMax),
-  /** In base64url, over the canonical form (RFC 8785) of all other fields. */
+  /** The server's signature in base64url, over the canonical form (RFC 8785) of all other fields. */
   signature: z.string().max(nameCharsMax),
 });
 
-/** The content of a borrow token. */
+/** The content of a borrow token: a server's signed proof that a host may use seats offline until a fixed time. */
 export type BorrowToken = z.infer<typeof borrowTokenSchema>;
 /** The fields of a borrow token that a server supplies. {@link signBorrowToken} adds the others. */
 export type BorrowTokenFields = Omit<BorrowToken, 'licBorrow' | 'signature'>;
@@ -75,7 +81,7 @@ export const signBorrowToken = async (
  * server signed the token, and the token is for this host. It does not check whether the borrow has expired: compare
  * `untilMs` with {@link borrowTimeMs}.
  *
- * @param vendorPublicKey The vendor's key, or several. From the product, never from the token.
+ * @param vendorPublicKey The vendor's key, or several. The keys must come from the product, never from the token.
  * @param host The host that the token must be for, in any case and domain. Absent if the token is only presented or
  * returned.
  * @param inForce License texts of the triad that the token is presented to. They were verified when they were loaded,

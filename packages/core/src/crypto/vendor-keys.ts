@@ -1,8 +1,8 @@
 import { invalidPublicKey, publicKeyFromPem, publicKeyToDer } from './public-key.ts';
 
 /**
- * The vendor's public keys: a text or several, as `vendor.pub` has them (`ed25519:…`, `rsa:…`, or a PEM). White space
- * around a key is ignored, and a text may have several keys, one after the other.
+ * The vendor's public keys, as one string or a list of strings in the format of `vendor.pub`: `ed25519:…`, `rsa:…`, or
+ * PEM. White space around a key is ignored, and one string may contain several keys.
  */
 export type VendorKeys = string | readonly string[];
 

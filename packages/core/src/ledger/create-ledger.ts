@@ -87,7 +87,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
-  // Decoded in `prepare` and applied next: no command is parsed twice.
+  // The command that `prepare` has decoded. `apply` reuses it, so that no command is parsed twice.
   let prepared: { readonly bytes: Uint8Array; readonly command: LedgerCommand | LicError } | undefined;
   let snapshots: readonly PendingSnapshot[] = [];
   const snapshot = (): PendingSnapshot => {
@@ -126,7 +126,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
     snapshotFor(versionMax) {
       const { version, license } = state;
       const fits = versionMax >= firstBackupVersion && license !== null && !limitsReturns(license);
-      // What differs between snapshots of these ledger versions is decided synchronously.
+      // The parts of a snapshot that depend on the ledger version are captured synchronously, within `take`.
       const take = () => ({ hash: state.hash(), chunks: snapshot() });
       return fits && versionMax < version ? inEarlierForm(state, versionMax, take) : take();
     },
@@ -301,7 +301,10 @@ function viewPools(state: LedgerState): IterableIterator<PoolView> {
   );
 }
 
-/** Names the pool if features share pools, since seats of another pool may be kept for a checkout further ahead. */
+/**
+ * Builds the view of an assignable entry. The view names the pool if features share pools, since seats of another pool
+ * may be kept for a checkout further ahead.
+ */
 function viewAssignable({ entry, pool }: Assignable): AssignableView {
   const isOneOfSeveral = entry.feature.sources.some(({ covered }) => covered !== undefined);
   return isOneOfSeveral ? { ...viewQueuedCheckout(entry), pool: pool.serial } : viewQueuedCheckout(entry);

@@ -88,7 +88,7 @@ export interface Ledger extends StateMachine<LedgerResult> {
   assignable(isBound: (session: string) => boolean): readonly AssignableView[];
   /** Iterates lazily over a feature's queue from its head. Includes entries for features that share pools with it. */
   queue(feature: string): IterableIterator<QueueView>;
-  /** The name of that queue: the same for all features that share pools, under the license in force. */
+  /** The name of a feature's queue. All features that share pools under the license in force have the same queue. */
   queueNameOf(feature: string): string;
   /**
    * The first entry of each queue. A new leader waits at most one second for the clients of these entries to resume.
@@ -161,7 +161,7 @@ export interface LedgerSummary {
   readonly licenseTimeMs: number;
   readonly licenseHash: string | null;
   readonly settings: LedgerSettings | null;
-  /** False until checkouts are open (guarantee M1 Forming and M5 Recovery). */
+  /** Whether checkouts are open (guarantee M1 Forming and M5 Recovery). */
   readonly isOpen: boolean;
   /**
    * Nothing new is granted, because another instance of the license grants (guarantee M9 One

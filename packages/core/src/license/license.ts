@@ -9,7 +9,7 @@ export const licenseLimits = {
    * command of the log contains the text, and must not exceed `commandBytesMax` of `@lic/interfaces`.
    */
   textBytesMax: 1_250_000,
-  /** Nesting of objects and arrays. */
+  /** The maximum nesting depth of objects and arrays. */
   depthMax: 16,
   serversMax: 9,
   featuresMax: 10_000,
@@ -20,7 +20,7 @@ export const licenseLimits = {
   versionPartsMax: 8,
   countMax: 1_000_000,
   /**
-   * The ledger raises shorter leases to this unless every server runs with `allowShortLeases`
+   * The shortest lease. The ledger raises shorter leases to this unless every server runs with `allowShortLeases`
    * (guarantee L1 Lease).
    */
   leaseSecondsMin: 10,
@@ -52,7 +52,7 @@ const text = z
   .regex(/^[^\s\p{Cc}\p{Cs}]+(?: [^\s\p{Cc}\p{Cs}]+)*$/u)
   .describe(`text of 1 to ${licenseLimits.textCharsMax} characters, words separated by single spaces`);
 
-/** Like `text`, but longer. */
+/** Free text like `text`, with a higher limit on its length. */
 const vendorData = z
   .string()
   .max(licenseLimits.vendorDataCharsMax)
@@ -67,7 +67,7 @@ const name = z
     `1 to ${licenseLimits.nameCharsMax} letters, digits, dots, hyphens or underscores, beginning with a letter or digit`,
   );
 
-/** 1 to 8 numbers of up to 9 digits, so that each number and the difference of any two are exact. */
+/** Matches a version: 1 to 8 numbers of up to 9 digits, so that each number and the difference of any two are exact. */
 export const versionPattern = /^\d{1,9}(?:\.\d{1,9}){0,7}$/;
 
 /** Numbers separated by dots: `12`, `12.0`, `2026.1.3`. Compared by `compareVersions`. */
@@ -82,7 +82,8 @@ const address = z
   .refine(isAddress)
   .describe('scheme://host:port, for example "tls://lic1.example.com:7411"');
 
-// The last character has 2 unused bits. They must be 0, or else the same key could be written in several ways.
+// A server's public identity key. Its last character has 2 unused bits. They must be 0, or else the same key could be
+// written in several ways.
 const identityKey = z
   .string()
   .regex(/^ed25519:[A-Za-z0-9_-]{42}[AEIMQUYcgkosw048]$/)
@@ -100,10 +101,15 @@ const dateOrInstant = (meaning: string) =>
 export const releaseSchema = dateOrInstant('from its beginning');
 
 export const licenseServerSchema = z.strictObject({
+  /** The server's rank, where 1 is the primary. Ranks are unique and consecutive. */
   rank: z.int().min(1).max(licenseLimits.serversMax).describe(`1 (the primary) to ${licenseLimits.serversMax}`),
+  /** A unique name that people use for the server. */
   name,
+  /** The default address for clients, as `scheme://host:port`. */
   address,
+  /** The server's public identity key. Only a server that has the private key can serve the license. */
   key: identityKey,
+  /** The id of the machine to which the server is also bound, as `lic identity` prints it. */
   hostId: text.optional(),
 });
 
@@ -128,8 +134,11 @@ const seatsOfEach = z
   .describe(`a whole number, from 1 to ${licenseLimits.countMax}`);
 
 export const licenseFeatureSchema = z.strictObject({
+  /** The name by which a product requests the feature. */
   name,
+  /** The newest version that the seats are valid for. */
   version: versionSchema,
+  /** The number of seats that may be in use at one time, or the number of units of a metered feature. */
   count: z
     .union([z.int().min(1).max(licenseLimits.countMax), z.literal('uncounted')])
     .describe(`a whole number from 1 to ${licenseLimits.countMax}, or "uncounted"`),
@@ -148,16 +157,16 @@ export const licenseFeatureSchema = z.strictObject({
    * It is for people and tools that look for the feature in the file.
    */
   partOf: name.optional(),
-  /** Makes the seats of the feature tokens. A seat of each feature listed takes the given number of them. */
+  /** Makes the feature a pool of tokens. One seat of each listed feature costs the given number of tokens. */
   tokens: listOf(z.strictObject({ ...covered, tokens: seatsOfEach }), 'name, version and tokens').optional(),
   /**
    * Makes `count` a number of units that are used up, for each period (UTC) or once. Absent: `count` is a number of
    * seats.
    */
   metered: z.enum(counterPeriods).describe('"day", "month", "year" or "once"').optional(),
-  /** A date (from 00:00 UTC) or an instant. */
+  /** When the feature becomes valid: a date (from 00:00 UTC) or an instant. If absent, it is valid at once. */
   startsAt: dateOrInstant('from its beginning').optional(),
-  /** A date (to the end of that day, UTC) or an instant. Absent: permanent. */
+  /** When the feature expires: a date (at the end of that day, UTC) or an instant. If absent, it is permanent. */
   expiresAt: dateOrInstant('to the end of that day').optional(),
   /**
    * The feature expires this many days after the first use of a license without servers, or at `expiresAt` if that is
@@ -176,14 +185,17 @@ export const licenseFeatureSchema = z.strictObject({
     .max(licenseLimits.graceDaysMax)
     .describe(`a whole number of days, from 1 to ${licenseLimits.graceDaysMax}`)
     .optional(),
-  /** Seats that may be taken above `count`. Grants and reports mention it. */
+  /** The number of seats that may be taken above `count`. Grants and reports show their use. */
   overdraft: z
     .int()
     .min(1)
     .max(licenseLimits.countMax)
     .describe(`a whole number of seats, from 1 to ${licenseLimits.countMax}`)
     .optional(),
-  /** Checkouts that agree in all of these share one seat. Absent: each checkout has its own. */
+  /**
+   * The attributes by which seats are shared: checkouts that agree in all of them use one seat. If absent, each
+   * checkout takes its own seat.
+   */
   sharedBy: z
     .array(z.enum(['user', 'host', 'display', 'key']).describe('"user", "host", "display" or "key"'))
     .min(1)
@@ -203,11 +215,13 @@ export const licenseFeatureSchema = z.strictObject({
    */
   named: z
     .strictObject({
+      /** How many seats may be reassigned in each period. */
       changesMax: z
         .int()
         .min(0)
         .max(licenseLimits.countMax)
         .describe(`a whole number, from 0 to ${licenseLimits.countMax}`),
+      /** The calendar period (UTC) of `changesMax`. */
       per: periodSchema,
     })
     .describe('an object with changesMax and per')
@@ -219,23 +233,29 @@ export const licenseFeatureSchema = z.strictObject({
   /** Limits for borrowed seats, which can be used without a server until the borrow expires. Absent: no borrowing. */
   borrow: z
     .strictObject({
+      /** The longest duration of a borrow. */
       longestSeconds: z
         .int()
         .min(1)
         .max(licenseLimits.borrowSecondsMax)
         .describe(`a whole number of seconds, from 1 to ${licenseLimits.borrowSecondsMax}`),
+      /** The most seats that may be borrowed at one time. */
       countMax: z
         .int()
         .min(1)
         .max(licenseLimits.countMax)
         .describe(`a whole number of seats, from 1 to ${licenseLimits.countMax}`),
-      /** Seats that may be returned before their borrow expires, in each `returnsPer`. 0: none. Absent: any number. */
+      /**
+       * How many seats may be returned before their borrow expires, in each period `returnsPer`. 0 forbids early
+       * returns. If absent, there is no limit.
+       */
       returnsMax: z
         .int()
         .min(0)
         .max(licenseLimits.countMax)
         .describe(`a whole number of seats, from 0 to ${licenseLimits.countMax}`)
         .optional(),
+      /** The calendar period (UTC) of `returnsMax`. */
       returnsPer: periodSchema.optional(),
     })
     .describe('an object with longestSeconds and countMax')
@@ -245,25 +265,31 @@ export const licenseFeatureSchema = z.strictObject({
    * instant.
    */
   supportedUntil: dateOrInstant('releases to the end of that day').optional(),
-  /** Lease in seconds. Absent: the server's default. */
+  /** How long a client may use a seat without reaching a server. If absent, the servers' default lease applies. */
   leaseSeconds: z
     .number()
     .positive()
     .max(licenseLimits.leaseSecondsMax)
     .describe(`seconds, from ${licenseLimits.leaseSecondsMin} to ${licenseLimits.leaseSecondsMax}`)
     .optional(),
+  /**
+   * When the seat of a client that left without a checkin becomes free: after its `lease` (the default), or also at a
+   * clean `disconnect`.
+   */
   reclaim: z.enum(['lease', 'disconnect']).describe('"lease" or "disconnect"').optional(),
   /** Data for the product, sent with each grant. The servers do not interpret it. */
   vendorData: vendorData.optional(),
 });
 
 export const signatureSchema = z.strictObject({
+  /** The signature algorithm. */
   alg: z.enum(['Ed25519', 'RSA-PSS']).describe('"Ed25519" or "RSA-PSS"'),
-  /** First 16 hex digits of SHA-256 over the public key's text. */
+  /** The id of the signing key: the first 16 hex digits of SHA-256 over the public key's text. */
   keyId: z
     .string()
     .regex(/^[0-9a-f]{16}$/)
     .describe('16 lower-case hexadecimal digits'),
+  /** The signature in base64url, without padding. */
   value: z
     .string()
     .max(licenseLimits.signatureCharsMax)
@@ -272,22 +298,28 @@ export const signatureSchema = z.strictObject({
 });
 
 const termsShape = {
+  /** The name of the vendor that signs the license. */
   vendor: name,
+  /** The customer that may use the license. */
   licensee: text,
-  /** Ids of licenses that this one replaces. They have no effect while both are loaded. */
+  /** The ids of the licenses that this license replaces. They are ignored while they are loaded together with it. */
   supersedes: z
     .array(text)
     .min(1)
     .max(licenseLimits.supersedesMax)
     .describe(`a list of 1 to ${licenseLimits.supersedesMax} ids of licenses`)
     .optional(),
-  /** Empty: products open the license themselves, as a trial or single seat. */
+  /**
+   * The servers that may serve the license. The list is empty for a trial or a single seat, which the product opens
+   * itself.
+   */
   servers: z
     .array(licenseServerSchema)
     .max(licenseLimits.serversMax)
     .describe(`1 to ${licenseLimits.serversMax} servers, or [] for a license without servers`),
   /** Binds a license without servers to a machine. */
   hostId: text.optional(),
+  /** The licensed features. */
   features: z
     .array(licenseFeatureSchema)
     .min(1)
@@ -300,18 +332,24 @@ export const termsSchema = z.strictObject(termsShape);
 
 /** A signed license. `signLicense` writes the keys of a file in the order of this schema. */
 export const licenseSchema = z.strictObject({
+  /** The version of the file format. */
   lic: z.literal(1).describe('1, the version of the file format'),
+  /** The name of the license, which is unique at its vendor. */
   id: text,
+  /** When the license was signed, as an instant in UTC. */
   issuedAt: instant.describe('an instant in UTC, "2026-11-24T00:00:00Z"'),
   ...termsShape,
+  /** The vendor's signature over the license. */
   signature: signatureSchema,
 });
 
 /** A signed license, as in its file. */
 export type License = z.infer<typeof licenseSchema>;
-/** A license not yet signed. */
+/** The terms of a license: the part that a vendor writes, without the id, the time of issue and the signature. */
 export type Terms = z.infer<typeof termsSchema>;
+/** A server that a license names. */
 export type LicenseServer = z.infer<typeof licenseServerSchema>;
+/** One entry of a license's `features`: a version of a feature, with its count and its terms. */
 export type LicenseFeature = z.infer<typeof licenseFeatureSchema>;
 
 function isAddress(value: string): boolean {

@@ -10,11 +10,11 @@ import { checkLicense, type Pause, parseTerms, readLicense } from './parse-licen
 
 /** A license before its signature. */
 export interface UnsignedLicense {
-  /** As {@link parseTerms} takes them. */
+  /** The terms to sign, in the form that {@link parseTerms} accepts. */
   readonly terms: Terms;
   /** A name for this license, unique at this vendor. */
   readonly id: string;
-  /** An instant in UTC: `2026-11-24T00:00:00Z`. */
+  /** The time of issue, as an instant in UTC: `2026-11-24T00:00:00Z`. */
   readonly issuedAt: string;
 }
 
@@ -22,14 +22,15 @@ export interface UnsignedLicense {
 export interface SignLicenseOptions extends UnsignedLicense {
   /** The vendor's key: PKCS#8 PEM. */
   readonly privateKeyPem: string;
-  /** Default: the scheme of the key. */
+  /** The signature scheme. Default: the scheme of the key. */
   readonly scheme?: SignatureScheme;
 }
 
 /** Signs with a private key that is kept elsewhere, such as in a hardware security module. */
 export interface LicenseSigner {
-  /** The text of its public key, which decides the algorithm. */
+  /** The text of the signer's public key, which determines the signature algorithm. */
   readonly publicKey: string;
+  /** Returns the signature of `message`, made with the private key that belongs to `publicKey`. */
   sign(message: Uint8Array): Promise<Uint8Array>;
 }
 
@@ -55,8 +56,8 @@ export const signLicense = async (options: SignLicenseOptions): Promise<string> 
 };
 
 /**
- * As {@link signLicense}. Throws `LICENSE_SIGNATURE` if the signer's signature is invalid, and passes on the signer's
- * errors.
+ * Signs terms like {@link signLicense}, but with an external signer. Throws `LICENSE_SIGNATURE` if the signer's
+ * signature is invalid, and passes on the signer's errors.
  */
 export const signLicenseWith = async (signer: LicenseSigner, license: UnsignedLicense): Promise<string> => {
   const { publicKey } = signer;
@@ -88,8 +89,8 @@ export const signLicenseWith = async (signer: LicenseSigner, license: UnsignedLi
  * Checks a license and its signature.
  *
  * @param license The file's text or bytes, or the license.
- * @param vendorKeys The vendor's key as text (`ed25519:…`, `rsa:…`), or several of which one must have signed. From the
- * product, never from the file.
+ * @param vendorKeys The vendor's key as text (`ed25519:…`, `rsa:…`), or several of which one must have signed. The keys
+ * must come from the product, never from the file.
  * @param scheme Default: the scheme of the key.
  * @param pause Awaited between the synchronous parts of the work, to yield to the event loop. Default: no pauses.
  * @throws `LICENSE_INVALID` as `parseLicense` does; `LICENSE_SIGNATURE` if another key signed, or the license was

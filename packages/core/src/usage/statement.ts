@@ -8,7 +8,7 @@ import { licenseFilesMax } from '../license/verify-license-set.ts';
 export const statementLimits = {
   /** Size of the file in UTF-8. Two indented rows for each feature of the largest license fit. */
   bytesMax: 8_388_608,
-  /** Rows of each list. A change of license may replace all features within a month. */
+  /** The maximum number of rows in each list. A change of license may replace all features within a month. */
   rowsMax: 20_000,
 } as const;
 
@@ -43,30 +43,47 @@ export function statementSchema() {
   const rows = <Shape extends z.ZodRawShape>(shape: Shape) =>
     z.array(z.strictObject(shape)).max(statementLimits.rowsMax);
   return z.strictObject({
+    /** The version of the file format. */
     licStatement: z.literal(1, 'expected 1, as in a file that "lic statement" has written'),
+    /** The month in UTC, such as `2026-11`. */
     month: z.string().regex(monthPattern, 'expected a month such as 2026-11'),
+    /** The start of the time that the figures cover. It lies within the month if the usage record begins there. */
     from: instant,
+    /** The end of the time that the figures cover. */
     to: instant,
+    /** The reasons why the figures may be too low. The list is usually empty. */
     incomplete: z.array(z.enum(['MONTH_NOT_OVER', 'RECORDS_DELETED', 'RECORDS_DAMAGED'])).max(3),
+    /** The peak and the seat hours of each feature and version, and their parts above the licensed count. */
     seats: rows({ ...pool, peak: count, seatHours: hours, overdraftPeak: count, overdraftHours: hours }),
+    /** The used units of each metered feature and version, and their part above the licensed count. */
     units: rows({ ...pool, used: z.int(), overdraft: z.int() }),
+    /** The number of recoveries and restores in the month. */
     recoveries: count,
+    /** All recoveries in the usage record, of any month. Use between `lastUseAt` and `at` may be lost. */
     recoveryLog: rows({ at: instant, lastUseAt: instant.nullable() }),
+    /** How often each kind of incident was recorded in the month. */
     incidents: rows({
       code: z.string().regex(/^[A-Z][A-Z0-9_]{0,63}$/, 'expected a code of up to 64 capitals, digits or underscores'),
       times: count,
     }),
+    /** Each set of licenses that was in force in the month. */
     licenses: rows({ hash, ids: z.array(licenseId).min(1).max(licenseFilesMax) }).min(1),
+    /** The number and hash of the last usage record before the month. */
     after: position,
+    /** The number and hash of the last usage record of the month. */
     head: position,
+    /** The triad's instance at `signedAt`. A recovery or restore begins a new instance. */
     instance: z.string().regex(/^[\w-]{1,64}$/, 'expected 1 to 64 letters, digits, hyphens or underscores'),
+    /** When the statement was signed. */
     signedAt: instant,
+    /** The public identity key of the server that signed. */
     key: licenseServerSchema.shape.key,
+    /** The server's Ed25519 signature in base64url, which covers all other fields. */
     signature: z.string().regex(/^[\w-]{86}$/, 'expected 86 characters of base64url'),
   });
 }
 
-/** A month's totals without names, signed by a server. */
+/** A usage statement: one month's totals without names of users or hosts, signed by a server. */
 export type Statement = z.infer<ReturnType<typeof statementSchema>>;
 
 /** The bytes that a statement's signature covers: `lic statement`, a line feed, and the other fields in RFC 8785. */

@@ -1,4 +1,4 @@
-/** A date in ISO 8601, or why a text is none. */
+/** A parsed date in ISO 8601, or the reason why the text is not a date. */
 export type DateReading =
   | { readonly iso: string; readonly problem?: undefined }
   | { readonly iso?: undefined; readonly problem: string };

@@ -1,4 +1,4 @@
-/** Why a number has two readings, if it has: `12.500` is 12500 in much of the world, and 12.5 in the rest. */
+/** Explains why a number is ambiguous, if it is: `12.500` is 12500 in much of the world, and 12.5 in the rest. */
 export function doubtAboutNumber(text: string): string | undefined {
   const [written, whole, rest] = /^([+-]?[1-9]\d{0,2})[.,](\d{3})$/.exec(text.trim()) ?? [];
   if (rest === undefined) return undefined;

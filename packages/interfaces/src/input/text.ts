@@ -72,7 +72,7 @@ function wideLabel(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   return odd > even ? 'utf-16le' : 'utf-16be';
 }
 
-/** Undefined if the bytes are invalid, or have characters that no text has. */
+/** Decodes the bytes. Returns undefined if they are invalid in this encoding, or contain a NUL character. */
 function decoded(bytes: Uint8Array, label: string): string | undefined {
   try {
     const text = new TextDecoder(label, { fatal: true }).decode(bytes);

@@ -86,7 +86,10 @@ export function senderBy(state: LedgerState, key: string): Administrator | undef
   return serverBy(state, key) ?? administratorBy(state, key);
 }
 
-/** A server's identity key stands for the holder of its `admin.token`, which that server has checked. */
+/**
+ * The administrator that a server's identity key stands for: the holder of its `admin.token`, which that server has
+ * checked.
+ */
 function serverBy({ license }: LedgerState, key: string): Administrator | undefined {
   const server = license?.servers.find((one) => one.key === key);
   return server && { name: `admin.token of ${server.name}`, key, role: 'admin' };

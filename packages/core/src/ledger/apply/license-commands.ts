@@ -104,7 +104,8 @@ function mayExchange({ version }: LedgerState, changes: ServerChanges): boolean 
   return version < recoverVersion ? changes.added.length + changes.removed.length === 0 : isOneServerAtMost(changes);
 }
 
-// `prepare` has verified the text. This check ensures that `apply` never throws, whatever the log holds.
+// Parses and combines the license texts. `prepare` has verified them, but errors are still returned as values, so that
+// `apply` never throws, whatever the log holds.
 function readLicenses(
   state: LedgerState,
   texts: Pick<InstallCommand, 'license' | 'others'>,

@@ -73,7 +73,7 @@ function refusalOf({ directory }: LedgerState, name: string, changes: Changes): 
     : undefined;
 }
 
-/** For the usage record, a disabled account is no member. */
+/** The event that lists who has joined and left a group. A disabled account does not count as a member. */
 function eventOf(group: string, members: ReadonlyMap<string, DirectoryMember>, changes: Changes) {
   const isActive = (member: DirectoryMember | undefined) => member !== undefined && member.isDisabled !== true;
   const event = { kind: 'members' as const, group, joined: [] as string[], left: [] as string[] };
@@ -94,7 +94,7 @@ export function recounting(state: LedgerState, isConcerned: (user: string) => bo
   for (const one of taken) countGrant(state, one);
   for (const entry of queued) countQueued(state, entry);
   if (queued.length === 0) return;
-  // Also sorts the queues by priority.
+  // `fitPools` also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
 }

@@ -35,7 +35,7 @@ export function applyName(state: LedgerState, command: NameCommand): LedgerReply
   const { free, user } = command;
   const hasSeat = user !== undefined && seatOf(pool, user) !== undefined;
   const given = free === undefined || free === user ? undefined : seatOf(pool, free);
-  // A repeat of a command that was carried out.
+  // If the new user already has a seat, the command is a repeat, and is not rejected.
   if (free !== undefined && given === undefined && !hasSeat)
     return rejected('NOT_NAMED', `${free} has no seat of ${nameOf(pool)}. "lic name" lists the named users.`);
   const borrow = given && borrowOf(pool, given.user);

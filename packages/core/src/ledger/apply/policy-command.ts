@@ -34,7 +34,7 @@ export function applyPolicy(state: LedgerState, { text, document }: PolicyComman
   for (const grant of countedGrants(state)) countGrant(state, grant);
   if (state.policy !== undefined) for (const borrow of state.borrows.walk()) countGrant(state, seatsOf(borrow));
   for (const { checkouts: entries } of state.queued) for (const entry of entries) countQueued(state, entry);
-  // Also sorts the queues by priority.
+  // `fitPools` also sorts the queues by priority.
   fitPools(state, state.license!, state.settings!);
   sweep(state, ledgerLimits.endsPerCommandMax);
   state.events.push({ kind: 'policyChanged' });

@@ -138,7 +138,7 @@ function projectOf(holder: { readonly project: string } | undefined, { version }
   return holder?.project && version >= recordedProjectsVersion ? { project: holder.project } : undefined;
 }
 
-// Written field by field, because an object spread is much slower.
+// The fields that all usage records about seats share. They are written one by one, because a spread is much slower.
 function seatsOf<Kind extends string>(
   kind: Kind,
   view: GrantView,

@@ -64,7 +64,7 @@ export function needsSignIns(command: LedgerCommand): boolean {
   return command.kind === 'signIn' || command.kind === 'signOut';
 }
 
-/** Readers check the expiry themselves, so this only has to keep the state small. */
+/** Deletes expired sign-ins and tokens to keep the state small. Readers check the expiry themselves. */
 function forgetExpired({ signIns, usedTokens, timeMs }: LedgerState): void {
   for (const { key, untilMs } of signIns.values()) if (untilMs <= timeMs) signIns.delete(key);
   for (const [token, untilMs] of usedTokens) if (untilMs <= timeMs) usedTokens.delete(token);

@@ -25,14 +25,14 @@ export function applyEnableCheckouts(state: LedgerState): LedgerReply {
   return ok;
 }
 
-/** Clients may still hold grants of the lost servers, so checkouts close for one longest hold. */
+/** Applies a recovery. Clients may still hold grants of the lost servers, so checkouts close for one longest hold. */
 export function applyRecover(state: LedgerState): LedgerReply {
   if (state.version < recoverVersion)
     return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
   state.isOpen = false;
   state.isYielding = false;
   state.recoveredAtMs = state.timeMs;
-  // The log may lack their sign-outs.
+  // All sign-ins end, because the recovered log may lack their sign-outs.
   if (state.version >= lostEntriesVersion) state.signIns.clear();
   state.events.push({ kind: 'recovered' });
   return ok;

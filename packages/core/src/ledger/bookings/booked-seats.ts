@@ -10,7 +10,7 @@ import { activeBookings } from './booking-keys.ts';
 // A booking is a grant whose `count` is the booked seats that no checkout uses. Seats move between it and ordinary
 // grants, so each seat is always in exactly one record.
 
-/** Adds seats to a booking, or removes them, in all counts that include it. Reports nothing. */
+/** Adds seats to a booking, or removes them, in all counts that include it. Emits no event. */
 export function resizeBooking(state: LedgerState, booking: Grant, by: number): void {
   state.touch(booking);
   uncountGrant(state, booking);
@@ -20,7 +20,7 @@ export function resizeBooking(state: LedgerState, booking: Grant, by: number): v
   countGrant(state, booking);
 }
 
-/** Changes the unused seats of a booking, and reports that. */
+/** Changes the unused seats of a booking, and emits a `booked` event. */
 export function changeBooking(state: LedgerState, booking: Grant, by: number): void {
   if (by === 0) return;
   resizeBooking(state, booking, by);

@@ -5,7 +5,8 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { compareQueued, type Pool, type QueuedCheckout } from '../state/records.ts';
 
-// A booking of several features waits as one queue entry for each feature, its *parts*. They are served together.
+// Whether the entry belongs to a booking of several features. Such a booking waits as one queue entry for each feature,
+// its *parts*, which are served together.
 
 export function isJoint({ books }: QueuedCheckout): boolean {
   return books.length > 1;
@@ -20,7 +21,10 @@ export function partsOf(entry: QueuedCheckout): readonly QueuedCheckout[] {
   });
 }
 
-/** Whether checkouts wait for the pool that no new request may pass. Parts keep only their own seats. */
+/**
+ * Whether the pool has queued checkouts that a new request must not overtake. Parts of a booking of several features do
+ * not count, because they keep only their own seats.
+ */
 export function isAwaited({ waiting, jointWaiting }: Pool): boolean {
   return waiting > jointWaiting.size;
 }

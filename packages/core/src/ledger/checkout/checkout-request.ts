@@ -13,6 +13,7 @@ import { takeGrant } from './grants.ts';
 import { decideAll, itemsOf, singlesOf } from './multi-feature-checkout.ts';
 import { dropQueuedCheckout, enqueue } from './queue.ts';
 
+/** Runs a checkout that is not a repeat: decides it, and then takes the seats, queues it, or stores the denial. */
 export function runCheckout(state: LedgerState, session: Session, request: CheckoutCommand): LedgerReply {
   const { epoch } = session;
   const command = withFieldsInForce(state, request);
@@ -20,7 +21,7 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
   switch (decision.kind) {
     case 'take': {
       const { address = '', booking, book: isBooking = false } = command;
-      // Field by field, because an object spread costs as much as the rest of a checkout.
+      // The fields are copied one by one, because an object spread costs as much as the rest of a checkout.
       const grants = itemsOf(command).map(({ display = '', shareKey = '' }, at) => {
         const { source, count, drawsFrom, replaces } = decision.parts[at]!;
         if (!isBooking) assignSeatOnFirstUse(state, source.pool, session.user);
@@ -54,7 +55,10 @@ export function runCheckout(state: LedgerState, session: Session, request: Check
   }
 }
 
-/** Queues all features of a booking, or none if one of them may not wait. Each counts for the rules of the next. */
+/**
+ * Queues all features of a booking, or none if one of them may not wait. Each entry already counts against the policy's
+ * limits when the next is decided.
+ */
 function enqueueBooking(state: LedgerState, session: Session, command: CheckoutCommand): QueuedCheckout[] | Denial {
   const books = itemsOf(command).map(({ feature }) => feature);
   const entries: QueuedCheckout[] = [];

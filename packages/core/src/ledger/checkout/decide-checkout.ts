@@ -55,7 +55,7 @@ interface Candidates {
 /**
  * Decides a checkout of one feature on its first run. Changes nothing.
  *
- * @param mustWait It takes no seats, because another feature of its booking has to wait.
+ * @param mustWait Set if the checkout must not take seats, because another feature of its booking has to wait.
  */
 export function decideCheckout(
   state: LedgerState,
@@ -68,7 +68,10 @@ export function decideCheckout(
   return decision.kind === 'deny' ? denied(withRule(state, decision.denial, need)) : decision;
 }
 
-/** The central rule, in four stages. The order of all checks decides which denial is stored, so it must not change. */
+/**
+ * Decides a checkout in four stages: `admit`, `narrowByPolicy`, `findSeats` and `queueOrDeny`. The order of all checks
+ * decides which denial is stored, so it must not change.
+ */
 function decide(
   state: LedgerState,
   session: Session,
@@ -89,7 +92,7 @@ function decide(
   const candidates = narrowByPolicy(state, session, command, feature, need);
   if ('code' in candidates) return denied(candidates);
 
-  // The booking may have been passed over only because it has more seats than a `max` rule allows.
+  // The first draw may have failed only because it exceeded a `max` rule, so it is retried with the lowered count.
   const { count } = candidates.claim;
   if (count < command.count && command.book !== true && state.version >= loweredDrawsVersion) {
     const drawn = findDraw(state, session, { ...command, count }, { feature, need });

@@ -69,12 +69,12 @@ export function takeGrant(state: LedgerState, taking: GrantOptions): Grant {
   return grant;
 }
 
-/** Creates objects of two shapes only, because property access is slower if there are more. */
+/** Creates a grant record. Grants have only two object shapes, because more shapes would slow property access. */
 export function newGrant(fields: Omit<Grant, 'kind' | 'isDirty' | 'isLive' | 'previous' | 'next'>): Grant {
   const { serial, session, pool, checkoutSeq, count, sinceMs, leaseMs, holdMs, display, address } = fields;
   const { covered, share, endsOnDisconnect, isOverdraft, endingReason, endingNote, booking, booked, origin } = fields;
   const isPlain = covered === undefined && share === undefined && !endsOnDisconnect && !isOverdraft;
-  // Literals, since spreads are slower.
+  // Both shapes are written as literals, since spreads are slower.
   if (isPlain && endingReason === undefined && booking === undefined && origin === undefined)
     return {
       kind: kinds.grant,
@@ -147,7 +147,7 @@ export function addGrantToPool(state: LedgerState, grant: Grant): void {
   if (grant.endingReason === undefined && isUnlicensed(grant)) pool.sweepFrom ??= grant;
 }
 
-/** Returns how many seats become free. */
+/** Removes a grant from its pool, and returns how many seats become free. */
 export function removeGrantFromPool(state: LedgerState, grant: Grant): number {
   const { pool } = grant;
   unlink(grant);
@@ -209,7 +209,7 @@ function isGivenBack(reason: EndReason): boolean {
   return reason === 'checkedIn' || reason === 'sessionEnded' || reason === 'disconnected';
 }
 
-/** Returns whether the seats linger. */
+/** Makes the freed seats of a grant linger if the pool's terms require it. Returns whether they linger. */
 function letLinger(state: LedgerState, grant: Grant, seats: number): boolean {
   const { pool } = grant;
   if (seats === 0 || !pool.isUsable || (pool.lingerMs === 0 && pool.minimumMs === 0)) return false;
@@ -238,8 +238,8 @@ function unlink(grant: Grant): void {
   else previous.next = next;
   if (next === undefined) pool.lastGrant = previous;
   else next.previous = previous;
-  // Otherwise an ended grant in the old generation would keep its neighbours in memory until the next full garbage
-  // collection.
+  // Without this reset, an ended grant in the old generation would keep its neighbours in memory until the next full
+  // garbage collection.
   grant.previous = undefined;
   grant.next = undefined;
 }

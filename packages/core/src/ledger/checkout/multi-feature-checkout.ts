@@ -16,7 +16,7 @@ export function itemsOf(command: CheckoutCommand): readonly CheckoutItem[] {
   return command.more === undefined ? [command] : [command, ...command.more];
 }
 
-/** A checkout of one feature for each item. */
+/** Splits a checkout into one single-feature checkout for each of its items. */
 export function singlesOf(command: CheckoutCommand): readonly CheckoutCommand[] {
   return itemsOf(command).map((item, at) =>
     at === 0 ? command : { ...bare(command), ...item, seq: command.seq + at },

@@ -19,7 +19,7 @@ import { kinds } from '../state/record-kinds.ts';
 import { positionOf, viewQueuedCheckout } from '../state/record-views.ts';
 import { compareQueued, type Feature, type QueuedCheckout, type Session } from '../state/records.ts';
 
-/** Appends a checkout to its feature's queue. `books`: all features, if it is a booking. */
+/** Inserts a checkout into its feature's queue. For a booking, `books` names all its features. */
 export function enqueue(
   state: LedgerState,
   session: Session,
@@ -111,7 +111,7 @@ export function awaitSeats(state: LedgerState, entry: QueuedCheckout): void {
   awaitOffers(entry, pools);
 }
 
-/** Most entries go to the end. Otherwise the insertion moves O(queue length) pointers. */
+/** Inserts an entry at its place in the queue. Most entries go to the end; others cost O(queue length). */
 function insertInOrder(queue: QueuedCheckout[], entry: QueuedCheckout): void {
   let low = 0;
   let high = queue.length;

@@ -35,14 +35,14 @@ export function isOnlyReserved(state: LedgerState, sources: readonly Source[], c
 }
 
 /**
- * For each pool: the free seats that neither reservations of its feature nor waiting bookings keep for others; Infinity
- * if there are none of those.
+ * Returns a function that gives the free seats of a pool that are not kept for others, by reservations or by waiting
+ * bookings. It gives Infinity if no seats are kept.
  */
 export function unreservedFor(
   state: LedgerState,
   claim: Pick<Claim, 'session' | 'display' | 'address'>,
 ): (pool: Pool) => number {
-  // Most sources are pools of one feature.
+  // The result for the last feature is cached, since most sources are pools of the same feature.
   let name: string | undefined;
   let unreserved = Number.POSITIVE_INFINITY;
   return (pool) => {

@@ -155,7 +155,10 @@ export function serveOffers(state: LedgerState): void {
   }
 }
 
-/** Examines and removes the entries. Stops early after a draw whose seats others may share, with that offer noted. */
+/**
+ * Serves the entries that need no free seat, in queue order, and removes each examined entry from the set. Returns
+ * early if a draw from a booking creates new offers, so that the caller can add their entries.
+ */
 function serveInOrder(state: LedgerState, entries: Set<QueuedCheckout>): void {
   for (const entry of [...entries].sort(compareQueued)) {
     state.visits++;

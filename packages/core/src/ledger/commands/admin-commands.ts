@@ -74,9 +74,9 @@ export const adminCommandFields = {
   /** An administrator, or a rule, ends grants: they become *ending*. */
   revoke: {
     grants: list(name, ledgerLimits.grantsPerCommandMax),
-    /** Human-readable; may be empty. */
+    /** The note for the clients, which may be empty. */
     reason: text(ledgerLimits.noteCharsMax),
-    /** The end reason; absent, and before ledger version 5: `revoked`. */
+    /** The reason with which the grants end. It is `revoked` if the field is absent, and before ledger version 5. */
     as: optional(check<'removed' | 'idle'>((value) => value === 'removed' || value === 'idle')),
   },
 
@@ -120,7 +120,7 @@ export const adminCommandFields = {
     /** Replaces the administrator's current role. If absent, the role is revoked. */
     right: optional(
       object({
-        /** Public key: requests are signed with the private one. */
+        /** The public key that verifies the administrator's requests. */
         key: name,
         role,
         /** License time at which the role expires; absent: never. */
@@ -134,7 +134,7 @@ export const adminCommandFields = {
    * `KEY_IN_USE`, `TOO_MANY_SIGN_INS`. From ledger version 11 on.
    */
   signIn: {
-    /** Public key: requests are signed with the private one. */
+    /** The public key that verifies the person's requests. */
     key: name,
     name: adminName,
     subject: text(ledgerLimits.subjectCharsMax),
@@ -158,7 +158,7 @@ export const adminCommandFields = {
    */
   notice: {
     id: text(ledgerLimits.noticeIdCharsMax),
-    /** `by`: as in `act`. If absent, the acknowledgement is forgotten. */
+    /** The acknowledgement, where `by` is a key as in `act`. If absent, the stored acknowledgement is deleted. */
     acknowledged: optional(object({ cause: hash, by: name, note: text(ledgerLimits.noteCharsMax) })),
   },
 

@@ -16,7 +16,7 @@ export type Checked<F extends Fields> = {
 };
 type CheckedBy<C> = C extends Check<infer T> ? T : never;
 
-/** Declared once: inside a function the bundler would make a `new RegExp` of it for each call. */
+/** This pattern is a module constant, because inside a function the bundler would create a new RegExp for each call. */
 const loneSurrogate = /\p{Cs}/u;
 
 /** A whole number from 1. */
@@ -48,7 +48,10 @@ export function isActionFields(fields: unknown): fields is ActionFields {
   );
 }
 
-/** A lone surrogate has no UTF-8 encoding, so a state that holds one could not be restored from a snapshot. */
+/**
+ * Accepts a string without lone surrogates. A lone surrogate has no UTF-8 encoding, so a state that holds one could not
+ * be restored from a snapshot.
+ */
 export function text(charsMax: number): Check<string> {
   return check((value) => typeof value === 'string' && value.length <= charsMax && !loneSurrogate.test(value));
 }

@@ -4,7 +4,7 @@ import { boolean, check, countable, epoch, hash, id, list, ms, name, object, opt
 
 /** Settings that must be equal on all servers, and so are in the first log entry. */
 export const settings = {
-  /** Lease of features that name none, and of sessions without grants. */
+  /** The default lease, for features without `leaseSeconds` and for sessions without grants. */
   leaseMs: check<number>((value) => ms(value) && value > 0),
   /** Bound of clock drift between a client and a server, as a fraction: 0.01 is 1 %. */
   drift: check<number>((value) => typeof value === 'number' && value >= 0 && value < 1),
@@ -45,8 +45,8 @@ export const leaderCommandFields = {
      */
     epoch,
     /**
-     * The serial of a pool whose seats are not kept for an earlier entry; absent: any. Set from ledger version 5 on, if
-     * features share pools.
+     * The serial of the pool to take the seats from, which the leader chose because no earlier entry waits for them. If
+     * absent, any pool may serve. Set from ledger version 5 on, if features share pools.
      */
     pool: optional(countable),
   },
@@ -80,12 +80,12 @@ export const leaderCommandFields = {
    * is already signed. From ledger version 5 on.
    */
   sign: {
-    /** The number of that record, and its hash. */
+    /** The number of the last signed record. `head` is its hash. */
     signed: countable,
     head: hash,
     /** The server's identity key. */
     key: name,
-    /** base64url, over `usageSignedBytes`. */
+    /** The signature over `usageSignedBytes`, in base64url. */
     signature: name,
   },
 

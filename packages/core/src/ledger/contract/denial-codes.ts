@@ -4,7 +4,9 @@ export interface DenialCodeEntry {
   readonly source: 'license' | 'policy' | 'server';
   /** The license field, limit or server state that decides. A policy rule is determined with each denial. */
   readonly field?: string;
-  /** The text of the rule, for a state of the servers. A limit shows its value instead. */
+  /**
+   * The rule's text if a state of the servers causes the denial. If a limit causes it, the text is the limit's value.
+   */
   readonly states?: string;
   /** The same request may be granted later. */
   readonly retryable?: boolean;

@@ -3,7 +3,7 @@ import type { DenialCode, DenialCodeEntry } from './denial-codes.ts';
 /** The cause of a denial: a field of the license, a line of the policy, or a limit or state of the servers. */
 export interface DenialRule {
   readonly source: DenialCodeEntry['source'];
-  /** `features[compare].count`; `line 12`; the limit's name. */
+  /** The location of the rule, such as `features[compare].count`, `line 12`, or the name of a limit. */
   readonly where: string;
   /** The text of the rule. */
   readonly text: string;

@@ -5,10 +5,10 @@ import type { Administrator, ConsumptionView, GrantView, NamedSeatView, QueueVie
 
 /** A change of state. All servers see the same events in the same order, and the leader notifies clients. */
 export type LedgerEvent =
-  /** `place`: the id of the grant's former queue entry. */
+  /** Seats were granted. If the checkout was queued, `place` is the id of its former queue entry. */
   | { readonly kind: 'granted'; readonly grant: GrantView; readonly fromQueue: boolean; readonly place?: string }
   | { readonly kind: 'queued'; readonly entry: QueueView; readonly user: string; readonly host: string }
-  /** From ledger version 5 on. `times`: the number of equal denials since the last such event. */
+  /** A request was denied. `times` counts the equal denials since the last such event. From ledger version 5 on. */
   | ({ readonly kind: 'denied'; readonly times: number } & DeniedRequest)
   /** The unused seats of a booking have changed to the grant's `count`. */
   | { readonly kind: 'booked'; readonly grant: GrantView }
@@ -20,7 +20,10 @@ export type LedgerEvent =
    */
   | { readonly kind: 'lingering'; readonly grant: GrantView }
   | { readonly kind: 'lingered'; readonly grant: GrantView }
-  /** A reload moved seats to another version; `movedIn` follows. `pool`: the seats of their former pool now. */
+  /**
+   * A reload moved seats to another version; `movedIn` follows. `pool` has the counts of their former pool after the
+   * move.
+   */
   | {
       readonly kind: 'movedOut';
       readonly grant: GrantView;

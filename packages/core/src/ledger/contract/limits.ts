@@ -10,13 +10,16 @@ export const ledgerLimits = {
   queuePerFeatureMax: 10_000,
   /** Bookings and queue entries under one key; one more booking is denied `TOO_MANY_GRANTS`. */
   bookingsPerKeyMax: 1000,
-  /** After this time in the queue, or half of its wait, free seats are kept for a booking of several features. */
+  /**
+   * The longest time for which others may overtake a queued booking of several features. After this time, or half of
+   * its wait if that is shorter, free seats are kept for the booking.
+   */
   bookingPassedMsMax: 300_000,
-  /** Denials that the preview of a policy lists. */
+  /** The maximum number of denials that the preview of a policy lists. */
   policyDenialsMax: 100,
-  /** Reservations that the view of a pool lists. Its reserved seats include those of the others. */
+  /** The maximum number of reservations that a pool's view lists. Its `reserved` also counts the unlisted ones. */
   reservationsListedMax: 100,
-  /** Holders that a denial names. */
+  /** The maximum number of holders that a denial names. */
   denialHoldersMax: 10,
   /**
    * Remembered results of one session (denied, ended, done), besides its current grants and queue entries. The oldest
@@ -34,7 +37,7 @@ export const ledgerLimits = {
    * further one ends the oldest count.
    */
   denialsJoinedMax: 10_000,
-  /** The same limit for one address, which may be a terminal server or a build farm. */
+  /** The limit on distinct denials that are counted for one address, which may be a terminal server or a build farm. */
   denialsPerAddressMax: 1000,
   /** Grants that one command may name. */
   grantsPerCommandMax: 10_000,
@@ -45,7 +48,7 @@ export const ledgerLimits = {
   endsPerCommandMax: 1000,
   /** Concurrent snapshots; beginning one more aborts the oldest. */
   snapshotsMax: 4,
-  /** Seats of one checkout. */
+  /** The maximum number of seats in one checkout. */
   countMax: 1_000_000,
   /** Concurrent borrows; one more is denied `TOO_MANY_BORROWS`. */
   borrowsMax: 100_000,
@@ -58,7 +61,7 @@ export const ledgerLimits = {
    * request in its next session, and gives up long before this time.
    */
   consumptionRememberedMs: 300_000,
-  /** Administrators at one time. */
+  /** The maximum number of administrators. */
   administratorsMax: 1_000,
   /** Sign-ins at one time; one more is rejected `TOO_MANY_SIGN_INS`. */
   signInsMax: 2_000,
@@ -66,31 +69,31 @@ export const ledgerLimits = {
   signInsPerPersonMax: 10,
   /** Tokens of sign-ins that are remembered until they expire. The oldest is forgotten first. */
   usedTokensMax: 4_000,
-  /** An identity provider's id of a person (OpenID Connect Core, section 2). */
+  /** The maximum length of an identity provider's id of a person (OpenID Connect Core, section 2). */
   subjectCharsMax: 255,
   /** Notices that are acknowledged at one time; one more is rejected `TOO_MANY_ACKNOWLEDGEMENTS`. */
   acknowledgementsMax: 200,
-  /** The id of an acknowledged notice. */
+  /** The maximum length of the id of an acknowledged notice. */
   noticeIdCharsMax: 512,
   /** Members of all directory groups together, disabled accounts included; more are rejected `TOO_MANY_MEMBERS`. */
   directoryMembersMax: 500_000,
-  /** Members that one command sets, and that it removes: about a millisecond of work. */
+  /** The most members that one command may set, and the most that it may remove: about a millisecond of work. */
   membersPerCommandMax: 500,
   /** Features that one checkout may name. */
   featuresPerCheckoutMax: 32,
   /** Milliseconds that a checkout may wait in the queue: a day. */
   waitMsMax: 86_400_000,
-  /** Users, hosts, features, versions, grant ids. */
+  /** The maximum length of a user, host, feature, version or grant id. */
   nameCharsMax: 128,
-  /** The operator's note on a revoke. */
+  /** The maximum length of a note, such as the operator's note on a revoke. */
   noteCharsMax: 256,
-  /** The recorded fields of an administrative action. Each text in them may be as long as a note. */
+  /** The maximum number of recorded fields of an administrative action. Each text in them may be as long as a note. */
   actionFieldsMax: 16,
-  /** The items of a list in those fields. */
+  /** The maximum number of items in a list in an action's fields. */
   actionItemsMax: 20,
-  /** The text of an incident. */
+  /** The maximum length of an incident's text. */
   incidentCharsMax: 1000,
-  /** License files besides the first. */
+  /** The maximum number of license files besides the first. */
   otherLicensesMax: 31,
   /**
    * Remembered ids of superseded licenses. This is more than one license set can name. The oldest is forgotten first.
@@ -100,11 +103,11 @@ export const ledgerLimits = {
   formerLicensesMax: 256,
   /** The highest epoch or sequence number that is taken from a client after a recovery, so that neither overflows. */
   lostNumberMax: 2 ** 40,
-  /** The first license text in one command, and all others together. */
+  /** The maximum length of the first license text in a command, and also of all other texts together. */
   licenseCharsMax: licenseLimits.textBytesMax,
-  /** The same limit before ledger version 5. */
+  /** The value that replaces `licenseCharsMax` before ledger version 5. */
   smallLicenseCharsMax: 262_144,
-  /** Features of one license before ledger version 5. */
+  /** The maximum number of features in one license before ledger version 5. */
   smallLicenseFeaturesMax: 1000,
   /**
    * The shortest lease, ms. Shorter leases in a license are raised to it unless `allowShortLeases` is set

@@ -20,7 +20,10 @@ export type RefusalCode =
 
 /** The reply of `apply` to the proposer. */
 export type LedgerReply =
-  /** `more`: the other grants of a checkout of several features. A retry gets the grants that have not ended. */
+  /**
+   * The seats are granted. `more` has the other grants of a checkout of several features. A retry gets the grants that
+   * have not ended.
+   */
   | {
       readonly kind: 'granted';
       readonly epoch: number;
@@ -29,7 +32,7 @@ export type LedgerReply =
     }
   | { readonly kind: 'queued'; readonly epoch: number; readonly entry: QueueView }
   | { readonly kind: 'denied'; readonly epoch: number; readonly denial: Denial }
-  /** For checkin, acknowledge, cancel and goodbye: carried out now or earlier. */
+  /** A checkin, acknowledge, cancel or goodbye was carried out, now or earlier. */
   | { readonly kind: 'done'; readonly epoch: number }
   | {
       readonly kind: 'resumed';
@@ -37,7 +40,7 @@ export type LedgerReply =
       /** The session's current grants. All others have ended. */
       readonly grants: readonly GrantView[];
       readonly queue: readonly QueueView[];
-      /** Ended grants whose end the client may not know yet, as far as remembered. */
+      /** The remembered grants that have ended, in case the client does not know of their end yet. */
       readonly ended: readonly { readonly grant: string; readonly reason: EndReason }[];
     }
   | {

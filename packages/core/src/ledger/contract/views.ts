@@ -7,35 +7,38 @@ import type { EndReason } from './end-reasons.ts';
 /** States of a grant that counts in its pool (docs/reference/glossary.md). */
 export type GrantState = 'active' | 'lingering' | 'ending' | 'borrowed';
 
-/** Seats of a pool. */
+/** The suite seats or tokens that a grant takes in place of seats of its own feature. */
 export interface SeatsTaken {
+  /** The name of the suite or token pool. */
   readonly feature: string;
+  /** The licensed version of the suite or token pool. */
   readonly version: string;
+  /** The number of suite seats or tokens. */
   readonly count: number;
 }
 
 /** A held checkout, as the ledger shows it. */
 export interface GrantView {
-  /** Unique for the lifetime of the triad. */
+  /** The id of the grant, which is unique for the lifetime of the triad. */
   readonly id: string;
-  /** Empty if no session holds it: *lingering*, *borrowed*. */
+  /** The id of the session that holds the grant. Empty for *lingering* and *borrowed* seats, which have no session. */
   readonly session: string;
   readonly feature: string;
-  /** The licensed version of its pool. */
+  /** The licensed version that serves the grant. */
   readonly version: string;
-  /** The version that its client was given, if a reload has moved it to another one. */
+  /** The version that the client was granted. Set only if a reload has since moved the grant to another version. */
   readonly grantedVersion?: string;
   readonly count: number;
-  /** The seats of a suite, or the tokens, that it takes; absent if it has seats of the feature itself. */
+  /** The suite seats or tokens that the grant takes. Absent if it takes seats of the feature itself. */
   readonly takes?: SeatsTaken;
   readonly user: string;
   readonly host: string;
   /** License time of the grant, UTC milliseconds. */
   readonly sinceMs: number;
   readonly state: GrantState;
-  /** Fixed at checkout. */
+  /** How long the client may use the seats after its last confirmed heartbeat. The lease is fixed at checkout. */
   readonly leaseMs: number;
-  /** lease × (1 + drift) + margin, fixed at checkout. */
+  /** How long the leader keeps the seats of a silent client: lease × (1 + drift) + margin, fixed at checkout. */
   readonly holdMs: number;
   readonly reclaim: 'lease' | 'disconnect';
   /**
@@ -43,24 +46,26 @@ export interface GrantView {
    * holds the grant.
    */
   readonly expiresAtMs?: number;
-  /** Taken in the grace period, after the feature expired. */
+  /** Set if the seats were taken in the grace period, after the feature expired. */
   readonly inGrace?: true;
   /** This grant took the pool above its licensed count. */
   readonly overdraft?: true;
   /** The vendor's data for the product, from the license. */
   readonly vendorData?: string;
-  /** Grants with the same share use the same seats. Its value is the id of the first of them. */
+  /**
+   * The id of the grant's share, which is the id of the share's first grant. Grants of one share use the same seats.
+   */
   readonly share?: string;
   /**
-   * Set for a booking: all that was booked, as `count` of the feature and as `seats` of the pool. The grant's own
-   * `count` and `takes` are the part that no checkout uses, and may be 0.
+   * The whole size of a booking, as `count` of the feature and as `seats` of the pool. The grant's own `count` and
+   * `takes` are the part that no checkout uses, and may be 0.
    */
   readonly booked?: { readonly count: number; readonly seats: number };
-  /** Its seats were drawn from a booking. */
+  /** Set if the seats were drawn from a booking. */
   readonly fromBooking?: true;
-  /** License time at which it ends, if known: *lingering*, *borrowed*. */
+  /** The license time at which a *lingering* or *borrowed* grant ends. */
   readonly untilMs?: number;
-  /** In the state `ending`: the reason, and the operator's note. */
+  /** Why the grant is *ending*, with the operator's note. Absent in all other states. */
   readonly ending?: { readonly reason: EndReason; readonly note?: string };
   /** The sequence number of the checkout that took it. */
   readonly checkoutSeq: number;
@@ -74,24 +79,24 @@ export interface QueueView {
   readonly version?: string;
   readonly count: number;
   readonly checkoutSeq: number;
-  /** From 1. */
+  /** The entry's position in its queue, counted from 1. */
   readonly position: number;
   /** License time at which the wait ends, UTC milliseconds. */
   readonly untilMs: number;
-  /** It is one feature of a booking of several, which are served together. */
+  /** Set if the entry is part of a booking of several features, whose entries are served together. */
   readonly isJoint?: true;
 }
 
 /** A queue entry that can be served now. */
 export interface AssignableView extends QueueView {
-  /** The serial of the pool that can serve it, for `assign`; absent: any. */
+  /** The serial of the pool that `assign` must take the seats from. If it is absent, any pool may serve the entry. */
   readonly pool?: number;
 }
 
 /** Units of a metered feature that were used up. */
 export interface ConsumptionView {
   readonly feature: string;
-  /** The licensed version of their pool. */
+  /** The licensed version of the pool that supplied the units. */
   readonly version: string;
   readonly count: number;
   /** The licensed units that remained afterwards. */
@@ -100,7 +105,7 @@ export interface ConsumptionView {
   readonly resetsAtMs?: number;
   /** This consumption took the pool above its licensed count. */
   readonly overdraft?: true;
-  /** Used in the grace period, after the feature expired. */
+  /** Set if the units were used in the grace period, after the feature expired. */
   readonly inGrace?: true;
 }
 
@@ -110,7 +115,9 @@ export interface PoolView extends PoolOrigin {
   readonly version: string;
   readonly count: number | 'uncounted';
   readonly inUse: number;
-  /** `null` if uncounted; never negative (after a license shrank it is 0). */
+  /**
+   * The number of free seats, or `null` if the pool is uncounted. It is never negative, even after a license shrank.
+   */
   readonly free: number | null;
   /** The period over which units are counted; absent for a pool of seats. */
   readonly metered?: CounterPeriod;
@@ -120,9 +127,12 @@ export interface PoolView extends PoolOrigin {
   readonly borrowed?: number;
   /** Seats of `inUse` that are booked and that no checkout uses; absent if 0. */
   readonly booked?: number;
-  /** Seats that the policy keeps free for certain clients: of `free`, and beyond that of the overdraft. Absent if 0. */
+  /**
+   * The number of seats that the policy reserves for certain clients; absent if 0. They are part of `free`, and any
+   * excess is part of the overdraft.
+   */
   readonly reserved?: number;
-  /** For whom seats are `reserved`; at most `reservationsListedMax` entries. */
+  /** The reservations behind `reserved`. The list has at most `reservationsListedMax` entries. */
   readonly reservations?: readonly ReservationView[];
   /** Seats allowed above the count; absent if 0. */
   readonly overdraft?: number;
@@ -165,18 +175,18 @@ export interface SupersededLicense {
 export interface NamedSeatView {
   readonly feature: string;
   readonly version: string;
-  /** Its user, or its last user if it is free. */
+  /** The user who owns the seat, or its last owner if it is free. */
   readonly user: string;
   /** License time of its assignment, UTC milliseconds. */
   readonly sinceMs: number;
-  /** Freed by an administrator. Assigning it to another user counts as a change. */
+  /** Set if an administrator has freed the seat. Assigning it to another user counts as a change. */
   readonly isFree?: true;
 }
 
 /** An administrator of the servers. */
 export interface Administrator {
   readonly name: string;
-  /** Public key. */
+  /** The public key that verifies the administrator's requests. */
   readonly key: string;
   readonly role: AdminRole;
   /** License time at which the role expires, UTC milliseconds; absent: never. */
@@ -205,11 +215,13 @@ export interface SessionView {
   readonly epoch: number;
   readonly user: string;
   readonly host: string;
-  /** The shortest lease of its grants and queue entries, or the default lease. It sets the heartbeat interval. */
+  /**
+   * The shortest lease of the session's grants and queue entries, or the default lease. It sets the heartbeat interval.
+   */
   readonly leaseMsMin: number;
-  /** Its longest hold. The session ends after this long without a message. */
+  /** The session's longest hold. The session ends after this long without a message. */
   readonly holdMsMax: number;
-  /** Its shortest hold. The first grant ends after this long without a message. */
+  /** The session's shortest hold. The first grant ends after this long without a message. */
   readonly holdMsMin: number;
 }
 
@@ -217,20 +229,20 @@ export interface SessionView {
 export interface Acknowledgement {
   /** The id of the notice. */
   readonly id: string;
-  /** A hash of the notice as it was then. */
+  /** A hash of the notice at the time of the acknowledgement. */
   readonly cause: string;
   /** The administrator's name. */
   readonly by: string;
-  /** License time. */
+  /** The license time of the acknowledgement. */
   readonly atMs: number;
-  /** May be empty. */
+  /** The administrator's comment, which may be empty. */
   readonly note: string;
 }
 
-/** The stored members of a directory group. It is no copy, so it changes with later commands. */
+/** The stored members of a directory group. This view is not a copy, so it changes with later commands. */
 export interface DirectoryGroupView {
-  /** False until its first list is complete. Until then, the group has no members for the policy. */
+  /** Whether a complete list of the members has been stored. Until then, the policy treats the group as empty. */
   readonly isRead: boolean;
-  /** By the user's name after `foldCase`. */
+  /** The members, keyed by user name after `foldCase`. */
   readonly members: ReadonlyMap<string, DirectoryMember>;
 }

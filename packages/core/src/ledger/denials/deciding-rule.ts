@@ -83,7 +83,7 @@ function nameIn({ featureName, version }: Pool, covered: Source['covered']): str
   return covered === undefined ? version.text : `${featureName} ${version.text}`;
 }
 
-/** In the license's order, which is the same on all servers. */
+/** The names of the first licensed features, in the license's order, which is the same on all servers. */
 function featureNames(state: LedgerState): readonly string[] {
   const names = new Set<string>();
   for (const { featureName } of state.licensed) {

@@ -32,8 +32,8 @@ export function denyAccess(
 }
 
 /**
- * Rules on a suite or on tokens may exclude a user who may have the feature. Denies if no other source could serve the
- * requested count.
+ * Denies a request if the policy bars the client from a suite or token pool, and no other source could serve the count.
+ * This can happen even if the policy allows the feature itself.
  */
 export function denyExcludedSources(
   state: LedgerState,

@@ -21,7 +21,7 @@ type Denied = readonly [
   address?: string,
 ];
 
-/** Replaces names if different denials are counted together. */
+/** The placeholder for names when different denials are counted together. */
 const several = '*';
 
 /**

@@ -35,7 +35,7 @@ interface Found {
   readonly count: number;
 }
 
-/** Stored as the result of a request, so the state hash covers the wording. */
+/** The refusal of an id whose units were refunded. It is stored as a result, so the state hash covers its wording. */
 const givenBack = 'The units under this id were given back: draw a new one.';
 
 /**

@@ -35,8 +35,8 @@ export function unitsUsed(state: LedgerState, pool: Pool): number {
 }
 
 /**
- * What a meter of the pool has counted, together with those of the versions that the pool has replaced: all above the
- * next lower licensed one. Meters never move, so a version that returns to the license finds its count.
+ * The sum of the pool's own meter and the meters of the versions that the pool has replaced, which are those above the
+ * next lower licensed version. Meters never move, so a version that returns to the license finds its count.
  */
 export function readMeters(state: LedgerState, pool: Pool, id: MeterId): number {
   const pools = state.version < movedSeatsVersion ? [] : (state.features.get(pool.featureName)?.pools ?? []);
@@ -50,7 +50,7 @@ export function useUnits(state: LedgerState, pool: Pool, count: number): Meter {
   return addToMeter(state, meterIdOf(state, pool), count);
 }
 
-/** Adds to a meter, which begins with its first count. */
+/** Adds to a meter, and creates the meter on its first use. */
 export function addToMeter(state: LedgerState, id: MeterId, count: number): Meter {
   let meter = metersLike(state, id).find(({ version }) => version.key === id.version.key);
   if (meter === undefined) {
@@ -127,12 +127,12 @@ function meterIdOf(state: LedgerState, pool: Pool): MeterId {
   return { featureName, version, per, startMs };
 }
 
-/** The meters of all versions with the feature and the period of this one. */
+/** The meters that have the same feature and period as `id`, for all versions. */
 function metersLike(state: LedgerState, id: MeterId): readonly Meter[] {
   return state.metersByKey.get(meterKey(id)) ?? [];
 }
 
-/** Features have no spaces in their names. */
+/** The key of `metersByKey`. A space is a safe separator, because feature names have none. */
 function meterKey({ featureName, per, startMs }: MeterId): string {
   return `${featureName} ${per} ${startMs}`;
 }

@@ -24,8 +24,8 @@ export function uncountGrant(state: LedgerState, grant: Taken): void {
 }
 
 /**
- * Rules on the pool's feature count its seats. If a suite or tokens serve the request, rules on the requested feature
- * count the requested seats.
+ * Adds a grant to the tallies of the rules, or removes it. Rules on the pool's feature count its seats. If a suite or
+ * tokens serve the request, rules on the requested feature count the requested seats.
  */
 function changeTallies(state: LedgerState, grant: Taken, change: 'add' | 'remove'): void {
   if (state.policy === undefined) return;

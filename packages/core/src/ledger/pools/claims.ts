@@ -6,13 +6,16 @@ import type { Grant, Session, Source } from '../state/records.ts';
 /** The attributes of a holding or waiting client that shares and rules need. */
 export interface Claimant {
   readonly session: Pick<Session, 'user' | 'host' | 'project' | 'product'>;
-  /** '' if the client did not name it. */
+  /** The client's display; '' if it named none. */
   readonly display: string;
   /** The vendor-defined sharing key; '' if there is none. */
   readonly shareKey: string;
   /** The client's address as the server saw it; '' if unknown. */
   readonly address: string;
-  /** A booking neither shares seats nor reuses lingering ones, since anybody with its key may draw from it. */
+  /**
+   * Whether the claim is a booking. A booking neither shares seats nor reuses lingering ones, since anybody with its
+   * key may draw from it.
+   */
   readonly isBooking?: boolean;
 }
 
@@ -43,9 +46,9 @@ export function needOf({ version, releasedAt }: Pick<CheckoutCommand, 'version' 
 export interface Part {
   readonly source: Source;
   readonly count: number;
-  /** The booking that has the seats. */
+  /** The booking from which the seats are drawn. */
   readonly drawsFrom?: Grant | undefined;
-  /** The booking that this one takes over. */
+  /** The older booking that the new booking takes over. */
   readonly replaces?: Grant | undefined;
 }
 

@@ -5,9 +5,9 @@ import type { Holder, Pool, QueuedCheckout, Share } from '../state/records.ts';
 import type { Claim, Claimant } from './claims.ts';
 
 /**
- * The key under which a claim shares seats of a pool. Shared seats: the fields that the license shares by. Seats that
- * only linger: user and host. Undefined if neither applies. The terms are part of the key, so that nobody joins a share
- * that began under other terms.
+ * The key under which a claim shares seats of a pool. It consists of the fields that the license shares by, or of user
+ * and host if seats only linger. Undefined if neither applies. The terms are part of the key, so that nobody joins a
+ * share that began under other terms.
  */
 export function holderKey(pool: Pool, claim: Claimant): string | undefined {
   if (claim.isBooking === true) return undefined;

@@ -37,7 +37,10 @@ function canBeNamed(state: LedgerState, pool: NamedPool, user: string): boolean 
   return typeof choice !== 'string' && isReady(state, pool, user, choice.seat);
 }
 
-/** A named user has one seat, so a claim for more is served only if it accepts one. */
+/**
+ * The first usable named-user source that passes `has`. A named user has one seat, so a claim for more is served only
+ * if it accepts one.
+ */
 function firstNamed(
   sources: readonly Source[],
   { countMin, session }: Claim,

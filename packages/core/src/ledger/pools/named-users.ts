@@ -40,7 +40,10 @@ export function linkNamedSeat(seat: NamedSeat): void {
   noteChange(seat);
 }
 
-/** The seat with the latest change stores the number of changes in its period, so no other counter is stored. */
+/**
+ * Updates the pool's count of reassignments from a seat. The seat with the latest change stores the number of changes
+ * in its period, so the pool's count is derived.
+ */
 export function noteChange({ pool: { names }, sinceMs, change }: NamedSeat): void {
   if (change === 0 || sinceMs < names.changedMs || (sinceMs === names.changedMs && change < names.changes)) return;
   names.changedMs = sinceMs;

@@ -3,8 +3,9 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool } from '../state/records.ts';
 
 /**
- * The pool that seats count against, if they are in `pool` and were taken from its version `taken`: that version while
- * it is licensed, and otherwise the lowest that serves it, if possible one in force. Undefined if none serves it.
+ * The pool against which seats of `pool` count, given the version `taken` that they were taken from. It is the pool of
+ * that version while it is licensed, and otherwise the lowest higher version, preferably one in force. Undefined if no
+ * licensed version serves the seats.
  */
 export function servingPool(state: LedgerState, pool: Pool, taken: Version = pool.version): Pool | undefined {
   if (!pool.isRemoved && taken.key === pool.version.key) return pool;

@@ -4,7 +4,10 @@ import type { Claimant } from './claims.ts';
 import { dropUnusedHolder, holderKey, holderOf, isSharedKey, noteOffer } from './holders.ts';
 import { isNamed } from './named-users.ts';
 
-/** The share that a claim joins or, with the grant of this serial, begins; undefined if its seats are not shared. */
+/**
+ * The share that a claim joins, or a new share with this `serial` if none has room. Undefined if the claim's seats are
+ * not shared.
+ */
 export function shareFor(state: LedgerState, pool: Pool, claim: Claimant, serial: number): Share | undefined {
   const key = holderKey(pool, claim);
   if (key === undefined || !isSharedKey(key)) return undefined;
@@ -116,7 +119,7 @@ function leaveShare(share: Share, count: number): number {
   return -resize(share);
 }
 
-/** A share has the seats of its largest checkout. */
+/** Sets a share's seats to the count of its largest checkout, and returns the difference. */
 function resize(share: Share): number {
   const before = share.seats;
   share.seats = share.counts.reduce((most, { count }) => Math.max(most, count), 0);

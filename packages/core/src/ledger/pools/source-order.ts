@@ -47,7 +47,7 @@ function sourcesOf(pool: Pool): readonly Source[] {
 
 /** Whether the license no longer covers the grant. */
 export function isUnlicensed({ pool, covered, origin }: Pick<Grant, 'pool' | 'covered' | 'origin'>): boolean {
-  // Its share has moved to a lower version.
+  // The grant has moved with its share to a version below the one that it was taken from.
   if (origin !== undefined && compareParsed(origin.pool, pool.version) > 0) return true;
   return pool.isRemoved || (covered !== undefined && !pool.covered.has(coveredKey(covered.feature, covered.version)));
 }

@@ -99,8 +99,8 @@ export function raiseAwaited(state: LedgerState, session: Session, awaited: numb
 }
 
 /**
- * The client has used the session's newest epoch, so it has received the reply to the latest resume. The ends reported
- * there need not be kept any more.
+ * Marks the ends that the latest resume listed as reported. Called when the client uses the session's newest epoch,
+ * which proves that it has received the reply to that resume.
  */
 export function noteReported(state: LedgerState, session: Session): void {
   if (session.reportedSerial === 0) return;
@@ -115,7 +115,7 @@ export function noteReported(state: LedgerState, session: Session): void {
   }
 }
 
-/** The client knows of this end, so it is kept only while its request is awaited. */
+/** Notes that the client knows of this end, so the result is kept only while its request is awaited. */
 export function markReported(state: LedgerState, result: Result): void {
   const { session } = result;
   if (result.seq < session.awaited) {

@@ -18,7 +18,7 @@ export function dropLease({ leases }: Session, leaseMs: number, holdMs: number):
   if (use.users === 0) leases.splice(at, 1);
 }
 
-/** Returns -1 if the session has no such lease. A loop, since `findIndex` would allocate a closure for each grant. */
+/** The index of a lease, or -1. This is a plain loop, since `findIndex` would allocate a closure for each grant. */
 function leaseAt(leases: readonly LeaseUse[], leaseMs: number, holdMs: number): number {
   for (let at = 0; at < leases.length; at++) {
     const use = leases[at]!;

@@ -46,7 +46,7 @@ export function openedSession(
 }
 
 export function newSession(fields: FieldsOf<'session'>): Session {
-  // Field by field, since a spread is slower: a server may start with a million.
+  // The fields are copied one by one, since a spread is slower and a server may restore a million sessions.
   return {
     kind: kinds.session,
     serial: fields.serial,

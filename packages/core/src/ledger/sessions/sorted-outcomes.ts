@@ -2,8 +2,8 @@ import { kinds } from '../state/record-kinds.ts';
 import type { Outcome, Outcomes } from '../state/records.ts';
 
 /**
- * A sorted array instead of a map: most sessions have few outcomes and look up the newest, and even the smallest map
- * takes more memory.
+ * Stores a session's outcomes in a sorted array instead of a map: most sessions have few outcomes and look up the
+ * newest, and even the smallest map takes more memory.
  */
 export class SortedOutcomes implements Outcomes {
   #sorted: Outcome[] = [];

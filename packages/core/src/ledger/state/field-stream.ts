@@ -5,12 +5,12 @@ import type { Pool, Session, Share } from './records.ts';
  * snapshot reader ignores the value and returns the one that it reads. It throws if the bytes are truncated or invalid.
  */
 export interface FieldStream {
-  /** A safe integer from 0. */
+  /** Streams a non-negative safe integer. */
   uint(value: number): number;
-  /** A text that occurs in many records. */
+  /** Streams a string that occurs in many records, so that a snapshot can store it once. */
   name(value: string): string;
   text(value: string): string;
-  /** For a reader: the records read so far, to which later ones refer. */
+  /** The records that were read so far, to which later records refer. Only a snapshot reader has them. */
   readonly known?: KnownRecords;
 }
 

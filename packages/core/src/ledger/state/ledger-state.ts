@@ -61,7 +61,7 @@ export interface LeaseBounds {
   /** The lease of sessions that have neither grants nor queue entries. */
   readonly baseLeaseMs: number;
   readonly baseHoldMs: number;
-  /** Over all features and the default. */
+  /** The longest lease among all features and the default. The two holds below have the same scope. */
   readonly longestLeaseMs: number;
   readonly longestHoldMs: number;
   readonly shortestHoldMs: number;
@@ -89,13 +89,13 @@ export interface StateObserver {
 
 /** The whole state of the ledger. Everything but the maps and flags under "derived" is in the hash and in snapshots. */
 export class LedgerState {
-  /** The ledger rules that the code knows. */
+  /** The range of ledger versions that this server can apply. */
   readonly known: LedgerVersionRange;
   readonly readLicense: (text: string) => License;
   timeMs = 0;
   /** The last serial number given to a record. */
   serial = 0;
-  /** The ledger rules in force; 0 before `open`. */
+  /** The ledger version in force; 0 before `open`. */
   version = 0;
   isOpen = false;
   /** Another instance of the license grants (guarantee M9 One instance grants). */
@@ -119,9 +119,9 @@ export class LedgerState {
   /** The policy's text and document; '' if there never was one. */
   policyText = '';
   policyJson = '';
-  /** Undefined if the policy has no rules. */
+  /** The index of the policy's rules. Undefined if the policy has no rules. */
   policy: PolicyIndex | undefined;
-  /** Undefined if there never was a policy. */
+  /** The policy's groups of users. Undefined if there never was a policy. */
   userGroups: UserGroups | undefined;
   readonly directory = new DirectoryGroups();
   /** Identity keys of drained servers. */
@@ -217,11 +217,14 @@ export class LedgerState {
     (a, b) => a.endMs < b.endMs || (a.endMs === b.endMs && a.serial < b.serial),
   );
   readonly consumptionsById = new IdIndex<Consumption>();
-  /** By the hash of their key. */
+  /** The bookings and the queue entries that name them, by the hash of the booking key. */
   readonly bookings = new Map<string, BookingKey>();
   /** Holders and keys with seats that queued checkouts could use now. Empty between commands. */
   readonly offers = new Set<Holder | BookingKey>();
-  /** License terms or time have changed, so any queued checkout might now share seats. */
+  /**
+   * Set when the license terms or the time have changed so that any queued checkout might now share seats.
+   * `serveOffers` then examines all queues.
+   */
   areOffersOpen = false;
   /** License time at which the next pool begins or expires; Infinity if there is no such time. */
   boundaryMs = Number.POSITIVE_INFINITY;
@@ -239,7 +242,7 @@ export class LedgerState {
   #licenseDigest = '';
   #policyDigest = '';
 
-  /** `readLicense`: see `LedgerOptions`. */
+  /** `LedgerOptions` describes `readLicense`. */
   constructor(known: LedgerVersionRange = ledgerVersions, readLicense: (text: string) => License = parseLicense) {
     this.known = known;
     this.readLicense = readLicense;
@@ -250,8 +253,8 @@ export class LedgerState {
   }
 
   /**
-   * Must be called before a record's canonical fields change or it is deleted. Further calls cost nothing until {@link
-   * LedgerState.updateHash}.
+   * Takes a record out of the state hash, and lets open snapshots copy it. Must be called before the record's stored
+   * fields change or it is deleted. Further calls cost nothing until {@link LedgerState.updateHash}.
    */
   touch(record: LedgerRecord): void {
     if (record.isDirty) return;
@@ -336,12 +339,12 @@ export class LedgerState {
     this.#licenseDigest = new MultisetHash().hexWith(this.#recordHash);
   }
 
-  /** How a policy reads the names of users under the ledger version in force, also after that is raised. */
+  /** The rules by which a policy matches user names. They follow the ledger version in force, even after a raise. */
   userNamesOf(document: PolicyDocument): UserNames {
     return new UserNames(document, () => this.version >= nameMatchingVersion);
   }
 
-  /** The caller has to update grants, queues and pools. */
+  /** Stores and indexes a policy. The caller has to update grants, queues and pools. */
   setPolicy(text: string, json: string): void {
     this.policyText = text;
     this.policyJson = json;

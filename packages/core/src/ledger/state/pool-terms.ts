@@ -9,13 +9,19 @@ export interface CoveredFeature {
   readonly price: number;
 }
 
-/** The versions that seats had when they were taken. They differ only for a suite or tokens. */
+/**
+ * The version of the pool and the version of the granted feature at the time when seats were taken. The two differ only
+ * for a suite or tokens.
+ */
 export interface Origin {
   readonly pool: Version;
   readonly granted: Version;
 }
 
-/** One key for all spellings of a version. Names have no spaces. */
+/**
+ * The key of a feature and version, the same for all spellings of the version. A space is a safe separator, because
+ * names have none.
+ */
 export function coveredKey(feature: string, version: Version): string {
   return `${feature} ${version.key}`;
 }
@@ -24,11 +30,11 @@ export function coveredKey(feature: string, version: Version): string {
 export interface PoolPart {
   /** The package that the seats come from; undefined if they are licensed directly. */
   readonly fromPackage: string | undefined;
-  /** Infinity if uncounted. */
+  /** The number of licensed seats; Infinity if they are uncounted. */
   readonly count: number;
   readonly overdraft: number;
   readonly startsAtMs: number;
-  /** Infinity: permanent. */
+  /** When the seats expire, without the grace period; Infinity if they are permanent. */
   readonly expiresAtMs: number;
   /** The end of the grace period. */
   readonly endsAtMs: number;
@@ -46,7 +52,7 @@ export interface Units {
 
 /** The license's limit on early returns of borrowed seats. */
 export interface ReturnLimit {
-  /** Seats of the pool in each period. 0: no early returns, and the period is ignored. */
+  /** How many seats of the pool may be returned early in each period. 0 forbids early returns, and `per` is ignored. */
   readonly seatsMax: number;
   readonly per: Period;
 }

@@ -320,7 +320,10 @@ function flagsOf(grant: Grant): number {
   );
 }
 
-/** The holder's key is a JSON array. The key hash of a booking is appended to it. */
+/**
+ * Streams the two keys of lingering seats as one string: the holder's key, which is a JSON array, followed by the key
+ * hash of the booking, if any.
+ */
 function lingerKeys(stream: FieldStream, { key, booking = '' }: Linger): Pick<Linger, 'key' | 'booking'> {
   const both = stream.name(key + booking);
   const end = both.lastIndexOf(']') + 1;

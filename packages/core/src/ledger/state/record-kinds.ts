@@ -26,7 +26,7 @@ export const firstKinds = [
 
 /** The fields common to all records. */
 export interface RecordBase {
-  /** Unique and increasing in creation order. */
+  /** The record's serial number. Serials are unique across all kinds, and increase in the order of creation. */
   readonly serial: number;
   /** The record has changed since the last update of the hash, and is left out of the hash until the next update. */
   isDirty: boolean;

@@ -138,7 +138,7 @@ export function viewQueuedCheckout(entry: QueuedCheckout): QueueView {
   return entry.version === undefined ? view : { ...view, version: entry.version.text };
 }
 
-/** O(distinct leases of the session). */
+/** Builds the view of a session, in O(distinct leases of the session). */
 export function viewSession(session: Session, bounds: LeaseBounds): SessionView {
   const { baseLeaseMs, baseHoldMs, extraHoldMs } = bounds;
   const { id, epoch, user, host, leases } = session;

@@ -7,14 +7,17 @@ import type { CoveredFeature, NamedTerms, Origin, PoolPart, ReturnLimit, Units }
 import type { kinds, RecordBase } from './record-kinds.ts';
 import type { Consumption, DeniedCheckout, EndedSession, Meter } from './standalone-records.ts';
 
-/** A feature by name, with the pools that serve it and its queue. Derived, so not a record. */
+/**
+ * A feature by name, with the pools that serve it and its queue. It is derived state, so it is neither hashed nor
+ * stored.
+ */
 export interface Feature {
   readonly name: string;
-  /** The licensed pools of its own seats, lowest version first. */
+  /** The feature's own licensed pools, lowest version first. */
   pools: Pool[];
-  /** Its sources in the order of use: its own seats, then suites, then tokens, each by version. */
+  /** The pools that can serve the feature, in the order of use: its own, then suites, then tokens, each by version. */
   sources: Source[];
-  /** Shared with all features that the same pool can serve. */
+  /** The feature's queue, which it shares with all features that have a pool in common with it. */
   queue: Queue;
   /** Number of queued checkouts for this feature. */
   queued: number;
@@ -22,9 +25,9 @@ export interface Feature {
 
 /** The queue of a feature, or of several that have pools in common. Derived. */
 export interface Queue {
-  /** The first of its features by name. */
+  /** The name of the queue, which is the first of its features' names in sort order. */
   readonly name: string;
-  /** By priority, then serial: first come, first served. */
+  /** The waiting checkouts, ordered by priority and then by arrival. */
   readonly checkouts: QueuedCheckout[];
   /** All pools that can serve its features. */
   readonly pools: Pool[];
@@ -35,7 +38,7 @@ export interface Queue {
 /** A pool that can serve a feature. */
 export interface Source {
   readonly pool: Pool;
-  /** Undefined if the pool is the feature's own. */
+  /** The feature's version and price in a suite or token pool. Undefined if the pool is the feature's own. */
   readonly covered: CoveredFeature | undefined;
   /** The next lower version of the feature that the same pool covers. It may cost fewer seats. */
   readonly lower: Version | undefined;
@@ -46,10 +49,12 @@ export interface Pool extends RecordBase {
   readonly kind: typeof kinds.pool;
   readonly featureName: string;
   version: Version;
-  /** No longer licensed, but some of its grants have not ended. */
+  /** Whether the license no longer has this pool. A removed pool stays while it has taken seats or named seats. */
   isRemoved: boolean;
   // Derived.
-  /** Infinity if uncounted. 0 for a removed pool, and for a metered pool, which has no seats. */
+  /**
+   * The number of licensed seats; Infinity if they are uncounted. It is 0 for a removed pool and for a metered pool.
+   */
   count: number;
   /** The units of a metered pool. Undefined for a pool with seats. */
   units: Units | undefined;
@@ -59,13 +64,13 @@ export interface Pool extends RecordBase {
   overdraftMax: number;
   /** The licensed seats and periods: one part for each file of a set that names the pool. */
   parts: readonly PoolPart[];
-  /** Some part is in force, so seats can be taken. */
+  /** Whether at least one of `parts` is in force, so that seats can be taken. */
   isUsable: boolean;
-  /** Some part has expired and none is in force, so grants end. */
+  /** Whether one of `parts` has expired and none is in force, so that the pool's grants end. */
   isOver: boolean;
   /** When the last part expires, without its grace period. Infinity: permanent. */
   expiresAtMs: number;
-  /** Releases from this time on are not covered. Infinity: all are covered. */
+  /** The end of maintenance: product releases from this time on are not covered. Infinity if all releases are. */
   supportEndMs: number;
   /** The fields that users of one shared seat have in common; empty: seats are not shared. */
   sharedBy: readonly SharingField[];
@@ -83,14 +88,14 @@ export interface Pool extends RecordBase {
   vendorData: string | undefined;
   /** The limits for borrowing. Undefined if it is not allowed. */
   borrow: { readonly longestMs: number; readonly countMax: number } | undefined;
-  /** Undefined: borrowed seats can be returned at any time. */
+  /** The license's limit on early returns. Undefined if borrowed seats can be returned at any time. */
   returnLimit: ReturnLimit | undefined;
-  /** Borrow records of the pool, and their seats. */
+  /** The number of the pool's borrows. `borrowed` is the number of their seats. */
   borrows: number;
   borrowed: number;
   /** Seats that bookings hold and no checkout uses. */
   booked: number;
-  /** Lingering records of the pool. */
+  /** The number of the pool's `Linger` records. */
   lingers: number;
   /** Known times at which seats of the pool will be free, the earliest first. */
   readonly knownEnds: IndexedHeap<KnownEnd>;
@@ -101,21 +106,23 @@ export interface Pool extends RecordBase {
   grants: number;
   /** Number of grants that were taken for another feature, which may be unlicensed by now. */
   coveredGrants: number;
-  /** Oldest first. */
+  /** The head of the linked list of the pool's grants, which is ordered oldest first. */
   firstGrant: Grant | undefined;
   lastGrant: Grant | undefined;
-  /** Its borrows, oldest first. */
+  /** The head of the linked list of the pool's borrows, which is ordered oldest first. */
   firstBorrow: Borrow | undefined;
   lastBorrow: Borrow | undefined;
   /** The first grant that may be unlicensed and not yet *ending*; undefined: there is none. */
   sweepFrom: Grant | undefined;
   /** The other features that its seats can serve, by `coveredKey`. */
   covered: ReadonlyMap<string, CoveredFeature>;
-  /** Its seats are tokens: features take different numbers of them. */
+  /** Whether the pool's seats are tokens, of which each feature takes its own number. */
   isOfTokens: boolean;
-  /** Number of queued checkouts that it could serve. */
+  /** The number of queued checkouts that the pool could serve. */
   waiting: number;
-  /** Those of them that are parts of a booking of several features, each with the seats that it would take. */
+  /**
+   * The `waiting` checkouts that are parts of a booking of several features, each with the seats that it would take.
+   */
   readonly jointWaiting: Map<QueuedCheckout, number>;
 }
 
@@ -127,7 +134,7 @@ export interface BookingKey {
 
 /** The named seats of a pool. Derived, except for the seats themselves. */
 export interface NamedSeats {
-  /** Undefined if the license does not name users. Earlier assignments are still remembered. */
+  /** The license's terms for named users. Undefined if it has none; earlier assignments are then still remembered. */
   terms: NamedTerms | undefined;
   readonly seats: RecordTable<NamedSeat>;
   readonly byUser: Map<string, NamedSeat>;
@@ -141,13 +148,13 @@ export interface NamedSeats {
 }
 
 /**
- * A seat that belongs to one user. It is deleted only to join another seat of that user, so that neither freeing it nor
- * loading another license evades the limit of changes.
+ * A seat that belongs to one user. It is deleted only when it is merged with another seat of that user, so that neither
+ * freeing it nor loading another license evades the limit of changes.
  */
 export interface NamedSeat extends RecordBase {
   readonly kind: typeof kinds.namedSeat;
   pool: Pool;
-  /** The version of its first pool, while a reload has moved it to another one. */
+  /** The version of the seat's original pool. Set only while a reload has moved the seat to another pool. */
   origin?: Version | undefined;
   /** The seat's user or, if the seat is free, its last user. */
   user: string;
@@ -165,7 +172,7 @@ export interface Holder {
   /** Shares that have room, the oldest first. */
   readonly open: IndexedHeap<Share>;
   shares: number;
-  /** Oldest first. */
+  /** The holder's lingering seats, oldest first. */
   readonly lingers: Linger[];
   /** The total of the lingering seats. */
   lingering: number;
@@ -178,12 +185,12 @@ export interface Share {
   /** The serial of its first grant. */
   readonly serial: number;
   readonly key: string;
-  /** 0: any number. */
+  /** The maximum number of sharers; 0 if there is no limit. */
   readonly sharersMax: number;
   sharers: number;
   /** The number of sharers for each requested count. There are few distinct counts. */
   readonly counts: { readonly count: number; users: number }[];
-  /** The count of its largest sharer. */
+  /** The number of seats that the share takes, which is the largest count among its sharers. */
   seats: number;
   heapIndex: number;
 }
@@ -204,7 +211,7 @@ export interface Linger extends RecordBase {
   readonly key: string;
   readonly user: string;
   readonly host: string;
-  /** Decreases when the holder takes some of them again. */
+  /** The number of lingering seats. It decreases when the holder takes some of them again. */
   count: number;
   readonly sinceMs: number;
   readonly untilMs: number;
@@ -219,18 +226,18 @@ export interface Linger extends RecordBase {
 export interface Borrow extends RecordBase {
   readonly kind: typeof kinds.borrow;
   pool: Pool;
-  /** Set while a reload has moved the seats to another version. */
+  /** The versions at the time of the borrow. Set only while a reload has moved the seats to another version. */
   origin?: Origin | undefined;
   /** The client's own id, which is never shown to others. */
   readonly id: string;
-  /** Copied from the session and the borrow request, for the rules of the policy. */
+  /** The borrower's attributes, which rules of the policy match. They are copied from the session and the request. */
   readonly user: string;
   readonly host: string;
   readonly project: string;
   readonly product: string;
   readonly display: string;
   readonly address: string;
-  /** Seats of the pool. */
+  /** The number of seats taken from the pool. For a token pool, this is the number of tokens. */
   readonly count: number;
   /** The feature that the seats were borrowed as. Undefined for the pool's own feature. */
   covered: CoveredFeature | undefined;
@@ -246,7 +253,7 @@ export interface Borrow extends RecordBase {
    * reload can't lift it.
    */
   readonly returnLimit: ReturnLimit | undefined;
-  // Derived; neighbours in the pool.
+  // Derived: the borrow's positions in the heaps and in its pool's linked list.
   heapIndex: number;
   readonly inPool: KnownEnd;
   previous: Borrow | undefined;
@@ -265,16 +272,21 @@ export interface Session extends RecordBase {
   readonly product: string;
   /** The epoch of the newest connection. */
   epoch: number;
-  /** The lowest epoch that any attempt of the last epoch-raising request received. */
+  /**
+   * The lowest epoch from which a resume is accepted. Each attempt of a request may raise the epoch and lose its
+   * answer, so the client may know any epoch from this one to `epoch`.
+   */
   epochFloor: number;
   /** The attempt of sequence 1 that was answered last. */
   openAttempt: number;
-  /** The newest accepted resume; '' before the first. */
+  /** The id of the newest accepted resume; '' before the first. */
   resumeRequest: string;
   resumeAttempt: number;
+  /** The highest sequence number that was run. A request with this number or a lower one is never run again. */
   lastSeq: number;
+  /** The lowest sequence number whose answer the client still awaits. It never decreases. */
   awaited: number;
-  /** The latest resume has reported the ends up to this serial. */
+  /** The serial up to which the latest resume has reported ended grants. 0 if no report awaits confirmation. */
   reportedSerial: number;
   // Derived.
   /** The outcome of each remembered sequence number. */
@@ -308,12 +320,12 @@ export interface Grant extends RecordBase {
   readonly session: Session;
   pool: Pool;
   readonly checkoutSeq: number;
-  /** Seats of the pool. It changes only in a booking, where it is the seats that no checkout uses. */
+  /** The number of seats taken from the pool. It changes only in a booking, where it counts the unused seats. */
   count: number;
   readonly sinceMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
-  /** Copied from the checkout, for the rules of the policy. */
+  /** The display and address of the checkout, which rules of the policy match. */
   readonly display: string;
   readonly address: string;
   // Derived: neighbours in the pool.
@@ -321,9 +333,9 @@ export interface Grant extends RecordBase {
   next: Grant | undefined;
   /** The feature that the seats were checked out as. Undefined for the pool's own feature. */
   covered?: CoveredFeature | undefined;
-  /** Set while a reload has moved the seats to another version. */
+  /** The versions at the time of the checkout. Set only while a reload has moved the seats to another version. */
   origin?: Origin | undefined;
-  /** Undefined if its seats are not shared. */
+  /** The share whose seats the grant uses. Undefined if its seats are not shared. */
   share?: Share | undefined;
   readonly endsOnDisconnect?: boolean | undefined;
   /** This grant took the pool above its licensed count. */
@@ -332,9 +344,9 @@ export interface Grant extends RecordBase {
   booking?: string | undefined;
   /** Set for a booking: the seats of the pool that were booked. */
   readonly booked?: number | undefined;
-  /** Undefined while *active*. */
+  /** Why the grant is *ending*. Undefined while it is *active*. */
   endingReason?: EndReason | undefined;
-  /** Undefined and '' are the same. */
+  /** The note for the client of an *ending* grant. Undefined and '' both mean that there is none. */
   endingNote?: string | undefined;
 }
 
@@ -343,9 +355,9 @@ export interface QueuedCheckout extends RecordBase {
   readonly kind: typeof kinds.queued;
   readonly session: Session;
   readonly feature: Feature;
-  /** Undefined: any. */
+  /** The minimum version. Undefined if any version will do. */
   readonly version: Version | undefined;
-  /** As the product reported it; '' if it did not. */
+  /** The release date that the product reported; '' if it reported none. */
   readonly releasedAt: string;
   readonly display: string;
   readonly shareKey: string;
@@ -359,14 +371,14 @@ export interface QueuedCheckout extends RecordBase {
   readonly holdMs: number;
   /** The hash of the key that the checkout shows, or books under. */
   booking: string | undefined;
-  /** For a booking: all its features, in order. Otherwise empty. */
+  /** The names of all features of the booking, in order. Empty if the checkout is not a booking. */
   readonly books: readonly string[];
   /** For a booking of several features: the license time from which free seats are kept for it. */
   readonly keepsFromMs: number;
   // Derived.
   readonly isBooking: boolean;
   readonly releasedAtMs: number | undefined;
-  /** From the policy. A higher priority comes first. */
+  /** The priority that the policy gives the checkout. A higher priority is served first. */
   priority: number;
   heapIndex: number;
 }
@@ -380,18 +392,18 @@ export interface Result extends RecordBase {
   readonly session: Session;
   readonly seq: number;
   readonly type: 'done' | 'denied' | 'ended' | 'refused' | 'borrowed' | 'consumed';
-  /** For `ended`: the reason. */
+  /** Why the grant or queue entry ended. Set only for the type `ended`. */
   readonly reason: EndReason | undefined;
-  /** For `ended`: the grant's serial. 0 for a queue entry and for other results. */
+  /** The serial of the grant that ended. It is 0 for a queue entry, and for all other types of result. */
   readonly grant: number;
   /**
-   * For `ended`: the client did not request the end. The result is kept beyond `awaited`, until a resume has reported
-   * it.
+   * Whether a grant ended without the client's request. Such a result is kept beyond `awaited`, until a resume has
+   * reported it.
    */
   isUnreported: boolean;
   /**
-   * `denied`: the denial in JSON. `refused`: the message. `borrowed`, `consumed`: the client's id of the borrow or
-   * consumption.
+   * The data for answering a repeat: the denial in JSON for `denied`, the message for `refused`, and the client's id
+   * for `borrowed` and `consumed`.
    */
   readonly text: string;
   // Derived: neighbours in the session, oldest first.
@@ -404,7 +416,7 @@ export type Outcome = Grant | QueuedCheckout | Result;
 /** The outcomes of a session's requests by sequence number, the lowest first. */
 export interface Outcomes {
   get(seq: number): Outcome | undefined;
-  /** Replaces the former outcome of the same number. */
+  /** Stores an outcome, and replaces any earlier one with the same sequence number. */
   set(outcome: Outcome): void;
   delete(seq: number): void;
   values(): readonly Outcome[];

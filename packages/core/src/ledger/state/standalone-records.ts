@@ -18,7 +18,7 @@ export interface Meter extends RecordBase {
   readonly startMs: number;
   used: number;
   // Derived.
-  /** Infinity: never. */
+  /** The license time at which the period ends; Infinity for units that never reset. */
   readonly endMs: number;
   heapIndex: number;
 }
@@ -30,7 +30,7 @@ export interface Meter extends RecordBase {
 export interface Consumption extends RecordBase {
   readonly kind: typeof kinds.consumption;
   readonly id: string;
-  /** The serial of the meter that counts them. */
+  /** The serial of the meter that counts the units. */
   readonly meter: number;
   readonly sinceMs: number;
   /** The answer, in JSON. */

@@ -1,6 +1,6 @@
 import type { FieldStream } from './field-stream.ts';
 
-/** Words that are collected before they are hashed: more than most records have. */
+/** The size of the buffer of 32-bit words. Most records fit into it. */
 const wordsMax = 256;
 
 /**
@@ -29,7 +29,7 @@ export class RecordHash implements FieldStream {
 
   uint(value: number): number {
     if (this.#buffered + 2 > wordsMax) this.#flush();
-    // Always both halves. Omitting one for small values could give two sequences of numbers the same words.
+    // Both halves are always hashed. Omitting one for small values could give two sequences of numbers the same words.
     this.#words[this.#buffered] = value;
     this.#words[this.#buffered + 1] = value / 0x1_0000_0000;
     this.#buffered += 2;
@@ -122,7 +122,7 @@ export class MultisetHash {
 
 function mixRound(value: number, factor: number, bits: number): number {
   const product = Math.imul(value, factor);
-  // Plus a constant, so that words of zeros are not lost on a lane that is zero.
+  // A constant is added, so that words of zeros are not lost on a lane that is zero.
   return (((product << bits) | (product >>> (32 - bits))) + 0x52dce729) | 0;
 }
 

@@ -3,22 +3,22 @@ import { sha256Hex } from '#crypto';
 
 /** Identifiers of the machine that an application runs on. Those that it can't read are absent. */
 export interface HostFacts {
-  /** `/etc/machine-id`, `IOPlatformUUID` or `MachineGuid`: created when the operating system is installed. */
+  /** The id that the operating system got at its installation: `/etc/machine-id`, `IOPlatformUUID` or `MachineGuid`. */
   readonly machineId?: string;
   /** The firmware's product UUID; on Linux only root can read it. */
   readonly productUuid?: string;
   /** Hardware addresses of the network interfaces that are up. */
   readonly macs?: readonly string[];
   /**
-   * Permanent hardware addresses of the built-in network cards, whether they are up or not. If none is known, `macs`
-   * count.
+   * Permanent hardware addresses of the built-in network cards, whether they are up or not. If none is known, `macs` is
+   * used instead.
    */
   readonly cards?: readonly string[];
   /** Serial numbers of the built-in disks. */
   readonly disks?: readonly string[];
   /**
-   * Why the machine id can't be read, as a clause. Such a machine gets no host id, because one of only the cards that
-   * are up would not last. Existing ids still match it.
+   * Why the machine id can't be read, as a clause for an error message. Such a machine gets no new host id, because an
+   * id made only from the active network cards would not be stable. Existing host ids still match it.
    */
   readonly unreadable?: string;
 }

@@ -6,21 +6,26 @@ import { featureEndMs, featureGraceEndMs, featureStartMs } from '../validity.ts'
 
 /** What is licensed from one moment until the next step. The last step of a timeline lasts forever. */
 export interface SeatStep {
-  /** UTC milliseconds. */
+  /** The start of the step, in UTC milliseconds. */
   readonly fromMs: number;
   /** The seats, tokens or units that servers grant, including those in their grace period. */
   readonly count: number | 'uncounted';
-  /** The count without what is in its grace period. Absent if that makes no difference. */
+  /** The count without the seats that are in their grace period. Absent if it equals `count`. */
   readonly withoutGrace?: number | undefined;
-  /** What may be taken above the count. Absent if nothing. */
+  /** The number of seats, tokens or units that may be taken above the count. Absent if 0. */
   readonly overdraft?: number | undefined;
 }
 
 /** The licensed count of one feature and version over time. It is plain JSON. */
 export interface SeatTimeline extends Pick<LicenseFeature, 'metered' | 'suite' | 'tokens'> {
+  /** The name of the feature, suite or token pool. */
   readonly feature: string;
+  /** The licensed version. */
   readonly version: string;
-  /** In order of time; neighbors differ. There is at least one, and the first begins where the timeline does. */
+  /**
+   * The steps in chronological order. There is at least one, the first begins where the timeline does, and adjacent
+   * steps differ.
+   */
   readonly steps: readonly SeatStep[];
 }
 
@@ -76,7 +81,7 @@ export function stepCount({ count }: Pick<SeatStep, 'count'>): number {
   return count === 'uncounted' ? Number.POSITIVE_INFINITY : count;
 }
 
-/** The same without what is in its grace period. */
+/** A step's count without the seats that are in their grace period. */
 export function paidCount(step: SeatStep): number {
   return step.withoutGrace ?? stepCount(step);
 }

@@ -4,11 +4,16 @@ import { type Supply, suppliesOf } from './supplies.ts';
 
 /** The first moment at which a change of licenses leaves a feature with fewer seats, tokens or units. */
 export interface TimelineLoss extends Pick<SeatTimeline, 'feature' | 'metered'> {
-  /** The counts are those that serve a checkout of this version: of it and newer ones, also from suites and tokens. */
+  /**
+   * The version that loses seats. `before` and `after` count all seats that can serve a checkout of it: those of this
+   * version and of newer ones, including suites and tokens.
+   */
   readonly version: string;
-  /** UTC milliseconds. */
+  /** The time of the loss, in UTC milliseconds. */
   readonly atMs: number;
+  /** The count at `atMs` without the change. */
   readonly before: number | 'uncounted';
+  /** The count at `atMs` with the change. It is always below `before`. */
   readonly after: number;
   /** The feature is a token pool. */
   readonly isOfTokens?: true;
@@ -49,7 +54,10 @@ function comparedOf(timelines: readonly SeatTimeline[], side: Compared['side']):
   return timelines.flatMap(suppliesOf).map((supply) => ({ ...supply, side }));
 }
 
-/** @param supplies Those of one feature, newest version first, since each also serves all older versions. */
+/**
+ * Finds the earliest loss of one feature. `supplies` must have the newest version first, since each supply also serves
+ * all older versions.
+ */
 function firstLoss(supplies: readonly Compared[], countOf: (step: SeatStep) => number): TimelineLoss | undefined {
   const moments = [...new Set(supplies.flatMap(({ timeline }) => timeline.steps.map(({ fromMs }) => fromMs)))];
   moments.sort((a, b) => a - b);
