@@ -8,7 +8,14 @@ import type { LicensedFeature } from './licensed-features.ts';
 import type { ClientEvent } from './logic/outputs.ts';
 import type { BookOptions, BorrowOptions, CheckoutOptions, ConsumeOptions, FeatureRequest } from './options/options.ts';
 
-/** Events of a client, for logs and tools. */
+/**
+ * The events of a client, for logs and tools. A product reacts to {@link GrantEvents} instead.
+ *
+ * - `connected`: a connection was opened, and its server was verified.
+ * - `disconnected`: a connection to a server was lost; `why` has the reason.
+ * - `moving`: control is about to move to another server, which `to` names if it is known.
+ * - `serverRefused`: an address could not be used for a reason other than the network, such as `SERVER_NOT_TRUSTED`.
+ */
 export type ClientEvents = { readonly [Type in ClientEvent['type']]: Extract<ClientEvent, { type: Type }> };
 
 /** The result of an administrative request. */
@@ -19,43 +26,97 @@ export interface AdminResult {
   readonly result: Readonly<Record<string, unknown>>;
 }
 
-/** The license client of a product. All its grants belong to one session at the servers. */
+/**
+ * The license client of a product. Create one per process: all its grants share one session and one connection. If the
+ * server in control (Raft's leader) fails, the session resumes at the next one with the same grants.
+ *
+ * Under Node, the client keeps the process alive only while a grant is held or a call is pending. On `process.exit()`
+ * it frees its seats if it is connected. It handles no signals, so call {@link Client.close} in your handlers for
+ * SIGINT and SIGTERM. Heartbeats share the event loop with your code: blocking it for three quarters of a lease may
+ * lose the seats.
+ */
 export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
   /**
-   * Takes seats of a feature. Rejects with a `DenialError` if the servers deny it, with `NO_QUORUM` or `NO_SERVER` if
-   * no server was in control within `controlWaitMs`, with `NOT_COVERED` if the license does not cover the grant, with
-   * the signal's reason, or with another code of `clientErrorCodes`.
+   * Takes seats of a feature, and holds them until the grant is checked in or ends. If too few seats are free, the call
+   * is denied at once, unless `options.wait` lets it queue.
+   *
+   * @throws A {@link DenialError} if the servers deny the request, for example with `NO_SEATS`.
+   * @throws A {@link ClientError}: `NO_SERVER` or `NO_QUORUM` if no server in control was found within `controlWaitMs`,
+   * `NOT_COVERED` if the license does not cover the grant, or another of the {@link clientErrorCodes}.
+   * @throws The reason of `options.signal`, if it aborts.
+   * @example
+   * ```js
+   * const grant = await client.checkout('compare', { version: '12.0', wait: 30_000 });
+   * grant.on('lost', () => pauseWork());
+   * grant.on('resumed', () => continueWork());
+   * grant.on('ended', ({ code }) => stopWork(code));
+   * try {
+   *   await work();
+   * } finally {
+   *   await grant.checkin();
+   * }
+   * ```
    */
   checkout(feature: string, options?: CheckoutOptions): Promise<Grant>;
   /**
-   * Takes seats of several features, all or none, without waiting in a queue. Resolves to the grants in the order of
-   * `wanted`; each is checked in separately. Rejects like {@link Client.checkout}, with the denial of the first feature
-   * that was denied.
+   * Takes seats of 1 to 32 different features, all or none, without waiting in a queue. Resolves to the grants in the
+   * order of `wanted`; each is checked in separately. Rejects like {@link Client.checkout}, with the denial of the
+   * first feature that was denied.
    */
   checkoutAll(
     wanted: readonly FeatureRequest[],
     options?: Pick<CheckoutOptions, 'signal' | 'failFast'>,
   ): Promise<readonly Grant[]>;
-  /** Runs `operation` under a seat: checks out before it, and checks in after it, also if it throws. */
+  /**
+   * Checks out a feature, runs `operation` with the grant, and checks the grant in, even if the operation throws.
+   * Resolves to the operation's result. Losing the seat does not interrupt the operation, so it should watch
+   * {@link Grant.signal}.
+   *
+   * @throws The errors of {@link Client.checkout}, and whatever `operation` throws.
+   * @example
+   * ```js
+   * const result = await client.withLicense('compare', ({ signal }) => compare(left, right, { signal }));
+   * ```
+   */
   withLicense<Result>(
     feature: string,
     operation: (grant: Grant) => Promise<Result> | Result,
     options?: CheckoutOptions,
   ): Promise<Result>;
   /**
-   * Takes seats until a time, for use without a server, and keeps them in `store`; see `openBorrow`. A store never
-   * borrows twice, even after a crash. Rejects like {@link Client.checkout}, with `BORROW_EXISTS` if the store has an
-   * unexpired borrow, with `BORROW_INVALID` if it is damaged, with `CLOCK_AHEAD`, and with errors of the store. If the
-   * outcome is unknown, the next call for the store first returns what may have been borrowed.
+   * Borrows seats for use without a server, and saves the borrow in `options.store`. The call never queues. Use the
+   * seats with {@link openBorrow} or {@link CheckoutOptions.orBorrowed}.
+   *
+   * A crash costs no second seat. If a request's outcome is unknown, the next `borrow` or `returnBorrow` with that
+   * store first returns whatever may have been lent.
+   *
+   * @throws The errors of {@link Client.checkout}, and:
+   * - `BORROW_EXISTS`: the store has an unexpired borrow. Return it first, or use another store.
+   * - `BORROW_INVALID`: the store is damaged.
+   * - `CLOCK_AHEAD`: this machine's clock is more than ten minutes ahead, which would cost more than a tenth of the
+   *   borrow. `details.aheadMs` has the difference.
+   * - `STORE_FAILED`: the store can't be read or written. The error's `cause` says why.
+   * @example
+   * ```js
+   * const store = fileBorrowStore('/home/ann/.acme/compare.borrow');
+   * await client.borrow('compare', { store, for: 5 * 86_400_000 });
+   * ```
    */
   borrow(feature: string, options: BorrowOptions): Promise<NewBorrow>;
   /**
-   * Stops using the borrow in `store` in this process, then returns it to the servers, whichever host it is for. Also
-   * resolves if there is no borrow. If the call fails, the borrow can't be used, and the next call completes the return.
+   * Disables the borrow in `store`, and then returns its seats to the servers. Any host may return a borrow, and an
+   * empty store is no error. If no server answers, the borrow stays disabled, and the next call completes the return.
+   *
+   * @throws `BORROW_NOT_RETURNABLE` if the license does not allow the return. The borrow then stays valid; open it
+   * again if its signal has aborted. `details` has its expiry as `untilMs`, and `returnableAtMs` if a return becomes
+   * possible before then.
    */
   returnBorrow(store: BorrowStore): Promise<void>;
   /**
-   * Presents a borrow to servers that may have lost it in a recovery. Rejects with `REFUSED` if they don't accept it.
+   * Presents the borrow in `store` to servers that may have lost it in a recovery, so that they count its seats again.
+   *
+   * @throws `BORROW_UNKNOWN` if the store has no borrow. `REFUSED` if the servers don't accept it, or if its licenses
+   * are too long for one message (about 3 000 features). The borrow stays valid then.
    */
   presentBorrow(store: BorrowStore): Promise<void>;
   /**
@@ -65,34 +126,37 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    */
   consume(feature: string, options?: ConsumeOptions): Promise<Consumed>;
   /**
-   * The report of the server in control, through any server. The asked server's admin token reveals users and hosts.
+   * Fetches the status report that `lic status --json` prints, through any server. Users and hosts are unmasked if
+   * `token` is the admin token of the server that is asked.
    */
   status(options?: { readonly token?: string }): Promise<StatusReport>;
   /**
-   * Sends an administrative request once, to any server. `token` must be valid at that server, so use `connectTo` to
-   * choose one. The token signs the request and is not sent, except to a server of version 0.0.0 that a license names.
+   * Sends an administrative request once, to any server. `token` must be valid at that server, so use {@link connectTo}
+   * to choose one. The token signs the request and is not sent, except to a server of version 0.0.0 that a license
+   * names.
    */
   admin(request: AdminRequest, token: string): Promise<AdminResult>;
   /** Checks in all grants and closes all connections. Waits at most 2 s, never rejects, and may be repeated. */
   close(): Promise<void>;
-  /** {@link Client.close}. */
+  /** Calls {@link Client.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
 }
 
 /** A client that can also book seats for jobs, as a scheduler does. */
 export interface BookingClient extends Client {
   /**
-   * Books seats of all features or none, for checkouts that show `key`. The grants are the booking, not seats to work
-   * under: check them in to release it. Rejects like {@link Client.checkout}.
+   * Books seats of all the features or of none, for clients that have `options.key` as their `booking` option. The
+   * returned grants only reserve the seats, and permit no work. Check them in to release the booking. Rejects like
+   * {@link Client.checkout}.
    */
   book(wanted: readonly FeatureRequest[], options: BookOptions): Promise<readonly Grant[]>;
 }
 
-/** What `createClient` returns. */
+/** The client that {@link createClient} returns. */
 export interface ProductClient extends BookingClient {
   /**
-   * The licensed features, for an About box. It takes no seat and starts no trial. Rejects like {@link Client.checkout}.
-   * Empty with `insecure`, which verifies no license.
+   * Lists the licensed features, including expired ones, for an About box. The call takes no seat and starts no trial.
+   * The list is empty with `insecure`, which verifies no license. Rejects like {@link Client.checkout}.
    */
   features(): Promise<readonly LicensedFeature[]>;
 }

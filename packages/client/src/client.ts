@@ -52,8 +52,24 @@ import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
 import { RetakenGrants } from './retaken-grants.ts';
 
 /**
- * Creates a client. It connects at the first call. Throws `INVALID_ARGUMENT`, or `ADDRESS_INVALID` if no transport
- * serves an address.
+ * Creates a client that takes seats from license servers, under Node or in a browser. The client does not connect
+ * before its first call. For license files, trials and license keys, use `createClient` of `lic/node`.
+ *
+ * @throws `INVALID_ARGUMENT` for an invalid or unknown option, or `ADDRESS_INVALID` if no transport serves one of the
+ * addresses.
+ * @example
+ * ```js
+ * import { createClient, tls } from 'lic';
+ *
+ * const client = createClient({
+ *   servers: ['tls://lic1.example.com:7411', 'tls://lic2.example.com:7411', 'tls://lic3.example.com:7411'],
+ *   transports: [tls()],
+ *   vendorKey, // the text of vendor.pub
+ *   identity: { user: 'ann', host: 'ws-17' },
+ * });
+ * await client.withLicense('compare', ({ signal }) => compare(left, right, { signal }));
+ * await client.close();
+ * ```
  */
 export function createClient(options: ClientOptions): ProductClient {
   checkClientOptions(options);

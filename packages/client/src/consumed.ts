@@ -1,19 +1,20 @@
 import type { WireConsumption } from '@lic/protocol';
 
-/** Used units of a metered feature. */
+/** The units of a metered feature that one call has used: the result of {@link Client.consume}. */
 export interface Consumed {
+  /** The name of the metered feature. */
   readonly feature: string;
   /** The licensed version. */
   readonly version: string;
-  /** As requested; with `countMin` perhaps fewer. */
+  /** The number of units used. With `countMin`, it may be lower than the requested `count`. */
   readonly count: number;
-  /** Units left of the licensed count of this version. */
+  /** The number of licensed units that remain for this version. */
   readonly left: number;
-  /** The next reset of the counter, by the servers' time. Undefined if there is none. */
+  /** When the units are next reset, by the servers' time. Undefined if they never are. */
   readonly resetsAt: Date | undefined;
-  /** The consumption exceeded the licensed count, as the license allows. */
+  /** Whether the consumption exceeded the licensed count, as the license allows. */
   readonly overdraft: boolean;
-  /** The license has expired, and is in its grace period. */
+  /** Whether the license has expired, and is in its grace period. */
   readonly inGrace: boolean;
 }
 

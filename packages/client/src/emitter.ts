@@ -1,19 +1,20 @@
 import type { Logger } from '@lic/interfaces';
 import { callBack } from './call-back.ts';
 
-/** The public part of an emitter. `Events` maps names to the arguments of listeners. */
+/** An object that emits events. `Events` maps each event's name to the argument of its listeners. */
 export interface Listenable<Events> {
   /**
    * Adds a listener, unless it was added before. Listeners are called in the order in which they were added. An unknown
-   * name is logged as a warning.
+   * name is logged as a warning. If a listener throws or rejects, the error is logged, and the client continues.
    */
   on<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this;
+  /** Removes a listener that was added with `on`. */
   off<Name extends keyof Events>(name: Name, listener: (event: Events[Name]) => void): this;
 }
 
 /** Calls listeners. If a listener throws, the error is logged and the others are still called. */
 export class Emitter<Events> implements Listenable<Events> {
-  /** Created for the first listener, because most grants have none. */
+  /** The listeners by event. The map is created on first use, because most grants have no listener. */
   #listeners: Map<keyof Events, Set<(event: never) => void>> | undefined;
   readonly #logger: Logger;
   readonly #names: ReadonlySet<string>;

@@ -1,15 +1,28 @@
 /**
- * Codes of the errors of this package, and whether a retry can help. A denied checkout has the code of the denial
- * instead (`NO_SEATS`, …; `denialCodes` in @lic/core).
+ * The codes of a {@link ClientError}, and for each whether a retry can help. A denied request throws a
+ * {@link DenialError} instead, which has the denial's code.
  */
 export const clientErrorCodes = {
   /** Servers were reached, but none was in control within `controlWaitMs`. */
   NO_QUORUM: { retryable: true },
-  /** No server could be reached within `controlWaitMs`. */
+  /** No server could be reached within `controlWaitMs`. `details.servers` has the reason for each address. */
   NO_SERVER: { retryable: true },
-  /** No server that answered could prove that a license of this vendor names it. */
+  /**
+   * No server proved that a license of this vendor names it, or a TLS certificate is not the one that its server
+   * signed. Servers that `revoked` rules out also fail with this code.
+   */
   SERVER_NOT_TRUSTED: { retryable: false },
-  /** The license does not cover what a server has granted; `details.reason` names the check that failed. */
+  /**
+   * The license does not cover what a server has granted, so the client has given it back. `details.reason` names the
+   * check that failed:
+   *
+   * - `REQUEST`: the answer has another feature, a lower version or another count than requested.
+   * - `FEATURE`, `VERSION`: neither the license nor its packages, suites and tokens have the feature or version.
+   * - `RELEASE`: `releasedAt` is after the license's `supportedUntil`.
+   * - `EXPIRED`: the grace period ended more than two days ago by this machine's clock.
+   * - `BORROW`: the borrow exceeds the license's terms for borrowing.
+   * - `COUNT`: this client would hold more than the count plus the overdraft. Shared and suite seats count once.
+   */
   NOT_COVERED: { retryable: false },
   /** The product lists the license of a borrow, trial or single seat as revoked, or the key that signed the borrow. */
   LICENSE_REVOKED: { retryable: false },
@@ -19,22 +32,23 @@ export const clientErrorCodes = {
   CRYPTO_UNSUPPORTED: { retryable: false },
   /** No address is usable from here. For example, a page loaded over https may only connect to `wss:`. */
   ADDRESS_INVALID: { retryable: false },
-  /** `serversFrom` found no list of servers that it can read. */
+  /** No license or readable list of servers was found, or a call needs servers and the setting names none. */
   SERVERS_NOT_CONFIGURED: { retryable: false },
-  /** The server in control is overloaded. */
+  /** The server in control was overloaded for as long as the call waited. */
   BUSY: { retryable: true },
   /** The client was closed. */
   CLOSED: { retryable: false },
-  /** The server refused the request; `details.code` is its code. */
+  /** The server refused the request permanently; `details.code` is the server's code. */
   REFUSED: { retryable: false },
   /** The connection ended after an administrative request was sent: it may have been carried out. */
   UNKNOWN: { retryable: true },
   /** A server did not answer in time. */
   TIMEOUT: { retryable: true },
-  /** A server broke the protocol while connecting. */
+  /** The peer is not a license server, or has violated the protocol. */
   HANDSHAKE_FAILED: { retryable: true },
   /** An argument is invalid; `details.argument` names it. */
   INVALID_ARGUMENT: { retryable: false },
 } as const satisfies Record<string, { readonly retryable: boolean }>;
 
+/** The code of a {@link ClientError}. {@link clientErrorCodes} explains each one. */
 export type ClientErrorCode = keyof typeof clientErrorCodes;

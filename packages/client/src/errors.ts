@@ -4,10 +4,17 @@ import type { WireDenial } from '@lic/protocol';
 import { type ClientErrorCode, clientErrorCodes } from './error-codes.ts';
 import type { Failure } from './logic/outputs.ts';
 
-/** An error of the client, with a code of `clientErrorCodes`. */
+/**
+ * A failure of the client other than a denial, such as an unreachable server or an invalid argument.
+ *
+ * The stack trace of a failed call shows the product's line that made the call. Above 20 calls per second in one
+ * process, it shows the lines that `await` the call.
+ */
 export class ClientError extends LicError {
+  /** The stable code of the failure. {@link clientErrorCodes} explains each one. */
   declare readonly code: ClientErrorCode;
 
+  /** Creates an error. Its `retryable` follows from `code`. */
   constructor(
     code: ClientErrorCode,
     message: string,
@@ -19,10 +26,15 @@ export class ClientError extends LicError {
   }
 }
 
-/** A denied checkout. `code` is the code of the denial (`NO_SEATS`, `EXPIRED`, …), and `denial` has its details. */
+/**
+ * A checkout, borrow, booking or consumption that was denied. `code` is the denial's code, such as `NO_SEATS`,
+ * `WAIT_OVER` or `EXPIRED` (docs/reference/denials.md). Recognize it with {@link isDenialError}.
+ */
 export class DenialError extends LicError {
+  /** The details of the denial, such as who holds the seats. */
   readonly denial: WireDenial;
 
+  /** Creates an error with the denial's code and message. */
   constructor(denial: WireDenial) {
     // A newer server may have codes that this client does not know.
     const known: Readonly<Record<string, DenialCodeEntry>> = denialCodes;
@@ -33,7 +45,7 @@ export class DenialError extends LicError {
   }
 }
 
-/** Whether `error` is a {@link DenialError}, also from another copy of this package. */
+/** Tests whether `error` is a {@link DenialError}. Unlike `instanceof`, it works across copies of this package. */
 export function isDenialError(error: unknown): error is DenialError {
   return isLicError(error) && error.name === 'DenialError' && 'denial' in error;
 }

@@ -8,43 +8,72 @@ import { namesOf } from './options/option-names.ts';
 
 export type { SeatSource };
 
-/** Events of a grant. */
+/** The events of a {@link Grant}, each with the argument that its listeners get. */
 export interface GrantEvents {
-  /** The connection to the server in control was lost, and the client reconnects. The grant is still held. */
+  /**
+   * The client has lost the server in control, or the machine has slept. The product needs to do nothing while
+   * {@link Grant.holds} is true.
+   */
   readonly reconnecting: { readonly type: 'reconnecting' };
-  /** The grant is held again. `signal` is a new one if the old was aborted. */
+  /** A server has confirmed the grant, so paused work may continue. An aborted `signal` is replaced by a new one. */
   readonly resumed: { readonly type: 'resumed' };
   /** Control is about to move to another server. The product needs to do nothing. */
   readonly moving: { readonly type: 'moving'; readonly reason: string };
-  /** The lease expired without an answer, and somebody else may get the seat. `resumed` or `ended` follows. */
+  /**
+   * The lease has expired without an answer, so another client may get the seats. Save the user's work, finish or pause
+   * it as your license terms allow, and start nothing new. `resumed` or `ended` follows.
+   */
   readonly lost: { readonly type: 'lost' };
-  /** The last event. */
+  /**
+   * The grant has ended, and no further event follows. Stop using the seats, and check out again if you still need
+   * them. `note` may have an explanation for the user, and `code` is the reason:
+   *
+   * - `checkedIn`: the product checked the grant in, or closed the client.
+   * - `reclaimed`: the servers received nothing from the client for longer than the lease.
+   * - `disconnected`: the connection was closed, and the license says `reclaim: "disconnect"`.
+   * - `revoked`, `removed`, `idle`: an administrator or the policy ended the grant. The code is also `removed` if a new
+   *   license lacks the feature.
+   * - `expired`: the license expired by the servers' time, or more than two days ago by this machine's clock.
+   * - `sessionEnded`: the session ended, with all its grants.
+   * - `superseded`: a copy of this process took over the session, for example in a cloned virtual machine.
+   * - `recovered`: the servers were recovered, and do not know the grant.
+   */
   readonly ended: { readonly type: 'ended'; readonly code: EndReason; readonly note?: string };
 }
 
-/** A granted checkout. */
+/**
+ * The seats that a checkout has taken. The client renews their lease in the background until the grant is checked in or
+ * ends. Watch {@link Grant.signal} or the {@link GrantEvents} to learn of a loss.
+ */
 export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
+  /** The grant's id, as the servers report it. */
   readonly id: string;
+  /** The name of the feature that was checked out. */
   readonly feature: string;
-  /** The licensed version. */
+  /** The licensed version of the feature, which may be higher than the requested one. */
   readonly version: string;
-  /** Seats. */
+  /** The number of seats granted. With `countMin`, it may be lower than the requested `count`. */
   readonly count: number;
+  /** Where the seats come from: servers, a borrow, a license file or the trial. */
   readonly source: SeatSource;
-  /** In license time. */
+  /** When the seats were granted. For seats from servers, this is the servers' time. */
   readonly since: Date;
-  /** The licensee and the license's id: for an "About" box. Undefined with `insecure`, which verifies no license. */
+  /** The customer's name in the license, for an About box. Undefined with `insecure`, which verifies no license. */
   readonly licensee: string | undefined;
+  /** The id of the license that covers the grant. Undefined with `insecure`. */
   readonly licenseId: string | undefined;
   /** When the license expires, without its grace period, as of the checkout. Undefined if it is permanent. */
   readonly expiresAt: Date | undefined;
   /** When the borrow expires, if `orBorrowed` took the seats from one. */
   readonly borrowedUntil: Date | undefined;
-  /** Granted in the grace period after the license's expiry: ask the user to renew. */
+  /** Whether the seats were granted in the grace period after the license's expiry. If so, ask the user to renew. */
   readonly inGrace: boolean;
-  /** The grant exceeds the licensed count, as the license allows. */
+  /** Whether the grant exceeds the licensed count, as the license allows. */
   readonly overdraft: boolean;
-  /** Grants with the same `share`, also of other clients, use the same seats. Undefined if the seats are not shared. */
+  /**
+   * The id of the shared seats that the grant uses. Grants with the same `share` use the same seats, even across
+   * clients. Undefined if the seats are not shared.
+   */
   readonly share: string | undefined;
   /**
    * The feature, version and count of the suite seats or tokens that the grant takes. Undefined if it takes seats of
@@ -53,17 +82,27 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   readonly takes: SeatsTaken | undefined;
   /** The vendor's data for the product, from the license. */
   readonly vendorData: string | undefined;
-  /** How long the grant is held without an answer from the servers, ms. */
+  /**
+   * The lease: how long the grant stays held without an answer from the servers, in milliseconds. The default lease is
+   * 60 s, and a license may set another.
+   */
   readonly leaseMs: number;
-  /** The current state, by the clocks. */
+  /** The grant's current state, computed from this machine's clocks at each read. */
   readonly state: GrantState;
-  /** Whether the seats are certainly held now. True in `holding`, and in `reconnecting` until the lease expires. */
+  /**
+   * Whether the product may use the seats at this moment. It becomes false before another client can get them, and
+   * stays true during a reconnect until the lease expires.
+   *
+   * After the machine has slept or its clock was set, it is false until a server answers. A paused virtual machine
+   * stops all clocks, so afterwards it may be wrongly true until the next heartbeat is answered.
+   */
   readonly holds: boolean;
-  /** The reason, once the grant has ended. */
+  /** Why the grant has ended, as in {@link GrantEvents.ended}. Undefined until then. */
   readonly ended: { readonly code: EndReason; readonly note?: string } | undefined;
   /**
-   * Aborted from the moment at which `holds` is false, also if the event loop is blocked. A new signal replaces it when
-   * the grant is held again.
+   * A signal that aborts as soon as {@link Grant.holds} is false. Reading `signal.aborted` checks the clocks, so it
+   * works even in code that blocks the event loop. A resumed grant has a new signal, so read this property again for
+   * each piece of work.
    */
   readonly signal: AbortSignal;
   /**
@@ -72,12 +111,15 @@ export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
    */
   active(): void;
   /**
-   * Gives the seats back. They are not held from this call on. Resolves once the servers have committed the checkin.
-   * Idempotent. Rejects with `NO_QUORUM` or `NO_SERVER` after `controlWaitMs`, while the client continues to try.
+   * Gives the seats back. The grant stops holding them at once, and the promise resolves when the servers have
+   * committed the checkin. Further calls return the same promise.
+   *
+   * @throws `NO_QUORUM` or `NO_SERVER` after `controlWaitMs`. The client then keeps trying in the background.
    */
   checkin(): Promise<void>;
   /**
-   * {@link Grant.checkin}, but it never rejects and waits at most 2 s. The checkin then continues in the background.
+   * Checks the grant in, for `await using`. Unlike {@link Grant.checkin}, it never rejects and waits at most 2 s. A
+   * slower checkin continues in the background.
    */
   [Symbol.asyncDispose](): Promise<void>;
 }
@@ -93,7 +135,7 @@ export interface GrantParts {
   readonly disposals?: { isOverdue: boolean };
   stateOf(holding: Holding): GrantState;
   holds(holding: Holding): boolean;
-  /** A signal was aborted by the clocks, so an event may be overdue. */
+  /** Wakes the logic after a clock check has aborted a signal, because an event may be overdue. */
   wake?(): void;
   active?(holding: Holding): void;
   checkin(grant: string): Promise<void>;
@@ -108,7 +150,7 @@ const disposeWaitMs = 2_000;
 export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   readonly #holding: Holding;
   readonly #parts: GrantParts;
-  /** Created at the first use of `signal`, because most grants never need it. */
+  /** The controller of `signal`. It is created on first use, because most grants never need it. */
   #abort: AbortController | undefined;
   #isAborted = false;
   #checkin: Promise<void> | undefined;
@@ -239,7 +281,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     });
   }
 
-  /** The fields are getters, which `JSON.stringify` and Node's `console.log` would leave out. */
+  /** Returns the main fields. They are getters, which `JSON.stringify` and `console.log` would leave out. */
   toJSON(): object {
     const { id, feature, version, count, since, expiresAt, borrowedUntil, inGrace, leaseMs, state, ended } = this;
     return { id, feature, version, count, since, expiresAt, borrowedUntil, inGrace, leaseMs, state, ended };
@@ -257,7 +299,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
     this.emit(event.type, event);
   }
 
-  /** Returns whether there was a signal to abort. */
+  /** Aborts the current signal. Returns whether there was one to abort. */
   #abortSignal(): boolean {
     if (this.#abort === undefined || this.#isAborted) return false;
     this.#isAborted = true;
@@ -267,7 +309,7 @@ export class HeldGrant extends Emitter<GrantEvents> implements Grant {
   }
 }
 
-/** Undefined for a time that is absent or infinite. */
+/** Converts UTC milliseconds to a date. Returns undefined if the time is absent or infinite. */
 export function dateOf(atMs: number | undefined): Date | undefined {
   return atMs !== undefined && Number.isFinite(atMs) ? new Date(atMs) : undefined;
 }

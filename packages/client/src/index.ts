@@ -1,6 +1,10 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /**
- * The license client for products. Its grants survive the loss of a server.
+ * The license client for products, under Node and in browsers. It checks seats out and in, verifies servers and grants
+ * against the vendor's license, and keeps its seats when a server fails. Import it from `lic` or `@lic/client`.
+ *
+ * Begin with {@link createClient}, {@link Client.withLicense} and {@link Grant}. {@link openBorrow} and
+ * {@link openLicense} work without a server. For trials, license keys and the customer's settings, use `lic/node`.
  *
  * @packageDocumentation
  */
@@ -38,5 +42,9 @@ export type { LicenseStore, Machine } from './standalone/license-store.ts';
 export type { Seats } from './standalone/local-calls.ts';
 export type { OpenLicense, OpenLicenseOptions } from './standalone/open-license.ts';
 
-/** @deprecated Use {@link FeatureRequest}. */
+/**
+ * The former name of {@link FeatureRequest}.
+ *
+ * @deprecated Use {@link FeatureRequest}.
+ */
 export type FeatureWish = FeatureRequest;

@@ -2,7 +2,7 @@ import { decodeText, errorMessage, LicError, withLineFeeds } from '@lic/interfac
 
 /** The most licenses in one file. */
 export const fileLicensesMax = 256;
-/** Every license is longer. */
+/** A lower bound for a license's size. Text without a zero byte in this many bytes is not UTF-16. */
 const narrowBytesMin = 256;
 
 /**
@@ -30,7 +30,10 @@ export function oneLicenseIn(content: string | Uint8Array): string {
     .join('\n');
 }
 
-/** A program that writes a whole buffer leaves zeros at the end. One of them may belong to a character in UTF-16. */
+/**
+ * Removes the trailing zeros that a program leaves if it writes a whole buffer. One of them may belong to a character
+ * in UTF-16.
+ */
 function withoutPadding(bytes: Uint8Array): Uint8Array {
   // A long text without a zero or a mark of UTF-16 ends at its first zero, whatever follows.
   if (bytes.indexOf(0) >= narrowBytesMin && bytes[0]! < 0xfe) return bytes.subarray(0, bytes.indexOf(0));

@@ -3,17 +3,23 @@ import { dateOf, type SeatSource } from './grant.ts';
 
 /** A feature that a verified license provides. */
 export interface LicensedFeature {
+  /** The feature's name. */
   readonly feature: string;
+  /** The licensed version. */
   readonly version: string;
-  /** Without the grace period. Undefined if it is permanent. */
+  /** When the feature expires, not counting its grace period. Undefined if it is permanent. */
   readonly expiresAt: Date | undefined;
+  /** The vendor's data for the product, from the license. */
   readonly vendorData: string | undefined;
+  /** The customer's name in the license. */
   readonly licensee: string;
+  /** The id of the license that provides the feature. */
   readonly licenseId: string;
+  /** Where the license comes from: servers, a license file or the trial. */
   readonly source: SeatSource;
 }
 
-/** Sorted by name, version and expiry. */
+/** Lists the features of a license, sorted by name, version and expiry. */
 export function listFeatures(entitlements: Entitlements, source: SeatSource): readonly LicensedFeature[] {
   return [...entitlements]
     .sort(([a], [b]) => (a < b ? -1 : 1))

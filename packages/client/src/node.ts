@@ -1,9 +1,13 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /**
- * For products on Node: a client that follows the customer's setting, stores in files, and this machine's host id.
+ * The license client for products on Node. Its {@link createClient} finds the customer's servers and license files,
+ * runs the product's trial, and activates license keys. The module also has file stores, calls for installers, and this
+ * machine's host id. Import it from `lic/node` or `@lic/client/node`.
  *
  * @packageDocumentation
  */
+
+export { serversVariable } from '@lic/protocol';
 export { type ActivateLicenseOptions, activateLicense } from './node/activation/activate-license.ts';
 export type { Activation, ActivationCalls } from './node/activation/activation.ts';
 export { postToVendor } from './node/activation/post-to-vendor.ts';
@@ -12,7 +16,6 @@ export { fileBorrowStore, fileLicenseStore } from './node/file-stores.ts';
 export { hostHere } from './node/host-facts.ts';
 export { parseServers } from './node/parse-servers.ts';
 export { type ServersFromOptions, serversFrom } from './node/servers-from.ts';
-export { serversVariable } from './node/setting-places.ts';
 export { type InstallLicenseOptions, installLicense } from './node/sources/install-license.ts';
 export { type ActivatingClient, createClient, type NodeClient } from './node/sources/node-client.ts';
 export type { NodeClientOptions, SourceOptions } from './node/sources/node-options.ts';

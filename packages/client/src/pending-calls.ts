@@ -74,7 +74,7 @@ export class PendingCalls {
   }
 }
 
-/** The stack is formatted only if somebody reads it. */
+/** Gives an error the stack trace of `site`, which is formatted only if somebody reads it. */
 function withStackOf(site: Error, error: Error): Error {
   let stack: string | undefined;
   return Object.defineProperty(error, 'stack', {

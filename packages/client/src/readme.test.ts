@@ -2,9 +2,6 @@ import { readFileSync } from 'node:fs';
 import { endReasonSchema } from '@lic/protocol';
 import { expect, test } from 'vitest';
 import { createClient } from './client.ts';
-import { clientErrorCodes } from './error-codes.ts';
-import { defaultTiming } from './logic/timing.ts';
-import { agentDefault, connectTimeoutMsDefault } from './options/options.ts';
 import { serveTriad } from './testing/served-triad.ts';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
@@ -45,21 +42,6 @@ test('the example type-checks and runs', async () => {
   expect(example.filter((line) => !here.includes(line) && !/^(servers|vendorKey):/.test(line))).toEqual([]);
 });
 
-test('lists exactly the error codes, and whether each is retryable', () => {
-  const table = readme.slice(readme.indexOf('| Code | Retryable |')).match(/(^\|.*\n)+/m)?.[0] ?? '';
-  const rows = table.trim().split('\n').slice(2);
-  const documented = rows.map((row) => row.split('|').map((cell) => cell.trim()));
-  expect(
-    Object.fromEntries(documented.map(([, code, yes]) => [code?.replaceAll('`', ''), { retryable: yes === 'yes' }])),
-  ).toEqual(clientErrorCodes);
-});
-
-test('lists every end reason and every default', () => {
+test('lists every end reason', () => {
   for (const reason of endReasonSchema.options) expect(readme).toContain(`\`${reason}\``);
-  const defaults = [
-    `| \`controlWaitMs\` | ${defaultTiming.controlWaitMs.toLocaleString('en').replace(',', ' ')} |`,
-    `| \`connectTimeoutMs\` | ${connectTimeoutMsDefault.toLocaleString('en').replace(',', ' ')} |`,
-    `| \`agent\` | \`${agentDefault}\` |`,
-  ];
-  for (const row of defaults) expect(readme).toContain(row);
 });

@@ -7,7 +7,7 @@ export const recordedPastEndMsMax = 30 * 86_400_000;
 /** The UTC date of a time. */
 export const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
 
-/** Names both causes of a time that is too late to be recorded. */
+/** Builds the message for a date far past an expiry, which may also mean that the clock is wrong. */
 export function expiredOrWrongClock(what: string, endMs: number, wallMs: number): string {
   return `The ${what} ends on ${dayOf(endMs)}, and this machine's date is ${dayOf(wallMs)}. Either it has expired, or the clock is wrong.`;
 }

@@ -3,12 +3,12 @@ import { type Grant, HeldGrant } from './grant.ts';
 import type { Holding } from './logic/grants/holding.ts';
 import type { CheckoutOptions } from './options/options.ts';
 
-/** The ends of a grant that nobody has decided on. */
+/** The end reasons after which a seat is taken again, because nobody meant to end the grant. */
 const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);
 const finalDenials = new Set(['EXPIRED', 'UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'EXCLUDED', 'NOT_INCLUDED']);
 const retryMs = 15_000;
 
-/** An ended trial's denial is not final while servers may come back. */
+/** Whether a denial stops the retries. An expired trial's denial does not, while servers may come back. */
 export function isFinalDenial(error: unknown): boolean {
   if (!isLicError(error) || !finalDenials.has(error.code)) return false;
   const sources = (error.details['sources'] ?? []) as readonly { readonly code: string }[];
@@ -23,18 +23,18 @@ interface RetakeParts {
   checkout(feature: string, options: CheckoutOptions): Promise<Grant>;
 }
 
-/** The option `retake`: the product's grant stands for a series of grants. */
+/** Implements the option `retake`: the product keeps one grant object, behind which the real grants change. */
 export class RetakenGrants {
   readonly #parts: RetakeParts;
   readonly #disposals = { isOverdue: false };
-  /** Ends each grant that is between two of its series. */
+  /** For each grant that is waiting to be taken again, the function that ends it. */
   readonly #pending = new Set<(end: End) => void>();
 
   constructor(parts: RetakeParts) {
     this.#parts = parts;
   }
 
-  /** `options` are those with which `first` was checked out. */
+  /** Wraps `first` in a grant that is taken again after an accidental end. `options` are those of its checkout. */
   keep(first: Grant, options?: CheckoutOptions): Grant {
     const { runtime, logger } = this.#parts;
     const abort = new AbortController();

@@ -6,7 +6,7 @@ export const frameHeaderBytes = 5;
 
 /** The kinds of frames. `end`, `ping` and `pong` have no payload. */
 export const frameKind = {
-  /** UTF-8. */
+  /** A frame whose payload is UTF-8 text. */
   text: 1,
   binary: 2,
   /** The sender closes; only the end of the stream follows. Needed since Node does not report TLS's close_notify. */

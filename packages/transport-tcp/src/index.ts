@@ -1,5 +1,5 @@
 /**
- * Frames over TCP and TLS, for Node.
+ * The TCP and TLS transport for lic's clients and servers, under Node. A product passes {@link tls} to `createClient`.
  *
  * @packageDocumentation
  */

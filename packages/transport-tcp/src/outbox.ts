@@ -22,8 +22,8 @@ export class Outbox {
   readonly #socket: Socket;
   readonly #lowWaterBytes: number;
   /**
-   * Undefined between two iterations. A reused array would move to the old generation, and keep the frames that it has
-   * held alive for long.
+   * The frames that wait for this iteration's write; undefined between iterations. A reused array would move to the old
+   * generation, and keep the frames that it has held alive for long.
    */
   #gathered: Gathered[] | undefined;
   #bytes = 0;
@@ -77,7 +77,7 @@ export class Outbox {
     else this.#writeBytes(gathered);
   }
 
-  /** A callback costs Node a tick of its own, so there is none for a write that nobody has to wait for. */
+  /** Writes ASCII frames. A write that nobody has to wait for gets no callback, which would cost Node a tick. */
   #writeText(text: string): void {
     const isNegligible = this.#socket.writableLength === 0 && text.length <= this.#lowWaterBytes;
     this.#socket.write(text, 'latin1', isNegligible ? undefined : () => this.#onWritten());

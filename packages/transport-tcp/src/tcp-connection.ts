@@ -33,7 +33,7 @@ type OwnedSocket = Socket & { [owner]: TcpConnection };
 
 /** Frames over one socket. */
 export class TcpConnection implements Connection, Watched, UnfinishedFrame, FrameSink {
-  /** Shared by all sockets, so that an idle one takes little memory. */
+  /** The event listeners. All sockets share them, so that an idle socket takes little memory. */
   static readonly #listeners = {
     data(this: OwnedSocket, chunk: Buffer): void {
       this[owner].#read(chunk);
@@ -62,7 +62,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   readonly #reads: ConnectedSocket['reads'];
   readonly #closeEvent = new CloseEvent();
   #receiver: ((frame: Frame) => void) | undefined;
-  /** Frames may be sent and are delivered. */
+  /** Whether frames may be sent and are delivered. */
   #isOpen = true;
   /**
    * Whether the other side aborts with a reset, so that a FIN means that its process has ended. Over TLS it says so by
@@ -103,7 +103,10 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     if (isTls && !isForwarded && unfinished === undefined) this.#announceResets();
   }
 
-  /** Only the side that has dialled can reset a TLS connection. The pong leaves in one write with the first message. */
+  /**
+   * Sends the pong that says that this side aborts with a reset, which over TLS only the dialling side can. The pong
+   * leaves in one write with the first message.
+   */
   #announceResets(): void {
     this.#socket.cork();
     this.#outbox.control(pongFrame);

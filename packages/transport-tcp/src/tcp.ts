@@ -16,8 +16,8 @@ const protocol: SocketProtocol = {
 };
 
 /**
- * Frames over TCP (`tcp://host:port`) and TLS (`tls://host:port`); an IPv6 host is written in brackets. The package's
- * README describes the wire format. Throws `OPTION_INVALID` if options contradict each other.
+ * Creates the transport for TCP (`tcp://host:port`) and TLS (`tls://host:port`); an IPv6 host is written in brackets.
+ * The package's README describes the wire format. Throws `OPTION_INVALID` if options contradict each other.
  *
  * Products should use {@link tls}. With this transport, a user who can set a `tcp://` address can run a relay that
  * needs no key: it forwards the welcome of a real server that listens without TLS, and grants seats itself.
@@ -27,8 +27,11 @@ export function tcp(options: SocketOptions = {}): TransportFactory {
 }
 
 /**
- * Frames over TLS only (`tls://host:port`): the transport for products under Node. Other addresses are refused with
- * `ADDRESS_INVALID`. Throws `OPTION_INVALID` if options contradict each other.
+ * Creates the transport for TLS only (`tls://host:port`), which products under Node should use. It refuses other
+ * addresses with `ADDRESS_INVALID`. A client needs no certificate authority, because each server signs its certificate
+ * with the identity key that the license names.
+ *
+ * @throws `OPTION_INVALID` if options contradict each other.
  */
 export function tls(options: SocketOptions = {}): TransportFactory {
   return socketTransport({ ...protocol, name: 'tls', isTlsOnly: true }, options);

@@ -1,5 +1,6 @@
 /**
- * Frames over WebSockets, for browsers. Chosen wherever the condition `node` is not set.
+ * The WebSocket transport for browsers. A page passes {@link wss} to `createClient`. This entry point is used wherever
+ * the condition `node` is not set.
  *
  * @packageDocumentation
  */

@@ -1,5 +1,6 @@
 /**
- * Frames over WebSockets, for Node. Chosen by the condition `node`.
+ * The WebSocket transport for lic's clients and servers, under Node. A product passes {@link wss} to `createClient`.
+ * This entry point is used with the condition `node`.
  *
  * @packageDocumentation
  */

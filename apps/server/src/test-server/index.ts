@@ -1,6 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 /**
- * A real license server in the process of a test.
+ * Runs a real license server inside the process of a test, so that a product's tests need no license, keys or
+ * installation. Import it from `lic/testing`, and begin with {@link startTestServer}.
  *
  * @packageDocumentation
  */

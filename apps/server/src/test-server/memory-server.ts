@@ -11,7 +11,7 @@ import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
 /** The server's name in its license. */
 export const serverName = 'test';
 
-/** A single server has no peer to wait for. */
+/** The server's timing. It is short, because a single server has no peer to wait for. */
 const timing = { roundMs: 20, electionTimeoutMinMs: 60, electionTimeoutMaxMs: 120 };
 const settings = { leaseMs: 60_000, drift: 0.2, marginMs: 1_000, allowShortLeases: true };
 const startMsMax = 30_000;
@@ -21,7 +21,7 @@ type Credentials = Pick<ServerOptions, 'identity' | 'vendorKey' | 'adminToken' |
 
 /** A single server whose in-memory disk and ports outlive it, so that it can be killed and restarted. */
 export class MemoryServer {
-  /** The first start fills in the ports. */
+  /** The listening addresses. The first start fills in their ports. */
   readonly #addresses = ['tcp', 'ws', 'tls', 'wss'].map((scheme) => `${scheme}://127.0.0.1:0`);
   readonly #credentials: Credentials;
   readonly #certificate: Certificate;
@@ -34,12 +34,12 @@ export class MemoryServer {
     this.#certificate = certificate;
   }
 
-  /** Its address with this scheme, as a list. */
+  /** Returns the server's address with this scheme, as a list. */
   addresses(scheme: 'tcp' | 'ws' | 'tls' | 'wss'): readonly string[] {
     return this.#addresses.filter((address) => address.startsWith(`${scheme}:`));
   }
 
-  /** Throws `NO_SERVER` unless the server runs. */
+  /** Returns the server's ledger. Throws `NO_SERVER` unless the server runs. */
   ledger(): Ledger {
     if (this.#server !== undefined) return this.#server.inspect().ledger;
     throw new LicError('NO_SERVER', 'The test server does not run. After kill(), call restart() first.');

@@ -9,8 +9,23 @@ import type { TestClientOptions, TestFeature, TestServer, TestServerOptions } fr
 import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
 
 /**
- * Starts a license server in this process, and resolves once it grants seats. Throws `INVALID_ARGUMENT`, or
- * `LICENSE_INVALID` for wrong terms.
+ * Starts a license server in this process, and resolves once it grants seats. The server gets a newly signed license
+ * with the given features.
+ *
+ * @throws `INVALID_ARGUMENT` for an invalid option, or `LICENSE_INVALID` if a feature has invalid terms.
+ * @example
+ * ```js
+ * import assert from 'node:assert/strict';
+ * import { startTestServer } from 'lic/testing';
+ *
+ * const server = await startTestServer({ features: [{ name: 'compare', count: 2 }] });
+ * try {
+ *   await server.occupy('compare');
+ *   await assert.rejects(server.client().checkout('compare'), { code: 'NO_SEATS' });
+ * } finally {
+ *   await server.stop();
+ * }
+ * ```
  */
 export async function startTestServer(options: TestServerOptions): Promise<TestServer> {
   const unknown = Object.keys(Array.isArray(options) ? {} : (options ?? {})).find((name) => name !== 'features');

@@ -7,15 +7,16 @@ import type { GrantView, LicenseFeature } from '@lic/core';
  */
 export type TestFeature = Pick<LicenseFeature, 'name'> & Partial<LicenseFeature>;
 
-/** Options of `startTestServer`. */
+/** Options of {@link startTestServer}. */
 export interface TestServerOptions {
+  /** The features of the server's license. */
   readonly features: readonly TestFeature[];
 }
 
 /** Options of `createClient` that replace those of {@link TestServer.clientOptions}. */
 export type TestClientOptions = Partial<Omit<ClientOptions, 'vendorKey' | 'insecure'>>;
 
-/** Seats that are taken. */
+/** A grant that currently takes seats at the test server. */
 export type TestGrant = Pick<GrantView, 'id' | 'feature' | 'version' | 'count' | 'user' | 'host' | 'state'>;
 
 /**
@@ -24,33 +25,36 @@ export type TestGrant = Pick<GrantView, 'id' | 'feature' | 'version' | 'count' |
  * for a feature that the license lacks, and with `NO_SERVER` while the server is killed.
  */
 export interface TestServer extends AsyncDisposable {
-  /** Its `tcp://` address, as `createClient` takes it. */
+  /** A list with the server's `tcp://` address, as `createClient` takes it. */
   readonly servers: readonly string[];
-  /** Its `ws://` address, for pages. */
+  /** A list with the server's `ws://` address, for web pages. */
   readonly webServers: readonly string[];
-  /** Its `tls://` address, for a product with `transports: [tls()]`. */
+  /** A list with the server's `tls://` address, for a product with `transports: [tls()]`. */
   readonly tlsServers: readonly string[];
   /**
-   * Its `wss://` address, for a product with `transports: [wss()]`. A browser has to be told to accept the self-signed
-   * certificate.
+   * A list with the server's `wss://` address, for a product with `transports: [wss()]`. A browser has to be told to
+   * accept the self-signed certificate.
    */
   readonly wssServers: readonly string[];
-  /** The public key of a vendor that exists for this server alone. */
+  /** The public key that verifies the server's license. Each test server generates its own. */
   readonly vendorKey: string;
-  /** For `client.admin` and `client.status`. */
+  /** The administrator's token, for `client.admin` and `client.status`. */
   readonly adminToken: string;
-  /** All that `createClient` needs, with clocks and timers that the test can't fake. */
+  /**
+   * Complete options for `createClient`, as the user `tester` on the host `test`. Their runtime keeps real clocks and
+   * timers even if the test fakes the global ones.
+   */
   readonly clientOptions: ClientOptions;
   /** Creates a client, which {@link TestServer.stop} closes. */
   client(options?: TestClientOptions): Client;
-  /** The seats that are taken, oldest first. */
+  /** Returns the current grants, oldest first. Throws `NO_SERVER` while the server is killed. */
   grants(): readonly TestGrant[];
   /**
-   * Another user takes all free seats of a feature, so checkouts wait or are denied with `NO_SEATS`. Check the grant in
-   * to free them.
+   * Takes all free seats of a feature as another user, so checkouts wait or are denied with `NO_SEATS`. Check the grant
+   * in to free them.
    */
   occupy(feature: string): Promise<Grant>;
-  /** A policy denies new checkouts of a feature with `EXCLUDED`. Grants stay. */
+  /** Applies a policy that denies new checkouts of a feature with `EXCLUDED`. Existing grants continue. */
   deny(feature: string): Promise<void>;
   /** Undoes {@link TestServer.deny}. */
   allow(feature: string): Promise<void>;

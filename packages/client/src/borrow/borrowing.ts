@@ -23,7 +23,7 @@ import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 export interface BorrowingParts {
   readonly runtime: Runtime;
-  /** If undefined, tokens can't be verified, so nothing is borrowed. */
+  /** The vendor's public keys. Without them, tokens can't be verified, so nothing is borrowed. */
   readonly vendorKey: VendorKeys | undefined;
   readonly revoked: Revoked;
   readonly host: string;
@@ -43,17 +43,20 @@ export interface BorrowRequest {
   readonly signal: AbortSignal | undefined;
 }
 
-/** The result of `Client.borrow`. */
+/** A borrow that the servers have just granted: the result of {@link Client.borrow}. */
 export interface NewBorrow extends Borrowed {
-  /** Absent if the borrow can be returned at any time. */
+  /** The license's restriction on returning this borrow early. Absent if it can be returned at any time. */
   readonly earlyReturn?: EarlyReturn;
-  /** How far this machine's clock is ahead of the servers', if they differ by more than ten minutes. Negative: behind. */
+  /**
+   * How far this machine's clock is ahead of the servers', in milliseconds; negative if it is behind. Present only if
+   * the clocks differ by more than ten minutes. Show it to the user, together with `leftMs`.
+   */
   readonly clockAheadMs?: number;
-  /** With `clockAheadMs`: how long the borrow really lasts on this machine. */
+  /** How long the borrow will last by this machine's clock, in milliseconds. Present only with `clockAheadMs`. */
   readonly leftMs?: number;
 }
 
-/** Returns what a store has, if anything must be returned before it takes a new borrow. */
+/** A function that gives a store's old borrow back to the servers. Undefined if there is nothing to give back. */
 type Emptying = (() => Promise<void>) | undefined;
 
 /**
@@ -75,7 +78,7 @@ export class Borrowing {
   async #borrow(request: BorrowRequest): Promise<NewBorrow> {
     const { runtime } = this.#parts;
     const empty = await this.#planEmptying(request.store);
-    // Before anything changes, so that a wrong clock neither takes a seat nor returns a valid borrow.
+    // The clock is checked first, so that a wrong clock neither takes a seat nor returns a valid borrow.
     const serversMs = await this.#serversMs(request.signal);
     const clockAheadMs = serversMs === undefined ? undefined : checkClock(runtime.now(), serversMs, request.ends);
     const borrow = await this.#replace(request, empty);
@@ -83,7 +86,7 @@ export class Borrowing {
     return { ...borrow, clockAheadMs, leftMs: Math.max(0, borrow.untilMs - Math.max(borrow.sinceMs, runtime.now())) };
   }
 
-  /** The servers' time; undefined if a server is there, but does not tell it. */
+  /** Fetches the servers' time, UTC ms. Undefined if the server refuses the request or has no time yet. */
   async #serversMs(signal?: AbortSignal): Promise<number | undefined> {
     signal?.throwIfAborted();
     const time = await this.#parts.licenseTime(signal).catch((error: unknown) => {
@@ -125,7 +128,7 @@ export class Borrowing {
     return this.#take({ ...request, ends: { atMs: untilMs } }, stored.pending, atMs);
   }
 
-  /** `seenMs`: a license time that is known to have passed. */
+  /** Requests the borrow, verifies its token and saves it. `seenMs` is a license time that is known to have passed. */
   async #take({ store, wanted, ends, signal }: BorrowRequest, borrow: string, seenMs = 0): Promise<NewBorrow> {
     const text = await this.#ask({ ...wanted, waitMs: 0, borrow: { borrow, ends } }, store, signal);
     const verified = await this.#verified(text, store, { id: borrow, request: wanted });
@@ -237,7 +240,10 @@ export class Borrowing {
     await this.#parts.send({ t: 'present', token: stored.token });
   }
 
-  /** Changes nothing. Throws `BORROW_EXISTS` or `BORROW_INVALID` if the store may have a borrow that takes seats. */
+  /**
+   * Decides how to empty the store, without changing it. Throws `BORROW_EXISTS` or `BORROW_INVALID` if the store may
+   * have a borrow that takes seats.
+   */
   async #planEmptying(store: BorrowStore): Promise<Emptying> {
     const { host, runtime } = this.#parts;
     const stored = await loadBorrow(store);

@@ -1,8 +1,8 @@
 import { LicError } from '@lic/interfaces';
 
-/** A larger difference from the servers' time is reported, ms. */
+/** The largest difference from the servers' time that is not reported to the product, ms. */
 export const clockDifferenceMsMax = 600_000;
-/** The share of a borrow that a reported difference may cost. */
+/** The largest fraction of a borrow's duration that may be lost to a clock that is ahead. */
 export const clockCostShareMax = 0.1;
 
 /** When a requested borrow ends. */

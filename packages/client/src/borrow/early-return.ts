@@ -1,14 +1,15 @@
 import { type BorrowToken, compareVersions, entitlementsOf, parseLicense } from '@lic/core';
 
 /**
- * What the license says about returning a borrow before it expires. `limited`: the servers may refuse the return until
- * the next period.
+ * The license's restriction on returning a borrow before it expires. With `never`, the return is forbidden. With
+ * `limited`, the license allows a number of returns per period, so the servers may refuse this one until the next
+ * period.
  */
 export type EarlyReturn = 'never' | 'limited';
 
 /**
- * Undefined if the licenses in the token set no limit. A token does not say which of several pools has lent the seats,
- * so the answer is `never` only if every pool forbids the return.
+ * Returns the restriction on an early return, or undefined if the licenses in the token set no limit. A token does not
+ * say which of several pools has lent the seats, so the answer is `never` only if every pool forbids the return.
  */
 export function earlyReturnOf(
   token: Pick<BorrowToken, 'feature' | 'version' | 'count' | 'licenses'>,

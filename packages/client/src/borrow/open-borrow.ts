@@ -13,12 +13,13 @@ import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 /** Options of {@link openBorrow}. */
 export interface OpenBorrowOptions {
+  /** The store in which {@link Client.borrow} has saved the borrow. */
   readonly store: BorrowStore;
   /** The vendor's public key, compiled into the product, or a list, as for {@link TrustOptions}. */
   readonly vendorKey: VendorKeys;
   /** Licenses and server keys whose borrows are refused, as for {@link TrustOptions}. */
   readonly revoked?: Revoked;
-  /** The name of this host. The borrow must name it, in any case and domain. */
+  /** The name of this host. It must match the borrow's host, ignoring letter case and the domain. */
   readonly host: string;
   /** The feature that the product needs. Products must pass it: without it, a borrow of any feature is opened. */
   readonly feature?: string;
@@ -26,11 +27,14 @@ export interface OpenBorrowOptions {
   readonly version?: string;
   /** The release date of the product, as in a checkout. Default: the license's `supportedUntil` is not checked. */
   readonly releasedAt?: string;
-  /** Default: the platform's, of `@lic/runtime`. */
+  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. */
   readonly runtime?: Runtime;
 }
 
-/** A borrow. `sinceMs` and `untilMs` are license time, UTC milliseconds. */
+/**
+ * The seats, holder and period of a borrow. `sinceMs` and `untilMs` are its start and expiry by the servers' time, in
+ * milliseconds since the Unix epoch.
+ */
 export type Borrowed = Pick<
   BorrowToken,
   'feature' | 'version' | 'count' | 'user' | 'host' | 'sinceMs' | 'untilMs' | 'vendorData'
@@ -39,21 +43,29 @@ export type Borrowed = Pick<
 /** The part of a token that concerns products. `vendorData` is that of the license. */
 export function describe({ token, coverage: { vendorData } }: VerifiedBorrow): Borrowed {
   const { feature, version, count, user, host, sinceMs, untilMs } = token;
+  /** The borrow's seats, holder and period. */
   const borrow = { feature, version, count, user, host, sinceMs, untilMs };
   return vendorData === undefined ? borrow : { ...borrow, vendorData };
 }
 
-/** Borrowed seats in use, without a server. */
+/** A verified borrow that the product is using without a server: the result of {@link openBorrow}. */
 export interface OpenBorrow extends AsyncDisposable {
   readonly borrow: Borrowed;
-  /** The licensee and the license's id. */
+  /** The customer's name in the license that covers the borrow. */
   readonly licensee: string;
+  /** The id of the license that covers the borrow. */
   readonly licenseId: string;
   /** Whether the borrow is still valid at this moment. */
   readonly holds: boolean;
-  /** Aborted when the borrow expires or is returned. */
+  /**
+   * A signal that aborts when the borrow expires or is returned. A return by another process is noticed within a
+   * minute.
+   */
   readonly signal: AbortSignal;
-  /** Tries for 2 s to save the latest time, and stops the expiry timer. The borrow stays until it is returned. */
+  /**
+   * Stops watching the borrow, and saves the current time in the store, waiting at most 2 s. This does not return the
+   * borrow, so it can be opened again.
+   */
   close(): Promise<void>;
 }
 
@@ -69,10 +81,38 @@ export async function stopUsing(store: BorrowStore): Promise<void> {
 }
 
 /**
- * Opens a borrow without a server. It must be verified by the vendor's key, be covered by its license, name this host,
- * and not have expired by the wall clock or by elapsed time (guarantee L7 Borrowed seats). Throws
- * `INVALID_ARGUMENT`, `BORROW_UNKNOWN` if the store is empty, `BORROW_OVER`, `NOT_COVERED`, `LICENSE_REVOKED`, and the
- * errors of `verifyBorrowToken`.
+ * Opens a stored borrow for use without a server. It verifies that the vendor signed the license, that the license
+ * covers the borrow and names the server that signed it, and that the borrow is for this host. Always pass `feature`
+ * and `version`: without them, any borrow opens.
+ *
+ * The borrow expires by the wall clock or by elapsed time, whichever comes first (guarantee L7 Borrowed seats). While
+ * it is open, the time is saved in the store every minute. On a full disk it still opens, and saves the time later.
+ *
+ * @throws An error with one of these codes:
+ * - `BORROW_UNKNOWN`: the store has no borrow. Borrow while a server is reachable.
+ * - `BORROW_OVER`: the borrow has expired, or the clock is far ahead. Correct the clock, or borrow again.
+ * - `BORROW_OTHER_HOST`: the borrow is for another host. Use it there, or return it and borrow again.
+ * - `BORROW_INVALID`: the store is damaged. Have an administrator run `lic return ID`, remove the store, and borrow
+ *   again.
+ * - `BORROW_SIGNATURE`: the borrow was changed, or no license of the vendor names its server. Proceed as for
+ *   `BORROW_INVALID`.
+ * - `NOT_COVERED`: the borrow or its license does not cover `feature`, `version` or `releasedAt`.
+ * - `LICENSE_REVOKED`: `revoked` lists the borrow's license or server.
+ * - `STORE_FAILED`: the store can't be read. The error's `cause` says why.
+ * - `INVALID_ARGUMENT`: an option is invalid.
+ * @example
+ * ```js
+ * import { openBorrow } from 'lic';
+ * import { fileBorrowStore } from 'lic/node';
+ *
+ * const store = fileBorrowStore('/home/ann/.acme/compare.borrow');
+ * const borrow = await openBorrow({ feature: 'compare', version: '12.0', store, vendorKey, host: 'laptop' });
+ * try {
+ *   await compare(left, right, { signal: borrow.signal });
+ * } finally {
+ *   await borrow.close();
+ * }
+ * ```
  */
 export async function openBorrow(options: OpenBorrowOptions): Promise<OpenBorrow> {
   const { store, host, feature, version, releasedAt, runtime = platformRuntime } = options;
@@ -203,7 +243,7 @@ export function believedWallMs({ untilMs }: BorrowToken, runtime: Runtime): numb
   return wallMs > untilMs + recordedPastEndMsMax ? 0 : wallMs;
 }
 
-/** Throws `BORROW_UNKNOWN` unless the store has a token. */
+/** Loads the stored token. Throws `BORROW_UNKNOWN` if the store has none. */
 export async function tokenIn(store: BorrowStore): Promise<Extract<StoredBorrow, { token: string }>> {
   const stored = await loadBorrow(store);
   if (stored !== undefined && 'token' in stored) return stored;

@@ -2,36 +2,40 @@ import { errorCode, LicError } from '@lic/interfaces';
 import { throwStoreFailed } from '../errors.ts';
 
 /**
- * Keeps a borrow between runs of a product: in a file (`@lic/client/node`), a database or a browser's storage. A store
- * has one borrow at a time. The text is opaque, and changes to it are detected.
+ * Keeps a borrow between runs of a product: in a file (`fileBorrowStore` of `lic/node`), a database or a browser's
+ * storage. A store has one borrow at a time. The text is opaque, and changes to it are detected.
  */
 export interface BorrowStore {
-  /** The last saved text; undefined if there is none. */
+  /** Reads the last saved text. Resolves to undefined if there is none. */
   load(): Promise<string | undefined>;
-  /** Resolves once the text is durable. */
+  /** Replaces the stored text, and resolves once it is durable. */
   save(text: string): Promise<void>;
+  /** Deletes the stored text, if there is any. */
   remove(): Promise<void>;
-  /** Keeps the present text so that it can be restored on a full disk, for a return that the servers may refuse. */
+  /**
+   * Backs up the stored text before a return that the servers may refuse. Restoring the backup must need no free space.
+   * Without this method, a refused return on a full disk can lose the borrow.
+   */
   backUp?(): Promise<BorrowBackup>;
 }
 
+/** A backup of a store's text, made by {@link BorrowStore.backUp}. */
 export interface BorrowBackup {
+  /** Puts the backed-up text back into the store. */
   restore(): Promise<void>;
-  /** Is also called after `restore`. */
+  /** Deletes the backup. The client also calls this after `restore`. */
   discard(): Promise<void>;
 }
 
 /** The content of a store, as JSON. The ids are the client's. */
 export type StoredBorrow =
-  /** Requested; the outcome is unknown. */
+  /** A borrow was requested, and the outcome is unknown. */
   | { readonly pending: string }
-  /**
-   * Borrowed. `markMs`: the latest time that was observed, UTC ms (guarantee L7 Borrowed seats).
-   */
+  /** The seats are borrowed. `markMs` is the latest time that was observed, UTC ms (guarantee L7 Borrowed seats). */
   | { readonly token: string; readonly markMs: number }
-  /** Disabled locally. The return may not have reached the servers yet. */
+  /** The borrow is disabled locally. The return may not have reached the servers yet. */
   | { readonly returning: string }
-  /** Disabled, with the token that is restored if the servers refuse the return. */
+  /** The borrow is disabled locally. `disabled` is the token to restore if the servers refuse the return. */
   | { readonly returning: string; readonly disabled: string; readonly markMs: number };
 
 /**
@@ -80,7 +84,7 @@ export function claimedEndMs(token: string): number {
   return typeof untilMs === 'number' ? untilMs : Infinity;
 }
 
-/** Errors of the system, such as `ENOSPC`, become `STORE_FAILED`. A product gets its own store's other errors back. */
+/** Calls a store, and converts system errors such as `ENOSPC` to `STORE_FAILED`. Other errors pass through. */
 async function access<Value>(call: () => Promise<Value>): Promise<Value> {
   try {
     return await call();

@@ -20,26 +20,31 @@ import { trustIn } from './trust.ts';
 
 /** Options of {@link connectTo}. */
 export type ConnectOptions = TrustOptions & {
+  /** The transports to connect with, such as `[tls()]`. One of them must serve the address's scheme. */
   readonly transports: readonly TransportFactory[];
+  /** The logger for diagnostics. Default: nothing is logged. */
   readonly logger?: ClientLogger;
+  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. */
   readonly runtime?: Runtime;
-  /** Timeout for connecting and the handshake together, ms. Default 5 000. */
+  /** The timeout for connecting and the handshake together, in milliseconds. Default: 5 000. */
   readonly connectTimeoutMs?: number;
-  /** Timeout for each answer, ms. Default 10 000. */
+  /** The timeout for each answer, in milliseconds. Default: 10 000. */
   readonly answerTimeoutMs?: number;
+  /** The name and version of your tool, for the server's log. Default: `@lic/client`. */
   readonly agent?: string;
+  /** A signal that cancels connecting. It has no effect once the connection is open. */
   readonly signal?: AbortSignal;
 };
 
 /** A connection to one server, for status and administration. It has no session. */
 export interface ServerConnection extends AsyncDisposable {
-  /** The server's welcome. */
+  /** The server's first message, with its name, its state and the other servers' addresses. */
   readonly welcome: WelcomeMessage;
-  /** With the admin token users and hosts are not masked. */
+  /** Fetches the status report. With the server's admin token, users and hosts are not masked. */
   status(options?: { readonly token?: string }): Promise<StatusReport>;
-  /** Signs the request with the admin token, which is not sent: see `Client.admin`. Some queries need no token. */
+  /** Sends an administrative request, as {@link Client.admin} does. Some queries need no token. */
   admin(request: AdminRequest, token?: string): Promise<AdminResult>;
-  /** Idempotent. */
+  /** Closes the connection. Further calls do nothing. */
   close(): void;
 }
 
@@ -51,9 +56,11 @@ interface Waiting {
 }
 
 /**
- * Connects to the server at `address`. Throws `INVALID_ARGUMENT`, the transport's connection errors, or
- * `SERVER_NOT_TRUSTED`, `PROTOCOL_UNSUPPORTED`, `TIMEOUT`, `HANDSHAKE_FAILED`. Its requests reject with `REFUSED` (the
- * server's code is in `details.code`), `TIMEOUT` or `UNKNOWN`.
+ * Connects to one specific server, for status and administration. The connection takes no seats and does not fail over.
+ * Its requests reject with `REFUSED` (the server's code is in `details.code`), `TIMEOUT` or `UNKNOWN`.
+ *
+ * @throws `INVALID_ARGUMENT`, `SERVER_NOT_TRUSTED`, `PROTOCOL_UNSUPPORTED`, `TIMEOUT`, `HANDSHAKE_FAILED`, or a
+ * connection error of the transport, such as `DIAL_REFUSED`.
  */
 export async function connectTo(address: string, options: ConnectOptions): Promise<ServerConnection> {
   const { runtime = platformRuntime } = options;

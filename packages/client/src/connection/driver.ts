@@ -53,7 +53,7 @@ export class Driver {
   #isUnrefPending = false;
   #timer: Timer | undefined;
   #timerAtMs = Infinity;
-  /** Set while the client may hold seats. */
+  /** Removes the exit handler, which is installed while the client may hold seats. */
   #cancelExit: (() => void) | undefined;
   #receipt: string | undefined;
 
@@ -145,7 +145,7 @@ export class Driver {
       logger.debug('a license server was not reached', { address, ...failure });
       this.input({ kind: 'linkFailed', link, failure });
     } finally {
-      // After the failure, which a call that now gives up has to report.
+      // The lookup's end is reported after the failure, because a call that now gives up must include that failure.
       if (isUnresolved)
         this.input({ kind: 'lookup', link, address, state: abort.signal.aborted ? 'abandoned' : 'failed' });
     }
@@ -169,7 +169,7 @@ export class Driver {
     if (!abort.signal.aborted) this.input(result);
   }
 
-  /** `timeoutFactor` multiplies the timeouts. */
+  /** Builds the options of one handshake. `timeoutFactor` multiplies its timeouts. */
   #handshake(address: string, signal: AbortSignal, timeoutFactor = 1): HandshakeParts {
     const { runtime, trust, agent, connectTimeoutMs, acceptedTimeoutMs } = this.#parts;
     return {
@@ -236,7 +236,7 @@ export class Driver {
     for (const link of this.#links.keys()) this.#hangUp(link, true);
   }
 
-  /** A checkin is often followed by the next checkout, so the process is released only after a timer. */
+  /** Stops keeping the process alive, but only after a timer, because another checkout often follows a checkin. */
   #unrefSoon(): void {
     if (this.#isUnrefPending) return;
     this.#isUnrefPending = true;

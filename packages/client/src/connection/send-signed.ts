@@ -6,7 +6,7 @@ import { ClientError } from '../errors.ts';
 export interface VerifiedConnection {
   readonly connection: Connection;
   readonly welcome: WelcomeMessage;
-  /** A license that the vendor has signed names the server. */
+  /** Whether a license that the vendor has signed names the server. */
   readonly isLicensed: boolean;
 }
 

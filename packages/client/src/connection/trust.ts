@@ -13,7 +13,7 @@ const licensesMax = 8;
 export interface Trust {
   /** Hash of the most recently received license. Servers need not send that license again. */
   readonly licenseHash: string | undefined;
-  /** That license. */
+  /** The most recently received license. */
   readonly license?: KnownLicense;
   /** Whether a server must be named by a license of the vendor. */
   readonly isByLicense: boolean;
@@ -66,7 +66,7 @@ export function vendorTrust(vendorKey: VendorKeys, revoked: Revoked = {}): Trust
   };
 }
 
-/** Without a vendor key any server is trusted that holds the identity key it names. */
+/** Creates a client's trust. Without a vendor key, it accepts any server that proves its own identity key. */
 export function trustIn(vendorKey: VendorKeys | undefined, revoked?: Revoked): Trust {
   if (vendorKey !== undefined) return vendorTrust(vendorKey, revoked);
   return {

@@ -34,7 +34,7 @@ export interface LogicOptions {
   readonly schemes: readonly string[];
   readonly identity: Identity;
   readonly timing: LogicTiming;
-  /** The key that checkouts show. */
+  /** The booking key that checkouts send. */
   readonly booking?: string | undefined;
 }
 
@@ -51,8 +51,8 @@ export class ClientLogic {
   readonly #sessionless: SessionlessRequests;
   readonly #reconnectDelay = new ReconnectDelay(this.#entropy);
   /**
-   * Its fields are assigned, not getters, because getters in an object literal would give each client its own hidden
-   * class.
+   * The context of the message handlers. Its fields are assigned, not getters, because getters in an object literal
+   * would give each client its own hidden class.
    */
   readonly #context: { -readonly [Key in keyof HandlerContext]: HandlerContext[Key] };
   #outputs: Output[] = [];
@@ -91,7 +91,7 @@ export class ClientLogic {
     this.#fetches = new LicenseFetches(this.#context, emit);
   }
 
-  /** Random bytes left. Below `entropyBytesMin` it needs an `entropy` input before the next step. */
+  /** The number of unused random bytes. Below `entropyBytesMin`, the logic needs an `entropy` input first. */
   get entropyLeft(): number {
     return this.#entropy.left;
   }
@@ -138,7 +138,7 @@ export class ClientLogic {
     return this.#session.holdings.holds(holding, clocks);
   }
 
-  /** The product reports activity; the next heartbeat sends it. */
+  /** Records the user's activity, which the next heartbeat reports. */
   active(holding: Holding, clocks: Clocks): void {
     this.#session.holdings.active(holding, clocks);
   }
@@ -371,10 +371,7 @@ export class ClientLogic {
     this.#outputs.push({ kind: 'keepAlive', on });
   }
 
-  /**
-   * A session without grants may have ended at the servers. Unless it certainly exists, opening a new session is
-   * cheaper than a resume.
-   */
+  /** Replaces a session without grants that the servers may have ended. Opening a new one is cheaper than a resume. */
   #leaveIdleSession(): void {
     const session = this.#session;
     if (this.#isWanted() || !session.requests.isEmpty || session.requests.isUnused) return;

@@ -1,6 +1,6 @@
 const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
 
-/** More bytes than any step uses. */
+/** The number of random bytes that the logic needs before a step. No step uses that many. */
 export const entropyBytesMin = 256;
 
 /** base64url without padding (RFC 4648, section 5). */
@@ -24,7 +24,7 @@ export class Entropy {
   #bytes = new Uint8Array(0);
   #at = 0;
 
-  /** Bytes left. */
+  /** The number of unused bytes. */
   get left(): number {
     return this.#bytes.length - this.#at;
   }
@@ -34,17 +34,17 @@ export class Entropy {
     this.#at = 0;
   }
 
-  /** 128 bits, for the id of a session or a resume. */
+  /** Generates a 128-bit id for a session or a resume. */
   id(): string {
     return base64url(this.#take(16));
   }
 
-  /** 32 bytes, for the secret of a session. */
+  /** Generates a 32-byte secret for a session. */
   secret(): string {
     return base64url(this.#take(32));
   }
 
-  /** Uniform from 0 to below 1, in steps of 1/65536, for jitter. */
+  /** Generates a uniform number from 0 to below 1, in steps of 1/65536, for jitter. */
   fraction(): number {
     const [high, low] = this.#take(2);
     return ((high as number) * 256 + (low as number)) / 65_536;

@@ -17,7 +17,7 @@ const soonerMax = 0.1;
 /** The heartbeats of a session on its bound connection (guarantee Q2 One connection). */
 export class Heartbeats {
   readonly #send: (link: LinkId, number: number, nowMs: number) => void;
-  /** Number → time of sending, monotonic ms; oldest first. */
+  /** The send time of each unanswered heartbeat by its number, monotonic ms; oldest first. */
   readonly #outstanding = new SmallMap<number, number>();
   #number = 0;
   #lastMs = -Infinity;

@@ -34,7 +34,7 @@ export interface WantedFeature {
   readonly count: number;
   /** The smallest acceptable count. Default: `count`. */
   readonly countMin?: number | undefined;
-  /** Set for each feature of a booking. */
+  /** The booking that this request makes, if it is one. */
   readonly book?: CheckoutMessage['book'];
 }
 
@@ -42,13 +42,13 @@ export interface WantedFeature {
 export interface Wanted extends WantedFeature {
   /** Further features, granted together or not at all. */
   readonly more?: readonly WantedFeature[] | undefined;
-  /** How long it may wait in the queue, ms; 0: not at all. */
+  /** How long the checkout may wait in the queue, ms. With 0, it does not queue. */
   readonly waitMs: number;
-  /** Fail as soon as a dial to every address has failed. */
+  /** Whether to fail as soon as a dial to every address has failed. */
   readonly failFast?: boolean | undefined;
-  /** Set for a borrow. */
+  /** The borrow's id and end, if the request is a borrow. */
   readonly borrow?: Pick<BorrowMessage, 'borrow' | 'ends'> | undefined;
-  /** Set for a consumption: the client's id for it. */
+  /** The client's id for the consumption, if the request is one. */
   readonly consumption?: string | undefined;
 }
 

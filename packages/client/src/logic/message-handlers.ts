@@ -98,7 +98,7 @@ export function recheckSession(session: Session, link: ServerLink): void {
   if (session.holdings.all().some(({ isLost }) => isLost)) session.heartbeats.force();
 }
 
-/** The answer to a request, or a notice for a queued checkout, which has no open request. */
+/** Handles the answer to a request, or a notice for a queued checkout, which has no open request. */
 function handleAnswer(
   context: HandlerContext,
   link: ServerLink,
@@ -251,15 +251,15 @@ function handleHeartbeatRefused(context: HandlerContext, link: ServerLink, messa
 }
 
 /**
- * If this client did not cause the newer epoch itself, a copy of the process did, and this client loses all its grants
- * (guarantee Q2 One connection).
+ * Handles `SUPERSEDED`. If this client did not cause the newer epoch itself, a copy of the process did, and this client
+ * loses all its grants (guarantee Q2 One connection).
  */
 function handleSuperseded(context: HandlerContext): void {
   if (context.session.mayHaveNewerEpoch) context.session.seekNewerEpoch();
   else context.sessionOver('superseded');
 }
 
-/** A resume's answer lists all existing grants, so any grant that it omits has ended. */
+/** Handles the answer to a resume. It lists all existing grants, so any grant that it omits has ended. */
 function handleResumed(context: HandlerContext, link: ServerLink, message: Message<'resumed'>): void {
   const { session, checkouts, clocks } = context;
   if (!session.isResume(message.id)) return;

@@ -30,15 +30,15 @@ export type Failure =
 
 /** The status of a queued checkout. */
 export interface QueueStatus {
-  /** From 1. */
+  /** The position in the queue, counted from 1. */
   readonly position: number;
-  /** The checkout waits for the servers to open, for about this long. */
+  /** The estimated time until the servers open for checkouts, ms. Present only while the checkout waits for that. */
   readonly opensInMs?: number;
 }
 
 /** Outputs for connections and the process. */
 export type LinkOutput =
-  /** `timeoutFactor` multiplies the timeouts. */
+  /** Connects to an address. `timeoutFactor` multiplies the timeouts. */
   | { readonly kind: 'dial'; readonly link: LinkId; readonly address: string; readonly timeoutFactor: number }
   /** Opens a second connection to the link's address, verifies the license in its welcome, and closes it. */
   | { readonly kind: 'fetchLicense'; readonly link: LinkId; readonly address: string }

@@ -13,7 +13,7 @@ import type { ServerLink } from './servers/server-links.ts';
 export interface BoundLink {
   readonly link: LinkId;
   readonly term: number;
-  /** The server is a stand-by that relays. */
+  /** Whether the server is a stand-by that relays. */
   readonly isRelay: boolean;
   readonly knowsBookings: boolean;
 }
@@ -29,7 +29,7 @@ export interface SessionParts {
   readonly identity: Identity;
   readonly booking?: string | undefined;
   readonly emit: Emit;
-  /** Message ids, unique in a client. */
+  /** Generates a message id that is unique within the client. */
   readonly nextId: () => number;
 }
 
@@ -46,7 +46,7 @@ export class Session {
   readonly releasing = new SmallMap<string, true>();
   readonly #parts: SessionParts;
   readonly #secret: string;
-  /** Unanswered resumes: id → time of sending. */
+  /** The send time of each unanswered resume by its message id, monotonic ms. */
   readonly #resumesOut = new SmallMap<number, number>();
   #resume: { readonly request: string; attempt: number } | null = null;
   #epoch = 0;
@@ -74,7 +74,7 @@ export class Session {
     return this.#epoch;
   }
 
-  /** Null while it is not bound, also during a binding. */
+  /** The connection that the session is bound to. Null if there is none, or if the binding is still pending. */
   get bound(): BoundLink | null {
     return this.#bound;
   }
@@ -97,7 +97,7 @@ export class Session {
     return this.#noQuorumSinceMs;
   }
 
-  /** A repeated binding may have raised the epoch without an answer. */
+  /** Whether a repeated binding may have raised the epoch without an answer. */
   get mayHaveNewerEpoch(): boolean {
     return this.#mayHaveNewerEpoch || this.#resumesOut.size > 0;
   }
@@ -134,7 +134,7 @@ export class Session {
     this.#send(link.id, message);
   }
 
-  /** A quorum has confirmed a message sent at `sentMs`. */
+  /** Renews the leases, after a quorum has confirmed a message that was sent at `sentMs`. */
   confirm(sentMs: number, clocks: Clocks, extensionMs?: number): void {
     this.#noQuorumSinceMs = Infinity;
     this.#roundTripMs = clocks.monotonicMs - sentMs;
@@ -142,7 +142,7 @@ export class Session {
     if (this.#bound !== null) this.holdings.resumed();
   }
 
-  /** The server reports that it has no quorum. */
+  /** Records that the bound server has no quorum. */
   noteNoQuorum(nowMs: number): void {
     this.#noQuorumSinceMs = Math.min(this.#noQuorumSinceMs, nowMs);
   }
@@ -163,7 +163,8 @@ export class Session {
   }
 
   /**
-   * A resume was refused. Returns false if a later copy is pending, which may have caused the refusal (`SUPERSEDED`).
+   * Records that a resume was refused. Returns false if a later copy is pending, which may have caused the refusal
+   * (`SUPERSEDED`).
    */
   refused(id: number): boolean {
     const [newest] = [...this.#resumesOut.keys()].slice(-1);
@@ -171,7 +172,7 @@ export class Session {
     return id === newest;
   }
 
-  /** A binding was confirmed. */
+  /** Completes a binding that the servers have confirmed. */
   accept(link: ServerLink, epoch: number): void {
     link.hasBindingOut = false;
     link.isStale = false;
@@ -180,7 +181,7 @@ export class Session {
     this.#binding = null;
   }
 
-  /** The first request was answered. Its other copies may still raise the epoch. */
+  /** Records that the first request was answered. Its other copies may still raise the epoch. */
   opened(copies: number): void {
     this.#mayHaveNewerEpoch = copies > 1;
   }
@@ -190,7 +191,7 @@ export class Session {
     return this.#resume?.attempt ?? 0;
   }
 
-  /** A resume was answered. Returns when it was sent. */
+  /** Records that a resume was answered. Returns when it was sent. */
   resumed(id: number): number {
     const sentMs = this.#resumesOut.get(id) ?? -Infinity;
     this.#mayHaveNewerEpoch = (this.#resume?.attempt ?? 0) > 1;
@@ -199,7 +200,7 @@ export class Session {
     return sentMs;
   }
 
-  /** A resume was refused, and may succeed after `notBeforeMs` or elsewhere. */
+  /** Ends a refused binding. The next resume is sent no earlier than `notBeforeMs`. */
   resumeFailed(notBeforeMs: number): void {
     this.#binding = null;
     this.#bindNotBeforeMs = notBeforeMs;

@@ -18,9 +18,9 @@ export const defaultTiming: LogicTiming = {
 
 /** Multiplies `controlWaitMs` while a server has accepted the connection but not sent its welcome, a sign of load. */
 export const busyWaitFactor = 3;
-/** The default until a welcome sets another value (guarantee F4 Finding control). */
+/** The pause before a request is repeated, until a welcome sets another value (guarantee F4 Finding control). */
 export const repeatAfterMsDefault = 250;
-/** The default until a welcome sets another value (guarantee L1 Lease). */
+/** The lease that the client assumes until a welcome sets another value (guarantee L1 Lease). */
 export const leaseMsDefault = 60_000;
 /**
  * After this many times `repeatAfterMs` without an answer, a server is redialled while its old connection stays open,

@@ -12,7 +12,7 @@ export function homeDirectory(env: Readonly<Record<string, string | undefined>> 
   }
 }
 
-/** The directories that a path lacks, from the top, and the mode and owner of the one that they go into. */
+/** Finds the missing directories of a path, outermost first, and the mode and owner of their existing parent. */
 async function missingPart(path: string): Promise<{ missing: string[]; mode: number; isForeign: boolean }> {
   const missing: string[] = [];
   for (let at = path; ; at = dirname(at)) {
@@ -26,7 +26,10 @@ async function missingPart(path: string): Promise<{ missing: string[]; mode: num
   }
 }
 
-/** Returns whether the directory is new. Node's recursive `mkdir` reports a read-only disk as a missing file. */
+/**
+ * Creates one directory, and returns whether it is new. Node's recursive `mkdir` reports a read-only disk as a missing
+ * file.
+ */
 async function makeOne(path: string): Promise<boolean> {
   try {
     await mkdir(path);
@@ -59,7 +62,7 @@ export async function makeSharedDirectory(path: string): Promise<void> {
   for (const directory of missing) if ((await makeOne(directory)) && isOpen) await openToAll(directory);
 }
 
-/** Another user may have replaced the new directory by a link, which must not be followed. */
+/** Makes a directory writable for all users. It follows no link, which another user may have put in its place. */
 async function openToAll(path: string): Promise<void> {
   const directory = await open(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW);
   // Some file systems have no modes.

@@ -19,8 +19,11 @@ const forgotten = new FinalizationRegistry<string>((key) => {
 });
 
 /**
- * Keeps a borrow in a file, which is replaced atomically and durably; missing directories are made. The same path
- * returns the same store. Throws errors of the file system.
+ * Returns a store that keeps one borrow in a file, which only its owner can read. The file is replaced atomically and
+ * durably, and missing directories are created. The same path returns the same store. To survive a refused return on a
+ * full disk, the store needs a file system with hard links.
+ *
+ * @throws `INVALID_ARGUMENT` if `path` is empty or not a string.
  */
 export function fileBorrowStore(path: string): BorrowStore {
   // Only its owner may use or return a borrow.
@@ -28,8 +31,11 @@ export function fileBorrowStore(path: string): BorrowStore {
 }
 
 /**
- * The store of `openLicense` in a file, which processes may share. All their users must be able to write to its
- * directory.
+ * Returns a store for `openLicense` in a file, which several processes may share. The seats of a process that has
+ * exited are free at once. To share the store among all users of a machine, put it in a directory that everyone may
+ * write, without the sticky bit.
+ *
+ * @throws `INVALID_ARGUMENT` if `path` is empty or not a string.
  */
 export function fileLicenseStore(path: string): LicenseStore {
   return licenseStoreAt(path, makeSharedDirectory);

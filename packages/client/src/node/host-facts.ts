@@ -94,7 +94,7 @@ function factPrograms(platform: 'darwin' | 'win32'): readonly (readonly FactProg
   ];
 }
 
-/** The first start of PowerShell takes seconds. */
+/** The timeout for one program. It is long, because the first start of PowerShell takes seconds. */
 const programMsMax = 15_000;
 
 async function outputOf(file: string, args: readonly string[]): Promise<string> {
@@ -127,13 +127,13 @@ async function gatherHostFacts(): Promise<HostFacts> {
   return { ...facts, macs };
 }
 
-/**
- * This machine's host id, and the facts that it is derived from. If nothing identifies the machine for good, the id is
- * absent, and `reason` says why.
- */
+/** Determines this machine's host id, which a customer sends to the vendor for a single-seat license. */
 export async function hostHere(): Promise<{
+  /** The host id. Absent if nothing identifies the machine permanently. */
   readonly hostId?: string;
+  /** Why the machine has no host id, in words for the user. */
   readonly reason?: string;
+  /** The hardware and system identifiers from which the host id is derived. */
   readonly hostFacts: HostFacts;
 }> {
   const hostFacts = await gatherHostFacts();

@@ -8,10 +8,13 @@ const entryPattern = /^(?:([a-z]+):\/\/)?(?:(\d*)@)?(\w[\w.-]*|\[[\da-f:.]+\])(?
 const separator = /[\s,;]+|:(?=\d*@)/;
 
 /**
- * Reads a list of servers as administrators write it: `host`, `host:port` or `port@host`, with `tls` unless a scheme is
- * written. `#` begins a comment. Throws `ADDRESS_INVALID`.
+ * Parses a list of servers as administrators write it, and returns addresses for `createClient`. A server is `host`,
+ * `host:port` or `port@host`, optionally with a scheme. The default is TLS on port 7411, and port 7412 for WebSockets.
+ * Commas, semicolons and white space separate servers, and `#` begins a comment.
  *
- * @param source Where the text is from, for the message.
+ * @param text The list, for example from a field in the product's settings.
+ * @param source Where the text is from, for the error message.
+ * @throws `ADDRESS_INVALID` if an entry is not a server address.
  */
 export function parseServers(text: string, source = 'the list of servers'): readonly string[] {
   const entries = text

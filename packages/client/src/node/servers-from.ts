@@ -10,18 +10,33 @@ import { type Environment, notConfigured, placesOf } from './setting-places.ts';
 export interface ServersFromOptions {
   /** The vendor's name, as in its licenses. */
   readonly vendor: string;
-  /** Returned if the site names no servers. Default: that is an error. */
+  /** The addresses to return if no setting names a server. Default: the call throws `SERVERS_NOT_CONFIGURED`. */
   readonly fallback?: readonly string[];
-  /** Default: `process.env`. */
+  /** The environment variables to read. Default: `process.env`. */
   readonly env?: Environment;
 }
 
 const optionNames = namesOf<ServersFromOptions>({ vendor: true, fallback: true, env: true });
 
 /**
- * The license servers of this site, for `createClient`: from `ACME_LICENSE_SERVERS` for the vendor `acme`, else from
- * `LIC_SERVERS`, else from the first standard file that names a server. The client's errors name that variable or file.
- * Throws `SERVERS_NOT_CONFIGURED`, `ADDRESS_INVALID` or `INVALID_ARGUMENT`.
+ * Finds the addresses of the site's license servers. For the vendor `acme`, it uses the first of these settings that
+ * names a server, in the syntax of {@link parseServers}:
+ *
+ * - the variable `ACME_LICENSE_SERVERS`, then `LIC_SERVERS`
+ * - the file `acme/license-servers.conf` in the user's directory, then in the machine's
+ * - the file `lic/license-servers.conf` in the same directories
+ *
+ * | System | User's directory | Machine's directory |
+ * |---|---|---|
+ * | Linux and other Unix | `$XDG_CONFIG_HOME`, else `~/.config` | `/etc` |
+ * | macOS | `~/Library/Application Support` | `/Library/Application Support` |
+ * | Windows | `%APPDATA%` | `%ProgramData%` |
+ *
+ * A client's errors about these servers name the setting. Prefer the option {@link SourceOptions.vendor}, with which
+ * the client tries every setting and also accepts license files.
+ *
+ * @throws `SERVERS_NOT_CONFIGURED` if no setting names a server or a file can't be read, `ADDRESS_INVALID` for a
+ * malformed entry, or `INVALID_ARGUMENT`.
  */
 export function serversFrom(options: ServersFromOptions): readonly string[] {
   checkOptions(options, 'serversFrom', optionNames);

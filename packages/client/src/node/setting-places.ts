@@ -1,6 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { dirname, posix, resolve, win32 } from 'node:path';
 import { errorCode, errorMessage } from '@lic/interfaces';
+import { serversVariable } from '@lic/protocol';
 import { ClientError } from '../errors.ts';
 import { textOfFile } from '../license-texts.ts';
 import { mustBe } from '../options/arguments.ts';
@@ -18,16 +19,12 @@ export interface Place {
   readonly isGeneral: boolean;
   /** The file's directory. */
   readonly directory?: string;
-  /** Throws `SERVERS_NOT_CONFIGURED`. */
+  /** Reads the setting's text. Throws `SERVERS_NOT_CONFIGURED` if its file is unreadable. */
   readonly read: () => string;
 }
 
 export const isVendorName = (vendor: unknown): vendor is string =>
   typeof vendor === 'string' && /^[a-z\d][\w.-]*$/i.test(vendor);
-
-/** The name of the environment variable with a vendor's servers, such as `ACME_LICENSE_SERVERS`. */
-export const serversVariable = (vendor: string): string =>
-  `${vendor.toUpperCase().replace(/\W/g, '_')}_LICENSE_SERVERS`;
 
 /** The places of a vendor's settings, in the order of their use. Throws `INVALID_ARGUMENT`. */
 export function placesOf(vendor: string, env: Environment = process.env): readonly Place[] {
@@ -44,7 +41,7 @@ export function placesOf(vendor: string, env: Environment = process.env): readon
   ];
 }
 
-/** @param directories The license directories, if the product searches them. */
+/** Builds the error that says where a setting goes. `directories` are the license directories that were searched. */
 export function notConfigured(places: readonly Place[], directories: readonly string[] = []): ClientError {
   const files = places.filter(({ directory }) => directory !== undefined).map(({ name }) => name);
   const variables = places.map(({ name }) => name).filter((name) => !files.includes(name));
@@ -79,7 +76,10 @@ function settingsDirectories(platform: string, env: Environment): readonly (stri
   return [env['XDG_CONFIG_HOME'] || (home && `${home}/.config`), '/etc'];
 }
 
-/** Empty if the file is missing, or in a directory that this user may not enter, such as a license server's. */
+/**
+ * Reads a settings file. The text is empty if the file is missing, or in a directory that this user may not enter, such
+ * as a license server's.
+ */
 function readList(file: string): string {
   let isFound = false;
   try {

@@ -60,7 +60,10 @@ export class SharedFile {
     return this.#retry(() => readFile(this.#path, 'utf8')).catch(ignoreMissing);
   }
 
-  /** Creates missing directories. Throws `STORE_IN_USE`, errors of the file system, and those of `change`. */
+  /**
+   * Replaces the file with the result of `change`, and creates missing directories. Throws `STORE_IN_USE`, errors of
+   * the file system, and those of `change`.
+   */
   async update(change: (text: string | undefined) => Promise<string>, signal?: AbortSignal): Promise<void> {
     const runtime = this.#runtime;
     const startedMs = runtime.monotonic();
@@ -111,7 +114,7 @@ export class SharedFile {
     await syncDirectory(this.#directory).catch(ignoreMissing);
   }
 
-  /** Returns whether the file was replaced. */
+  /** Tries once to lock and replace the file. Returns whether it was replaced. */
   async #attempt(change: Parameters<SharedFile['update']>[0], firstSeenMs: Map<string, number>): Promise<boolean> {
     if (await this.#hasOtherWriter(firstSeenMs)) return false;
     const name = this.#newDraft();

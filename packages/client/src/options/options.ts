@@ -2,38 +2,58 @@ import type { VendorKeys } from '@lic/core';
 import type { Logger, Runtime, TransportFactory } from '@lic/interfaces';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 
-/** Licenses and servers that the vendor no longer trusts, such as a leaked pair. Compile the lists into the product. */
+/**
+ * Licenses and servers that the vendor no longer trusts, such as a leaked pair. Compile the lists into the product.
+ * Servers that they rule out fail with `SERVER_NOT_TRUSTED`, and borrows and local licenses with `LICENSE_REVOKED`.
+ */
 export interface Revoked {
-  /** The `id` of each license. */
+  /** The ids of the revoked licenses. A revoked license that another one supersedes may stay in a customer's file. */
   readonly licenses?: readonly string[];
-  /** Identity keys, as `servers[].key` of a license has them. */
+  /** The identity keys of the revoked servers, as in `servers[].key` of a license. */
   readonly serverKeys?: readonly string[];
 }
 
-/** How servers are verified: one of the two is required. */
+/** The options that decide which servers a client trusts. Either `vendorKey` or `insecure: true` is required. */
 export type TrustOptions =
-  /**
-   * The vendor's public key, compiled into the product: the text in `vendor.pub` (`ed25519:…`). Only servers named by a
-   * license that this key signed are used. Pass a list while the vendor changes the key; any key in it is accepted.
-   */
-  | { readonly vendorKey: VendorKeys; readonly revoked?: Revoked; readonly insecure?: false }
-  /**
-   * Accepts any server. For administrators' tools without a vendor key; never for a product. TLS still protects the
-   * connection to the answering server, whoever runs it.
-   */
-  | { readonly insecure: true; readonly vendorKey?: undefined; readonly revoked?: undefined };
+  | {
+      /**
+       * The vendor's public key, compiled into the product: the text in `vendor.pub` (`ed25519:…`). The client uses
+       * only servers that a license signed with this key names. While you change the key, pass a list of keys.
+       */
+      readonly vendorKey: VendorKeys;
+      /** The licenses and server keys that the product refuses. Default: none. */
+      readonly revoked?: Revoked;
+      readonly insecure?: false;
+    }
+  | {
+      /**
+       * Accepts any server and verifies no license. Use it only in an administrator's tool, never in a product. TLS
+       * still protects the connection to the answering server, whoever runs it.
+       */
+      readonly insecure: true;
+      readonly vendorKey?: undefined;
+      readonly revoked?: undefined;
+    };
 
-/** The user of the seats. The servers don't verify it: policy rules on these fields trust the client. */
+/**
+ * The holder of a client's seats. Each field has 1 to 128 characters. The servers don't verify the fields, so policy
+ * rules on them trust the client.
+ */
 export interface Identity {
+  /** The user's name, usually the login name. */
   readonly user: string;
+  /** The name of the machine on which the product runs. */
   readonly host: string;
-  /** The purpose of the seats, for rules of the policy. */
+  /** The project for which the seats are used, for rules of the policy. */
   readonly project?: string;
   /** The name of the product, for rules of the policy. */
   readonly product?: string;
 }
 
-/** Where the client logs. `console` works. */
+/**
+ * A logger for the client: `console`, or any object with `debug`, `info`, `warn` and `error`. Errors that it throws are
+ * ignored.
+ */
 export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>>;
 
 /** Options of {@link createClient}. */
@@ -43,41 +63,52 @@ export type ClientOptions = TrustOptions & {
    * the servers.
    */
   readonly servers: readonly string[];
-  /** The variable, file or dialog that `servers` is from, which errors about them name. `serversFrom` supplies it. */
+  /**
+   * The name of the variable, file or dialog that `servers` comes from. Errors about the servers mention it, so that
+   * the user knows what to correct. Default: the setting that `serversFrom` has read, if it made the list.
+   */
   readonly serversOrigin?: string;
-  /** At least one, e.g. `[tls()]`. The client connects only to addresses with their schemes. */
+  /**
+   * The transports to connect with, at least one: usually `[tls()]` under Node and `[wss()]` in a browser. The client
+   * connects only to addresses with their schemes. `tcp()` and `ws()` also connect without TLS, which lets a user put a
+   * relay between the product and the servers.
+   */
   readonly transports: readonly TransportFactory[];
-  /** Shown in reports and denials. At most 128 characters each. */
+  /** The user and host that others see as the seats' holder, in reports and denials. */
   readonly identity: Identity;
-  /** Default: silent. */
+  /**
+   * The logger for failed connections (`debug`), lost seats and listeners for unknown events (`warn`), and callbacks
+   * that throw (`error`). Default: nothing is logged.
+   */
   readonly logger?: ClientLogger;
-  /** Default: the platform's, of `@lic/runtime`. */
+  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. */
   readonly runtime?: Runtime;
   /**
-   * How long a call looks for a server in control, ms. It waits three times as long for a busy server that has accepted
-   * the connection. Default 10 000.
+   * How long a call looks for a server in control, in milliseconds. It waits three times as long for a busy server that
+   * has accepted the connection. Default 10 000.
    */
   readonly controlWaitMs?: number;
   /**
-   * Timeout for connecting to one server and the handshake, ms. Default 5 000, and 60 000 once the connection is
-   * accepted, because a server with many new clients queues their handshakes.
+   * Timeout for connecting to one server and the handshake, in milliseconds. Default 5 000, and 60 000 once the
+   * connection is accepted, because a server with many new clients queues their handshakes.
    */
   readonly connectTimeoutMs?: number;
-  /** Name and version of the product, for the servers' logs. */
+  /** The name and version of the product, for the servers' logs. Default: `@lic/client`. */
   readonly agent?: string;
   /**
-   * The key of a booking, from which checkouts take their seats if it has them. Default: the environment variable
-   * `LIC_BOOKING`, which `false` ignores.
+   * The key of a booking that {@link BookingClient.book} has made. Checkouts take their seats from that booking if it
+   * has them. Default: the environment variable `LIC_BOOKING`. Pass `false` to use no booking.
    */
   readonly booking?: string | false;
   /**
-   * Takes a seat again after it was reclaimed, as after a laptop's sleep: its grant is `lost` and then `resumed`,
-   * instead of `ended`. Default false.
+   * Whether the client checks a seat out again after the servers have reclaimed it, as after a laptop's sleep. The
+   * grant then emits `lost` and `resumed` instead of `ended`. The client tries at once, and 15 s after each failure.
+   * Default: false.
    */
   readonly retake?: boolean;
 };
 
-/** The seats of one feature in a checkout. */
+/** The options that say which seats of a feature a call requests. */
 export interface SeatOptions {
   /** The lowest acceptable version of the feature. Default: any. */
   readonly version?: string;
@@ -89,11 +120,11 @@ export interface SeatOptions {
   /** The display of the user's session, for licenses that share seats by it. At most 128 characters. */
   readonly display?: string;
   /**
-   * A key that the product shares seats by, such as a project or document, for licenses that do so. At most 128
+   * The key by which seats are shared, such as a project or document, if the license shares seats by key. At most 128
    * characters.
    */
   readonly shareKey?: string;
-  /** Seats. Default 1. */
+  /** The number of seats to take, or of units to consume. Default: 1. */
   readonly count?: number;
   /**
    * The smallest acceptable number of seats, at most `count`. If fewer than `count` are free, the grant has as many as
@@ -102,44 +133,59 @@ export interface SeatOptions {
   readonly countMin?: number;
 }
 
-/** One of several features in a checkout. */
+/** The request for one feature in {@link Client.checkoutAll} or {@link BookingClient.book}. */
 export interface FeatureRequest extends SeatOptions {
+  /** The feature's name, as in the license. */
   readonly feature: string;
 }
 
 /** Options of {@link Client.checkout}. */
 export interface CheckoutOptions extends SeatOptions {
   /**
-   * How long to wait in the queue if no seat is free, or for servers that have not opened yet, ms, at most a day.
-   * Default 0: denied at once.
+   * How long to wait in the queue if too few seats are free, in milliseconds, up to one day. The call is then denied
+   * with `WAIT_OVER`. The wait also covers servers that have not opened for checkouts yet. Default: 0, so the call is
+   * denied at once.
    */
   readonly wait?: number;
   /**
-   * Rejects with `NO_SERVER` as soon as a connection to every address has failed, which suits a start-up screen.
-   * Default false: the call tries for `controlWaitMs`, which hides a restart of the servers.
+   * Whether to reject with `NO_SERVER` as soon as a connection to every address has failed, which suits a start-up
+   * screen. That takes milliseconds if connections are refused, and `connectTimeoutMs` if packets are dropped. If any
+   * server answers, the call still waits for an election.
+   *
+   * Default: false, so the call tries for `controlWaitMs`, which hides a restart of the servers.
    */
   readonly failFast?: boolean;
   /**
-   * If no server can decide (`NO_SERVER`, `NO_QUORUM`), takes the seats from the borrow in this store. It must be valid
-   * and cover the request. With such a borrow `failFast` is the default.
+   * A store whose borrow supplies the seats if the checkout would fail with `NO_SERVER` or `NO_QUORUM`.
+   *
+   * - If the servers answer, their denial is final, and their grant takes seats in addition to the borrowed ones.
+   * - The borrow is ignored unless it is valid for this host and covers the feature, `version` and `releasedAt`.
+   * - With a usable borrow, `failFast` defaults to true.
+   * - One client's grants together can't exceed the borrowed seats. Other processes are not counted.
+   * - The grant ends when the borrow expires (`expired`) or is returned (`checkedIn`). A checkin does not return the
+   *   borrow.
    */
   readonly orBorrowed?: BorrowStore;
   /**
-   * Aborts the checkout: it leaves the queue, returns seats granted meanwhile, and rejects with the signal's reason.
+   * A signal that cancels the checkout. The call then leaves the queue, gives back any seats that were granted
+   * meanwhile, and rejects with the signal's reason.
    */
   readonly signal?: AbortSignal;
   /**
-   * Called while the checkout waits, with its position in the queue, from 1. `opensInMs` means that the servers have
-   * not opened for checkouts yet.
+   * A callback that gets the checkout's `position` in the queue while it waits, counted from 1. If the servers have not
+   * opened for checkouts yet, `opensInMs` estimates the milliseconds until they do.
    */
   readonly onQueued?: (status: { readonly position: number; readonly opensInMs?: number }) => void;
 }
 
 /** Options of {@link BookingClient.book}. */
 export interface BookOptions extends Pick<CheckoutOptions, 'wait' | 'signal' | 'onQueued'> {
-  /** The secret that the job's checkouts show: 16 random bytes in base64url. */
+  /** The booking's secret key, which the job's clients pass as `booking`: 16 random bytes in base64url. */
   readonly key: string;
-  /** Replaces an equal booking that the same identity made under this key, for a scheduler that has restarted. */
+  /**
+   * Whether to replace an equal booking that the same identity has made under this key, as a scheduler needs after a
+   * restart. Default: false.
+   */
   readonly takeOver?: boolean;
 }
 
@@ -151,7 +197,7 @@ export interface ConsumeOptions extends Omit<SeatOptions, 'display' | 'shareKey'
 
 /** Options of {@link Client.borrow}, with either `for` or `until`. */
 export type BorrowOptions = Omit<SeatOptions, 'shareKey' | 'countMin'> & {
-  /** Keeps the borrow across restarts: `fileBorrowStore` of `@lic/client/node`, or your own. */
+  /** The store that keeps the borrow across restarts: `fileBorrowStore` of `lic/node`, or your own. */
   readonly store: BorrowStore;
   /**
    * Aborts the call. If the servers lent the seats, they are returned in the background, or by the next call for this
@@ -160,12 +206,12 @@ export type BorrowOptions = Omit<SeatOptions, 'shareKey' | 'countMin'> & {
   readonly signal?: AbortSignal;
 } & (
     | {
-        /** How long, ms, at most 366 days. */
+        /** The duration of the borrow in milliseconds, up to 366 days. */
         readonly for: number;
         readonly until?: undefined;
       }
     | {
-        /** In the servers' time. */
+        /** When the borrow expires, by the servers' time. */
         readonly until: Date;
         readonly for?: undefined;
       }

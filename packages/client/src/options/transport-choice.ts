@@ -6,7 +6,7 @@ import { withOrigin } from './servers-origin.ts';
 export interface TransportChoice {
   readonly schemes: readonly string[];
   readonly transports: readonly Transport[];
-  /** Throws `ADDRESS_INVALID` if no transport serves the address, and names its `origin`. */
+  /** Returns the transport for an address. If there is none, throws `ADDRESS_INVALID`, which mentions `origin`. */
   transportFor(address: string, origin?: string): Transport;
   /** Looks up the address's name in the background, if its transport can. */
   prefetch(address: string): void;

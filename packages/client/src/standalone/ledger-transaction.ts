@@ -28,7 +28,7 @@ export type SeatRequest = Without<
 
 /** The process that has opened a license. */
 export interface Opener {
-  /** Its key among the stored sessions. */
+  /** The opener's key among the stored sessions. */
   readonly id: string;
   readonly identity: Identity;
   readonly machine: Machine | undefined;
@@ -37,7 +37,7 @@ export interface Opener {
 
 /** A seat that the product holds. */
 export interface HeldSeat {
-  /** Its grant in the last transaction. */
+  /** The seat's grant in the last transaction. */
   readonly view: GrantView;
 }
 
@@ -52,7 +52,7 @@ export const grantsIn = (reply: LedgerReply | undefined): readonly GrantView[] =
 const areSameSeats = (a: SeatsTaken, b: SeatsTaken): boolean =>
   a.feature === b.feature && a.version === b.version && a.count === b.count;
 
-/** The seats that are left when each of `taken` has removed an equal one. */
+/** Subtracts `taken` from `seats`: each entry of `taken` removes one equal entry. */
 function without(seats: readonly SeatsTaken[], taken: readonly SeatsTaken[]): readonly SeatsTaken[] {
   const left = [...seats];
   for (const seat of taken) {
@@ -62,7 +62,7 @@ function without(seats: readonly SeatsTaken[], taken: readonly SeatsTaken[]): re
   return left;
 }
 
-/** The release of seats that were granted earlier, which every maintenance period covers. */
+/** The release date with which seats granted earlier are taken again. Every maintenance period covers it. */
 const releasedAt = '1970-01-01';
 
 /** A store keeps this many silent holders, since those of other containers may never be seen to end. */
@@ -73,7 +73,7 @@ type Holders = Readonly<Record<string, Holder>>;
 /** The hold of the default lease, which the clients of other languages have, ms. */
 const holdMs = 73_000;
 
-/** A time after the mark stems from a leap of the clock that was undone. */
+/** Caps each `seenMs` at `markMs`. A later time comes from a clock jump that has since been undone. */
 const seenBy = <Seen extends { seenMs: number }>(
   markMs: number,
   all: Readonly<Record<string, Seen>>,
@@ -105,7 +105,7 @@ export class LedgerTransaction {
     this.#holders = seenBy(atMs, holders);
   }
 
-  /** Throws if the ledger does not run the command. A denial is a reply. */
+  /** Applies a command. Throws if the ledger rejects or refuses it, but returns a denial as a reply. */
   apply(command: Without<LedgerCommand, 'at'>): LedgerReply {
     const { reply } = this.ledger.apply(1, encodeCommand({ ...command, at: this.atMs }));
     if (reply.kind === 'rejected' || reply.kind === 'refused') throw new LicError(reply.code, reply.message);

@@ -6,21 +6,22 @@ import type { Identity } from '../options/options.ts';
 import { runSerially } from '../run-serially.ts';
 import type { TimeRecord } from './local-time.ts';
 
-/** The machine that a store is on: `thisMachine` of `@lic/client/node`. */
+/** The machine that a {@link LicenseStore} is on. Under Node, use `thisMachine` of `lic/node`. */
 export interface Machine {
-  /** For licenses that are bound to a host. */
+  /** Reads the machine's identifiers, against which a license's `hostId` is checked. */
   hostFacts(): Promise<HostFacts>;
-  /** The user of this process, and the machine's name. */
+  /** Returns the user of this process, and the machine's name. */
   identity(): Identity;
-  /** Identifies this process to other processes. */
+  /** Returns an id by which other processes that share the store recognize this process. */
   processId(): string;
-  /** Whether that process has certainly ended, so that its seats are free at once. */
+  /** Tests whether the process with this id has certainly ended. If so, its seats are free at once. */
   hasEnded(processId: string): boolean;
 }
 
 /**
- * Keeps the first use, the latest time and the seats of licenses without servers: `fileLicenseStore` of
- * `@lic/client/node`, or your own.
+ * The storage for the first use, the latest time and the seats of licenses without servers. Use `fileLicenseStore` of
+ * `lic/node`, or write your own with `load` and `save`. A store that processes or browser tabs share also needs
+ * `update`.
  */
 export interface LicenseStore extends Pick<BorrowStore, 'load' | 'save'> {
   /**
@@ -31,8 +32,9 @@ export interface LicenseStore extends Pick<BorrowStore, 'load' | 'save'> {
   update?(change: (text: string | undefined) => Promise<string>, signal?: AbortSignal): Promise<void>;
   /** Replaces the text synchronously, for a thread that exits while it has seats. */
   updateAtExit?(change: (text: string) => string): void;
-  /** Where the store is, for messages. */
+  /** The store's location, for error messages. */
   readonly path?: string;
+  /** The machine that the store is on. A license with `hostId` needs it. */
   readonly machine?: Machine;
 }
 
@@ -44,7 +46,7 @@ export interface StoredSession {
   seq: number;
   /** When the session last renewed its leases, license time. */
   seenMs: number;
-  /** It was written into the shared record too, which clients before 0.4.0 don't do. */
+  /** Whether the session is also a holder in the shared record. Clients before 0.4.0 don't write that record. */
   readonly isHolder?: boolean;
 }
 
@@ -55,7 +57,7 @@ export interface LedgerRecord {
   readonly markMs: number;
   /** A snapshot of the ledger, as chunks in base64url. */
   readonly snapshot: readonly string[];
-  /** Keyed by a random id for each call of `openLicense`. */
+  /** The open sessions, keyed by a random id for each call of `openLicense`. */
   readonly sessions: Readonly<Record<string, StoredSession>>;
 }
 
@@ -67,7 +69,7 @@ export interface Holder {
   readonly seenMs: number;
   /** The pool and count of each checkout. */
   readonly seats: readonly SeatsTaken[];
-  /** Its seats are in the ledger record too. */
+  /** Whether the holder's seats are in the ledger record too. */
   readonly inLedger?: boolean;
 }
 

@@ -8,7 +8,7 @@ import { runSerially } from '../run-serially.ts';
 import { grantsIn, type LedgerTransaction, poolOf, type SeatRequest } from './ledger-transaction.ts';
 import type { StoredLedger } from './stored-ledger.ts';
 
-/** A seat with a long lease is renewed this often, so that the store has its last use, ms. */
+/** The longest interval between two renewals, so that the store knows the last use even with a long lease, ms. */
 const renewalMsMax = 60_000;
 
 interface LocalGrant {
@@ -49,7 +49,7 @@ export class LocalGrants {
   #renewedMs = -Infinity;
   #timer: Timer | undefined;
   #isRenewing = false;
-  /** Set while the store has seats of this client. */
+  /** Removes the exit handler, which is installed while the store has seats of this client. */
   #cancelExit: (() => void) | undefined;
   /** How many seats of this client the store has. */
   #storedSeats = 0;
@@ -61,7 +61,7 @@ export class LocalGrants {
     this.#options = options;
   }
 
-  /** Rejects with `CLOSED`, `CLOCK_SET_BACK`, and errors of the store. */
+  /** Runs a request in a transaction. Rejects with `CLOSED`, `CLOCK_SET_BACK`, and errors of the store. */
   async request(request: SeatRequest): Promise<Outcome> {
     const outcome = await runSerially(this, async () => (this.#closed ? undefined : this.#transact(request)));
     // Consumed units are reported even if the license was closed meanwhile.
@@ -76,7 +76,7 @@ export class LocalGrants {
     this.#wake();
   }
 
-  /** Resolves within `closeWaitMs`, however slow the store is. */
+  /** Checks in all grants. Resolves within `closeWaitMs`, however slow the store is. */
   close(): Promise<void> {
     this.#timer?.cancel();
     this.#closed ??= new Promise((resolve) => {
@@ -153,7 +153,7 @@ export class LocalGrants {
     return grant;
   }
 
-  /** Returns whether the grant was held. */
+  /** Ends a grant. Returns whether it was held. */
   #end(held: LocalGrant, code: EndReason): boolean {
     if (!this.#held.delete(held)) return false;
     held.holding.end = { code };

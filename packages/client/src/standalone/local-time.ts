@@ -2,7 +2,7 @@ import { featureGraceEndMs, type License, unpackFeatures, withFirstUse } from '@
 import { LicError } from '@lic/interfaces';
 import { dayOf } from '../recorded-time.ts';
 
-/** A longer step of the clock is a jump, ms. A wrong time zone puts a clock off by less. */
+/** The largest clock change that does not count as a jump, ms. A wrong time zone causes a smaller one. */
 const stepMsMax = 86_400_000;
 /** A corrected clock may be this far behind an earlier correct reading, ms. */
 const driftMsMax = 3_600_000;
@@ -12,7 +12,7 @@ export interface TimeRecord {
   readonly firstUseMs: number;
   /** The time of the last transaction. */
   readonly markMs: number;
-  /** The mark without the jumps of the clock. The time of a paid license never runs back beyond it. */
+  /** `markMs` without the jumps of the clock. The time of a paid license never runs back beyond it. */
   readonly floorMs: number;
   /** The last time before the license's end at which a seat was held. */
   readonly usedMs?: number | undefined;
@@ -35,7 +35,7 @@ export interface KnownTimes {
 export interface ClockReading {
   readonly atMs: number;
   readonly firstUseMs: number;
-  /** The wall clock is too far behind for a checkout. */
+  /** Whether the wall clock is too far behind for a checkout. */
   readonly isSetBack: boolean;
   /** What the transaction stores if it writes. */
   readonly record: TimeRecord;
@@ -101,7 +101,7 @@ function storedRecord({ shared, ledger }: KnownTimes, issuedMs: number): TimeRec
 const latest = (a: number | undefined, b: number | undefined): number | undefined =>
   a === undefined || b === undefined ? (a ?? b) : Math.max(a, b);
 
-/** Clients up to 0.4.0 don't record the last use, so it is estimated in the user's favour. */
+/** Returns the time of the last use. Clients up to 0.4.0 don't record it, so it may be a generous estimate. */
 function lastUseMs(signed: License, { usedMs, floorMs, firstUseMs }: TimeRecord): number {
   return usedMs ?? (isTrial(signed) ? Math.max(floorMs, firstUseMs) : firstUseMs);
 }

@@ -32,15 +32,21 @@ export interface OpenLicenseOptions {
   readonly text: string | Uint8Array;
   /** The vendor's public key, compiled into the product, or a list of keys. */
   readonly vendorKey: VendorKeys;
-  /** Licenses that are refused, as for `createClient`. */
+  /** The licenses that the product refuses with `LICENSE_REVOKED`. Default: none. */
   readonly revoked?: Revoked;
-  /** The license's `count` applies to all processes that share this store. Several licenses may share a store. */
+  /**
+   * The store that records the license's use. The license's `count` applies to all processes that share this store.
+   * Several licenses may share a store.
+   */
   readonly store: LicenseStore;
-  /** For denials, `sharedBy` and `named`. Default: the identity of the store's machine. */
+  /**
+   * The user and host that hold the seats, as denials show them and the terms `sharedBy` and `named` count them.
+   * Default: the identity of the store's machine.
+   */
   readonly identity?: Identity;
-  /** Default: silent. */
+  /** The logger for lost seats and failures of the store. Default: nothing is logged. */
   readonly logger?: ClientLogger;
-  /** Default: the platform's, of `@lic/runtime`. */
+  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. */
   readonly runtime?: Runtime;
 }
 
@@ -54,19 +60,28 @@ const optionNames = namesOf<OpenLicenseOptions>({
   runtime: true,
 });
 
-/** A license without servers, in use. */
+/**
+ * An opened license without servers: the result of `openLicense`. It returns the same grants and denials as a client,
+ * but its grants don't keep the process alive. A checkout with `wait` retries twice a second, and waiting checkouts are
+ * served in no particular order.
+ *
+ * Checkouts and checkins write the store, and so does a held grant at least every quarter of its lease. If writes fail,
+ * held grants continue, and paid seats are counted within the process.
+ */
 export interface OpenLicense extends Seats {
+  /** The license's id. */
   readonly id: string;
+  /** The customer's name in the license. */
   readonly licensee: string;
   /** The license's features. A feature with `days` has the `expiresAt` that follows from the first use. */
   readonly features: readonly LicenseFeature[];
-  /** When it was first opened with this store. */
+  /** When the license was first opened with this store. */
   readonly firstUsedAt: Date;
   /** When the last feature expires, without its grace period. Undefined if a feature is permanent. */
   readonly expiresAt: Date | undefined;
 }
 
-/** The package's `openLicense`, which loads this module at its first call. */
+/** Implements the public `openLicense`, which loads this module at its first call. */
 export async function openLicense(options: OpenLicenseOptions): Promise<OpenLicense> {
   checkOptions(options, 'openLicense', optionNames);
   const { text, store, runtime = platformRuntime } = options;

@@ -14,13 +14,13 @@ export interface StorePlaces {
 /** The places of a product that names its store. */
 export const onlyStore = (store: LicenseStore): StorePlaces => ({ scope: store, list: async () => [store] });
 
-/** What a transaction makes of a license's records. */
+/** The change that a transaction makes to a license's records. */
 export interface Change {
-  /** Undefined if nothing is to be written. */
+  /** The records to write. Undefined if nothing is to be written. */
   readonly next: StoredLicense | undefined;
-  /** The change counts only in a durable store, and a damaged store must not be bypassed for it. */
+  /** Whether the change must reach a durable store. If so, a damaged store must not be bypassed either. */
   readonly needsStore?: boolean;
-  /** The transaction's result stands even if the write fails. */
+  /** Whether the transaction's result stands even if the write fails. */
   readonly isOptional?: boolean;
 }
 
@@ -128,7 +128,7 @@ export class StoreChain {
     return { ledger, shared: shared && { ...shared, holders: Object.fromEntries(own) } };
   }
 
-  /** A store that can be read but not written has outdated holders of this process. */
+  /** Replaces this process's holders with those in memory, since a store that can't be written has outdated ones. */
   #withHoldersInMemory({ ledger, shared }: StoredLicense, { machine }: LicenseStore): StoredLicense {
     const own = this.#memory.get(this.#key)?.shared?.holders;
     if (own === undefined || shared === undefined) return { ledger, shared };

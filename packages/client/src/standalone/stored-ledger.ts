@@ -29,17 +29,17 @@ import { type Change, StoreChain, type StorePlaces } from './store-chain.ts';
 /** The servers' default settings. */
 const settings = { leaseMs: leaseMsDefault, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
 
-/** Not the newest ledger version, because an older version of the product may share the store. */
+/** The ledger version of new stores. It is not the newest, because an older product may share the store. */
 const ledgerVersion = 7;
 
 /** What a client wants from a transaction. */
 export interface Work {
   /** The seats that the product holds. The client's other seats in the store are checked in. */
   readonly held?: readonly HeldSeat[];
-  /** The client had seats in its last transaction, which may have used another store. */
+  /** Whether the client had seats in its last transaction, which may have used another store. */
   readonly hadSeats?: boolean;
   readonly request?: SeatRequest | undefined;
-  /** The transaction counts as a use of the license, also without a seat. */
+  /** Whether the transaction opens the license, which counts as a use even without a seat. */
   readonly isOpening?: boolean;
   /** Ends the wait for other writers. */
   readonly signal?: AbortSignal;
@@ -162,7 +162,7 @@ export class StoredLedger {
 
 const total = (all: readonly { readonly count: number }[]): number => all.reduce((sum, { count }) => sum + count, 0);
 
-/** Decides a request without only those silent holders whose seats it needs. */
+/** Decides a request, and evicts only those silent holders whose seats it needs. */
 async function withFewestEvictions(
   decideWithout: (evicted: readonly string[]) => Promise<Decision>,
   request: SeatRequest | undefined,

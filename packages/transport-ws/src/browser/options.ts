@@ -5,10 +5,10 @@ import type { SocketLimits } from '@lic/sockets';
  * connections, and browsers answer pings but send none.
  */
 export interface WsOptions extends Partial<SocketLimits> {
-  /** For Node only; refused in a browser, which checks certificates itself. */
+  /** Node's TLS options. They are refused in a browser, which checks certificates itself. */
   readonly tls?: { readonly dial?: object; readonly listen?: object };
-  /** For Node only; refused in a browser, which resolves names itself. */
+  /** Node's DNS lookup function. It is refused in a browser, which resolves names itself. */
   readonly lookup?: (...parameters: never) => void;
-  /** For Node only; refused in a browser, which uses its own proxy settings. */
+  /** The HTTP proxy under Node. It is refused in a browser, which uses its own proxy settings. */
   readonly proxy?: ((...parameters: never) => unknown) | undefined;
 }

@@ -35,7 +35,7 @@ export class WebSocketConnection implements Connection {
   #unreadBytes = 0;
   /** The other side's end, which is reported after earlier frames. */
   #end: CloseReason | undefined;
-  /** Frames may be sent and are delivered. */
+  /** Whether frames may be sent and are delivered. */
   #isOpen = true;
   #linger: Timer | undefined;
   #drainWaiters: (() => void)[] = [];

@@ -19,7 +19,7 @@ const count = (socket: Socket, change: 1 | -1): void =>
 /** The answer to the latest request of a connection, until it is sent. */
 const latest = new WeakMap<Socket, ServerResponse>();
 
-/** Whether the client would take a status for the answer to the request that it is still sending. */
+/** Whether an error status can be sent now, without the client mistaking it for the answer to another request. */
 function canRefuse(socket: Socket): boolean {
   const response = latest.get(socket);
   const isOnlyOne = unanswered.get(socket) === 1 && response?.req.complete === false && !response.headersSent;
@@ -54,7 +54,7 @@ export class BoundedRequest extends StoppableRequest {
     else this.socket.end(refusal(400), () => this.socket.destroy());
   }
 
-  /** The connection carries no more requests. */
+  /** Stops counting requests, because the connection has become a WebSocket. */
   upgraded(): void {
     unanswered.delete(this.socket);
   }
@@ -63,7 +63,10 @@ export class BoundedRequest extends StoppableRequest {
     return unanswered.get(this.socket) ?? 0;
   }
 
-  /** Offers of other protocols than WebSocket are ignored: Java's client offers HTTP/2 with every request. */
+  /**
+   * Whether the request asks for a WebSocket. Other upgrades are ignored: Java's client offers HTTP/2 with every
+   * request.
+   */
   get #isWebSocket(): boolean {
     return this.offersUpgrade && this.headers.upgrade?.toLowerCase() === 'websocket';
   }

@@ -10,7 +10,7 @@ import { BoundedRequest, endBadConnections, HttpRequests, refuseIfTruncated } fr
 import { WsConnection } from './ws-connection.ts';
 
 const { requestMsMax, headersMax } = overloadLimits.http;
-/** Node makes an error for each overdue connection that it finds, so it should find few at a time, ms. */
+/** The interval of Node's check for overdue connections, ms. Each one costs an error, so a check should find few. */
 const checkEveryMs = 100;
 
 const ignore = (): void => {};

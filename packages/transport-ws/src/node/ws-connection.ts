@@ -54,16 +54,16 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   #partBytes: number | undefined = 0;
   readonly #closeEvent = new CloseEvent();
   #receiver: ((frame: Frame) => void) | undefined;
-  /** Frames may be sent and are delivered. */
+  /** Whether frames may be sent and are delivered. */
   #isOpen = true;
   /** Encoded ASCII frames that were sent in this event-loop iteration. */
   #plain = '';
   #isBatching = false;
   #isCorked = false;
   #isPaused = false;
-  /** No message has come and no ping has left, so a pong is the other side's first frame, and not an answer. */
+  /** Whether no message has arrived and no ping was sent. A pong is then the other side's first frame. */
   #isFresh = true;
-  /** The other side aborts with a reset, and has sent a FIN: its process has ended. */
+  /** Whether the other side's process has ended: it would abort with a reset, but has sent a FIN. */
   #hasExited = false;
   #drainWaiters: (() => void)[] = [];
 
@@ -250,7 +250,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.#socket.write(text, 'latin1', this.#callbackFor(text.length));
   }
 
-  /** A callback costs Node a tick of its own, so there is none for a write that nobody has to wait for. */
+  /** Returns the callback for a write. A write that nobody has to wait for gets none, which saves Node a tick. */
   #callbackFor(bytes: number): (() => void) | undefined {
     const isNegligible = this.#socket.writableLength === 0 && bytes <= this.#limits.lowWaterBytes;
     return isNegligible ? undefined : () => this.#wakeDrained();

@@ -9,7 +9,7 @@ const protocol: LazySocketProtocol = {
 };
 
 /**
- * Frames as WebSocket messages, over `ws://host:port` and, with TLS, `wss://host:port`; an IPv6 host is written in
+ * Creates the WebSocket transport for `ws://host:port` and, with TLS, `wss://host:port`; an IPv6 host is written in
  * brackets. Throws `OPTION_INVALID` if options contradict each other.
  *
  * Products should use {@link wss}. With this transport, a user who can set a `ws://` address can run a relay that needs
@@ -20,7 +20,7 @@ export function ws(options: SocketOptions = {}): TransportFactory {
 }
 
 /**
- * Frames as WebSocket messages over TLS only (`wss://host:port`). Other addresses are refused with `ADDRESS_INVALID`,
+ * Creates the WebSocket transport for TLS only (`wss://host:port`). Other addresses are refused with `ADDRESS_INVALID`,
  * and redirects are not followed. Throws `OPTION_INVALID` if options contradict each other.
  */
 export function wss(options: SocketOptions = {}): TransportFactory {

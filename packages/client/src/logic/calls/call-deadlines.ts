@@ -24,9 +24,9 @@ export interface CallDeadlinesParts {
  */
 export class CallDeadlines {
   readonly #parts: CallDeadlinesParts;
-  /** A server makes progress with a connection of this client. */
+  /** Whether a server is making progress with a connection of this client. */
   #isAnswering = false;
-  /** A dial waits for the resolver, or its server has not had `controlWaitMs` since. */
+  /** Whether a dial is waiting for DNS, or a slow lookup ended less than `controlWaitMs` ago. */
   #isResolving = false;
   #unhealthySinceMs: number | null = null;
 
@@ -71,7 +71,7 @@ export class CallDeadlines {
     checkouts.failFast(links.unreachableSinceMs, session, () => noServerFailure(links));
   }
 
-  /** Queued checkouts look for a server only while no leader answers. */
+  /** Records whether a leader answers. A queued checkout's `controlWaitMs` runs only while none does. */
   noteHealth(isUnhealthy: boolean, nowMs: number): void {
     if (!isUnhealthy) this.#unhealthySinceMs = null;
     else if (this.#unhealthySinceMs === null) {

@@ -7,7 +7,7 @@ import type { Emit, Failure } from '../outputs.ts';
  */
 export class Checkins {
   readonly #emit: Emit;
-  /** Call → its start time, monotonic ms; oldest first. */
+  /** The start time of each call, monotonic ms; oldest first. */
   readonly #startedMs = new SmallMap<CallId, number>();
 
   constructor(emit: Emit) {
@@ -22,7 +22,7 @@ export class Checkins {
     this.#startedMs.set(call, nowMs);
   }
 
-  /** The checkin was committed, or the session has ended. The call may have failed before. */
+  /** Resolves a call whose checkin was committed or whose session has ended, unless the call has already failed. */
   done(call: CallId): void {
     if (this.#startedMs.delete(call)) this.#emit({ kind: 'done', call });
   }

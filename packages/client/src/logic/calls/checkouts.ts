@@ -27,13 +27,13 @@ interface Checkout extends CheckoutCall {
   /** When the search for a leader began: at the call, or at the loss of its queue entry. */
   seekingSinceMs: number;
   request: Request;
-  /** It waits in the servers' queue, under its request's number. */
+  /** Whether the checkout waits in the servers' queue, under its request's number. */
   isQueued: boolean;
-  /** The product aborted it: a seat granted now is given back. */
+  /** Whether the product has aborted the checkout. A seat that is granted afterwards is given back. */
   isAbandoned: boolean;
 }
 
-/** The checkouts without a result, of all sessions of a client. */
+/** A client's pending checkouts. They outlive a session, and move to the next one. */
 export class Checkouts {
   /** The units that the client has consumed. */
   readonly units = new SeatTally();
@@ -45,17 +45,17 @@ export class Checkouts {
    * meanwhile.
    */
   readonly #postponed = new SmallMap<CallId, CheckoutCall & { readonly untilMs: number }>();
-  /** No deadline is earlier; monotonic ms. */
+  /** A lower bound for the deadlines of all checkouts, monotonic ms. */
   #nextDeadlineMs = Infinity;
   #wantedCount = 0;
-  /** The product may abort a call in the step that answers it. Its units are given back then. */
+  /** The latest consumption. Its units are given back if the product aborts the call in the step that answers it. */
   #lastConsumed: { readonly call: CallId; readonly use: PoolUse } | undefined;
 
   constructor(emit: Emit) {
     this.#emit = emit;
   }
 
-  /** Checkouts that were not aborted. */
+  /** The number of pending checkouts that were not aborted. */
   get wantedCount(): number {
     return this.#wantedCount;
   }
@@ -96,8 +96,8 @@ export class Checkouts {
   }
 
   /**
-   * The product aborted the checkout. A request that was sent is still completed, since its number must not be skipped
-   * and its seat must be given back.
+   * Gives up a checkout that the product has aborted. A request that was sent is still completed, since its number must
+   * not be skipped and its seat must be given back.
    */
   abandon(call: CallId, session: Session): void {
     this.#postponed.delete(call);
@@ -130,7 +130,7 @@ export class Checkouts {
   }
 
   /**
-   * One grant for each feature of the checkout has arrived. Returns whether a call took them. The call fails if the
+   * Completes a checkout with its grants, one for each feature. Returns whether a call took them. The call fails if the
    * license does not cover them all.
    */
   granted(
@@ -155,7 +155,7 @@ export class Checkouts {
     return true;
   }
 
-  /** The seats are borrowed. Returns whether a call took the token. */
+  /** Completes a borrow. Returns whether a call took the token. */
   borrowed(request: Request, token: string): boolean {
     const checkout = this.#take(request.seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
@@ -163,7 +163,10 @@ export class Checkouts {
     return true;
   }
 
-  /** The units are used. Returns whether a call took the result. The call fails if the license does not cover them. */
+  /**
+   * Completes a consumption, or fails it if the license does not cover the units. Returns whether a call took the
+   * result.
+   */
   consumed(request: Request, id: string, consumption: WireConsumption, check: AnswerCheck): boolean {
     const checkout = this.#take(request.seq, request);
     if (checkout === undefined || checkout.isAbandoned) return false;
@@ -195,8 +198,8 @@ export class Checkouts {
   }
 
   /**
-   * The servers have no queue before checkouts open, so a checkout whose wait lasts until then is retried by the
-   * client.
+   * Fails a denied checkout. After `NOT_OPEN_YET`, a checkout that may wait long enough is postponed instead, because
+   * the servers have no queue before they open.
    */
   denied(seq: number, request: Request | undefined, denial: WireDenial, nowMs: number): void {
     const checkout = this.#take(seq, request);
@@ -216,8 +219,8 @@ export class Checkouts {
   }
 
   /**
-   * The result of a request ended before its answer arrived, so it is requested again. Returns the id of a borrow or
-   * consumption that was aborted but may exist.
+   * Repeats a request whose result ended before the answer arrived. Returns the id of a borrow or consumption that was
+   * aborted but may exist.
    */
   again(seq: number, request: Request | undefined, session: Session, nowMs: number): string | undefined {
     const checkout = this.#take(seq, request);
@@ -236,8 +239,8 @@ export class Checkouts {
   }
 
   /**
-   * The session has ended with its queue entries: requests the remaining checkouts in `session`, the next one. Returns
-   * the ids of borrows and consumptions that were aborted but may exist.
+   * Repeats the pending checkouts in a new session, after the old one has ended. Returns the ids of borrows and
+   * consumptions that were aborted but may exist.
    */
   moveTo(session: Session, nowMs: number): string[] {
     const abandoned: string[] = [];

@@ -15,19 +15,19 @@ export interface Request {
   /** The call that waits for it, if any. */
   readonly call: CallId | null;
   /**
-   * 0 until it is first sent. Numbers must not be skipped (I5), so a request is numbered only when it is certain to be
-   * sent.
+   * The request's sequence number, or 0 until it is first sent. Numbers must not be skipped (I5), so a request is
+   * numbered only when it is certain to be sent.
    */
   seq: number;
   /** The copies sent so far, oldest first. */
   readonly copies: Copy[];
-  /** A copy was sent on the bound connection and is unanswered. */
+  /** Whether a copy was sent on the bound connection and is unanswered. */
   isOut: boolean;
-  /** When it may be sent again, monotonic ms. */
+  /** When the request may be sent again, monotonic ms. */
   notBeforeMs: number;
-  /** When it was first sent, if it had waited behind `requestsInFlightMax` others, monotonic ms. */
+  /** When the request left the backlog behind `requestsInFlightMax` others, monotonic ms. */
   turnMs: number;
-  /** `BUSY` answers in a row. */
+  /** The number of consecutive `BUSY` answers. */
   busyCount: number;
   /** The last refusal of a server. */
   refusal: { readonly code: string; readonly message: string } | null;
@@ -37,7 +37,7 @@ export interface Request {
 export interface Copy {
   /** The message's id, which the answer repeats. */
   readonly id: number;
-  /** Monotonic ms. */
+  /** When the copy was sent, monotonic ms. */
   readonly sentMs: number;
 }
 
@@ -45,9 +45,9 @@ export interface Copy {
 export interface Envelope {
   readonly session: string;
   readonly epoch: number;
-  /** The key that checkouts show on this connection. */
+  /** The booking key that checkouts send on this connection. */
   readonly booking?: string | undefined;
-  /** The additional field of the session's first request. */
+  /** Returns the secret and identity that the session's first request carries. */
   opening(): NonNullable<CheckoutMessage['opening']>;
 }
 
@@ -58,29 +58,32 @@ export interface Envelope {
  */
 export class RequestQueue {
   readonly #fresh: Request[] = [];
-  /** In the order of their numbers. Answers arrive in nearly the same order, so searches end near the front. */
+  /**
+   * The sent requests that await an answer, by sequence number. Answers arrive in nearly the same order, so searches
+   * end near the front.
+   */
   readonly #unanswered: Request[] = [];
   #nextSeq = 1;
   #outCount = 0;
   #hasBacklog = false;
   #lastTurnMs = -Infinity;
 
-  /** No request is pending. */
+  /** Whether no request is pending. */
   get isEmpty(): boolean {
     return this.#unanswered.length === 0 && this.#fresh.length === 0;
   }
 
-  /** A request must be sent or repeated. */
+  /** Whether a request must be sent or repeated. */
   get hasUnsent(): boolean {
     return this.#fresh.length > 0 || this.#outCount < this.#unanswered.length;
   }
 
-  /** No number was taken, so the servers don't know the session. */
+  /** Whether no request was ever sent, so that the servers don't know the session. */
   get isUnused(): boolean {
     return this.#nextSeq === 1;
   }
 
-  /** The session's first request is unanswered. */
+  /** Whether the session's first request is unanswered. */
   get isOpening(): boolean {
     return this.#unanswered[0]?.seq === 1;
   }
@@ -127,7 +130,7 @@ export class RequestQueue {
     return this.#unanswered.find(({ seq: first, body }) => first <= seq && seq < first + numbersOf(body));
   }
 
-  /** A quorum answered the request. */
+  /** Removes a request that a quorum has answered. */
   answered(request: Request): void {
     const at = this.#unanswered.indexOf(request);
     if (at < 0) return;
@@ -142,7 +145,7 @@ export class RequestQueue {
     this.#unanswered.sort((one, other) => one.seq - other.seq);
   }
 
-  /** The request failed or its outcome is unknown: it is repeated at `notBeforeMs` or after the next binding. */
+  /** Schedules a failed or unconfirmed request to be repeated at `notBeforeMs`, or after the next binding. */
   repeat(request: Request, notBeforeMs: number): void {
     this.#setOut(request, false);
     request.notBeforeMs = notBeforeMs;
@@ -230,7 +233,10 @@ export function numbersOf(body: RequestBody): number {
   return body.t === 'checkout' ? 1 + (body.more?.length ?? 0) : 1;
 }
 
-/** Each field is written out: spreading an object and adding fields takes several times as long. */
+/**
+ * Builds a request's message. Each field is written out: spreading an object and adding fields takes several times as
+ * long.
+ */
 function compose({ body, seq, copies }: Request, id: number, awaited: number, envelope: Envelope): SessionMessage {
   const { session, epoch } = envelope;
   const attempt = copies.length;

@@ -11,7 +11,7 @@ const askAgainMs = 250;
 
 /** A pending request. */
 interface Pending {
-  /** Null if no call waits for the answer. */
+  /** The call that waits for the answer, or null if there is none. */
   readonly call: CallId | null;
   readonly body: SessionlessRequest;
   readonly startedMs: number;
@@ -59,7 +59,7 @@ export class SessionlessRequests {
     this.#pending.add({ call, body, startedMs: nowMs, ...sent, failedLinks: new Set() });
   }
 
-  /** The product aborted the call; the driver has rejected its promise. */
+  /** Drops the request of a call that the product has aborted. Its promise is already rejected. */
   abandon(call: CallId): void {
     for (const pending of this.#pending) if (pending.call === call) this.#pending.delete(pending);
   }
@@ -92,7 +92,7 @@ export class SessionlessRequests {
     return undefined;
   }
 
-  /** Returns whether the message answers one of these requests. */
+  /** Completes the request that the message answers. Returns whether there was one. */
   answered(message: Extract<ServerMessage, { t: 'statusAnswer' | 'adminAnswer' | 'returned' | 'presented' }>): boolean {
     const pending = [...this.#pending].find(({ ids }) => ids.includes(message.id));
     if (pending === undefined) return false;

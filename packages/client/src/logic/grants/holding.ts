@@ -5,9 +5,9 @@ import type { Licensed } from './known-license.ts';
 
 /** Where a seat or a feature comes from. */
 export interface SeatSource {
-  /** `file`: a license without servers. `trial`: the one that the product ships. */
+  /** The kind of source. `file` is a license without servers, and `trial` is the license that the product ships. */
   readonly kind: 'server' | 'borrow' | 'file' | 'trial';
-  /** The absolute path of a file that the customer's setting names. */
+  /** The absolute path of the license file, if the kind is `file` and the client has read it from the disk. */
   readonly path?: string;
 }
 
@@ -24,39 +24,46 @@ export interface Holding {
   readonly expiresAtMs: number | undefined;
   /** When the borrow expires, if the seats are borrowed. */
   readonly borrowedUntilMs?: number;
-  /** Undefined for the servers. */
+  /** Where the seats come from. Undefined if they come from servers. */
   readonly source: SeatSource | undefined;
-  /** Granted in the grace period. */
+  /** Whether the seats were granted in the grace period. */
   readonly inGrace: boolean;
-  /** The grant exceeds the licensed count. */
+  /** Whether the grant exceeds the licensed count. */
   readonly overdraft: boolean;
   /** The vendor's data for the product, from the license. */
   readonly vendorData: string | undefined;
-  /** Grants with the same `share` use the same seats. Undefined if they are not shared. */
+  /** The id that grants of the same shared seats have in common. Undefined if the seats are not shared. */
   readonly share: string | undefined;
-  /** The suite seats or tokens that it takes. Undefined if it takes seats of the feature itself. */
+  /** The suite seats or tokens that the grant takes. Undefined if it takes seats of the feature itself. */
   readonly takes: SeatsTaken | undefined;
-  /** Undefined for a client that trusts any server. */
+  /** The customer's name in the license. Undefined for a client that trusts any server. */
   readonly licensee: string | undefined;
   readonly licenseId: string | undefined;
   /** The request that this grant answers. */
   request: WantedFeature | undefined;
-  /** The newest license that is known to cover it. */
+  /** The newest license that is known to cover the grant. */
   licensed: Licensed | undefined;
-  /** The grant is not held from this time on, by the wall clock, ms; Infinity if its license is permanent. */
+  /** When the license stops covering the grant, by the wall clock, ms; Infinity if it is permanent. */
   validUntilMs: number;
   /** The last reported activity, monotonic ms; null if the product reports none: then the grant is never idle. */
   activeMs: number | null;
-  /** `lost` was emitted, and neither `resumed` nor `ended` since. */
+  /** Whether `lost` was emitted, and neither `resumed` nor `ended` since. */
   isLost: boolean;
-  /** Final. */
+  /** Why the grant has ended, or null. Once set, it never changes. */
   end: { readonly code: EndReason; readonly note?: string } | null;
 }
 
-/** The state of a grant. It certainly holds a seat in `holding`, and in `reconnecting` while `holds` is true. */
+/**
+ * The state of a grant.
+ *
+ * - `holding`: the seats are held.
+ * - `reconnecting`: the client is looking for a server. The seats are held while {@link Grant.holds} is true.
+ * - `lost`: the lease has expired, so another client may have the seats. The grant may still resume.
+ * - `ended`: the grant has ended for good.
+ */
 export type GrantState = 'holding' | 'reconnecting' | 'lost' | 'ended';
 
-/** With `coverage`, the license's values replace those that the server sent. */
+/** Creates the record of a new grant. With `coverage`, the license's values replace those that the server sent. */
 export function newHolding(grant: Omit<WireGrant, 'state' | 'checkoutSeq'>, coverage?: Covered): Holding {
   const { expiresAtMs, takes, vendorData } = coverage ?? grant;
   return {

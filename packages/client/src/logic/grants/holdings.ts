@@ -104,7 +104,7 @@ export class Holdings {
     return [...this.#active.values()];
   }
 
-  /** `licensed`: undefined if the client trusts any server. */
+  /** Starts holding a grant. `licensed` is undefined if the client trusts any server. */
   add({ grant, request }: Offer, licensed: Licensed | undefined): Holding {
     const { id, leaseMs } = grant;
     const holding = newHolding(grant, licensed?.coverage);
@@ -146,7 +146,7 @@ export class Holdings {
     holding.activeMs = monotonicMs;
   }
 
-  /** Ends a grant. Final. */
+  /** Ends a grant for good, and emits `ended`. */
   end(holding: Holding, code: EndReason, note?: string): void {
     if (holding.end !== null) return;
     holding.end = note === undefined ? { code } : { code, note };
@@ -176,15 +176,12 @@ export class Holdings {
     }
   }
 
-  /**
-   * The session has moved to another connection. An extension by the previous server must not lengthen leases at the
-   * new server.
-   */
+  /** Drops the lease extension after a resume, because the previous server's extension is not valid at the new one. */
   forgetExtension(): void {
     this.#extendedMs = -Infinity;
   }
 
-  /** The session is not bound to a server. */
+  /** Emits `reconnecting` once, when the session has lost its server. */
   reconnecting(): void {
     if (this.#isReconnecting) return;
     this.#isReconnecting = true;
@@ -192,7 +189,7 @@ export class Holdings {
     for (const holding of this.all()) if (!holding.isLost) this.#notify(holding, { type: 'reconnecting' });
   }
 
-  /** The session is bound again and confirmed by a quorum. */
+  /** Emits `resumed`, when the session is bound again and a quorum has confirmed it. */
   resumed(): void {
     if (!this.#isReconnecting || this.#skewedSinceMs !== null) return;
     this.#isReconnecting = false;

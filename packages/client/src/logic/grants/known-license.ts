@@ -20,13 +20,13 @@ export class KnownLicense {
     this.files = files;
   }
 
-  /** Built at the first use: a client that only asks for the status needs none. */
+  /** What the files license. It is built on first use, since a client that only asks for the status needs none. */
   get entitlements(): Entitlements {
     this.#entitlements ??= entitlementsOf(this.files);
     return this.#entitlements;
   }
 
-  /** All files of a set name the same servers. */
+  /** Whether the license names this server. All files of a set name the same servers. */
   names(serverKey: string): boolean {
     return this.files[0]?.servers.some(({ key }) => key === serverKey) === true;
   }

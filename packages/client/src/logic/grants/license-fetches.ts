@@ -100,7 +100,7 @@ export class LicenseFetches {
   }
 }
 
-/** Only these answers depend on a license. */
+/** Whether the message is one of the answers that depend on a license. */
 function isGranting(message: ServerMessage): message is Extract<ServerMessage, { t: GrantingType }> {
   const { t } = message;
   return t === 'granted' || t === 'resumed' || t === 'consumed' || t === 'borrowed';

@@ -19,11 +19,11 @@ const timeoutCodes: ReadonlySet<string> = new Set(['TIMEOUT', 'DIAL_TIMEOUT']);
 /** An address, with the results of dialling it. */
 export interface Endpoint {
   readonly address: string;
-  /** Given by the product, not learned from servers. */
+  /** Whether the product gave the address. Otherwise it was learned from a server. */
   readonly isConfigured: boolean;
   /** The identity key of its server, from the last welcome or from another server. */
   key: string | null;
-  /** Its connection or pending dial. */
+  /** The address's connection or pending dial. */
   link: LinkId | null;
   /** Consecutive failures. */
   failures: number;
@@ -33,15 +33,15 @@ export interface Endpoint {
   failure: LinkFailure | null;
   /** When a dial last failed in the network, monotonic ms; -Infinity if the server was reached since. */
   unreachableMs: number;
-  /** The last dial, monotonic ms. */
+  /** When the address was last dialled, monotonic ms. */
   dialledMs: number;
   /** When the machine accepted the pending dial, monotonic ms; null if it has not. */
   acceptedMs: number | null;
-  /** Dialled regardless of other dials: a server named it as leader, or its connection is dead. */
+  /** Whether to dial without waiting for other dials, because the server was named as leader or its link is dead. */
   isUrgent: boolean;
-  /** From the last successful dial to its welcome, ms; Infinity before the first. */
+  /** The time from the last successful dial to its welcome, ms; Infinity before the first. */
   roundTripMs: number;
-  /** The server asked to be avoided. */
+  /** Whether the server asked to be avoided. */
   isAvoided: boolean;
 }
 

@@ -1,7 +1,10 @@
 import { SmallMap } from '@lic/interfaces';
 import type { Input, LinkFailure, LinkId } from '../inputs.ts';
 
-/** A quicker lookup gives a call no further time, or each redial of a server that is down would prolong the call. */
+/**
+ * The duration from which a DNS lookup extends a call's deadline, ms. If quick lookups counted, each redial of a server
+ * that is down would prolong the call.
+ */
 const slowMsMin = 500;
 
 type AddressFailure = LinkFailure & { readonly address: string };
@@ -9,7 +12,7 @@ type AddressFailure = LinkFailure & { readonly address: string };
 /** The dials that wait for the resolver. That time does not count against a call's wait for the servers. */
 export class Lookups {
   readonly #pending = new SmallMap<LinkId, { readonly address: string; readonly sinceMs: number }>();
-  /** The addresses whose last lookup was slow and in vain. Calls don't wait for them a second time. */
+  /** The addresses whose last lookup failed slowly. Calls don't wait for them a second time. */
   readonly #hopeless = new SmallMap<string, true>();
   #resolvedMs = -Infinity;
 

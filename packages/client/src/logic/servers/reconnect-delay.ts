@@ -49,7 +49,7 @@ export class ReconnectDelay {
     return Math.min(this.#overMs, leaseMs * handshakeWaitFractionMax);
   }
 
-  /** The client has a server again. */
+  /** Forgets the chosen time, once the client has a server again. */
   found(): void {
     this.#atMs = undefined;
   }

@@ -16,14 +16,14 @@ export class SecondDial {
   readonly #entropy: Entropy;
   #count = 0;
   #dialledMs = -Infinity;
-  /** Generated once the pause without jitter is over, which most searches never reach. */
+  /** The next pause's jitter. It is generated only when the base pause is over, which most searches never reach. */
   #jitter: number | undefined;
 
   constructor(entropy: Entropy) {
     this.#entropy = entropy;
   }
 
-  /** When the next one is due, monotonic ms. `silent` are the addresses that owe a welcome. */
+  /** When the next second dial is due, monotonic ms. `silent` lists the addresses that have sent no welcome yet. */
   dueMs(silent: readonly Endpoint[], handshakeWaitMs: number): number {
     if (silent.length === 0) return Infinity;
     const sinceMs = Math.max(this.#dialledMs, ...silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity));
@@ -40,7 +40,7 @@ export class SecondDial {
     return silent[this.#count++ % silent.length];
   }
 
-  /** The next pause is the shortest again. */
+  /** Resets the pause to its shortest length. */
   resetBackoff(): void {
     this.#count = 0;
   }

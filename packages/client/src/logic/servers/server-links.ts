@@ -24,23 +24,23 @@ export interface ServerLink {
   control: ControlHint | null;
   /** Since when the server has named the current `control` as leader, monotonic ms. */
   hintedSinceMs: number;
-  /** An answer is overdue, so any other connection to a leader is preferred. */
+  /** Whether an answer is overdue. If so, any other connection to a leader is preferred. */
   isStale: boolean;
   /**
    * Since when another server has named this server as leader of a term that this link has not reported, monotonic ms.
    */
   doubtedSinceMs: number | null;
-  /** A binding on it is unanswered, so the servers may regard it as the session's connection. */
+  /** Whether a binding on this link is unanswered, so that the servers may regard it as the session's connection. */
   hasBindingOut: boolean;
-  /** The server says that it relays requests to the leader. */
+  /** Whether the server says that it relays requests to the leader. */
   relays: boolean;
-  /** The server accepts the key of a booking. */
+  /** Whether the server accepts the key of a booking. */
   readonly knowsBookings: boolean;
-  /** The server asks to be avoided. */
+  /** Whether the server asks to be avoided. */
   isAvoided: boolean;
-  /** From the dial to the welcome, ms. */
+  /** The time from the dial to the welcome, ms. */
   readonly roundTripMs: number;
-  /** When it was opened, monotonic ms. */
+  /** When the connection was opened, monotonic ms. */
   readonly upMs: number;
   licenses: KnownLicenses;
   /** When the server's license was last fetched, by the wall clock, ms. */
@@ -127,7 +127,7 @@ export class ServerLinks {
     return !this.hasOpen && this.#addresses.haveAllFailedWith(code);
   }
 
-  /** The best leader: by term, not stale, then the newest connection. */
+  /** Returns the best link to a leader: one that is not stale, then the highest term, then the newest connection. */
   best(): ServerLink | undefined {
     let best: ServerLink | undefined;
     for (const link of this.#open.values()) {
@@ -204,7 +204,10 @@ export class ServerLinks {
     return link;
   }
 
-  /** The addresses that owe a welcome. None counts while a server answers, which will name the leader or relay to it. */
+  /**
+   * The addresses that have accepted a dial but sent no welcome. The list is empty while another server answers, since
+   * that server will name the leader or relay to it.
+   */
   #silent(): readonly Endpoint[] {
     for (const { isStale } of this.#open.values()) if (!isStale) return [];
     return [...this.#dialling.values()].filter(({ acceptedMs }) => acceptedMs !== null);
@@ -260,7 +263,7 @@ export class ServerLinks {
     return { fromMs, redialMs: this.#dialling.size > 0 ? redialMs : 0 };
   }
 
-  /** A dialled server is verified. Returns undefined if the connection is no longer needed. */
+  /** Adds the connection to a verified server. Returns undefined if the connection is no longer needed. */
   up(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses, clocks: Clocks): ServerLink | undefined {
     const nowMs = clocks.monotonicMs;
     this.#promoteSecond(id);

@@ -17,17 +17,17 @@ export interface SteeringView {
   readonly links: ServerLinks;
   readonly session: Session;
   readonly repeatAfterMs: number;
-  /** The session has grants, waiting checkouts or pending requests. */
+  /** Whether the session has grants, waiting checkouts or pending requests. */
   readonly isNeeded: boolean;
-  /** A request without a session is pending. */
+  /** Whether a request without a session is pending. */
   readonly hasSessionless: boolean;
-  /** The bound server has announced a leadership transfer. */
+  /** Whether the bound server has announced a leadership transfer. */
   readonly isMoving: boolean;
-  /** A call is waiting. Otherwise the client only holds seats, and can do without a server for a while. */
+  /** Whether a call is waiting. Otherwise the client only holds seats, and can do without a server for a while. */
   readonly isAwaited: boolean;
   readonly leaseMs: number;
   readonly reconnectDelay: ReconnectDelay;
-  /** `LogicTiming.staggerMs`. */
+  /** The delay between the first dials of a search, ms. */
   readonly staggerMs: number;
 }
 
@@ -128,7 +128,7 @@ function dropInvalid({ links, session }: SteeringView): void {
   if (target !== null && !isValid(target, links.get(target.link))) session.unbind();
 }
 
-/** A binding ends with the term of its server. */
+/** Whether a binding is still valid. It ends with the term of its server. */
 function isValid(target: BoundLink, link: ServerLink | undefined): boolean {
   if (link === undefined || link.term !== target.term) return false;
   if (!target.isRelay) return link.state === 'in-control';

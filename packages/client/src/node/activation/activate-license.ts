@@ -14,8 +14,11 @@ export interface ActivateLicenseOptions {
   readonly activation: string;
   /** The license key, as the user has typed it. */
   readonly key: string;
+  /** The vendor's name, as in its licenses. */
   readonly vendor: string;
+  /** The vendor's public key (the text of `vendor.pub`), or a list of keys. */
   readonly vendorKey: VendorKeys;
+  /** The HTTP proxy for the request, from `httpProxy(url)`. Default: none. */
   readonly proxy?: VendorProxy;
   /** Whose license directory gets the license. Default: the user's, or the machine's if that can't be written. */
   readonly scope?: 'user' | 'machine';
@@ -30,7 +33,17 @@ const names = namesOf<ActivateLicenseOptions>({
   scope: true,
 });
 
-/** A client's `activate` for an installer, which has no client. */
+/**
+ * Activates a license key on this machine without a client, as an installer needs to. It works and fails like
+ * {@link ActivationCalls.activate}. The command `lic activate` does the same.
+ *
+ * @example
+ * ```js
+ * import { activateLicense } from 'lic/node';
+ *
+ * await activateLicense({ activation: 'https://keys.example.com', key, vendor: 'acme', vendorKey, scope: 'machine' });
+ * ```
+ */
 export async function activateLicense(options: ActivateLicenseOptions): Promise<Activation> {
   checkOptions(options, 'activateLicense', names);
   const { activation, key, vendor, vendorKey, proxy, scope } = options;

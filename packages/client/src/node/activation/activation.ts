@@ -4,15 +4,17 @@ import { checkedKeys } from '../../options/vendor-keys.ts';
 import { isVendorName } from '../setting-places.ts';
 import { checkedVendorUrl } from './vendor-request.ts';
 
-/** The license that a key has given to this machine. */
+/** The license that this machine has received for a license key. Times are milliseconds since the Unix epoch. */
 export interface Activation {
+  /** The id of this machine's license, which {@link ActivationCalls.deactivate} takes. */
   readonly licenseId: string;
+  /** The customer's name in the license. */
   readonly licensee: string;
-  /** The end of what was paid for, without grace. It is absent for a permanent license. */
+  /** When the paid period ends, not counting the grace period. Undefined for a permanent license. */
   readonly paidUntilMs?: number | undefined;
-  /** When the file stops working unless it is refreshed. It is absent if the file never ends. */
+  /** When the license file expires unless it is refreshed. Undefined if it never expires. */
   readonly fileEndsAtMs?: number | undefined;
-  /** Whether the file ends soon, and before the paid end. The product should then ask the user to go online. */
+  /** Whether the license file expires soon, before the paid period ends. If so, ask the user to go online. */
   readonly isRunningOut: boolean;
   /** The error code of this client's last refresh, if that has failed. */
   readonly problem?: string | undefined;
@@ -23,15 +25,45 @@ export interface Activation {
  * contact the vendor reject with its refusal, such as `NO_PLACES`, or with `ACTIVATION_UNAVAILABLE`.
  */
 export interface ActivationCalls {
-  /** Takes one of the key's places for this machine, and saves the license. A repeated call takes no further place. */
+  /**
+   * Activates a license key on this machine, and saves the license for later checkouts. The machine takes one of the
+   * key's places; activating it again takes no further place. The client then refreshes the license by itself.
+   *
+   * @throws The vendor's refusal, such as `LICENSE_KEY_INVALID`, `LICENSE_KEY_UNKNOWN`, `NO_PLACES` or `SALE_ENDED`;
+   * `ACTIVATION_UNAVAILABLE` if the service gives no usable answer within 30 s; or `STORE_FAILED` if the license can't
+   * be saved.
+   * @example
+   * ```js
+   * import { tls } from 'lic';
+   * import { createClient } from 'lic/node';
+   *
+   * const activation = 'https://keys.example.com';
+   * const client = createClient({ vendor: 'acme', vendorKey, transports: [tls()], activation });
+   * const { licensee } = await client.activate(key);
+   * await client.withLicense('compare', () => console.log(`Licensed to ${licensee}.`));
+   * await client.close();
+   * ```
+   */
   activate(key: string): Promise<Activation>;
-  /** Lists this machine's activations by license id, without the network. */
+  /** Lists this machine's activations, sorted by license id. It does not contact the vendor. */
   activations(): Promise<readonly Activation[]>;
-  /** Fetches a new file for each activation now. The client also does that by itself. Rejects with `NOT_ACTIVATED`. */
+  /**
+   * Fetches a new license file for each activation at once, for example after a renewal.
+   *
+   * @throws `NOT_ACTIVATED` if this machine has no activation.
+   */
   refresh(): Promise<readonly Activation[]>;
-  /** Releases this machine's place, by default for every key, and removes the files. Rejects with `NOT_ACTIVATED`. */
+  /**
+   * Frees this machine's place for another machine, and removes the license files. Without `licenseId`, it does so for
+   * every activation.
+   *
+   * @throws `NOT_ACTIVATED` if there is no such activation, or `STORE_FAILED` if the place was freed but files remain.
+   */
   deactivate(licenseId?: string): Promise<void>;
-  /** Returns the text that a user without a network exchanges on the vendor's page for a license to `install`. */
+  /**
+   * Creates the activation request for a machine without a network. The user exchanges this text on the vendor's page
+   * for a license, which the product passes to {@link NodeClient.install}.
+   */
   activationRequest(key: string): Promise<string>;
 }
 

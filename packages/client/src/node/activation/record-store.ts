@@ -15,7 +15,7 @@ export interface RecordStoreParts extends LicenseChecks {
   readonly runtime: Runtime;
 }
 
-/** A record, and what this product on this machine makes of it. */
+/** An activation record, with the results of checking it for this product and machine. */
 export interface CheckedRecord extends ActivationRecord {
   /** The service's answer, unchanged. */
   readonly text: string;
@@ -37,7 +37,7 @@ export class RecordStore {
   readonly #parts: RecordStoreParts;
   readonly #memory = new Map<string, StoredRecord>();
   readonly #pausedAtMs = new Map<string, number>();
-  /** The results for the texts of the last reading. */
+  /** The cached check results for the records that were read last, by their text. */
   #checked = new Map<string, CheckedRecord | undefined>();
 
   constructor(parts: RecordStoreParts) {
@@ -45,7 +45,7 @@ export class RecordStore {
     this.userDirectory = parts.directories.at(-2);
   }
 
-  /** Returns undefined if the text is no record, or if its license is not the local one that it names. */
+  /** Parses and verifies a record. Returns undefined if it is malformed, or does not match the license in it. */
   async check(text: string): Promise<CheckedRecord | undefined> {
     const record = parseRecord(text);
     if (record === undefined) return undefined;
@@ -140,7 +140,7 @@ function outranks(record: CheckedRecord, other: CheckedRecord | undefined): bool
   return !record.error === !other.error ? record.issuedAtMs > other.issuedAtMs : !record.error;
 }
 
-/** The directory's owner could not read a record that root has saved there under `sudo -E`. */
+/** Creates the user's directory. Under `sudo -E` it throws, because the owner could not read root's records. */
 async function makeOwnDirectory(path: string): Promise<void> {
   await makeUserDirectory(path);
   if (process.geteuid?.() === 0 && (await stat(path)).uid !== 0) throw new Error("it is another user's directory");
@@ -148,7 +148,7 @@ async function makeOwnDirectory(path: string): Promise<void> {
 
 const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
 
-/** The text is empty for a file that is unreadable, too large, or not regular: a pipe would block. */
+/** Reads a file. Returns '' if it is unreadable, too large, or not a regular file, since a pipe would block. */
 function textOf(path: string): Promise<string> {
   return stat(path)
     .then((stats) => (stats.isFile() && stats.size <= answerBytesMax ? readFile(path, 'utf8') : ''))

@@ -13,12 +13,12 @@ export interface ActivationRecord {
   readonly fileEndsAtMs?: number | undefined;
 }
 
-/** The limit of an answer, and so of a record's file. */
+/** The maximum size of the service's answer, and so of a record's file. */
 export const answerBytesMax = 4 * 1024 * 1024;
 export const tokenCharsMax = 1024;
 
 const isText = (value: unknown): value is string => typeof value === 'string';
-/** These fields become parts of a file's name. */
+/** Whether a field is safe to use in a file's name. */
 const isName = (value: unknown): boolean => isText(value) && /^[\w.-]{1,128}$/.test(value);
 const isEnd = (value: unknown): boolean => value === undefined || Number.isSafeInteger(value);
 

@@ -6,6 +6,7 @@ import { unavailable } from './vendor-request.ts';
 /** The times of docs/reference/activation.md, Refreshing. */
 const refreshTiming = { checkMs: 600_000, waitMs: 5000, retryMs: 10_000, pauseMs: 3_600_000 } as const;
 
+/** Whether an activation's license file is unusable or has expired. */
 const isSpent = ({ error, fileEndsAtMs = Infinity }: CheckedRecord, nowMs: number): boolean =>
   error !== undefined || nowMs >= fileEndsAtMs;
 export const isUrgent = (record: CheckedRecord, nowMs: number): boolean =>

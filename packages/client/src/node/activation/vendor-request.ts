@@ -3,8 +3,11 @@ import { invalid } from '../../options/arguments.ts';
 
 /** The result of a transport's `httpProxy(url)`: it opens a socket that leads to an address. */
 export type VendorProxy = (to: {
+  /** The address to reach through the proxy. */
   readonly address: { readonly scheme: string; readonly host: string; readonly port: number };
+  /** The clocks and timers for the connection attempt. */
   readonly runtime: Runtime;
+  /** A signal that cancels the connection attempt. */
   readonly signal: AbortSignal;
 }) => Promise<unknown>;
 
@@ -14,20 +17,28 @@ export interface VendorRequest {
   readonly url: string;
   /** The route, such as `/v1/activate`. */
   readonly path: string;
+  /** The request's body, which is sent as JSON. */
   readonly body: object;
-  /** The proxy is not used for loopback. */
+  /** The HTTP proxy, from `httpProxy(url)`. It is not used for loopback addresses. Default: none. */
   readonly proxy?: VendorProxy | undefined;
+  /** A signal that cancels the request. */
   readonly signal?: AbortSignal | undefined;
   /** The codes of refusals that the caller expects besides those of docs/reference/activation.md. */
   readonly codes?: readonly string[] | undefined;
   /** Whether the wait for the answer keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
+  /** The clocks and timers to use, for tests on virtual time. Default: the platform's. */
   readonly runtime?: Runtime | undefined;
 }
 
 export const isLoopback = ({ hostname }: URL): boolean => /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
 
-/** Returns the URL of a vendor's service without its trailing slashes. Throws `INVALID_ARGUMENT`. */
+/**
+ * Validates the URL of a vendor's service, and returns it without trailing slashes.
+ *
+ * @throws `INVALID_ARGUMENT` if the URL has credentials, a query or a fragment, or does not begin with `https://`. Only
+ * loopback addresses may use `http://`.
+ */
 export function checkedVendorUrl(text: string): string {
   // `URL` would repair white space, backslashes and missing slashes, which the other languages refuse.
   const isPlain = typeof text === 'string' && /^https?:\/\/[^\s\\?#@/]+(\/[^\s\\?#]*)?$/i.test(text);

@@ -86,7 +86,10 @@ async function usableLicense(text: string, { kind }: SeatSource, checks: License
   return license;
 }
 
-/** A change may also break a field's form. The signature then decides the code, as in the other languages. */
+/**
+ * Whether an invalid license also has a wrong signature. Tampering may break a field's format too, and the clients of
+ * all languages then report the signature.
+ */
 async function hasWrongSignature(text: string, vendorKey: VendorKeys): Promise<boolean> {
   const file = orError(() => parseJson(text, licenseLimits)) as { signature?: { value?: unknown } } | null;
   const { value, ...signature } = file?.signature ?? {};

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import type { LogFields, Logger, Runtime } from '@lic/interfaces';
 import { checkedLogger } from '../../options/client-logger.ts';
 
-/** Lines beyond this much waiting text are dropped. */
+/** The most text that may wait to be written. Further lines are dropped. */
 const waitingCharsMax = 65_536;
 /** A reader that takes longer than this for one write counts as stalled, ms. */
 const writeMsMax = 1000;

@@ -10,7 +10,7 @@ import { locate, parseSetting, type Setting } from './setting.ts';
 
 /** A setting with an entry or an error. Its paths are absolute. */
 export interface FoundSetting extends Setting {
-  /** For the option `serversOrigin`. */
+  /** The variable or file that the setting is from, for the option `serversOrigin`. */
   readonly origin?: string | undefined;
   readonly isGeneral?: boolean | undefined;
   readonly error?: LicError;
@@ -62,7 +62,7 @@ function ownSetting({ servers = [], serversOrigin }: NodeClientOptions, transpor
   return found(() => entries.map(parse), { name }, transports);
 }
 
-/** Empty if the setting has no entry. */
+/** Parses and checks one setting. The result is empty if the setting has no entry. */
 function found(
   parse: () => readonly Setting[],
   { name, isGeneral, directory }: Partial<Place>,

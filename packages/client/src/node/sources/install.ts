@@ -19,7 +19,7 @@ interface Installable {
   readonly text: string;
 }
 
-/** A product's call `install`. */
+/** Implements a client's `install`, which needs the options `localLicenses` and `vendor`. */
 export async function installForProduct(content: string | Uint8Array, parts: InstallParts): Promise<string> {
   if (!parts.localLicenses)
     throw new LicError(

@@ -21,23 +21,43 @@ import { commonOptions, type NodeClientOptions } from './node-options.ts';
 import type { AllSources, SourceCalls } from './source.ts';
 import type { SourceListParts } from './source-list.ts';
 
-/** A client with all of the customer's sources. */
+/** A client that takes seats from license files, servers or the product's trial, and can install licenses. */
 export interface NodeClient extends ProductClient {
   /**
-   * Verifies a license that the user was sent, and saves it in the vendor's license directory, where the next checkout
-   * of every product finds it. Resolves to the file's path. Needs the options `vendor` and `localLicenses`. Rejects
-   * with the reason why the license can't be used, with `EXPIRED`, or with `STORE_FAILED`.
+   * Verifies a license that the user was sent, and saves it in the vendor's license directory. The next checkout finds
+   * it there, even in products that are already running. The client needs the options `vendor` and `localLicenses`.
+   *
+   * @param text The content of a license file, or a pasted mail that contains the license.
+   * @returns The path of the saved file.
+   * @throws The reason why the license is unusable, such as `LICENSE_INVALID`, `LICENSE_SIGNATURE`, `HOST_ID_MISMATCH`
+   * or `EXPIRED`; `LOCAL_LICENSES_DISABLED` without `localLicenses`; or `STORE_FAILED` if it can't be saved.
    */
   install(text: string | Uint8Array): Promise<string>;
 }
 
-/** What `createClient` of `@lic/client/node` returns. */
+/** The client that {@link createClient} returns: a {@link NodeClient} with the calls for license keys. */
 export interface ActivatingClient extends NodeClient, ActivationCalls {}
 
 /**
- * Creates a client that takes its seats from the customer's license files and servers, or else from the product's
- * trial. Throws `INVALID_ARGUMENT`, `ADDRESS_INVALID` or `SERVERS_NOT_CONFIGURED`. A file that can't be used shows in
- * the errors of calls.
+ * Creates a client that takes its seats from the customer's license files and servers, or else from the product's trial
+ * (docs/reference/local-licenses.md). It has all calls and options of the client in `lic`. It also writes a diagnostic
+ * log to the file that `LIC_LOG` names, or to standard error with `LIC_LOG=stderr`.
+ *
+ * @throws `INVALID_ARGUMENT` for an invalid or unknown option, `ADDRESS_INVALID` for a malformed setting, or
+ * `SERVERS_NOT_CONFIGURED` if there is nowhere to look for seats. An unusable license file is reported later, in the
+ * errors of calls.
+ * @example
+ * ```js
+ * import { tls } from 'lic';
+ * import { createClient } from 'lic/node';
+ *
+ * // `trial` is the text of the trial license that the product ships.
+ * const client = createClient({ vendor: 'acme', vendorKey, transports: [tls()], localLicenses: true, trial });
+ * await client.withLicense('compare', ({ source, expiresAt }) => {
+ *   if (source.kind === 'trial') console.log('Your trial ends at', expiresAt);
+ * });
+ * await client.close();
+ * ```
  */
 export function createClient(options: NodeClientOptions): ActivatingClient {
   const common = commonOptions(options);
@@ -178,7 +198,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   }
 }
 
-/** If one setting's servers are the only source, no further code is loaded. */
+/** Opens the client's sources. If one setting's servers are the only source, no further code is loaded. */
 function openSources(parts: SourceListParts): Promise<ProductClient | AllSources> {
   const [only, ...others] = parts.settings;
   if (only && !only.error && !parts.trial && only.paths.length + others.length + parts.directories.length === 0)

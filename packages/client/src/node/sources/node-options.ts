@@ -5,29 +5,51 @@ import { checkActivation } from '../activation/activation.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
 import { thisMachine } from '../this-machine.ts';
 
-/** Where a product's seats may come from. */
+/** The options of {@link createClient} that decide where a product's seats may come from. */
 export interface SourceOptions {
-  /** The vendor's name as in its licenses, for its license directories, and its settings if `servers` has no entry. */
+  /**
+   * The vendor's name, as in its licenses. It names the license directories. If `servers` has no entry, the client also
+   * tries each of this vendor's settings that {@link serversFrom} lists.
+   */
   readonly vendor?: string;
-  /** The product's own setting: servers, license files and directories, as a list or as the customer has typed them. */
+  /**
+   * The product's own setting: servers, license files and directories, as a list or as the customer has typed them.
+   * {@link parseSetting} checks such a text.
+   */
   readonly servers?: string | readonly string[];
-  /** Accepts licenses without servers and searches the license directories. Default false: they are easier to abuse. */
+  /**
+   * Whether the client accepts licenses without servers, and searches the license directories. Default: false, because
+   * such licenses are easier to abuse.
+   */
   readonly localLicenses?: boolean;
-  /** The text of a license without servers that the product ships. A setting for this vendor rules it out. */
+  /**
+   * The text of a trial license that the product ships. It is the last source that a checkout tries, and its days count
+   * from its first grant. It is not used if `servers` or a setting specific to this vendor has an entry.
+   */
   readonly trial?: string;
-  /** The path of the store for licenses without servers. Default: the one that all the vendor's products share. */
+  /**
+   * The path of the file that records the use of licenses without servers. Default: a store that all the vendor's
+   * products share. If the product has used `openLicense` before, pass that store's path, or trials start again.
+   */
   readonly licenseStore?: string;
-  /** The URL of the vendor's service for license keys. It implies `localLicenses`. Without it, the vendor is never contacted. */
+  /**
+   * The URL of the vendor's service for license keys. It implies `localLicenses`. Without it, the vendor is never
+   * contacted.
+   *
+   * Requests trust Node's certificate authorities, `NODE_EXTRA_CA_CERTS` and the system's store; on Windows and macOS,
+   * that store needs Node 22.15. Close the client before the program ends, or Node may wait up to 30 s for a refresh
+   * that is still connecting.
+   */
   readonly activation?: string;
-  /** The proxy for that service, from `httpProxy(url)`. Default: the proxy of the transports. */
+  /** The HTTP proxy for the `activation` service, from `httpProxy(url)`. Default: the proxy of the transports. */
   readonly proxy?: VendorProxy;
 }
 
-/** Options of `createClient` of `@lic/client/node`. */
+/** Options of {@link createClient}: those of the client in `lic`, and the {@link SourceOptions}. */
 export type NodeClientOptions = TrustOptions &
   SourceOptions &
   Omit<ClientOptions, keyof TrustOptions | 'servers' | 'identity'> & {
-    /** Default: the login name and the name of this machine. */
+    /** The user and host that hold the seats. Default: the login name and the name of this machine. */
     readonly identity?: Identity;
   };
 

@@ -3,18 +3,21 @@ import { join, resolve } from 'node:path';
 import { homeDirectory } from '../directories.ts';
 import { parseServers } from '../parse-servers.ts';
 
-/** What a customer's setting names. */
+/** The servers and license files that a customer's setting names: the result of {@link parseSetting}. */
 export interface Setting {
+  /** The servers' addresses, each with its scheme and port. */
   readonly addresses: readonly string[];
-  /** License files and directories, as written. */
+  /** The paths of license files and directories, as they were written. */
   readonly paths: readonly string[];
 }
 
 /**
- * Reads a list of servers, license files and directories (docs/reference/local-licenses.md). Throws `ADDRESS_INVALID`.
+ * Parses a list of servers, license files and directories (docs/reference/local-licenses.md).
  *
- * @param source Where the text is from, for the message.
- * @param directory The directory of the settings file that has the text.
+ * @param text The setting, as the customer has typed it.
+ * @param source Where the text is from, for the error message.
+ * @param directory The directory of the settings file, in which relative paths are also looked up.
+ * @throws `ADDRESS_INVALID` if an entry is neither a path nor a server address.
  */
 export function parseSetting(text: string, source?: string, directory?: string): Setting {
   const exists = (piece: string): boolean => existsSync(locate(piece, directory));

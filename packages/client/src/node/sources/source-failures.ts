@@ -8,7 +8,7 @@ export type Failures = ReadonlyMap<Source, LicError>;
 
 type Failure = readonly [Source, LicError];
 
-/** A row of the trial's table in docs/reference/local-licenses.md. */
+/** Whether the trial may serve a call, as in the trial's table in docs/reference/local-licenses.md. */
 export type TrialUse = 'mayStart' | 'ifBegun' | 'never';
 
 /** Whether an error of servers means that no trusted server has answered. */
@@ -27,7 +27,7 @@ function areForeignServers(error: LicError, vendor: string | undefined): boolean
 
 const notLicensed = new Set(['UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'RELEASE_NOT_COVERED']);
 
-/** What the failures of all other sources leave for the trial. The strictest one decides. */
+/** Decides from the failures of all other sources whether the trial may be used. The strictest result wins. */
 export function trialUse(failures: Failures, vendor: string | undefined): TrialUse {
   const uses = [...failures].map(([{ servers, isForeign }, error]): TrialUse => {
     if (isForeign || areForeignServers(error, vendor)) return 'mayStart';
@@ -45,7 +45,7 @@ export function trialUse(failures: Failures, vendor: string | undefined): TrialU
 export const isUndecided = (failures: Failures): boolean =>
   [...failures].every(([{ servers }, error]) => !servers || isOutage(error) || error.code === 'NO_QUORUM');
 
-/** The lower, the more an error tells the user. Other codes have 0. */
+/** The rank of each error code. A call reports the lowest, which tells the user most. Other codes have rank 0. */
 const codeRanks: Readonly<Record<string, number>> = {
   NO_SEATS: -1,
   WAIT_OVER: -1,
@@ -53,7 +53,7 @@ const codeRanks: Readonly<Record<string, number>> = {
   LICENSE_SIGNATURE: 2,
 };
 const foreignServersRank = 3;
-/** Decides among equals. */
+/** The tie-breaker between errors of equal rank, by the kind of their source. */
 const kindRanks: Readonly<Record<string, number>> = { trial: -0.2, server: -0.1 };
 
 /** The error of a call that has failed at every source, of which there is at least one. */

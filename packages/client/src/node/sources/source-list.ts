@@ -17,7 +17,7 @@ export class SourceList {
   readonly #activated: (() => Promise<readonly LicenseFile[]>) | undefined;
   /** The last content of each path that a setting names. */
   readonly #read = new Map<string, readonly LicenseFile[]>();
-  /** The keys are sorted addresses. */
+  /** The source for each set of servers, keyed by its sorted addresses. */
   readonly #servers = new Map<string, Source & { readonly servers: Servers }>();
   #local: LocalLicenses | undefined;
   #trial: Promise<Trial> | undefined;
@@ -51,7 +51,7 @@ export class SourceList {
     if (this.#isClosed) throw closedError();
   }
 
-  /** Does not wait for a scan, whose disk may hang. */
+  /** Closes all sources. It does not wait for a scan, whose disk may hang. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await Promise.all([
@@ -68,7 +68,7 @@ export class SourceList {
     ]);
     const activated = (await this.#activated?.()) ?? [];
     read[0].files.unshift(...activated);
-    // Of the files with one path, the first has the rank and the last has the content.
+    // If several files have one path, the first decides the position and the last supplies the content.
     const all = [...read.flatMap(({ files }) => files), ...activated];
     const opened = all.length === 0 ? undefined : await (await this.#localLicenses()).update(all);
     this.checkOpen();

@@ -8,9 +8,9 @@ export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'cons
 /** The client of one setting's servers, and what is known of them. */
 export interface Servers {
   readonly client: ProductClient;
-  /** Whether one of them was ever trusted, so that a request may have arrived there. */
+  /** Whether one of the servers was ever trusted, so that a request may have arrived there. */
   wasReached: boolean;
-  /** Why they could not be used, and until when that is assumed to last, monotonic ms. */
+  /** Why the servers could not be used, and until when that is assumed to last, monotonic ms. */
   outage?: { readonly error: LicError; readonly untilMs: number } | undefined;
 }
 
