@@ -30,7 +30,7 @@ export interface ConsensusStatus {
    * known.
    */
   readonly trouble: string | null;
-  /** Absent if the engine keeps no log on this server's disk. */
+  /** The state of this server's own log. Absent if the engine keeps no log on this server's disk. */
   readonly localLog?: LocalLogStatus;
   /** The connected servers that have committed entries which this server's log can't get by replication. */
   readonly histories?: readonly PeerHistory[] | undefined;

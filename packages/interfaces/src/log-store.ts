@@ -19,7 +19,7 @@ export interface Vote {
 export interface SnapshotMeta {
   /** The index of the last entry that the snapshot includes. */
   readonly index: number;
-  /** That entry's term. */
+  /** The term of the entry at `index`. */
   readonly term: number;
   /** The configuration in force at `index`, encoded by consensus. */
   readonly config: Uint8Array;

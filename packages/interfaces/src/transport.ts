@@ -118,8 +118,8 @@ export interface DialOptions {
   readonly signal?: AbortSignal;
   /**
    * Set if the caller compares {@link RemoteEnd.certificateSha256} with what the other side has signed, and trusts
-   * nothing until then. So any certificate is accepted, unless the transport's options name authorities. Otherwise, or
-   * if a transport can't report the certificate, the transport checks it as its platform does.
+   * nothing until then. In that case any certificate is accepted, unless the transport's options name authorities.
+   * Without this option, or if a transport can't report the certificate, the transport checks it as its platform does.
    */
   readonly takesAnyCertificate?: boolean;
   /**

@@ -72,7 +72,7 @@ export class MessageScheduler {
     this.#scheduleSlice();
   }
 
-  /** A request is in flight until {@link MessageScheduler.requestEnded}. */
+  /** Counts a request as in flight until {@link MessageScheduler.requestEnded}. */
   requestBegan(): void {
     this.#inFlight++;
   }

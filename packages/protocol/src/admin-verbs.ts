@@ -374,7 +374,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
   ]),
 );
 
-/** Any server answers this itself. */
+/** The verb `usage`, which every server answers itself instead of forwarding it. */
 const usageSchema = /* @__PURE__ */ ifUsed(() =>
   verb('usage', {
     help: 'Lines of the usage record, as many as fit a page of about 256 KiB',

@@ -6,8 +6,8 @@ export interface NoticeCodeEntry {
   readonly meaning: string;
   readonly advice: string;
   /**
-   * Its id, text and advice never have the name of a user, host, group or project, or a client's address. Without this,
-   * callers without a role see only the meaning and the advice of the code.
+   * Set if the notice's id, text and advice never have the name of a user, host, group or project, or a client's
+   * address. Without this, callers without a role see only the meaning and the advice of the code.
    */
   readonly isPublic?: true;
 }

@@ -55,7 +55,7 @@ export function isLicenseNotice({ code }: Pick<Notice, 'code'>): boolean {
   return /^(FEATURE_|LICENSE_|POOL_FULL$|MANY_DENIALS$)/.test(code);
 }
 
-/** Critical notices about the service can only be repaired. */
+/** Whether a notice may be acknowledged. Critical notices about the service may not: their cause has to be repaired. */
 export function mayBeAcknowledged(one: Pick<Notice, 'code' | 'severity'>): boolean {
   return one.severity !== 'critical' || isLicenseNotice(one);
 }

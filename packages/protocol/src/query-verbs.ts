@@ -5,23 +5,23 @@ import { nameSchema } from './values.ts';
 
 /** Limits of what a query may ask for. */
 export const queryLimits = {
-  /** Rows of a page. */
+  /** The maximum number of rows in a page. */
   rowsMax: 1_000,
   rowsDefault: 100,
-  /** Features whose history is asked for at once. */
+  /** The maximum number of features whose history is asked for at once. */
   historiesMax: 200,
-  /** Clients whose seats under the policy are asked for at once. */
+  /** The maximum number of clients whose seats under the policy are asked for at once. */
   clientsMax: 200,
-  /** Steps of a curve. */
+  /** The maximum number of steps in a curve. */
   stepsMax: 2_000,
   stepsDefault: 700,
 } as const;
 
 /** When the list of grants calls a holder idle or silent. A client is also silent after half of its lease. */
 export const activityLimits = {
-  /** Since the last activity that the product has reported. */
+  /** The time since the last reported activity after which a holder counts as idle. */
   idleMsMin: 5 * 60_000,
-  /** Since the last message of a client that has no connection. */
+  /** The time since its last message after which a client without a connection counts as silent. */
   disconnectedMsMin: 10_000,
 } as const;
 

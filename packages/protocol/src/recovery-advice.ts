@@ -38,7 +38,7 @@ export function repairAdvice(server: Server, servers: readonly Server[]): Partia
   return { text: trouble.replace(resyncEnding, '.'), ...resyncAdvice(server, others) };
 }
 
-/** `lic repair` is refused unless both other servers are in sync. */
+/** The advice for a server that needs a resync. `lic repair` is refused unless both other servers are in sync. */
 function resyncAdvice({ name, trouble = '' }: Server, others: readonly Server[]): Partial<Pick<Notice, 'advice'>> {
   if (others.length === 0) return { advice: `Run ${command('recover', name)}, which keeps the intact part.` };
   const repair = `${command('repair', name)}, which resyncs it from the other servers.`;

@@ -12,7 +12,7 @@ const byRole = { viewer: 'read', operator: 'operate', admin: 'administer' } as c
   Permission
 >;
 
-/** The verbs that need less than that. */
+/** The verbs that need a lesser permission than their declared role implies. */
 const byVerb: { readonly [Name in Verb]?: Permission } = {
   names: 'seeNames',
   signOut: 'seeNames',

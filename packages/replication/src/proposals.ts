@@ -21,8 +21,8 @@ interface Place {
 /** Pending proposals: in the log, on their way there, or held back during a leadership transfer. */
 export class Proposals<Result> {
   /**
-   * In proposal order, which is also the order of the log and of the results. Not a map: a map that grows and shrinks
-   * with each burst retains large tables, and through them the results.
+   * The proposals in the order of their calls, which is also the order of the log and of the results. This is an array,
+   * because a map that grows and shrinks with each burst retains large tables, and through them the results.
    */
   #pending: (Proposal<Result> | undefined)[] = [];
   /** The log positions of the sent proposals, parallel to `#pending`. */

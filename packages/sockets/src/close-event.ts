@@ -19,7 +19,7 @@ export class CloseEvent {
     else void Promise.resolve().then(() => listener(reason));
   }
 
-  /** Only the first call counts. */
+  /** Fires the event. Only the first call has an effect. */
   happen(reason: CloseReason): void {
     if (this.#reason !== undefined) return;
     this.#reason = reason;

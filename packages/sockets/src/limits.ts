@@ -3,8 +3,8 @@ import { LicError } from '@lic/interfaces';
 /** Limits and timeouts of every connection; each has its unit in its name. */
 export interface SocketLimits {
   /**
-   * Payload of one frame in bytes; text counts in UTF-8. Sending more throws, receiving more ends the connection:
-   * `protocol`.
+   * The maximum payload of one frame; text counts in UTF-8. Sending a larger frame throws, and receiving one closes the
+   * connection with the kind `protocol`.
    */
   readonly frameBytesMax: number;
   /** `send` returns `false` while more than this is buffered. */
@@ -13,7 +13,10 @@ export interface SocketLimits {
   readonly lowWaterBytes: number;
   /** A send that makes the buffer larger than this ends the connection: `overrun`. */
   readonly sendBufferBytesMax: number;
-  /** Open connections of a listener, unless `listen` sets another limit. Connections in their handshake count. */
+  /**
+   * The maximum number of open connections of a listener, unless `listen` sets another limit. Connections in their
+   * handshake count.
+   */
   readonly connectionsMax: number;
   /**
    * How long a dial may take, after the lookup of the name, until the other machine accepts the connection. If this is
@@ -31,11 +34,11 @@ export interface SocketLimits {
   readonly handshakeMsMax: number;
   /** How long `close` waits until the sent frames are written and the other side has closed as well. */
   readonly lingerMsMax: number;
-  /** The other side is probed after so much silence. */
+  /** The duration of silence after which the other side is probed. */
   readonly pingAfterMs: number;
   /**
-   * The connection ends after so much silence: `timeout`. This is detected at most `pingAfterMs` later, and has to be
-   * at least twice `pingAfterMs`.
+   * The duration of silence after which the connection ends with the kind `timeout`. It must be at least twice
+   * `pingAfterMs`, and is detected at most `pingAfterMs` late.
    */
   readonly silenceMsMax: number;
 }

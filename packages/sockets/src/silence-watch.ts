@@ -2,7 +2,7 @@ import type { Runtime, Timer } from '@lic/interfaces';
 
 /** A connection as a {@link SilenceWatch} sees it. */
 export interface Watched {
-  /** Changes whenever something was received. */
+  /** A counter that changes whenever something is received. */
   readonly heardBytes: number;
   /** Whether the connection is being read. If not, its silence means nothing. */
   readonly isReading: boolean;
@@ -18,8 +18,8 @@ export interface SilenceWatchOptions {
 }
 
 /**
- * One timer for each connection would take too much memory, and with a single timer all connections would be probed at
- * once.
+ * The number of groups, each with one timer. One timer for each connection would take too much memory, and with a
+ * single timer all connections would be probed at once.
  */
 const groupsMax = 64;
 
@@ -99,7 +99,10 @@ class Group {
 class Member implements Timer {
   readonly #group: Group;
   readonly #connection: Watched;
-  /** -1 before the first check, which does not count, since it may come right after the connection opened. */
+  /**
+   * The connection's `heardBytes` at the last check. It starts at -1 so that the first check, which may come right
+   * after the connection opened, never counts as silence.
+   */
   #receivedBytes = -1;
   #quietChecks = 0;
 

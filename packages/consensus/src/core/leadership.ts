@@ -46,7 +46,7 @@ export function flushLeader(raft: Raft): void {
 }
 
 /**
- * A leader becomes active once the first entry of its term is committed, and everything up to that entry is applied
+ * Makes the leader active once the first entry of its term is committed, and everything up to that entry is applied
  * (guarantee F2 Server states).
  */
 export function activateLeader(raft: Raft): void {

@@ -16,7 +16,7 @@ export type MemberLike = PeerId | HarnessMember;
 
 export interface HarnessEntry {
   readonly term: number;
-  /** Default `command`; with `members` `config`. */
+  /** The kind of entry. Default: `config` if `members` is set, otherwise `command`. */
   readonly kind?: LogEntry['kind'];
   /** A command's text. Default `<term>.<index>`, so that logs are easy to compare. */
   readonly data?: string;
@@ -74,8 +74,8 @@ export interface CoreHarnessOptions {
   readonly applied?: number;
 
   /**
-   * Its role in `term`. Default `follower`. A `leader` without an entry of `term` in its log was just elected, and
-   * appends the term's first entry, which is not stored yet. A `candidate` has voted for itself.
+   * The server's role in `term`. Default `follower`. A `leader` without an entry of `term` in its log was just elected,
+   * and appends the term's first entry, which is not stored yet. A `candidate` has voted for itself.
    */
   readonly role?: 'follower' | 'preCandidate' | 'candidate' | 'leader';
   /** The leader from which a follower received a message at `heardAt`. */
@@ -141,8 +141,8 @@ export interface RestartOptions extends CoreHarnessOptions {
   /** How many parts of an unfinished write are on disk: first the vote, then the entries in order. Default 0. */
   readonly parts?: number;
   /**
-   * Its data directory was lost. Also set another `incarnation`, since the old one has forgotten its promises
-   * (guarantee I8 No vote after data loss).
+   * Whether the server's data directory was lost. Also set another `incarnation`, since the old one has forgotten its
+   * promises (guarantee I8 No vote after data loss).
    */
   readonly isEmptied?: boolean;
   /** `lic recover`: the others are lost for good, and this server becomes the only member. */

@@ -152,7 +152,7 @@ export class CoreNetwork {
     this.#transit = order([...this.messages]);
   }
 
-  /** Only servers of one group reach each other; a server in no group reaches nobody. */
+  /** Partitions the network. Only servers of one group reach each other; a server in no group reaches nobody. */
   partition(...groups: readonly (readonly PeerId[])[]): void {
     this.heal();
     const ids = [...this.#servers.keys(), ...this.#down.keys()];

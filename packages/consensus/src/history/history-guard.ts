@@ -102,7 +102,9 @@ export class HistoryGuard {
     return this.#incoming;
   }
 
-  /** A link has come up or closed. Call it before the core hears of that, so that the report is sent first. */
+  /**
+   * Handles a link that has come up or closed. Call it before the core hears of that, so that the report is sent first.
+   */
   onLink(id: PeerId, up: boolean): void {
     this.#peers.delete(id);
     if (!up) {

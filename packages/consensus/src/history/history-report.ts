@@ -19,7 +19,7 @@ export interface HistoryReport {
 
 /** The second byte of a report's frame. It follows the numbers of Raft's messages, whose channel it shares. */
 const reportType = 16;
-/** Upper bounds for a report without its history, and for one term. */
+/** Upper bounds on the encoded size of a report without its history, and of one term of the history. */
 const reportBytes = 64;
 const termBytes = 20 + 2 * leaderRunBytes;
 

@@ -20,7 +20,7 @@ export interface FileLogStoreOptions {
   readonly runtime?: Runtime;
   /** Size of a segment file. Default 16 MiB; at least 8 KiB. */
   readonly segmentBytes?: number;
-  /** Default: Node's file system. */
+  /** The file system that holds the log. Default: Node's. */
   readonly fileSystem?: FileSystem;
   /** The process that locks the directory. Default: this process. */
   readonly process?: ProcessIdentity;

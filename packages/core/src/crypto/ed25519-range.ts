@@ -1,6 +1,6 @@
 import { decodeHex, encodeHex } from './hex.ts';
 
-// Little-endian, as RFC 8032 writes numbers.
+// The field prime and the group order of Ed25519, little-endian as in RFC 8032.
 const fieldPrime = decodeHex('edffffffffffffffffffffffffffffffffffffffffffffffffffffffffffff7f');
 const groupOrder = decodeHex('edd3f55c1a631258d69cf7a2def9de1400000000000000000000000000000010');
 

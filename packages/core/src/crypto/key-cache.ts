@@ -1,4 +1,4 @@
-/** Parsed keys in each cache. */
+/** The maximum number of parsed keys in each cache. */
 const keysMax = 64;
 
 /**

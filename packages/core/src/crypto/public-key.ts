@@ -31,7 +31,7 @@ const pssAlgorithms = new Set([
   `${pssAlgorithm}3039${pssParameters}a303020101`,
 ]);
 
-/** @throws `KEY_INVALID`, always. */
+/** Throws `KEY_INVALID` for a public key with this problem. */
 export const invalidPublicKey = (problem: string): never => {
   throw new LicError('KEY_INVALID', `The public key is not usable: ${problem}.`, { details: { problem } });
 };

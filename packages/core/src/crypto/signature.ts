@@ -4,7 +4,7 @@ import { decodeBase64url } from './base64.ts';
 import { cached } from './key-cache.ts';
 import { algOf, publicKeyFromPem, type SignatureAlg } from './public-key.ts';
 
-/** Hexadecimal digits of a key id. */
+/** The number of hexadecimal digits of a key id. */
 const keyIdChars = 16;
 
 /**

@@ -60,8 +60,8 @@ function checkRequest(request: ClaimRequest, answer: ClaimAnswer): NotCovered | 
 }
 
 /**
- * The sources of the lowest version that serves the granted one; for a renewal, those of higher versions follow. Within
- * a version, the source that the server names comes first.
+ * The sources to check a claim against: those of the lowest licensed version that serves the granted version, and for a
+ * renewal also all higher ones. Within a version, the source that the server names comes first.
  */
 function sourcesFor(sources: readonly EntitledSource[], { kind, answer }: Claim): readonly EntitledSource[] {
   const { version, takes } = answer;
@@ -73,7 +73,7 @@ function sourcesFor(sources: readonly EntitledSource[], { kind, answer }: Claim)
   return kind === 'renewal' ? serving : serving.filter((source) => compare(source.version, serving[0]!.version) === 0);
 }
 
-/** Whether the license lacks the pool of seats with this key, and has `terms` as the next higher version of it. */
+/** Whether `terms` has replaced the pool `key`: the license lacks that pool, and `terms` is its next higher version. */
 function replaces(entitlements: Entitlements, { terms }: EntitledPool, key: string): boolean {
   if (!key.startsWith(`${terms.name} `)) return false;
   const version = key.slice(terms.name.length + 1);
@@ -121,8 +121,9 @@ function useOf({ pool, price = 1 }: EntitledSource, claim: Claim): PoolUse {
 }
 
 /**
- * User and host are the same for all grants of a client, so their values are not part of the key. The sharing terms are
- * part of it, as in the ledger: seats are not shared with grants from a license with other terms.
+ * The key under which a request shares seats. User and host are the same for all grants of a client, so their values
+ * are not part of the key. The sharing terms are part of it, as in the ledger: seats are not shared with grants from a
+ * license with other terms.
  */
 function shareOf({ sharing }: EntitledPool, { display, shareKey }: ClaimRequest): PoolUse['share'] {
   const { fields, sharersMax } = sharing;

@@ -18,7 +18,10 @@ export interface ClaimAnswer {
   readonly feature: string;
   readonly version: string;
   readonly count: number;
-  /** Only selects among the pools that can serve the feature. The price is that of the license. */
+  /**
+   * The suite or token pool that the server names. It only selects among the pools that can serve the feature; the
+   * price comes from the license.
+   */
   readonly takes?: Pick<SeatsTaken, 'feature' | 'version'> | undefined;
 }
 
@@ -50,11 +53,11 @@ export interface Covered {
   readonly vendorData: string | undefined;
   /** The expiry of the feature, without its grace period; undefined if it is permanent. */
   readonly expiresAtMs: number | undefined;
-  /** From this time on, by the client's clock, nothing is held; Infinity if the feature is permanent. */
+  /** The time, by the client's clock, at which the coverage ends; Infinity if the feature is permanent. */
   readonly validUntilMs: number;
   /** The suite seats or tokens that are taken; undefined for the feature's own seats. */
   readonly takes: SeatsTaken | undefined;
-  /** For the client's `SeatTally`. */
+  /** The seats or units that the client adds to its `SeatTally`. */
   readonly use: PoolUse;
 }
 

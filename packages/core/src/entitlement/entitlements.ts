@@ -11,7 +11,7 @@ export type EntitlingLicense = Pick<License, 'id' | 'licensee' | 'supersedes' | 
 /** The seats or units that one license file adds to a pool. */
 export interface EntitledPart {
   readonly license: EntitlingLicense;
-  /** Infinity if uncounted. */
+  /** The number of licensed seats or units; Infinity if they are uncounted. */
   readonly count: number;
   readonly overdraft: number;
   readonly startsAtMs: number;

@@ -4,7 +4,7 @@ import { SmallMap } from '@lic/interfaces';
 export interface PoolUse {
   /** Identifies the pool, and for units also the period. */
   readonly pool: string;
-  /** In seats, tokens or units of the pool. */
+  /** The amount taken, in the pool's own seats, tokens or units. */
   readonly count: number;
   /** Uses of a pool with the same key share their seats, up to `sharersMax` at a time. Undefined if not shared. */
   readonly share: { readonly key: string; readonly sharersMax: number } | undefined;
@@ -40,7 +40,9 @@ export class SeatTally {
   readonly #seats = new SmallMap<string, number>();
   readonly #shared = new SmallMap<string, SharedUses>();
 
-  /** `isReplaced` selects other pools whose uses count as uses of this one. */
+  /**
+   * What the pool's tally would be with one more use. `isReplaced` selects other pools whose uses count for this one.
+   */
   with(use: PoolUse, isReplaced?: (pool: string) => boolean): TalliedSeats {
     const replaced = [...this.#seats.keys()].filter((pool) => pool !== use.pool && isReplaced?.(pool) === true);
     if (replaced.length > 0) return this.#merged([use.pool, ...replaced], use.pool).with(use);

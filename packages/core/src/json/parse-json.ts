@@ -3,9 +3,9 @@ import { formatPath } from './json-path.ts';
 
 /** Limits for the size of a document. */
 export interface JsonLimits {
-  /** In UTF-8. */
+  /** The maximum size of the text in UTF-8. */
   readonly textBytesMax: number;
-  /** Nesting of objects and arrays. Values above 512 count as 512. */
+  /** The maximum nesting depth of objects and arrays. Values above 512 count as 512. */
   readonly depthMax: number;
 }
 
@@ -18,7 +18,7 @@ interface JsonOptions extends JsonLimits {
 export interface JsonProblem {
   readonly line: number;
   readonly column: number;
-  /** For example `features[0].count`; empty for the whole document. */
+  /** The path of the invalid value, such as `features[0].count`; empty for the whole document. */
   readonly path: string;
   readonly expected: string;
   readonly got: string;

@@ -30,9 +30,9 @@ export const compareVersions = (a: string, b: string): number =>
 
 /** A parsed version, so that comparisons need no parsing. */
 export interface Version {
-  /** As written. */
+  /** The version as it was written. */
   readonly text: string;
-  /** Equal for all spellings of one version, such as `12`, `12.0` and `012`. */
+  /** A key that is equal for all spellings of one version, such as `12`, `12.0` and `012`. */
   readonly key: string;
   readonly parts: readonly number[];
 }

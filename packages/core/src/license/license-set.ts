@@ -22,7 +22,10 @@ const variableFields: ReadonlySet<string> = new Set([
   'fromPackage',
 ] satisfies (keyof SuppliedFeature)[]);
 
-/** The same for units that are metered `once`. All entries add to a single stock, so their dates must agree. */
+/**
+ * Fields that may differ for units that are metered `once`. All entries add to a single stock, so their dates must
+ * agree.
+ */
 const variableFieldsOfStock: ReadonlySet<string> = new Set([
   'name',
   'version',

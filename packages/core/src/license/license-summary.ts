@@ -9,7 +9,7 @@ export interface LicenseSummary extends Pick<License, 'id' | 'vendor' | 'license
   readonly startsAt?: string;
   /** When its last feature expires, without grace days. Absent if a feature is permanent. */
   readonly endsAt?: string;
-  /** The license of the same set because of which it does not count. */
+  /** The id of the license in the same set that supersedes this one. */
   readonly supersededBy?: string;
 }
 

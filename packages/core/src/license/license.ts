@@ -29,7 +29,7 @@ export const licenseLimits = {
   daysMax: 3660,
   graceDaysMax: 366,
   vendorDataCharsMax: 4096,
-  /** Features in the list of one package, suite or token pool. */
+  /** The maximum number of features in the list of one package, suite or token pool. */
   coveredMax: 1000,
   /** Longest time for which a seat may be borrowed: 366 days. */
   borrowSecondsMax: 31_622_400,

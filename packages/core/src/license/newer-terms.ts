@@ -5,7 +5,7 @@ import type { Terms } from './license.ts';
  * license.
  */
 export interface NewerTerm {
-  /** As in the license file. */
+  /** The name of the term in the license file. */
   readonly term: string;
   /** The version of the newest release that refuses the term. All later releases know it. */
   readonly unknownTo: string;

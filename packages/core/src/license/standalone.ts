@@ -3,7 +3,7 @@ import { type LicenseIssue, show } from './checks/issues.ts';
 import type { License, LicenseFeature, Terms } from './license.ts';
 import { featureEndMs } from './validity.ts';
 
-/** Fields that only a license without servers may have. */
+/** The issues of a license with servers that uses fields meant for licenses without servers. */
 export function standaloneIssues({ servers, hostId, features }: Terms): readonly LicenseIssue[] {
   if (servers.length === 0) return [];
   const issue = (path: string, value: unknown, expected: string): LicenseIssue[] =>

@@ -33,7 +33,7 @@ export type SettingKind = (typeof settingKinds)[number];
 
 /** A rule of a policy. */
 export interface PolicyRule {
-  /** Its line in the file, from 1. */
+  /** The rule's line in the file, from 1. */
   readonly line: number;
   /** The name of a feature; `*` stands for every feature. */
   readonly feature: string;
@@ -51,7 +51,7 @@ export interface PolicyRule {
 /** The limits of a `borrow` rule. If one is absent, only the license limits it. */
 export interface BorrowRule {
   readonly longestMs?: number;
-  /** Seats of the feature that may be borrowed at one time. */
+  /** The maximum number of seats of the feature that may be borrowed at one time. */
   readonly countMax?: number;
   /** Free seats that must be left when seats are borrowed. */
   readonly keep?: number;
@@ -61,7 +61,7 @@ export interface BorrowRule {
 export interface PolicyDocument {
   readonly groups: Readonly<Record<string, readonly string[]>>;
   readonly hostGroups: Readonly<Record<string, readonly string[]>>;
-  /** For groups that also have the members of a directory group: its name. Those members are in the ledger. */
+  /** The name of the directory group for each group that takes members from one. The ledger stores those members. */
   readonly directoryGroups?: Readonly<Record<string, string>>;
   readonly rules: readonly PolicyRule[];
   /** Case is ignored in the names of users and hosts, in rules and in groups. */
@@ -70,7 +70,7 @@ export interface PolicyDocument {
   readonly patterns?: true;
   /** The site's own domains: for these, `DOMAIN\ann` and `ann@DOMAIN` are the user `ann`. */
   readonly domains?: readonly string[];
-  /** No rule depends on them, so servers of every ledger version apply a policy with prices alike. */
+  /** The prices for reports. No rule depends on them, so servers of every ledger version apply such a policy alike. */
   readonly prices?: PriceList;
 }
 
@@ -92,25 +92,25 @@ export interface RuleView {
 
 /** Limits of a policy. */
 export const policyLimits = {
-  /** Characters of the file. */
+  /** The maximum length of the file. */
   charsMax: 400_000,
   rulesMax: 20_000,
   groupsMax: 10_000,
-  /** Members of all groups together. */
+  /** The maximum number of members of all groups together. */
   membersMax: 100_000,
   nameCharsMax: 128,
-  /** Different patterns. A checkout may have to try each. */
+  /** The maximum number of distinct patterns. A checkout may have to try each of them. */
   patternsMax: 1000,
   domainsMax: 32,
-  /** Groups that name a directory group. */
+  /** The maximum number of groups that name a directory group. */
   directoryGroupsMax: 1000,
-  /** The name of a directory group, which may be a distinguished name. */
+  /** The maximum length of a directory group's name, which may be a distinguished name. */
   directoryNameCharsMax: 512,
   /** The highest number of seats, and the highest priority level. */
   countMax: 1_000_000,
   /** The highest price. */
   amountMax: 1_000_000_000,
-  /** A leap year. */
+  /** The longest duration in a rule: 366 days. */
   msMax: 366 * 86_400_000,
 } as const;
 

@@ -5,9 +5,9 @@ import { hasWildcard } from './patterns.ts';
 export interface NamePlace {
   /** What it names, such as `user` or `host`. */
   readonly of: string;
-  /** Wildcards have their meaning here. */
+  /** Whether wildcards are expanded in this place. */
   readonly hasPatterns?: boolean;
-  /** It has no quotes, so a space may stand for a forgotten comma. */
+  /** Whether the name has no quotes, so that a space may stand for a forgotten comma. */
   readonly isUnquoted?: boolean;
 }
 
@@ -37,8 +37,8 @@ const ofUserOrHost: readonly (readonly [RegExp, string])[] = [
 ];
 
 /**
- * Says why a name can hardly be meant as it is, in a sentence. All files and commands ask this, and only warn: a client
- * may report any name.
+ * A sentence that says why a name is probably mistyped, if it is. Callers only warn, since a client may report any
+ * name.
  */
 export function doubtAbout(name: string, place: NamePlace): string | undefined {
   const why = firstIn(ofAnyName, name) ?? doubtInPlace(name, place);

@@ -17,7 +17,7 @@ export class NameTable<Value> {
   readonly #values = new Map<string, Value[]>();
   readonly #patterns: Pattern<Value>[] = [];
 
-  /** @param hasPatterns Otherwise wildcards are ordinary characters. */
+  /** @param hasPatterns Whether `*` and `?` are wildcards, and not ordinary characters. */
   constructor(hasPatterns: boolean) {
     this.#hasPatterns = hasPatterns;
   }
@@ -42,7 +42,9 @@ export class NameTable<Value> {
     return this.#with(name, ({ characters }) => matchesPattern(characters, text));
   }
 
-  /** The same for a user. A pattern must name an unlisted domain to match it, so `a*` gives `ann@other` nothing. */
+  /**
+   * Like `of`, for a user. A pattern matches an unlisted domain only by naming it, so `a*` does not match `ann@other`.
+   */
   ofUser(user: string, names: UserNames): readonly Value[] {
     const name = names.canonical(user);
     if (this.#patterns.length === 0 || !isQualified(user)) return this.of(name);

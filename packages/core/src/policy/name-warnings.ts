@@ -10,7 +10,7 @@ export interface WrittenName extends NamePlace {
   readonly group?: string;
 }
 
-/** One wrong encoding may spoil thousands of names. */
+/** The maximum number of warnings about names, since one wrong encoding may corrupt thousands. */
 export const nameWarningsMax = 100;
 
 /** Warnings about the names of a policy that probably match nobody. */

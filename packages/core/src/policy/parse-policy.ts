@@ -76,7 +76,7 @@ const numberWarningsMax = 100;
 
 const validName = `a name of 1 to ${policyLimits.nameCharsMax} characters`;
 
-/** YAML reads a name of digits as a number. The source has it as written: 007 is not 7. */
+/** The value of a scalar node. A number is returned as it was written, so that the name 007 does not become 7. */
 function textOf(node: Node | null): unknown {
   if (!isScalar(node)) return undefined;
   return typeof node.value === 'number' ? (node.source ?? String(node.value)) : node.value;
@@ -85,7 +85,10 @@ function textOf(node: Node | null): unknown {
 class PolicyReader {
   readonly issues: PolicyIssue[] = [];
   readonly names: WrittenName[] = [];
-  /** Not errors, because stored policies are parsed again, and must keep their meaning. */
+  /**
+   * Warnings about ambiguous numbers. They are not errors, because stored policies are parsed again and must keep their
+   * meaning.
+   */
   readonly numberWarnings: PolicyIssue[] = [];
   readonly directoryLines = new Map<string, number>();
   readonly #lines = new LineCounter();

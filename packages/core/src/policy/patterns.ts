@@ -5,7 +5,7 @@ export function hasWildcard(name: string): boolean {
   return name.includes('*') || name.includes('?');
 }
 
-/** The same for the subject of a rule. There `*` alone stands for each one separately. */
+/** Whether the subject of a rule is a pattern. A lone `*` is not: it stands for each user or host separately. */
 export function isPatternSubject({ by, name = '' }: Pick<PolicyRule, 'by' | 'name'>): boolean {
   return (by === 'user' || by === 'host') && name !== '*' && hasWildcard(name);
 }

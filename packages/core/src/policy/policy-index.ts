@@ -100,7 +100,9 @@ export class PolicyIndex {
     return excludedBy ?? (isListed ? undefined : list);
   }
 
-  /** Must be called when the members of a directory group or the ledger version have changed. */
+  /**
+   * Drops the cached verdict. Must be called when the members of a directory group or the ledger version have changed.
+   */
   groupsChanged(): void {
     this.#last = undefined;
   }

@@ -21,7 +21,7 @@ export class PolicyLookup {
     return this.#groups.links.length === 0 ? this : new PolicyLookup(this.#document, directory);
   }
 
-  /** In the order of the policy, but those from the directory last. */
+  /** The user's groups in the order of the policy, with those from the directory last. */
   groupsOf(user: string): readonly string[] {
     return this.#groups.of(user);
   }

@@ -5,16 +5,16 @@ import type { PolicyIssue } from './issues.ts';
 
 /** What a feature costs. */
 export interface Price {
-  /** Its line in the policy, from 1. */
+  /** The price's line in the policy, from 1. */
   readonly line: number;
   readonly feature: string;
-  /** Absent: every version without a price of its own. */
+  /** The version that the price is for. If absent, it is for every version without a price of its own. */
   readonly version?: string;
-  /** In the list's currency. */
+  /** The price, in the list's currency. */
   readonly amount: number;
   /**
-   * `year`, `month`: for each licensed seat or token, or for the whole of an uncounted or metered feature. `unit`: for
-   * each consumed unit of a metered feature.
+   * What the amount pays for. `year` and `month` are per licensed seat or token, or for the whole of an uncounted or
+   * metered feature. `unit` is per consumed unit of a metered feature.
    */
   readonly per: 'year' | 'month' | 'unit';
 }

@@ -60,7 +60,7 @@ export class RuleConflicts {
     return this.#excluded(rule) ?? this.#notIncluded(rule) ?? this.#limited(rule);
   }
 
-  /** Rules for subjects that are excluded never match, because `exclude` takes precedence. */
+  /** Reports a rule whose subject is excluded. It never matches, because `exclude` takes precedence. */
   #excluded(rule: SubjectRule): string | undefined {
     if (rule.kind === this.#kinds.exclude) return undefined;
     for (const feature of new Set([rule.feature, '*'])) {
@@ -93,7 +93,7 @@ export class RuleConflicts {
   }
 
   /**
-   * An `include` list denies everyone else. This is reported only if the list and the rule match the same property.
+   * Reports a rule whose subject an `include` list denies, but only if the list and the rule match the same property.
    * Otherwise subjects of the rule may be on the list by another property.
    */
   #notIncluded(rule: SubjectRule): string | undefined {
@@ -121,7 +121,7 @@ export class RuleConflicts {
     return common === dimension;
   }
 
-  /** A feature's own `include` list replaces the one for every feature. */
+  /** Reports an `include` rule for every feature if each feature has its own list, which replaces it. */
   #replaced({ feature }: SubjectRule): string | undefined {
     return feature === '*' && this.#names.length > 0 && this.#names.every((name) => this.#lists.has(name))
       ? `each feature has its own "${this.#kinds.include}" list, which replaces this one, so this rule never matches.`
@@ -141,7 +141,7 @@ export class RuleConflicts {
     return rule.kind === 'reserve' ? this.#overLimit(rule) : undefined;
   }
 
-  /** A limit is redundant if another one applies to the whole subject and is not higher. */
+  /** Reports a `max` rule as redundant if another one applies to its whole subject and is not higher. */
   #redundant(rule: SubjectRule): string | undefined {
     const stricterIn = (feature: string) =>
       this.#max
@@ -169,7 +169,7 @@ export class RuleConflicts {
     );
   }
 
-  /** Reserved seats that exceed the `max` limits of their subjects could never be used. */
+  /** Reports reserved seats that exceed the `max` limits of their subjects, and so could never be used. */
   #overLimit(rule: SubjectRule): string | undefined {
     const features = new Set([rule.feature, '*']);
     const [least] = [...features]

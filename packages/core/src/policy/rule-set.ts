@@ -104,7 +104,7 @@ class NamedRules {
     for (const rule of this.starRulesBeside(this.#rules.exactly(name))) visit(rule);
   }
 
-  /** The same for a user's name with a domain. An exclusion may be visited twice. */
+  /** Like `of`, for a user's name with a domain. An exclusion may be visited twice. */
   ofQualified(user: string, names: UserNames, visit: (rule: SubjectRule) => void): void {
     for (const rule of this.#rules.ofUser(user, names)) visit(rule);
     for (const rule of this.starRulesBeside(this.#rules.exactly(names.canonical(user)))) visit(rule);

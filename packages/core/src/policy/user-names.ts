@@ -29,7 +29,7 @@ export class UserNames {
     return this.folded(isListed ? parts.login : user);
   }
 
-  /** Further names whose exclusions apply to the user. Nothing else does: `LAPTOP\ann` need not be Ann. */
+  /** Further names whose exclusions apply to the user. Their other rules do not, since `LAPTOP\ann` need not be Ann. */
   excludedAs(user: string): readonly string[] {
     if (!isQualified(user) || !this.#excludesAnyDomain()) return none;
     return [...new Set([user, ...withoutQualifiers(user)])].map((name) => this.folded(name));
@@ -42,7 +42,7 @@ export class UserNames {
     return [...new Set([foldCase(user), name, ...this.#domains.map((domain) => `${name}@${domain}`)])];
   }
 
-  /** The same for the names of {@link UserNames.excludedAs}. */
+  /** The directory keys for the names that {@link UserNames.excludedAs} returns. */
   excludedKeys(user: string): readonly string[] {
     return this.excludedAs(user).flatMap((name) => this.directoryKeys(name));
   }

@@ -102,7 +102,7 @@ function lengthOf(checks: readonly Check[], unit: string): string {
   return ` of ${start} ${last} ${unit}${last === 1 ? '' : 's'}`;
 }
 
-/** A format such as `z.int()` is a schema and its own first check. */
+/** The checks of a schema. They include the schema itself, since a format such as `z.int()` is its own first check. */
 function checksOf(schema: RawIssue['schema']): readonly Check[] {
   return schema === undefined ? [] : [schema, ...(schema._zod.def.checks ?? [])].map(({ _zod }) => _zod.def as Check);
 }

@@ -24,7 +24,7 @@ export type UsageBreakCode = keyof typeof usageBreakCodes;
 export interface UsagePosition {
   /** A file's path or a server's address. */
   readonly source: string;
-  /** From 1. */
+  /** The line number, from 1. */
   readonly line: number;
 }
 

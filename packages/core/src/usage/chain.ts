@@ -8,7 +8,7 @@ const tail = /,"hash":"([0-9a-f]{64})"\}$/;
 
 /** A line of the usage record, and its hash. */
 export interface ChainedLine {
-  /** JSON, without a line feed. */
+  /** The record as JSON, without a line feed. */
   readonly line: string;
   readonly hash: string;
 }
@@ -17,7 +17,7 @@ export interface ChainedLine {
 export interface AddedLine {
   /** The record's number. */
   readonly n: number;
-  /** JSON, without a line feed. */
+  /** The record as JSON, without a line feed. */
   readonly line: string;
   /** The name of the new file, if the line begins one. */
   readonly file?: string;

@@ -11,7 +11,7 @@ export interface UsageLines {
   readonly source: string;
   /** The number of the first line in the file, from 1. */
   readonly line: number;
-  /** Each without its line feed. */
+  /** The lines, each without its line feed. */
   readonly texts: readonly string[];
   /** The last line has no line feed, so it may be incomplete. */
   readonly isOpen?: boolean;
@@ -45,10 +45,10 @@ export interface UsageVerdict {
   readonly valid: boolean;
   /** The number of records before the first error. */
   readonly records: number;
-  /** The first of them. Its number is above 1 if older files were deleted. */
+  /** The first valid record. Its number is above 1 if older files were deleted. */
   readonly first: UsageMoment | null;
   readonly last: (UsageMoment & { readonly hash: string }) | null;
-  /** The number of license changes in them. */
+  /** The number of license changes among the valid records. */
   readonly licenses: number;
   /** The newest signature, and how far it covers the record. */
   readonly signed: UsageSignature | null;
@@ -59,7 +59,7 @@ export interface UsageVerdict {
   readonly unsigned: UsageMoment | null;
   /** The number of records, without signatures, that no server of a vendor-signed license has signed. */
   readonly unsignedRecords: number;
-  /** Null if all records are signed. */
+  /** Why records count as unsigned; null if all are signed. */
   readonly unsignedReason: UnsignedReason | null;
   readonly broken: UsageBreak | null;
 }
@@ -192,7 +192,7 @@ class UsageCheck {
   }
 }
 
-/** The most characters of a line in a message. */
+/** The length at which a line is truncated when a message quotes it. */
 const shownChars = 60;
 
 function notRecord(

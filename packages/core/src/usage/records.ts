@@ -183,14 +183,14 @@ export type UsageRecord =
 
 /** The fields that every record begins with. */
 export interface UsageRecordHead {
-  /** From 1, without a gap. */
+  /** The record's number. Records are numbered from 1, without gaps. */
   readonly n: number;
   /**
    * The hash of the previous record; {@link chainStart} if there is none. Only the first record of a file has it, so
    * that each file can be checked separately.
    */
   readonly after?: string;
-  /** License time. */
+  /** The license time of the record. */
   readonly at: string;
 }
 

@@ -174,7 +174,10 @@ export class SignatureCheck {
     return undefined;
   }
 
-  /** Under load, further records lie between a signature and the record that it covers. */
+  /**
+   * Accepts a signature as the newest, and recounts the uncovered records. Under load, further records lie between a
+   * signature and the last record that it covers.
+   */
   #cover(signature: UsageSignature): void {
     this.newest = signature;
     this.#uncovered = 0;
@@ -188,7 +191,7 @@ export class SignatureCheck {
     this.firstUncovered ??= { record, at };
   }
 
-  /** Undefined if the record is too old, before the first one or after the last. */
+  /** Finds a recent record by number. Undefined if it is too old, before the first one or after the last. */
   #find(record: number): NotedRecord | undefined {
     const isKept = record >= this.#first && record <= this.#last && record > this.#last - signedRecordsBehindMax;
     return isKept ? this.#noted[record % signedRecordsBehindMax] : undefined;
@@ -196,8 +199,8 @@ export class SignatureCheck {
 }
 
 /**
- * No signature covers its own record. So that record must not change a report, neither by naming a feature nor by
- * turning the time back.
+ * Whether a record is a pure signature, and so need not be signed itself. No signature covers its own record, so that
+ * record must not change a report by naming a feature or by turning the time back.
  */
 function isOnlySignature(line: UsageLine, previous: UsageMoment | undefined): boolean {
   return line.kind === 'signed' && !('feature' in line) && Date.parse(line.at) >= Date.parse(previous?.at ?? line.at);

@@ -9,7 +9,7 @@ interface Action {
   readonly n: number;
   readonly verb: string;
   readonly about: string;
-  /** Absent before ledger version 12, and in masked records. */
+  /** The fields of the request. Absent before ledger version 12, and in masked records. */
   readonly fields?: ActionFields | undefined;
 }
 
@@ -19,13 +19,15 @@ type Texts = Readonly<Record<string, string | undefined>>;
 interface Wording {
   /** The verb in the past tense, and after "tried to". */
   readonly forms: readonly [string, string] | ((texts: Texts) => readonly [string, string]);
-  /** Every field may be missing: old records were cut, and masked records have none. */
+  /**
+   * Builds the object of the sentence. Any field may be missing: old records were cut, and masked records have none.
+   */
   readonly object: (texts: Texts, fields: ActionFields) => string;
 }
 
 const server = (name: string | undefined, otherwise = 'the server') => (name ? `server ${name}` : otherwise);
 const noted = (text: string | undefined) => (text ? `: "${text}"` : '');
-/** The commands send these reasons if they are given none. */
+/** Formats a reason, unless it is the default that the commands send. */
 const because = (reason?: string) => noted(reason?.replace(/^(revoked|removed) by an administrator$/, ''));
 
 const wordings: Readonly<Record<string, Wording>> = {

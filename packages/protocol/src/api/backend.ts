@@ -20,7 +20,7 @@ export interface ApiAccess {
   readonly caller: Caller;
   /** False once the caller's role has expired or was revoked, or the server has stopped. */
   isValid(): boolean;
-  /** Concurrent callers who may see the same fields get the same object. */
+  /** Returns the status report. Concurrent callers who may see the same fields get the same object. */
   status(): Promise<StatusReport>;
   run(request: AdminRequest): Promise<{ readonly message: string; readonly result: Readonly<Record<string, unknown>> }>;
 }

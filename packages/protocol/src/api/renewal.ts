@@ -83,7 +83,7 @@ export const costsSchema = z.object({
   unpriced: z.array(z.object(pool)).describe('features without a price'),
 });
 
-// Servers up to 0.3.0 don't count requests.
+// An estimated outcome. Its counts of requests are optional, because servers up to 0.3.0 don't send them.
 const estimatedSchema = outcomeSchema.partial({ short: true, servedPercent: true }).extend({
   change: z.int().describe('seats more than at the end of the period, or fewer if negative'),
   longestMs: z.number(),

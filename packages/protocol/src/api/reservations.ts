@@ -1,6 +1,6 @@
 import type { StatusReport } from '../values.ts';
 
-/** As many as fit a line. */
+/** The number of reservations that are named: as many as fit in a line. */
 const subjectsShown = 3;
 
 /**

@@ -4,7 +4,7 @@ import { borrowSchema, checkoutSchema, consumeSchema, presentSchema } from '../c
 import { protocolLimits } from '../limits.ts';
 import { borrowedSchema, consumptionSchema, grantSchema } from '../values.ts';
 
-/** Long enough for 128 random bits in base64. */
+/** The minimum length of a key: enough for 128 random bits in base64. */
 const keyCharsMin = 22;
 
 const key = z

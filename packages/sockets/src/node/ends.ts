@@ -19,7 +19,7 @@ export function endsOf(
   };
 }
 
-/** Node writes `AB:CD:…`. */
+/** The certificate's SHA-256 in lower-case hex, converted from Node's `AB:CD:…`. */
 function sha256Of(certificate: X509Certificate | undefined): string | undefined {
   return certificate?.fingerprint256.replaceAll(':', '').toLowerCase();
 }

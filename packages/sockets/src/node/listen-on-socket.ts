@@ -34,13 +34,13 @@ export interface SocketListenOptions {
   readonly address: Address;
   readonly context: TransportContext;
   readonly reads: ReadScheduler;
-  /** Absent: no proxy is trusted. */
+  /** The clients behind trusted proxies. Undefined if no proxy is trusted. */
   readonly proxied: ProxiedClients | undefined;
   readonly connectionsMax: number;
   readonly handshakeMsMax: number;
-  /** Absent: no TLS. */
+  /** The TLS settings. Undefined for a listener without TLS. */
   readonly tls: TlsSettings | undefined;
-  /** With TLS: connections without it are accepted, too. */
+  /** Whether a listener with TLS also accepts plain connections. */
   readonly acceptsPlain: boolean;
   /** See `ListenOptions.isSecondary`. */
   readonly isSecondary: (() => boolean) | undefined;

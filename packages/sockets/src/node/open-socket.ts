@@ -9,7 +9,7 @@ import { warnIfChanged } from './private-apis/expect-private-api.ts';
 import { checkResetFlag, rememberTcpSocket } from './private-apis/reset-socket.ts';
 import { ignoreKeyLog } from './private-apis/tls.ts';
 
-/** The next address is tried after so long without an answer, in milliseconds (RFC 8305, 5 recommends at least 100). */
+/** How long a connection attempt gets before the next address is tried too (RFC 8305, 5 recommends at least 100 ms). */
 const nextAddressMs = 100;
 
 const systemNames = new NameCache(systemLookup);
@@ -27,9 +27,9 @@ export interface ConnectOptions extends Pick<LookupOptions, 'lookupMsMax' | 'onL
 export type Tunnel = (options: ConnectOptions) => Promise<Socket>;
 
 export interface OpenSocketOptions extends ConnectOptions {
-  /** Absent: a direct connection. */
+  /** The proxy to connect through. If absent, the connection is direct. */
   readonly proxy?: Tunnel | undefined;
-  /** Absent: no TLS. */
+  /** The TLS options. If absent, the connection has no TLS. */
   readonly tls?: SecureOptions | undefined;
   /** Called when the other machine has accepted the connection, before TLS. */
   readonly onAccepted?: (() => void) | undefined;
@@ -95,7 +95,10 @@ export function prefetchHost(host: string, runtime: Runtime): void {
 
 let readBuffer: Buffer | undefined;
 
-/** Node allocates 64 KiB for each read, which takes longer than copying a message out of one buffer for all sockets. */
+/**
+ * Connects with a read buffer that all sockets share. Otherwise Node allocates 64 KiB for each read, which takes longer
+ * than copying a message.
+ */
 function connectWithSharedBuffer(to: { readonly host: string; readonly port: number }): Socket {
   readBuffer ??= Buffer.allocUnsafeSlow(64 * 1024);
   const callback = (bytes: number, buffer: Uint8Array): boolean => socket.push(Buffer.from(buffer.subarray(0, bytes)));

@@ -16,7 +16,10 @@ export interface TlsSettings {
 
 /** Options of a transport over sockets. */
 export interface SocketOptions extends Partial<SocketLimits> {
-  /** For addresses with TLS. Listening needs a key and a certificate; dialling checks the other side's as Node does. */
+  /**
+   * The settings for addresses with TLS. Listening needs a key and a certificate; dialling checks the other side's as
+   * Node does.
+   */
   readonly tls?: TlsSettings;
   /** Finds a host's address. Default: the system's resolver. */
   readonly lookup?: LookupFunction;

@@ -41,7 +41,7 @@ export interface ConnectedSocket {
 
 /** A protocol's handling of dialled sockets, and of servers. */
 export interface SocketProtocol {
-  /** Also the name of the factory, for error messages. */
+  /** The name of the protocol and of its factory, for error messages. */
   readonly name: string;
   readonly schemes: { readonly plain: string; readonly secure: string };
   /** Refuses addresses with the plain scheme. */
@@ -61,7 +61,7 @@ export interface LazySocketProtocol extends Omit<SocketProtocol, keyof SocketHan
 
 /** Options of {@link SocketProtocol.createServer}. */
 export interface ServerOptions {
-  /** Absent: no TLS. */
+  /** The TLS options. Undefined for a server without TLS. */
   readonly tls: TlsOptions | undefined;
   readonly limits: SocketLimits;
   readonly runtime: Runtime;
@@ -69,7 +69,7 @@ export interface ServerOptions {
   describe(socket: Socket): ConnectedSocket;
   onConnection(connection: Connection): void;
   readonly onRequest?: ListenOptions['onRequest'];
-  /** Absent: no proxy is trusted. */
+  /** The clients behind trusted proxies. Undefined if no proxy is trusted. */
   readonly proxied?: ProxiedClients | undefined;
 }
 

@@ -3,8 +3,9 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { Pool, Source } from '../state/records.ts';
 
 /**
- * When a new borrow expires. Borrowed seats can't be taken back, so it is cut at the first drop of the licensed count
- * that leaves no room for it beside the other borrows. O(borrows of the pool) for each drop that might.
+ * When a new borrow expires. Borrowed seats can't be taken back, so the borrow ends at the first drop in the licensed
+ * count that leaves no room for it beside the other borrows. O(borrows of the pool) for each drop that has to be
+ * checked.
  *
  * @param request Its `count` is in seats of the requested feature.
  */

@@ -16,7 +16,7 @@ import type { Session, Source } from '../state/records.ts';
 import { borrowExpiryMs } from './borrow-expiry.ts';
 import { linkBorrow, newBorrow } from './borrow-records.ts';
 import { decideBorrow } from './decide-borrow.ts';
-// Stored as results of requests, so the state hash covers the wording.
+// These two refusals are stored as results of requests, so the state hash covers the wording.
 export const givenBack = 'The borrow under this id was given back: draw a new one.';
 export const idInUse = 'Another user, or one on another host, has borrowed under this id: draw a new one.';
 

@@ -55,7 +55,10 @@ export function decideBorrow(
   return allowed.length === 0 ? ruled[0]!.denial! : choose(state, command, feature, allowed, claim);
 }
 
-/** A `max` rule counts all borrowed seats, since they are not shared. A named user's own seat (`use`) counts once. */
+/**
+ * Denies a borrow that exceeds a `max` rule. The rule counts all borrowed seats, since they are not shared. A named
+ * user's own seat (`use`) counts once.
+ */
 function denyOverMax(
   state: LedgerState,
   command: BorrowCommand,

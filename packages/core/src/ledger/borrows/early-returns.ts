@@ -36,7 +36,9 @@ function seatsLeft(state: LedgerState, pool: Pool, limit: ReturnLimit): number {
   return Math.max(0, limit.seatsMax - readMeters(state, pool, meterIdOf(state, pool, limit)));
 }
 
-/** No feature has a slash in its name, so this is never the meter of a metered feature. */
+/**
+ * The id of the meter for a pool's early returns. No feature name has a slash, so it never collides with another meter.
+ */
 function meterIdOf({ timeMs }: LedgerState, { featureName, version }: Pool, { per }: ReturnLimit): MeterId {
   return { featureName: `${featureName}/returns`, version, per, startMs: periodStartMs(per, timeMs) };
 }

@@ -45,8 +45,8 @@ export class IdIndex<R extends { readonly id: string }> {
 }
 
 /**
- * Six bits of the second character and two of the first. Missing characters count as 0, since an id in the log may be
- * short or empty.
+ * The shard of an id: six bits of the second character and two of the first. Missing characters count as 0, since an id
+ * in the log may be short or empty.
  */
 function shardOf(id: string): number {
   return ((id.charCodeAt(0) & 3) << 6) | (id.charCodeAt(1) & 63);

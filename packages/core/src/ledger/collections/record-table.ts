@@ -8,7 +8,7 @@ interface Page<R> {
 }
 
 /**
- * Records by their serial number, walked in its order. Pages instead of one hash map, because a map that grows past
+ * A table of records, ordered by serial number. It uses pages instead of one hash map, because a map that grows past
  * half a million entries stops the event loop for longer than an election round. Lookups are O(log n); adding the
  * highest serial is O(1).
  */

@@ -157,9 +157,9 @@ export const clientCommandFields = {
   },
 
   /**
-   * Takes seats until a fixed time. They need no heartbeats, and outlast the requesting session
-   * (guarantee L7 Borrowed seats). Answered `borrowed`, or `denied` as a checkout is. It never
-   * waits. From ledger version 5 on: rejected before, and then it takes no sequence number.
+   * Takes seats until a fixed time. They need no heartbeats, and outlast the requesting session (guarantee L7 Borrowed
+   * seats). Answered `borrowed`, or `denied` as a checkout is. It never waits. Before ledger version 5 it is rejected,
+   * and uses no sequence number.
    */
   borrow: {
     ...request,

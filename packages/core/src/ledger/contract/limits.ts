@@ -22,28 +22,29 @@ export const ledgerLimits = {
   /** The maximum number of holders that a denial names. */
   denialHoldersMax: 10,
   /**
-   * Remembered results of one session (denied, ended, done), besides its current grants and queue entries. The oldest
-   * is dropped first: a repeat of it is refused, and never run again.
+   * The maximum number of remembered results of one session (denied, ended, done), besides its current grants and queue
+   * entries. The oldest is dropped first: a repeat of it is refused, and never run again.
    */
   resultsPerSessionMax: 4096,
   /**
-   * Ended sessions that are remembered. Those whose first request obtained nothing are dropped first, then the oldest.
+   * The maximum number of ended sessions that are remembered. Those whose first request obtained nothing are dropped
+   * first, then the oldest.
    */
   endedSessionsMax: 100_000,
-  /** How long equal denials are counted in one record, in license time. */
+  /** The window of license time within which equal denials are combined into one usage record. */
   denialsJoinedMs: 60_000,
   /**
-   * Distinct denials that are counted at one time. Further ones are counted together. Before ledger version 6, a
-   * further one ends the oldest count.
+   * The maximum number of distinct denials that are counted at one time. Further ones are counted together. Before
+   * ledger version 6, a further one ends the oldest count.
    */
   denialsJoinedMax: 10_000,
   /** The limit on distinct denials that are counted for one address, which may be a terminal server or a build farm. */
   denialsPerAddressMax: 1000,
-  /** Grants that one command may name. */
+  /** The maximum number of grants that one command may name. */
   grantsPerCommandMax: 10_000,
   /**
-   * Grants and queue entries that the passing of license time ends in one command, so that no command blocks a server.
-   * The rest stays due (`nextDeadlineMs`) and ends with the next commands.
+   * The maximum number of grants and queue entries that the passing of license time ends in one command, so that no
+   * command blocks a server. The rest stays due (`nextDeadlineMs`) and ends with the next commands.
    */
   endsPerCommandMax: 1000,
   /** Concurrent snapshots; beginning one more aborts the oldest. */
@@ -67,7 +68,7 @@ export const ledgerLimits = {
   signInsMax: 2_000,
   /** Sign-ins of one person at one time; one more ends the person's oldest. */
   signInsPerPersonMax: 10,
-  /** Tokens of sign-ins that are remembered until they expire. The oldest is forgotten first. */
+  /** The maximum number of tokens of sign-ins that are remembered until they expire. The oldest is forgotten first. */
   usedTokensMax: 4_000,
   /** The maximum length of an identity provider's id of a person (OpenID Connect Core, section 2). */
   subjectCharsMax: 255,
@@ -79,7 +80,7 @@ export const ledgerLimits = {
   directoryMembersMax: 500_000,
   /** The most members that one command may set, and the most that it may remove: about a millisecond of work. */
   membersPerCommandMax: 500,
-  /** Features that one checkout may name. */
+  /** The maximum number of features that one checkout may name. */
   featuresPerCheckoutMax: 32,
   /** Milliseconds that a checkout may wait in the queue: a day. */
   waitMsMax: 86_400_000,
@@ -99,7 +100,9 @@ export const ledgerLimits = {
    * Remembered ids of superseded licenses. This is more than one license set can name. The oldest is forgotten first.
    */
   supersededMax: 4096,
-  /** Hashes of earlier sets of licenses that are remembered. Beyond it the oldest is forgotten. */
+  /**
+   * The maximum number of hashes of earlier sets of licenses that are remembered. Beyond it the oldest is forgotten.
+   */
   formerLicensesMax: 256,
   /** The highest epoch or sequence number that is taken from a client after a recovery, so that neither overflows. */
   lostNumberMax: 2 ** 40,

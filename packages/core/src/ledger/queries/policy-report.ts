@@ -161,7 +161,9 @@ class PolicyScan {
   }
 }
 
-/** With many rules, each step takes some milliseconds. */
+/**
+ * Compares a policy with the one in force. It yields between steps, which take milliseconds if there are many rules.
+ */
 function* changesOf(
   state: LedgerState,
   document: PolicyDocument,

@@ -24,7 +24,10 @@ export interface DeniedAttempt extends Partial<Pick<CheckoutItem, 'version' | 'r
   readonly isBorrow?: boolean;
 }
 
-/** A pool with more holders, or more lingering and borrowed seats, is not searched. Only its first end is considered. */
+/**
+ * The most holders, or lingering and borrowed records, that are searched for the next free seat. In a larger pool, only
+ * the earliest known end is considered.
+ */
 export const knownEndsMax = 1_000;
 
 /** The stored phrases that repeat `earliestMs`. */
@@ -40,7 +43,7 @@ export function shownDenial(state: LedgerState, stored: Denial, attempt: DeniedA
   return { ...denial, message, ...(Number.isFinite(earliestMs) && { earliestMs: earliestMs! }) };
 }
 
-/** Infinity if no moment is known. */
+/** The earliest time at which the denied request could get more seats or units; Infinity if none is known. */
 function earliestOf(state: LedgerState, { code, feature }: Denial, storedMs: number, attempt: DeniedAttempt): number {
   const who = state.sessionsById.get(attempt.session ?? '') ?? attempt.opening;
   const session = {
@@ -94,7 +97,7 @@ function moreSeatsMs(state: LedgerState, { pool, covered }: Source, user: string
       sumAt(pool, atMs, (part) => part.overdraft),
     );
   if (isNamed(pool) && pool.isUsable && (pool.inUse < pool.count || useOf(pool, user) !== undefined)) {
-    // Not the count is lacking: the user waits for one particular seat.
+    // The pool has enough seats, but the user waits for one particular seat.
     const blocking = borrowsOf(pool).filter(
       (borrow) => borrow.user === user || (isSole(borrow) && pool.names.leaving.has(borrow.share?.serial ?? 0)),
     );
@@ -138,7 +141,9 @@ function borrowsOf({ firstBorrow }: Pool): readonly Borrow[] {
   return borrows;
 }
 
-/** A named user's seat stays in use while that user has another checkout or borrow of it. */
+/**
+ * Whether the borrow is the only use of its seat. A named user's seat stays taken while the user has another use of it.
+ */
 function isSole({ share }: Borrow): boolean {
   return share === undefined || share.sharers === 1;
 }

@@ -24,7 +24,7 @@ export class ByteWriter implements FieldStream {
     this.#bytes[this.#length++] = value;
   }
 
-  /** Seven bits per byte, the lowest first. */
+  /** Writes an unsigned varint: seven bits per byte, the lowest first. */
   uint(value: number): number {
     this.#reserve(8);
     let rest = value;
@@ -43,7 +43,7 @@ export class ByteWriter implements FieldStream {
     return value;
   }
 
-  /** The length in UTF-8, then the bytes. */
+  /** Writes a string's length in UTF-8 bytes, and then those bytes. */
   text(value: string): string {
     // A UTF-16 unit becomes at most three bytes. The length prefix is not known yet, so the text is written after the
     // longest possible prefix and then moved.

@@ -16,7 +16,7 @@ export function leaseOf(feature: SuppliedFeature, settings: LedgerSettings): num
   return allowedLease(feature.leaseSeconds === undefined ? settings.leaseMs : feature.leaseSeconds * 1000, settings);
 }
 
-/** Must be called after the license's leases or their extension have changed. */
+/** Recomputes `state.leases`. Must be called after the license's leases or their extension have changed. */
 export function fitLeases(state: LedgerState, settings: LedgerSettings): void {
   const pools = state.licensed;
   const extraHoldMs = Math.ceil(state.leaseExtensionMs * (1 + settings.drift));

@@ -33,7 +33,7 @@ export function moveOwners(state: LedgerState, before: ReadonlySet<Pool>): void 
   }
 }
 
-/** A user has one seat in a pool, so two seats of one user become one. */
+/** Moves a named seat to another pool. If its user already has a seat there, the two are merged. */
 function moveSeat(state: LedgerState, seat: NamedSeat, to: Pool): void {
   const { pool: from, origin = from.version, user, isFree } = seat;
   if (!isFree) state.events.push({ kind: 'seatFreed', seat: viewNamedSeat(seat) });
@@ -52,7 +52,10 @@ function moveSeat(state: LedgerState, seat: NamedSeat, to: Pool): void {
   if (!isFree) state.events.push({ kind: 'seatNamed', seat: viewNamedSeat(kept) });
 }
 
-/** The latest change stores the count of its period, so it takes the highest count of the pools that were joined. */
+/**
+ * Rebuilds the indexes of a pool's named seats. The latest reassignment stores the count for its period, so it gets the
+ * highest count among the merged pools.
+ */
 function reindex(state: LedgerState, pool: Pool): void {
   const { terms } = pool.names;
   const seats = [...pool.names.seats.walk()];

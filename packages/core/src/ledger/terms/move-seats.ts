@@ -92,7 +92,7 @@ function coveredIn(pool: Pool, covered: CoveredFeature, { granted }: Origin): Co
   return { ...covered, version: lowest.version };
 }
 
-/** Nobody uses lingering seats, so they need no origin and never move back. */
+/** Moves lingering seats to the pool that serves them. Nobody uses them, so they have no origin and never move back. */
 function moveLingers(state: LedgerState): readonly Move[] {
   const moves: Move[] = [];
   for (const linger of state.lingers.walk()) {

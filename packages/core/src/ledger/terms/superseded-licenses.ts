@@ -10,8 +10,8 @@ import type { LedgerState } from '../state/ledger-state.ts';
 // M2 License in force).
 
 /**
- * Must be called after licenses have come into force. Remembers what they supersede, and records an incident for each
- * one that was superseded.
+ * Remembers what the licenses in force supersede, and records an incident for each one that was itself superseded. Must
+ * be called after licenses have come into force.
  */
 export function noteSuperseded(state: LedgerState): void {
   if (state.version < supersededVersion) return;

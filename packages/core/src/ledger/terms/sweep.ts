@@ -36,7 +36,7 @@ export function isSweepLeft(state: LedgerState): boolean {
   return [...state.queued].some(({ checkouts: entries }) => entries.some((entry) => !isServable(state, entry)));
 }
 
-/** No client holds lingering seats, so they end with the pool at once. */
+/** Ends the lingering seats of a pool at once, since no client holds them. Returns the remaining budget. */
 function sweepLingers(state: LedgerState, pool: Pool, budget: number): number {
   if (pool.lingers === 0) return budget;
   const lingers = [...pool.holders.values()].flatMap((holder) => holder.lingers).sort((a, b) => a.serial - b.serial);

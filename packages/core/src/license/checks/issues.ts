@@ -4,16 +4,16 @@ import { formatPath, type JsonPath } from '../../json/json-path.ts';
 
 /** One thing that is wrong with a license. */
 export interface LicenseIssue {
-  /** `features[0].count`; empty for the license as a whole. */
+  /** The path of the field, such as `features[0].count`; empty for the license as a whole. */
   readonly path: string;
   readonly problem: string;
   readonly expected: string;
   readonly got: string;
 }
 
-/** Issues listed in the message of an error. */
+/** The maximum number of issues listed in the message of an error. */
 const issuesShownMax = 10;
-/** Issues listed in the details of an error. */
+/** The maximum number of issues listed in the details of an error. */
 const issuesKeptMax = 100;
 const excerptCharsMax = 60;
 

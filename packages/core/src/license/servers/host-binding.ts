@@ -7,7 +7,7 @@ export const hostFactKinds = { machine: 'm', product: 'p', cards: 'c', disks: 'd
 
 export type HostFactKind = keyof typeof hostFactKinds;
 
-/** Hexadecimal digits of a fact's hash in a host id: 64 bits. */
+/** The number of hexadecimal digits of a fact's hash in a host id: 64 bits. */
 const hashChars = 16;
 
 /** The most network cards, and the most disks, that a host id names. More would not fit in a license's text field. */
@@ -111,8 +111,8 @@ const partsOf = (hostId: string, kind: HostFactKind): readonly string[] =>
   );
 
 /**
- * What `isHost` says on a machine of which only its own host id is known. With `cardsVary`, that id has the network
- * interfaces that are up.
+ * Like `isHost`, for a machine that is known only by its own host id. `cardsVary` says that this id lists the network
+ * interfaces that were up, so different cards do not count against the machine.
  */
 export const isSameHost = (
   hostId: string,
@@ -127,7 +127,7 @@ export const isSameHost = (
   return hostId === machine.hostId || kinds.reduce((sum, kind) => sum + lead(kind), 0) > 0;
 };
 
-/** A host id with one fact of each kind. An id with the cards of four machines would match each of them. */
+/** Reduces a host id to one fact of each kind. Otherwise an id with the cards of four machines would match all four. */
 export const reducedHostId = (hostId: string): string =>
   hostId.startsWith('host:') ? `host:${kinds.flatMap((kind) => partsOf(hostId, kind).slice(0, 1)).join('.')}` : hostId;
 

@@ -23,7 +23,7 @@ export interface HostFacts {
   readonly unreadable?: string;
 }
 
-/** Hexadecimal digits of the hash in a host id: 128 bits. */
+/** The number of hexadecimal digits of the hash in a host id: 128 bits. */
 const hashChars = 32;
 
 /** Values that many machines share: unset ids, and the sample value of a firmware vendor's development kit. */

@@ -50,7 +50,7 @@ export function seatsServing(
   };
 }
 
-/** How many supplies, newest first, have at least this version. */
+/** The number of supplies that have at least the wanted version. The list must be sorted newest first. */
 function sufficientCount(supplies: readonly Supply[], wanted: Pick<Supply, 'parts'>): number {
   let [low, high] = [0, supplies.length];
   while (low < high) {

@@ -4,7 +4,7 @@ import type { TimelineLoss } from './timeline-losses.ts';
 
 /** Options of {@link describeTimeline}. */
 export interface TimelineTextOptions {
-  /** Later steps are only counted. Default: 6. */
+  /** The most steps that are described; later ones are only counted. Default: 6. */
   readonly stepsMax?: number;
 }
 

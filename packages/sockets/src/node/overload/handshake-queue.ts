@@ -50,7 +50,7 @@ interface Waiting {
   readonly socket: Socket;
   readonly name: string;
   readonly address: string;
-  /** Monotonic ms. */
+  /** When the connection was accepted, in monotonic milliseconds. */
   readonly sinceMs: number;
   /** Stops reading, and returns what was read. */
   take(): Buffer;
@@ -59,7 +59,7 @@ interface Waiting {
 /** Waiting connections of about the same age. Addresses are served round-robin. */
 class Stage {
   readonly #queue = new FairQueue<Waiting>();
-  /** Oldest first. */
+  /** The same connections as in the queue, oldest first. */
   readonly #byAge = new Set<Waiting>();
 
   get size(): number {
@@ -94,9 +94,12 @@ class Stage {
 /** The queue for clients or for servers, with its handshakes in flight. */
 class Lane {
   readonly #fresh = new Stage();
-  /** Some clients give up after five seconds, which would waste the handshake, so these connections come last. */
+  /**
+   * Connections whose clients may give up soon, as some do after five seconds. They come last, since their handshakes
+   * may be wasted.
+   */
   readonly #expiring = new Stage();
-  /** Their clients have waited so long that they won't give up. */
+  /** Connections whose clients have waited so long that they are not expected to give up. */
   readonly #patient = new Stage();
   #isPatientNext = true;
   /** Handshakes in flight, with their start times, oldest first. */
@@ -128,7 +131,8 @@ class Lane {
   }
 
   /**
-   * `isSecondary`: this is a stand-by. In a storm most of its clients are served by the leader meanwhile, and leave.
+   * Takes the next connection for a handshake. In a storm, a stand-by (`isSecondary`) serves only the patient ones,
+   * since most other clients are served by the leader meanwhile, and leave.
    */
   next(nowMs: number, isSecondary: boolean): Waiting | undefined {
     this.#fresh.moveOlder(nowMs - limits.handshakes.freshMsMax, this.#expiring);
@@ -204,7 +208,7 @@ class HandshakeQueue {
     return first === undefined ? 0 : this.#options.runtime.monotonic() - first.sinceMs;
   }
 
-  /** A handshake has succeeded, or its connection has closed. */
+  /** Frees the slot of a handshake that has succeeded, or whose connection has closed. */
   ended(name: string): void {
     if (this.#clients.inFlight.delete(name) || this.#peers.inFlight.delete(name)) this.#beginDue();
   }

@@ -29,7 +29,7 @@ export class ReadCredit {
   readonly #socket: Socket;
   readonly #slow: SlowReads;
   #credit: number = creditBytesMax;
-  /** Read and not passed on yet; null is the end of the stream. */
+  /** The chunks that were read but not passed on yet. A null marks the end of the stream. */
   #held: (Buffer | null)[] | undefined;
 
   constructor(socket: Socket, slow: SlowReads) {
@@ -48,7 +48,7 @@ export class ReadCredit {
     return this.#held !== undefined;
   }
 
-  /** Holds back all bytes of a new socket for so long. */
+  /** Holds back all bytes of a new socket for `delayMs`. */
   delay(delayMs: number): void {
     if (delayMs === 0) return;
     this.#held = [];
@@ -60,7 +60,7 @@ export class ReadCredit {
     this.#slow.runtime.setTimer(delayMs, onOver, { keepAlive: false });
   }
 
-  /** A message of this length was delivered. */
+  /** Adds the credit for a delivered message of this length. */
   earn(bytes: number): void {
     this.#credit = Math.min(this.#credit + creditPerByte * bytes, creditBytesMax);
   }
@@ -91,7 +91,7 @@ export class ReadCredit {
     return true;
   }
 
-  /** The socket has closed. */
+  /** Drops the held bytes after the socket has closed. */
   drop(): void {
     this.#held = undefined;
     this.#countHeld();
@@ -102,7 +102,7 @@ export class ReadCredit {
     return passOn(this.#socket, chunk);
   }
 
-  /** Returns whether the stream wants more. */
+  /** Passes on as many held bytes as the credit allows. Returns whether the stream wants more. */
   #passCredited(): boolean {
     let wantsMore = true;
     while (this.#held !== undefined && this.#credit > 0) {
@@ -142,7 +142,7 @@ export class ReadCredit {
     else this.#scheduleSlice();
   }
 
-  /** A slice keeps the memory of its whole chunk. */
+  /** Reports the held bytes to the memory limit. A slice counts as its whole chunk, which it keeps in memory. */
   #countHeld(): void {
     const bytes = this.#held?.reduce((sum, chunk) => sum + (chunk?.buffer.byteLength ?? 0), 0) ?? 0;
     this.#slow.held.hold(this.#socket, bytes);

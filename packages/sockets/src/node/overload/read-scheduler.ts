@@ -29,7 +29,7 @@ export class ReadScheduler {
   readonly #runtime: Runtime;
   readonly #expectsFloods: boolean;
   readonly #proxied: ProxiedClients | undefined;
-  /** The socket that was read longest ago is first. */
+  /** The scheduled sockets with their credit, least recently read first. */
   readonly #sockets = new Map<Socket, ReadCredit>();
   readonly #slow: SlowReads;
   /** Delays the new sockets of an address whose sockets keep being cut off, since each costs work until then. */
@@ -39,7 +39,7 @@ export class ReadScheduler {
     this.#onRead(socket, chunk?.length ?? 0);
     return socket[ownCredit]?.push(chunk) ?? false;
   });
-  /** Shared by all sockets, so that an idle one takes little memory. */
+  /** The event listeners, which all sockets share so that an idle one takes little memory. */
   readonly #hooks: {
     onError(this: Socket): void;
     onClose(this: Socket): void;
@@ -88,7 +88,7 @@ export class ReadScheduler {
     socket.on('error', this.#hooks.onError).on('close', this.#hooks.onClose);
   }
 
-  /** The socket never pauses from now on. */
+  /** Stops scheduling a socket, so that it is never paused again. */
   remove(socket: Socket): void {
     const credit = this.#sockets.get(socket);
     if (credit === undefined) return;
@@ -108,7 +108,7 @@ export class ReadScheduler {
     credit.hasSession = true;
   }
 
-  /** A message of this length has come from the socket. */
+  /** Credits the socket for a complete message of this length. */
   delivered(socket: Socket, bytes: number): void {
     if (!this.#expectsFloods) return;
     this.#interceptor.check();

@@ -6,7 +6,7 @@ type OnRead = (socket: Socket, chunk: Buffer | null) => boolean;
 
 /** Takes what sockets read before their streams get it. */
 export class ReadInterceptor {
-  /** Shared by all sockets, so that an idle one takes little memory. */
+  /** The replacement for `socket.push`, which all sockets share so that an idle one takes little memory. */
   readonly #push: (this: Socket, chunk: Buffer | null) => boolean;
   #hasIntercepted = false;
 
@@ -29,7 +29,7 @@ export class ReadInterceptor {
     socket.push = Socket.prototype.push;
   }
 
-  /** Call it when one of the sockets has delivered a message, whose bytes must have come through here. */
+  /** Asserts that reads are intercepted. Call it once one of the sockets has delivered a message. */
   check(): void {
     expectPrivateApi(this.#hasIntercepted, 'Node passing each read to socket.push');
   }

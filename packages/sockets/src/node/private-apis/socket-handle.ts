@@ -11,7 +11,7 @@ interface Handle {
   getpeername?(address: object): number;
 }
 
-/** Null if the socket is not connected. */
+/** The socket's native handle, or null if the socket is not connected. */
 function handleOf(socket: Socket & { readonly _handle?: Handle | null }): Handle | null {
   expectPrivateApi(socket._handle !== undefined, 'socket._handle');
   return socket._handle;

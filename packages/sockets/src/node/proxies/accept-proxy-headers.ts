@@ -17,7 +17,7 @@ export interface ProxyHeaderOptions {
   readonly pendingMax: number;
 }
 
-/** A proxy that is set up wrongly sends a bad header with every connection. */
+/** The interval between warnings, since a misconfigured proxy sends a bad header with every connection. */
 const warnEveryMs = 60_000;
 
 /**

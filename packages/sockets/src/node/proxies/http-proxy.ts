@@ -4,7 +4,7 @@ import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { formatAddress } from '../../address.ts';
 import { connectTcp, type Tunnel } from '../open-socket.ts';
 
-/** The status line and the headers of a proxy's answer. */
+/** The maximum size of the status line and the headers of a proxy's answer. */
 const answerBytesMax = 16 * 1024;
 
 const advice: Readonly<Record<string, string>> = {

@@ -14,7 +14,7 @@ export type ForwardedSender = Pick<HttpExchange, 'address' | 'isEncrypted' | 'is
 
 type Request = Pick<IncomingMessage, 'socket' | 'headers'>;
 
-/** Any of these shows that a request is not the proxy's own, although the last two are not read. */
+/** The headers that mark a request as forwarded. The values of the last two are not read. */
 const forwardingHeaders = ['x-forwarded-for', 'x-forwarded-proto', 'x-forwarded-host', 'x-real-ip', 'forwarded'];
 const loopback = /^(::1$|127\.)/;
 
@@ -29,7 +29,7 @@ const addressOf = (socket: Socket): string => canonicalIp(socket.remoteAddress ?
 export class ProxiedClients {
   readonly #trusted: TrustedProxies;
   readonly #forwarded = new WeakSet<Socket>();
-  /** By the names of open connections that began with a PROXY header. */
+  /** The client of each open connection that began with a PROXY header, keyed by `nameOf`. */
   readonly #clients = new Map<string, ForwardedClient>();
   #admit: ((socket: Socket) => boolean) | undefined;
 
@@ -59,7 +59,7 @@ export class ProxiedClients {
     this.#assign(socket, client);
   }
 
-  /** A TLS handshake has ended. Its socket has the client of the TCP socket under it. */
+  /** Gives a TLS socket, after its handshake, the client of the TCP socket under it. */
   secured(socket: Socket): void {
     const client = socket instanceof TLSSocket ? this.#clients.get(nameOf(socket)) : undefined;
     if (client !== undefined) this.#assign(socket, client);
@@ -71,8 +71,8 @@ export class ProxiedClients {
   }
 
   /**
-   * From this request on, its socket carries only its sender. Returns false, and closes the socket, if that address has
-   * too many connections.
+   * Assigns the socket of an upgrade request to the request's sender. Returns false, and closes the socket, if that
+   * address has too many connections.
    */
   upgrade(request: Request): boolean {
     const { socket } = request;

@@ -20,7 +20,7 @@ const v1BytesMax = 107;
 const v2Signature = '\r\n\r\n\0\r\nQUIT\n';
 const v2FixedBytes = 16;
 const v2Commands = { local: 0x20, proxy: 0x21 };
-/** By the byte for family and transport: TCP over IPv4, and over IPv6. */
+/** The size of an address, by the header's byte for family and transport: TCP over IPv4, and over IPv6. */
 const v2AddressBytes: Readonly<Record<number, number>> = { 17: 4, 33: 16 };
 
 const invalid = (why: string): ProxyHeader => ({ kind: 'invalid', why });
