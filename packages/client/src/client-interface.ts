@@ -27,8 +27,10 @@ export interface AdminResult {
 }
 
 /**
- * The license client of a product. Create one per process: all its grants share one session and one connection. If the
- * server in control (Raft's leader) fails, the session resumes at the next one with the same grants.
+ * The license client of a product.
+ *
+ * Create one per process: all its grants share one session and one connection. If the server in control (Raft's leader)
+ * fails, the session resumes at the next one with the same grants.
  *
  * Under Node, the client keeps the process alive only while a grant is held or a call is pending. On `process.exit()`
  * it frees its seats if it is connected. It handles no signals, so call {@link Client.close} in your handlers for
@@ -40,9 +42,9 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * Takes seats of a feature, and holds them until the grant is checked in or ends. If too few seats are free, the call
    * is denied at once, unless `options.wait` lets it queue.
    *
-   * @throws A {@link DenialError} if the servers deny the request, for example with `NO_SEATS`.
-   * @throws A {@link ClientError}: `NO_SERVER` or `NO_QUORUM` if no server in control was found within `controlWaitMs`,
-   * `NOT_COVERED` if the license does not cover the grant, or another of the {@link clientErrorCodes}.
+   * @throws A `DenialError` if the servers deny the request, for example with `NO_SEATS`.
+   * @throws A `ClientError`: `NO_SERVER` or `NO_QUORUM` if no server in control was found within `controlWaitMs`,
+   * `NOT_COVERED` if the license does not cover the grant, or another of the `clientErrorCodes`.
    * @throws The reason of `options.signal`, if it aborts.
    * @example
    * ```js
@@ -85,7 +87,7 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
   ): Promise<Result>;
   /**
    * Borrows seats for use without a server, and saves the borrow in `options.store`. The call never queues. Use the
-   * seats with {@link openBorrow} or {@link CheckoutOptions.orBorrowed}.
+   * seats with `openBorrow` or {@link CheckoutOptions.orBorrowed}.
    *
    * A crash costs no second seat. If a request's outcome is unknown, the next `borrow` or `returnBorrow` with that
    * store first returns whatever may have been lent.
@@ -131,9 +133,8 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    */
   status(options?: { readonly token?: string }): Promise<StatusReport>;
   /**
-   * Sends an administrative request once, to any server. `token` must be valid at that server, so use {@link connectTo}
-   * to choose one. The token signs the request and is not sent, except to a server of version 0.0.0 that a license
-   * names.
+   * Sends an administrative request once, to any server. `token` must be valid at that server, so use `connectTo` to
+   * choose one. The token signs the request and is not sent, except to a server of version 0.0.0 that a license names.
    */
   admin(request: AdminRequest, token: string): Promise<AdminResult>;
   /** Checks in all grants and closes all connections. Waits at most 2 s, never rejects, and may be repeated. */

@@ -52,8 +52,10 @@ import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
 import { RetakenGrants } from './retaken-grants.ts';
 
 /**
- * Creates a client that takes seats from license servers, under Node or in a browser. The client does not connect
- * before its first call. For license files, trials and license keys, use `createClient` of `lic/node`.
+ * Creates a client that takes seats from license servers, under Node or in a browser.
+ *
+ * The client does not connect before its first call. For license files, trials and license keys, use `createClient` of
+ * `lic/node`.
  *
  * @throws `INVALID_ARGUMENT` for an invalid or unknown option, or `ADDRESS_INVALID` if no transport serves one of the
  * addresses.

@@ -1,6 +1,7 @@
 /**
- * The codes of a {@link ClientError}, and for each whether a retry can help. A denied request throws a
- * {@link DenialError} instead, which has the denial's code.
+ * The codes of a {@link ClientError}, and for each whether a retry can help.
+ *
+ * A denied request throws a {@link DenialError} instead, which has the denial's code.
  */
 export const clientErrorCodes = {
   /** Servers were reached, but none was in control within `controlWaitMs`. */

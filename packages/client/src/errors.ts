@@ -27,8 +27,10 @@ export class ClientError extends LicError {
 }
 
 /**
- * A checkout, borrow, booking or consumption that was denied. `code` is the denial's code, such as `NO_SEATS`,
- * `WAIT_OVER` or `EXPIRED` (docs/reference/denials.md). Recognize it with {@link isDenialError}.
+ * A checkout, borrow, booking or consumption that was denied.
+ *
+ * `code` is the denial's code, such as `NO_SEATS`, `WAIT_OVER` or `EXPIRED` (docs/reference/denials.md). Recognize it
+ * with {@link isDenialError}.
  */
 export class DenialError extends LicError {
   /** The details of the denial, such as who holds the seats. */

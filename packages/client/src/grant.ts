@@ -42,8 +42,10 @@ export interface GrantEvents {
 }
 
 /**
- * The seats that a checkout has taken. The client renews their lease in the background until the grant is checked in or
- * ends. Watch {@link Grant.signal} or the {@link GrantEvents} to learn of a loss.
+ * The seats that a checkout has taken.
+ *
+ * The client renews their lease in the background until the grant is checked in or ends. Watch {@link Grant.signal} or
+ * the {@link GrantEvents} to learn of a loss.
  */
 export interface Grant extends Listenable<GrantEvents>, AsyncDisposable {
   /** The grant's id, as the servers report it. */

@@ -41,7 +41,9 @@ function withoutPadding(bytes: Uint8Array): Uint8Array {
   return bytes.subarray(0, length + (bytes.subarray(0, length).includes(0) ? length % 2 : 0));
 }
 
-/** The text of a license file or a settings file, whose lines may come from different editors. Throws `FILE_ENCODING`. */
+/**
+ * The text of a license file or a settings file, whose lines may come from different editors. Throws `FILE_ENCODING`.
+ */
 export function textOfFile(content: Uint8Array, subject: string): string {
   const bytes = withoutPadding(content);
   const { text, encoding } = decodeText(bytes, subject);

@@ -1,8 +1,8 @@
 import type { Runtime } from '@lic/interfaces';
 
 /**
- * Capturing a stack trace costs as much as the rest of a checkout. So a process that makes more calls per second than
- * this captures none until it slows down.
+ * The most calls per second for which a process captures stack traces. A trace costs as much as the rest of a checkout,
+ * so a busier process captures none until it slows down.
  */
 export const stacksPerSecondMax = 20;
 

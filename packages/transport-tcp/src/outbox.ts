@@ -114,7 +114,7 @@ export class Outbox {
     this.#drainWaiters = undefined;
   }
 
-  /** The connection has ended: drops the gathered frames, and ends all waits for them. */
+  /** Drops the gathered frames and ends all waits for them, once the connection has ended. */
   abandon(): void {
     this.#forgetGathered();
     this.#wakeWaiters();

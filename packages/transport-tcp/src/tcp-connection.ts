@@ -31,7 +31,7 @@ const pongFrame = controlFrame(frameKind.pong);
 const owner = Symbol('connection');
 type OwnedSocket = Socket & { [owner]: TcpConnection };
 
-/** Frames over one socket. */
+/** A connection that carries frames over one TCP or TLS socket. */
 export class TcpConnection implements Connection, Watched, UnfinishedFrame, FrameSink {
   /** The event listeners. All sockets share them, so that an idle socket takes little memory. */
   static readonly #listeners = {
@@ -104,8 +104,8 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   }
 
   /**
-   * Sends the pong that says that this side aborts with a reset, which over TLS only the dialling side can. The pong
-   * leaves in one write with the first message.
+   * Sends a first pong, to announce that this side aborts with a reset. Only the dialling side can reset a TLS
+   * connection. The pong leaves in one write with the first message.
    */
   #announceResets(): void {
     this.#socket.cork();
@@ -224,7 +224,9 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     return this.#isOpen;
   }
 
-  /** The stream has ended: by FIN, or with TLS by close_notify or a bare FIN, which Node does not distinguish. */
+  /**
+   * Handles the end of the stream: by FIN, or with TLS by close_notify or a bare FIN, which Node does not distinguish.
+   */
   #streamEnded(): void {
     if (!this.#isOpen) return;
     if (this.#parser.isMidFrame)

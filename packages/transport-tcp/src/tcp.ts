@@ -17,6 +17,7 @@ const protocol: SocketProtocol = {
 
 /**
  * Creates the transport for TCP (`tcp://host:port`) and TLS (`tls://host:port`); an IPv6 host is written in brackets.
+ *
  * The package's README describes the wire format. Throws `OPTION_INVALID` if options contradict each other.
  *
  * Products should use {@link tls}. With this transport, a user who can set a `tcp://` address can run a relay that
@@ -27,9 +28,10 @@ export function tcp(options: SocketOptions = {}): TransportFactory {
 }
 
 /**
- * Creates the transport for TLS only (`tls://host:port`), which products under Node should use. It refuses other
- * addresses with `ADDRESS_INVALID`. A client needs no certificate authority, because each server signs its certificate
- * with the identity key that the license names.
+ * Creates the transport for TLS only (`tls://host:port`), which products under Node should use.
+ *
+ * It refuses other addresses with `ADDRESS_INVALID`. A client needs no certificate authority, because each server signs
+ * its certificate with the identity key that the license names.
  *
  * @throws `OPTION_INVALID` if options contradict each other.
  */

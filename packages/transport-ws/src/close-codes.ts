@@ -8,10 +8,10 @@ export const abortCode = 4999;
 
 /** Codes of a normal end (RFC 6455, 7.4.1): done, going away, and no code. */
 const orderlyCodes: ReadonlySet<number> = new Set([1000, 1001, 1005]);
-/** Codes from here on belong to applications. */
+/** The lowest close code that applications may define. */
 const applicationCodeMin = 3000;
 
-/** The reason for an end by the other side with `code`. 1006 is an end without a closing handshake. */
+/** Converts the other side's close code to a reason. 1006 is an end without a closing handshake. */
 export function endByCode(code: number, remote: string): CloseReason {
   const isOrderly = orderlyCodes.has(code) || (code >= applicationCodeMin && code !== abortCode);
   return isOrderly

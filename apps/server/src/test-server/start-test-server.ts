@@ -9,8 +9,9 @@ import type { TestClientOptions, TestFeature, TestServer, TestServerOptions } fr
 import { unfakedRuntime as runtime } from './unfaked-runtime.ts';
 
 /**
- * Starts a license server in this process, and resolves once it grants seats. The server gets a newly signed license
- * with the given features.
+ * Starts a license server in this process, and resolves once it grants seats.
+ *
+ * The server gets a newly signed license with the given features.
  *
  * @throws `INVALID_ARGUMENT` for an invalid option, or `LICENSE_INVALID` if a feature has invalid terms.
  * @example

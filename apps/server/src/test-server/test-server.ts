@@ -2,8 +2,9 @@ import type { Client, ClientOptions, Grant } from '@lic/client';
 import type { GrantView, LicenseFeature } from '@lic/core';
 
 /**
- * A feature as in a license file. `version` is "1.0" and `count` is 1 unless they are given. `leaseSeconds` may be a
- * fraction of a second.
+ * A feature as in a license file.
+ *
+ * `version` is "1.0" and `count` is 1 unless they are given. `leaseSeconds` may be a fraction of a second.
  */
 export type TestFeature = Pick<LicenseFeature, 'name'> & Partial<LicenseFeature>;
 
@@ -20,9 +21,11 @@ export type TestClientOptions = Partial<Omit<ClientOptions, 'vendorKey' | 'insec
 export type TestGrant = Pick<GrantView, 'id' | 'feature' | 'version' | 'count' | 'user' | 'host' | 'state'>;
 
 /**
- * One license server on free ports of 127.0.0.1, with its log in memory. A change resolves once the server has
- * committed it. Clients are notified a moment later, so wait for their event. Changes reject with `INVALID_ARGUMENT`
- * for a feature that the license lacks, and with `NO_SERVER` while the server is killed.
+ * One license server on free ports of 127.0.0.1, with its log in memory.
+ *
+ * A change resolves once the server has committed it. Clients are notified a moment later, so wait for their event.
+ * Changes reject with `INVALID_ARGUMENT` for a feature that the license lacks, and with `NO_SERVER` while the server is
+ * killed.
  */
 export interface TestServer extends AsyncDisposable {
   /** A list with the server's `tcp://` address, as `createClient` takes it. */

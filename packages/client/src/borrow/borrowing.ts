@@ -139,8 +139,8 @@ export class Borrowing {
   }
 
   /**
-   * Returns the borrow in the store, whichever host it is for, and empties the store. Throws `BORROW_NOT_RETURNABLE`,
-   * in which case the borrow stays usable.
+   * Gives the stored borrow back to the servers, whichever host it is for, and empties the store. Throws
+   * `BORROW_NOT_RETURNABLE`, in which case the borrow stays usable.
    */
   giveBack(store: BorrowStore): Promise<void> {
     return runSerially(store, () => this.#giveBack(store));
@@ -177,8 +177,8 @@ export class Borrowing {
   }
 
   /**
-   * Records a return before it is sent, and says whether it could. On a full disk, removing the borrow disables it, and
-   * usually makes room.
+   * Records a return before it is sent, and returns whether that succeeded. On a full disk, removing the borrow
+   * disables it, and usually makes room.
    */
   async #disable(store: BorrowStore, returning: StoredBorrow): Promise<boolean> {
     const record = (): Promise<boolean> =>
@@ -262,7 +262,7 @@ export class Borrowing {
     return isSameHostName(token.host, host) ? () => this.#giveBackIfAllowed(store) : undefined;
   }
 
-  /** Returns a borrow that is unusable here. If its return is refused, its seats become free when it expires. */
+  /** Gives back a borrow that is unusable here. If its return is refused, its seats become free when it expires. */
   async #giveBackIfAllowed(store: BorrowStore): Promise<void> {
     await this.#giveBack(store).catch((error: unknown) => {
       if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
@@ -295,7 +295,7 @@ export class Borrowing {
     }
   }
 
-  /** Accepts a token of any host: the servers take a borrow back from whoever knows its id. */
+  /** Verifies a token without checking its host, because the servers take a borrow back from whoever knows its id. */
   #verify(text: string): Promise<BorrowToken> {
     return verifyBorrowToken(text, { vendorPublicKey: this.#parts.vendorKey ?? '' });
   }

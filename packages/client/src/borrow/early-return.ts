@@ -1,9 +1,10 @@
 import { type BorrowToken, compareVersions, entitlementsOf, parseLicense } from '@lic/core';
 
 /**
- * The license's restriction on returning a borrow before it expires. With `never`, the return is forbidden. With
- * `limited`, the license allows a number of returns per period, so the servers may refuse this one until the next
- * period.
+ * The license's restriction on returning a borrow before it expires.
+ *
+ * With `never`, the return is forbidden. With `limited`, the license limits the seats that may be returned per period,
+ * so the servers may refuse this one until the next period.
  */
 export type EarlyReturn = 'never' | 'limited';
 

@@ -32,8 +32,9 @@ export interface OpenBorrowOptions {
 }
 
 /**
- * The seats, holder and period of a borrow. `sinceMs` and `untilMs` are its start and expiry by the servers' time, in
- * milliseconds since the Unix epoch.
+ * The seats, holder and period of a borrow.
+ *
+ * `sinceMs` and `untilMs` are its start and expiry by the servers' time, in milliseconds since the Unix epoch.
  */
 export type Borrowed = Pick<
   BorrowToken,
@@ -81,9 +82,10 @@ export async function stopUsing(store: BorrowStore): Promise<void> {
 }
 
 /**
- * Opens a stored borrow for use without a server. It verifies that the vendor signed the license, that the license
- * covers the borrow and names the server that signed it, and that the borrow is for this host. Always pass `feature`
- * and `version`: without them, any borrow opens.
+ * Opens a stored borrow for use without a server.
+ *
+ * It verifies that the vendor signed the license, that the license covers the borrow and names the server that signed
+ * it, and that the borrow is for this host. Always pass `feature` and `version`: without them, any borrow opens.
  *
  * The borrow expires by the wall clock or by elapsed time, whichever comes first (guarantee L7 Borrowed seats). While
  * it is open, the time is saved in the store every minute. On a full disk it still opens, and saves the time later.

@@ -3,7 +3,9 @@ import { throwStoreFailed } from '../errors.ts';
 
 /**
  * Keeps a borrow between runs of a product: in a file (`fileBorrowStore` of `lic/node`), a database or a browser's
- * storage. A store has one borrow at a time. The text is opaque, and changes to it are detected.
+ * storage.
+ *
+ * A store has one borrow at a time. The text is opaque, and changes to it are detected.
  */
 export interface BorrowStore {
   /** Reads the last saved text. Resolves to undefined if there is none. */

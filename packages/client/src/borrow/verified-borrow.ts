@@ -19,8 +19,8 @@ export interface BorrowCheck {
   readonly revoked: Revoked;
   readonly host: string;
   /**
-   * For a new borrow: the client's wall clock, UTC ms. A stored borrow is checked as of its start, since it never
-   * outlasts its license.
+   * The client's wall clock for checking a new borrow, UTC ms. A stored borrow is checked as of its start, since it
+   * never outlasts its license.
    */
   readonly nowMs?: number;
   /** What the product asks for. A field that is left out is not compared. */

@@ -56,8 +56,10 @@ interface Waiting {
 }
 
 /**
- * Connects to one specific server, for status and administration. The connection takes no seats and does not fail over.
- * Its requests reject with `REFUSED` (the server's code is in `details.code`), `TIMEOUT` or `UNKNOWN`.
+ * Connects to one specific server, for status and administration.
+ *
+ * The connection takes no seats and does not fail over. Its requests reject with `REFUSED` (the server's code is in
+ * `details.code`), `TIMEOUT` or `UNKNOWN`.
  *
  * @throws `INVALID_ARGUMENT`, `SERVER_NOT_TRUSTED`, `PROTOCOL_UNSUPPORTED`, `TIMEOUT`, `HANDSHAKE_FAILED`, or a
  * connection error of the transport, such as `DIAL_REFUSED`.

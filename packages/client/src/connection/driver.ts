@@ -10,7 +10,7 @@ import type { Trust } from './trust.ts';
 /** How many random bytes the logic gets at a time. */
 export const entropyBytes = 4 * entropyBytesMin;
 
-/** A timer that is late by more than this means that the process was suspended, ms. */
+/** The lateness of a timer from which the process counts as having been suspended, ms. */
 const stallMsMin = 50;
 
 /** The logic, and the effects that the driver connects it to. */
@@ -224,8 +224,8 @@ export class Driver {
    * could change the exit code.
    */
   #sayGoodbye(): void {
-    // Node's TLS makes only one more write. So the goodbye replaces the new requests that have not been sent, also those
-    // of a step in which a listener has exited, and takes the first of their numbers.
+    // Node's TLS makes only one more write. So the goodbye replaces the new requests that have not been sent, also
+    // those of a step in which a listener has exited, and takes the first of their numbers.
     let seq: number | undefined;
     for (const output of [...this.#outputs, ...this.#parts.logic.step({ kind: 'close', call: 0 }, this.clocks())]) {
       if (output.kind !== 'send' || !('seq' in output.message) || output.message.attempt > 1) continue;

@@ -88,7 +88,7 @@ export function checkCertificate({
 }: {
   readonly welcome: WelcomeMessage;
   readonly remote: RemoteEnd;
-  /** The address that the client has dialled. */
+  /** The address that the client has dialled. Default: the remote end's. */
   readonly dialled?: string;
 }): void {
   const { certificateSha256: shown } = remote;

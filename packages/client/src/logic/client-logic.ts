@@ -282,7 +282,7 @@ export class ClientLogic {
     this.#isClosed = true;
   }
 
-  /** After every input: expires what is due, binds the session, and sends what may be sent. */
+  /** Runs after every input: it expires what is due, binds the session, and sends what may be sent. */
   #settle(): void {
     const nowMs = this.#clocks.monotonicMs;
     this.#fetches.watchExpiry();

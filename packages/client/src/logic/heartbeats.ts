@@ -6,10 +6,7 @@ import type { LinkId } from './inputs.ts';
 const retryMsMax = 1_000;
 /** How many unanswered heartbeats are remembered. */
 const outstandingMax = 16;
-/**
- * A server answers all heartbeats within this interval together (guarantee L2 Confirmed
- * heartbeats), ms.
- */
+/** The interval within which a server answers all heartbeats together, ms (guarantee L2 Confirmed heartbeats). */
 const roundMs = 100;
 /** The most that a heartbeat may be sent early, as a fraction of the regular interval (a quarter of the lease). */
 const soonerMax = 0.1;

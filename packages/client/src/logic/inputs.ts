@@ -91,5 +91,5 @@ export type Input =
   | { readonly kind: 'abandon'; readonly call: CallId }
   | { readonly kind: 'checkin'; readonly call: CallId; readonly grant: string }
   | { readonly kind: 'ask'; readonly call: CallId; readonly body: SessionlessRequest }
-  /** `hasWaited`: the product has just waited for the servers in vain. */
+  /** The product closes the client. `hasWaited` means that a disposal has just timed out. */
   | { readonly kind: 'close'; readonly call: CallId; readonly hasWaited?: boolean };

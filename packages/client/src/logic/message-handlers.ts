@@ -23,11 +23,11 @@ export interface HandlerContext {
   readonly entropy: Entropy;
   readonly session: Session;
   readonly repeatAfterMs: number;
-  /** The session has ended, with all its grants. */
+  /** Called when the session has ended, with all its grants. */
   sessionOver(reason: EndReason): void;
-  /** The session's goodbye was answered. */
+  /** Called when the session's goodbye was answered. */
   goodbyeDone(): void;
-  /** A leadership transfer was announced. */
+  /** Called when a leadership transfer was announced. */
   moving(reason: string, to: string | null): void;
 }
 

@@ -29,12 +29,12 @@ export const leaseMsDefault = 60_000;
 export const staleFactor = 4;
 /** Longest time without an answer before a slow server is dialled again. */
 export const staleMsMax = 20_000;
-/** While a call waits: how long an accepted dial gets for its handshake before another server is dialled, ms. */
+/** How long an accepted dial gets for its handshake before another server is dialled for a waiting call, ms. */
 export const handshakeWaitMsMin = 3_000;
-/** While a call waits: the minimum stagger and handshake wait, as fractions of the total reconnect time. */
+/** The minimum stagger and handshake wait while a call waits, as fractions of the total reconnect time. */
 export const stormStaggerFraction = 1 / 100;
 export const stormHandshakeWaitFraction = 1 / 10;
-/** While no call waits: the handshake wait, as a fraction of the lease. Seats stay held meanwhile. */
+/** The handshake wait while no call waits, as a fraction of the lease. Seats stay held meanwhile. */
 export const idleHandshakeWaitFraction = 1 / 6;
 /**
  * While no call waits: how long a dial may stay unaccepted before another server is dialled, ms. Operating systems

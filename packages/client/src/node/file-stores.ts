@@ -12,16 +12,17 @@ import { thisMachine } from './this-machine.ts';
 
 type FileStore = BorrowStore & LicenseStore;
 
-/** One store for each kind and path, so that a return finds all users of a borrow, and clients share their memory. */
+/** The cache of stores by kind and path, so that a return finds all users of a borrow, and clients share memory. */
 const stores = new Map<string, WeakRef<FileStore>>();
 const forgotten = new FinalizationRegistry<string>((key) => {
   if (stores.get(key)?.deref() === undefined) stores.delete(key);
 });
 
 /**
- * Returns a store that keeps one borrow in a file, which only its owner can read. The file is replaced atomically and
- * durably, and missing directories are created. The same path returns the same store. To survive a refused return on a
- * full disk, the store needs a file system with hard links.
+ * Returns a store that keeps one borrow in a file, which only its owner can read.
+ *
+ * The file is replaced atomically and durably, and missing directories are created. The same path returns the same
+ * store. To survive a refused return on a full disk, the store needs a file system with hard links.
  *
  * @throws `INVALID_ARGUMENT` if `path` is empty or not a string.
  */
@@ -31,9 +32,10 @@ export function fileBorrowStore(path: string): BorrowStore {
 }
 
 /**
- * Returns a store for `openLicense` in a file, which several processes may share. The seats of a process that has
- * exited are free at once. To share the store among all users of a machine, put it in a directory that everyone may
- * write, without the sticky bit.
+ * Returns a store for `openLicense` in a file, which several processes may share.
+ *
+ * The seats of a process that has exited are free at once. To share the store among all users of a machine, put it in a
+ * directory that everyone may write, without the sticky bit.
  *
  * @throws `INVALID_ARGUMENT` if `path` is empty or not a string.
  */

@@ -68,7 +68,7 @@ const registryValues = [
   { fact: 'productUuid', key: 'SYSTEM\\HardwareConfig', name: 'LastConfig' },
 ] as const;
 
-/** For systems that have no files with their facts: the ways to read them, in the order to try. */
+/** The programs that print a machine's facts on macOS or Windows, as alternatives in the order to try. */
 function factPrograms(platform: 'darwin' | 'win32'): readonly (readonly FactProgram[])[] {
   if (platform === 'darwin') {
     const args = ['-rd1', '-c', 'IOPlatformExpertDevice'];

@@ -8,9 +8,10 @@ const entryPattern = /^(?:([a-z]+):\/\/)?(?:(\d*)@)?(\w[\w.-]*|\[[\da-f:.]+\])(?
 const separator = /[\s,;]+|:(?=\d*@)/;
 
 /**
- * Parses a list of servers as administrators write it, and returns addresses for `createClient`. A server is `host`,
- * `host:port` or `port@host`, optionally with a scheme. The default is TLS on port 7411, and port 7412 for WebSockets.
- * Commas, semicolons and white space separate servers, and `#` begins a comment.
+ * Parses a list of servers as administrators write it, and returns addresses for `createClient`.
+ *
+ * A server is `host`, `host:port` or `port@host`, optionally with a scheme. The default is TLS on port 7411, and port
+ * 7412 for WebSockets. Commas, semicolons and white space separate servers, and `#` begins a comment.
  *
  * @param text The list, for example from a field in the product's settings.
  * @param source Where the text is from, for the error message.

@@ -19,8 +19,10 @@ export interface ServersFromOptions {
 const optionNames = namesOf<ServersFromOptions>({ vendor: true, fallback: true, env: true });
 
 /**
- * Finds the addresses of the site's license servers. For the vendor `acme`, it uses the first of these settings that
- * names a server, in the syntax of {@link parseServers}:
+ * Finds the addresses of the site's license servers.
+ *
+ * For the vendor `acme`, it uses the first of these settings that names a server, in the syntax of
+ * {@link parseServers}:
  *
  * - the variable `ACME_LICENSE_SERVERS`, then `LIC_SERVERS`
  * - the file `acme/license-servers.conf` in the user's directory, then in the machine's

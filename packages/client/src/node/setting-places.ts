@@ -15,7 +15,7 @@ export const serverFileBytesMax = 65_536;
 export interface Place {
   /** The variable's name or the file's path. */
   readonly name: string;
-  /** Whether the products of all vendors read it. */
+  /** Whether the products of all vendors read this place. */
   readonly isGeneral: boolean;
   /** The file's directory. */
   readonly directory?: string;

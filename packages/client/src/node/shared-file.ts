@@ -175,7 +175,7 @@ export class SharedFile {
   }
 }
 
-/** A rename is durable once its directory is synced. Windows needs no sync and has none. */
+/** Syncs a directory, which makes a rename in it durable. Windows neither needs nor supports that. */
 async function syncDirectory(directory: string): Promise<void> {
   if (process.platform !== 'win32') await syncAndClose(await open(directory, 'r'));
 }

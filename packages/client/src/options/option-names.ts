@@ -12,7 +12,7 @@ export function namesOf<Options>(names: Record<keyof Options, true>): ReadonlySe
   return new Set(Object.keys(names));
 }
 
-/** Products spread one `FeatureRequest` into the options of any call, so each accepts all of its fields. */
+/** The fields of a `FeatureRequest`. Every call accepts all of them, since products spread one into its options. */
 const request = {
   feature: true,
   version: true,

@@ -3,8 +3,10 @@ import type { Logger, Runtime, TransportFactory } from '@lic/interfaces';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 
 /**
- * Licenses and servers that the vendor no longer trusts, such as a leaked pair. Compile the lists into the product.
- * Servers that they rule out fail with `SERVER_NOT_TRUSTED`, and borrows and local licenses with `LICENSE_REVOKED`.
+ * Licenses and servers that the vendor no longer trusts, such as a leaked pair.
+ *
+ * Compile the lists into the product. Servers that they rule out fail with `SERVER_NOT_TRUSTED`, and borrows and local
+ * licenses with `LICENSE_REVOKED`.
  */
 export interface Revoked {
   /** The ids of the revoked licenses. A revoked license that another one supersedes may stay in a customer's file. */
@@ -36,8 +38,9 @@ export type TrustOptions =
     };
 
 /**
- * The holder of a client's seats. Each field has 1 to 128 characters. The servers don't verify the fields, so policy
- * rules on them trust the client.
+ * The holder of a client's seats.
+ *
+ * Each field has 1 to 128 characters. The servers don't verify the fields, so policy rules on them trust the client.
  */
 export interface Identity {
   /** The user's name, usually the login name. */
@@ -51,8 +54,9 @@ export interface Identity {
 }
 
 /**
- * A logger for the client: `console`, or any object with `debug`, `info`, `warn` and `error`. Errors that it throws are
- * ignored.
+ * A logger for the client: `console`, or any object with `debug`, `info`, `warn` and `error`.
+ *
+ * Errors that it throws are ignored.
  */
 export type ClientLogger = Omit<Logger, 'child'> & Partial<Pick<Logger, 'child'>>;
 
@@ -96,8 +100,8 @@ export type ClientOptions = TrustOptions & {
   /** The name and version of the product, for the servers' logs. Default: `@lic/client`. */
   readonly agent?: string;
   /**
-   * The key of a booking that {@link BookingClient.book} has made. Checkouts take their seats from that booking if it
-   * has them. Default: the environment variable `LIC_BOOKING`. Pass `false` to use no booking.
+   * The key of a booking that a scheduler's `book` has made. Checkouts take their seats from that booking if it has
+   * them. Default: the environment variable `LIC_BOOKING`. Pass `false` to use no booking.
    */
   readonly booking?: string | false;
   /**

@@ -1,9 +1,10 @@
 import type { OpenLicense, OpenLicenseOptions } from './open-license.ts';
 
 /**
- * Opens a license without servers, such as a trial or a single seat. Use it in a browser or with a custom store;
- * otherwise prefer `createClient` of `lic/node`, which finds such licenses by itself. An expired license opens, and
- * denies checkouts.
+ * Opens a license without servers, such as a trial or a single seat.
+ *
+ * Use it in a browser or with a custom store; otherwise prefer `createClient` of `lic/node`, which finds such licenses
+ * by itself. An expired license opens, and denies checkouts.
  *
  * @throws An error with one of these codes:
  * - `LICENSE_INVALID`, `LICENSE_SIGNATURE`: the text is not a license, was changed, or is another vendor's.

@@ -65,12 +65,12 @@ function without(seats: readonly SeatsTaken[], taken: readonly SeatsTaken[]): re
 /** The release date with which seats granted earlier are taken again. Every maintenance period covers it. */
 const releasedAt = '1970-01-01';
 
-/** A store keeps this many silent holders, since those of other containers may never be seen to end. */
+/** The most silent holders that a store keeps. The exit of a holder in another container can't be detected. */
 export const silentHoldersMax = 64;
 
 type Holders = Readonly<Record<string, Holder>>;
 
-/** The hold of the default lease, which the clients of other languages have, ms. */
+/** The hold for clients in other languages, which always have the default lease, ms. */
 const holdMs = 73_000;
 
 /** Caps each `seenMs` at `markMs`. A later time comes from a clock jump that has since been undone. */

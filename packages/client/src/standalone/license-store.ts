@@ -19,15 +19,16 @@ export interface Machine {
 }
 
 /**
- * The storage for the first use, the latest time and the seats of licenses without servers. Use `fileLicenseStore` of
- * `lic/node`, or write your own with `load` and `save`. A store that processes or browser tabs share also needs
- * `update`.
+ * The storage for the first use, the latest time and the seats of licenses without servers.
+ *
+ * Use `fileLicenseStore` of `lic/node`, or write your own with `load` and `save`. A store that processes or browser
+ * tabs share also needs `update`.
  */
 export interface LicenseStore extends Pick<BorrowStore, 'load' | 'save'> {
   /**
    * Replaces the text durably by the result of `change`, with no change by another process in between. It may call
-   * `change` again after a conflict. A store that processes share needs it. If `change` rejects, the text stays. `signal`
-   * ends the wait for other writers.
+   * `change` again after a conflict. A store that processes share needs it. If `change` rejects, the text stays.
+   * `signal` ends the wait for other writers.
    */
   update?(change: (text: string | undefined) => Promise<string>, signal?: AbortSignal): Promise<void>;
   /** Replaces the text synchronously, for a thread that exits while it has seats. */
@@ -50,7 +51,7 @@ export interface StoredSession {
   readonly isHolder?: boolean;
 }
 
-/** The record of a license that only JavaScript can write. Clients before 0.4.0 drop further fields. */
+/** The part of a license's records that only JavaScript clients write. Clients before 0.4.0 drop unknown fields. */
 export interface LedgerRecord {
   readonly firstUseMs: number;
   /** The latest time that was observed. */

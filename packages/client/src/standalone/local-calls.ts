@@ -9,7 +9,9 @@ import type { LocalGrants, Outcome } from './local-grants.ts';
 import { waitForSeat } from './wait-for-seat.ts';
 
 /**
- * The calls that a client and a license without servers have in common. A product that takes this type works with both.
+ * The calls that a client and a license without servers have in common.
+ *
+ * A product that takes this type works with both.
  */
 export type Seats = Pick<
   Client,

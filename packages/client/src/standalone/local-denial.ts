@@ -4,7 +4,7 @@ import type { Machine } from './license-store.ts';
 import { isTrial } from './local-time.ts';
 import { shownHostId } from './shown-host-id.ts';
 
-/** These replace the ledger's explanations that speak of queues, administrators or servers. */
+/** Replacements for the ledger's explanations that speak of queues, administrators or servers. */
 const explanations: Partial<Record<DenialCode, string>> = {
   NO_SEATS: 'End another use of it on this machine, or ask the vendor for more seats.',
   NOT_NAMED: 'The feature is licensed for named users, and this user has no seat. Ask the vendor for more seats.',

@@ -43,7 +43,7 @@ export class LocalGrants {
   readonly #options: LocalGrantsOptions;
   readonly #held = new Set<LocalGrant>();
   readonly #disposals = { isOverdue: false };
-  /** Aborted when closing has waited long enough. */
+  /** The controller that aborts pending writes when `close` times out. */
   readonly #abandoned = new AbortController();
   /** License time of the last saved transaction. */
   #renewedMs = -Infinity;

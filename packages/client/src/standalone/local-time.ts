@@ -116,7 +116,10 @@ function endOf(signed: License, { firstUseMs }: TimeRecord): { endMs: number; ha
   };
 }
 
-/** Forgets an end that was seen if the clock is back before it, unless the clock is also behind the last use. */
+/**
+ * Advances the time record. A recorded expiry is forgotten if the clock is now before it, unless the clock is also
+ * behind the last use.
+ */
 function nextRecord(signed: License, last: TimeRecord & { readonly usedMs: number }, wallMs: number): TimeRecord {
   const { markMs, floorMs, usedMs, endedMs = markMs } = last;
   const { endMs } = endOf(signed, last);
@@ -139,8 +142,9 @@ function followClock(signed: License, last: TimeRecord, wallMs: number): TimeRec
 }
 
 /**
- * A jump back moves the first use, so that the trial keeps the days that have passed. But a clock that returns close to
- * where it was before its last jump shows that this jump was a wrong reading, which must cost no days.
+ * Applies a clock jump to a trial's record. A jump back moves the first use, so that the trial keeps the days that have
+ * passed. But a clock that returns close to where it was before its last jump shows that this jump was a wrong reading,
+ * which must cost no days.
  */
 function trialAfterJump(last: TimeRecord, stepMs: number): TimeRecord {
   const { firstUseMs, jumpMs = 0 } = last;

@@ -61,9 +61,10 @@ const optionNames = namesOf<OpenLicenseOptions>({
 });
 
 /**
- * An opened license without servers: the result of `openLicense`. It returns the same grants and denials as a client,
- * but its grants don't keep the process alive. A checkout with `wait` retries twice a second, and waiting checkouts are
- * served in no particular order.
+ * An opened license without servers: the result of `openLicense`.
+ *
+ * It returns the same grants and denials as a client, but its grants don't keep the process alive. A checkout with
+ * `wait` retries twice a second, and waiting checkouts are served in no particular order.
  *
  * Checkouts and checkins write the store, and so does a held grant at least every quarter of its lease. If writes fail,
  * held grants continue, and paid seats are counted within the process.

@@ -5,7 +5,7 @@ import { formatStore, type LicenseStore, parseStore, type StoredLicense, updateL
 
 /** The stores that a license may use. */
 export interface StorePlaces {
-  /** Clients with the same scope share their records in memory. */
+  /** The key under which clients share their records in memory. */
   readonly scope: object;
   /** The stores in the order of preference. */
   list(): Promise<readonly LicenseStore[]>;
@@ -61,8 +61,8 @@ export class StoreChain {
   }
 
   /**
-   * Changes the records. `change` may run several times. Rejects with its errors, and with a store's error if the change
-   * needs a store.
+   * Changes the records. `change` may run several times. Rejects with its errors, and with a store's error if the
+   * change needs a store.
    */
   async update<Result extends Change>(
     change: (stored: StoredLicense) => Promise<Result>,

@@ -32,7 +32,7 @@ const settings = { leaseMs: leaseMsDefault, drift: 0.2, marginMs: 1_000, allowSh
 /** The ledger version of new stores. It is not the newest, because an older product may share the store. */
 const ledgerVersion = 7;
 
-/** What a client wants from a transaction. */
+/** The input of a transaction: the client's held seats and its request. */
 export interface Work {
   /** The seats that the product holds. The client's other seats in the store are checked in. */
   readonly held?: readonly HeldSeat[];

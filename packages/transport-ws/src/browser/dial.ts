@@ -40,7 +40,7 @@ export function dialWebSocket({ address, limits, context, signal }: DialWebSocke
   });
 }
 
-/** Browsers hide the reason, so that pages can't explore the network. */
+/** The message for a failed dial. Browsers hide the reason, so that pages can't explore the network. */
 const unseen =
   'the browser does not say why. Either nobody listens there, or for wss: the certificate is not trusted, or the page is not ' +
   "allowed to connect there (its Content-Security-Policy, the user's permission for local networks); the browser's console knows";

@@ -1,8 +1,10 @@
 import type { SocketLimits } from '@lic/sockets';
 
 /**
- * Options of `ws` and `wss` in a browser. The limits of listening and silence have no effect: pages accept no
- * connections, and browsers answer pings but send none.
+ * Options of `ws` and `wss` in a browser.
+ *
+ * The limits of listening and silence have no effect: pages accept no connections, and browsers answer pings but send
+ * none.
  */
 export interface WsOptions extends Partial<SocketLimits> {
   /** Node's TLS options. They are refused in a browser, which checks certificates itself. */

@@ -22,7 +22,7 @@ export interface WebSocketConnectionOptions {
 /** Interval of checks whether the send buffer is drained, since there is no event for it. Milliseconds. */
 const bufferPollMs = 20;
 
-/** Frames over one of the browser's WebSockets. */
+/** A connection that carries frames over one of the browser's WebSockets. */
 export class WebSocketConnection implements Connection {
   readonly remote: RemoteEnd;
   readonly #socket: WebSocket;
@@ -30,10 +30,10 @@ export class WebSocketConnection implements Connection {
   readonly #limits: SocketLimits;
   readonly #closeEvent = new CloseEvent();
   #receiver: ((frame: Frame) => void) | undefined;
-  /** A page can't apply backpressure, so frames wait here for a receiver. */
+  /** The frames that wait for a receiver, since a page can't apply backpressure. */
   #unread: Frame[] = [];
   #unreadBytes = 0;
-  /** The other side's end, which is reported after earlier frames. */
+  /** The reason why the other side has closed. It is reported after the frames that are still unread. */
   #end: CloseReason | undefined;
   /** Whether frames may be sent and are delivered. */
   #isOpen = true;

@@ -5,7 +5,9 @@ import type { WsOptions } from './options.ts';
 
 /**
  * Creates the transport over the browser's WebSockets, for `ws://host:port` and `wss://host:port`; an IPv6 host is
- * written in brackets. Throws `OPTION_INVALID` if options contradict each other, or need Node.
+ * written in brackets.
+ *
+ * Throws `OPTION_INVALID` if options contradict each other, or need Node.
  *
  * Over `ws://` anybody on the way can read and change the messages, and a relay without a key can grant seats. Prefer
  * {@link wss}.
@@ -15,8 +17,9 @@ export function ws(options: WsOptions = {}): TransportFactory {
 }
 
 /**
- * Creates the transport over the browser's WebSockets, for `wss://host:port` only. Other addresses are refused with
- * `ADDRESS_INVALID`.
+ * Creates the transport over the browser's WebSockets, for `wss://host:port` only.
+ *
+ * Other addresses are refused with `ADDRESS_INVALID`.
  *
  * It protects the page from others on the network. It enforces nothing for a vendor: a page sees no certificate, so it
  * can't detect a relay that the browser's user has chosen to trust.

@@ -45,7 +45,7 @@ export class RequestBody {
     });
   }
 
-  /** The answer is sent. The rest of the body is skipped, so that the connection can carry the next request. */
+  /** Skips the rest of the body after the answer is sent, so that the connection can carry the next request. */
   answered(): void {
     this.#isAnswered = true;
     if (this.#reader === undefined) this.#isSkipped = true;

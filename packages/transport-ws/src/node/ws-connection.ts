@@ -38,7 +38,7 @@ const headerBytesMax = 14;
 const abnormalCode = 1006;
 const asText = { binary: false };
 
-/** Frames over one WebSocket. */
+/** A connection that carries frames over one WebSocket. */
 export class WsConnection implements Connection, Watched, UnfinishedFrame {
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
@@ -93,8 +93,8 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   }
 
   /**
-   * A pong as the first frame says that this side aborts with a reset. Clients before 0.2.0 abort with a FIN. It leaves
-   * in one write with the first message.
+   * Sends a pong as the first frame, which says that this side aborts with a reset. Clients before 0.2.0 abort with a
+   * FIN. The pong leaves in one write with the first message.
    */
   #announceResets(): void {
     this.#beginBatch();

@@ -10,7 +10,9 @@ const protocol: LazySocketProtocol = {
 
 /**
  * Creates the WebSocket transport for `ws://host:port` and, with TLS, `wss://host:port`; an IPv6 host is written in
- * brackets. Throws `OPTION_INVALID` if options contradict each other.
+ * brackets.
+ *
+ * Throws `OPTION_INVALID` if options contradict each other.
  *
  * Products should use {@link wss}. With this transport, a user who can set a `ws://` address can run a relay that needs
  * no key: it forwards the welcome of a real server that listens without TLS, and grants seats itself.
@@ -20,8 +22,10 @@ export function ws(options: SocketOptions = {}): TransportFactory {
 }
 
 /**
- * Creates the WebSocket transport for TLS only (`wss://host:port`). Other addresses are refused with `ADDRESS_INVALID`,
- * and redirects are not followed. Throws `OPTION_INVALID` if options contradict each other.
+ * Creates the WebSocket transport for TLS only (`wss://host:port`).
+ *
+ * Other addresses are refused with `ADDRESS_INVALID`, and redirects are not followed. Throws `OPTION_INVALID` if
+ * options contradict each other.
  */
 export function wss(options: SocketOptions = {}): TransportFactory {
   return socketTransport({ ...protocol, name: 'wss', isTlsOnly: true }, options);

@@ -1,6 +1,6 @@
 import type { Entropy } from '../entropy.ts';
 
-/** Each further refusal doubles the pause, up to this many times. */
+/** How often the backoff may double. Each consecutive refusal doubles it once. */
 const doublingsMax = 3;
 
 /**

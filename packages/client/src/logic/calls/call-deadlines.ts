@@ -65,7 +65,7 @@ export class CallDeadlines {
     checkins.expire(nowMs, waitMs, noLeader);
   }
 
-  /** After a failed dial: ends the checkouts with `failFast` for which every address has been tried. */
+  /** Handles a failed dial: it ends the checkouts with `failFast` for which every address has been tried. */
   dialFailed(session: Session): void {
     const { links, checkouts } = this.#parts;
     checkouts.failFast(links.unreachableSinceMs, session, () => noServerFailure(links));

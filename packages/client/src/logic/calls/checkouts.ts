@@ -229,7 +229,7 @@ export class Checkouts {
     return abandonedId(checkout);
   }
 
-  /** After a resume: checkouts whose queue entry is gone are queued again, for the rest of their wait. */
+  /** Queues checkouts again, for the rest of their wait, if a resume shows that their queue entries are gone. */
   requeueMissing(existing: ReadonlySet<number>, session: Session, nowMs: number): void {
     for (const [seq, checkout] of [...this.#queued.entries()]) {
       if (existing.has(seq)) continue;

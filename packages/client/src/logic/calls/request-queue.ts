@@ -200,7 +200,7 @@ export class RequestQueue {
     return this.#unanswered.find(({ isOut }) => !isOut)?.notBeforeMs ?? Infinity;
   }
 
-  /** The lowest unanswered number, or the next one. */
+  /** The lowest sequence number that is unanswered, or the next unused one if all are answered. */
   #awaited(): number {
     return this.#unanswered[0]?.seq ?? this.#nextSeq;
   }

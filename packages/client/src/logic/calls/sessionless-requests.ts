@@ -4,7 +4,7 @@ import type { CallId, LinkId, SessionlessRequest } from '../inputs.ts';
 import type { Emit, Failure } from '../outputs.ts';
 import type { ServerLink, ServerLinks } from '../servers/server-links.ts';
 
-/** After this time without an answer a request goes to another server, ms. Administrative requests are sent once. */
+/** How long a request waits for an answer before it goes to another server, ms. Admin requests are sent once. */
 const askElsewhereMs = 1_000;
 /** The pause after every server has failed to answer, ms. */
 const askAgainMs = 250;
@@ -114,7 +114,9 @@ export class SessionlessRequests {
     return true;
   }
 
-  /** A connection has ended. Administrative requests on it may have been carried out; the others go elsewhere. */
+  /**
+   * Handles the end of a connection. Administrative requests on it may have been carried out; the others go elsewhere.
+   */
   linkDown(link: LinkId): void {
     for (const pending of [...this.#pending]) {
       if (pending.link !== link) continue;

@@ -157,8 +157,8 @@ export class Holdings {
   }
 
   /**
-   * A quorum has answered a request sent at `sentMs`: all leases count from then, and are longer by the extension.
-   * Answers to requests from before a clock skew extend nothing.
+   * Renews the leases when a quorum has answered a request sent at `sentMs`. All leases count from then, and are longer
+   * by the extension. Answers to requests from before a clock skew extend nothing.
    */
   confirm(sentMs: number, clocks: Clocks, extensionMs = 0): void {
     if (this.#skewedSinceMs !== null && sentMs < this.#skewedSinceMs) return;

@@ -21,7 +21,7 @@ export interface Endpoint {
   readonly address: string;
   /** Whether the product gave the address. Otherwise it was learned from a server. */
   readonly isConfigured: boolean;
-  /** The identity key of its server, from the last welcome or from another server. */
+  /** The identity key of the server at this address, from the last welcome or from another server. */
   key: string | null;
   /** The address's connection or pending dial. */
   link: LinkId | null;

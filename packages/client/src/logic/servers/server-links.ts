@@ -45,7 +45,7 @@ export interface ServerLink {
   licenses: KnownLicenses;
   /** When the server's license was last fetched, by the wall clock, ms. */
   fetchedWallMs: number;
-  /** While its license is fetched: the message that needs it, and the messages that arrived later. */
+  /** The pending license fetch, with the message that needs the license and the messages that arrived after it. */
   fetch: { readonly cause: ServerMessage | undefined; readonly later: ServerMessage[] } | null;
 }
 
@@ -180,7 +180,7 @@ export class ServerLinks {
     if (kept !== undefined) kept.failures = 0;
   }
 
-  /** During a search: dials the addresses that are due. */
+  /** Dials the addresses that are due in the running search. */
   dialDue(nowMs: number, timing: SearchTiming): void {
     for (;;) {
       const endpoint = this.#addresses.due(nowMs, this.#dialSchedule(timing));
@@ -236,7 +236,7 @@ export class ServerLinks {
     this.#dialling.set(id, endpoint);
   }
 
-  /** During a search: when the next address is due, monotonic ms. */
+  /** When the running search dials its next address, monotonic ms. */
   nextDialMs(timing: SearchTiming): number {
     const secondMs = this.#second.dueMs(this.#silent(), timing.handshakeWaitMs);
     return Math.min(this.#addresses.nextDialMs(this.#dialSchedule(timing)), secondMs);

@@ -99,7 +99,7 @@ export function nextSteerMs(view: SteeringView, nowMs: number): number {
 }
 
 /**
- * After this time without an answer other servers are asked for the leader, ms. A slow server gets twice its last
+ * How long an answer may take before other servers are asked for the leader, ms. A slow server gets twice its last
  * response time.
  */
 function slowAfterMs(view: SteeringView): number {
@@ -107,7 +107,7 @@ function slowAfterMs(view: SteeringView): number {
 }
 
 /**
- * After this time without an answer the server is dialled again, ms. A server that was slow before gets more time:
+ * How long an answer may take before the server is dialled again, ms. A server that was slow before gets more time:
  * otherwise each repeated resume would overtake the last, and none would succeed.
  */
 function staleAfterMs(view: SteeringView): number {

@@ -34,8 +34,9 @@ const names = namesOf<ActivateLicenseOptions>({
 });
 
 /**
- * Activates a license key on this machine without a client, as an installer needs to. It works and fails like
- * {@link ActivationCalls.activate}. The command `lic activate` does the same.
+ * Activates a license key on this machine without a client, as an installer needs to.
+ *
+ * It works and fails like {@link ActivationCalls.activate}. The command `lic activate` does the same.
  *
  * @example
  * ```js

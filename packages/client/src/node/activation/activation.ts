@@ -21,8 +21,10 @@ export interface Activation {
 }
 
 /**
- * A client's calls for license keys (docs/reference/activation.md). They need the option `activation`. Those that
- * contact the vendor reject with its refusal, such as `NO_PLACES`, or with `ACTIVATION_UNAVAILABLE`.
+ * A client's calls for license keys (docs/reference/activation.md).
+ *
+ * They need the option `activation`. Those that contact the vendor reject with its refusal, such as `NO_PLACES`, or
+ * with `ACTIVATION_UNAVAILABLE`.
  */
 export interface ActivationCalls {
   /**

@@ -23,7 +23,7 @@ interface ActivationsParts extends RecordStoreParts {
   readonly logger: Logger;
   /** The only directory that `activate` tries. */
   readonly scope?: 'user' | 'machine' | undefined;
-  /** Lets the seats that are held continue under the newest files. */
+  /** Reads the license files again, so that held seats continue under the newest ones. */
   readonly rescan?: () => Promise<unknown>;
 }
 

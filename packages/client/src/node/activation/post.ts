@@ -106,7 +106,7 @@ function trustStore(): Promise<tls.SecureContext> {
   return context;
 }
 
-/** Lists Node's authorities and the system's, where a company installs that of its inspecting proxy. */
+/** Lists the CA certificates of Node and of the system. A company installs its TLS proxy's CA in the latter. */
 async function authorities(): Promise<readonly string[]> {
   const { getCACertificates } = tls as { getCACertificates?: (kind: 'default' | 'system') => string[] };
   if (getCACertificates) return [...getCACertificates('default'), ...getCACertificates('system')];

@@ -61,7 +61,7 @@ export class RecordStore {
     return fits ? { ...record, text, isHere, error: undefined } : undefined;
   }
 
-  /** Returns the record that counts for each activation of this machine, by license id. */
+  /** Returns this machine's newest record of each activation, preferring usable ones, sorted by license id. */
   async read(): Promise<readonly StoredRecord[]> {
     const best = new Map(this.#memory);
     const checked = new Map<string, CheckedRecord | undefined>();

@@ -3,7 +3,7 @@ import { DenialError, isDenialError } from '../../errors.ts';
 import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts';
 import { unavailable } from './vendor-request.ts';
 
-/** The times of docs/reference/activation.md, Refreshing. */
+/** The intervals and timeouts of docs/reference/activation.md, Refreshing. */
 const refreshTiming = { checkMs: 600_000, waitMs: 5000, retryMs: 10_000, pauseMs: 3_600_000 } as const;
 
 /** Whether an activation's license file is unusable or has expired. */
@@ -66,7 +66,7 @@ export class RefreshSchedule {
     if (spent.length > 0) await this.revive(spent);
   }
 
-  /** Refreshes spent activations despite their pause. Returns whether one of them is no longer spent. */
+  /** Refreshes expired or unusable activations even if retries are paused. Returns whether one is usable again. */
   async revive(spent: readonly string[], signal?: AbortSignal): Promise<boolean> {
     const { store, runtime } = this.#parts;
     const due = await this.#due(await store.read(), spent);
@@ -76,7 +76,7 @@ export class RefreshSchedule {
     return spent.some((id) => !still.includes(id));
   }
 
-  /** Adds to an error `EXPIRED` why a spent activation was not refreshed. */
+  /** Extends an `EXPIRED` denial with the reason why an expired activation could not be refreshed. */
   explained(error: LicError, spent: readonly string[]): LicError {
     const problem = spent.map((id) => this.#parts.problems.get(id)).find(Boolean);
     if (!problem || !isDenialError(error) || error.code !== 'EXPIRED') return error;

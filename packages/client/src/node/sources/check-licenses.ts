@@ -35,7 +35,7 @@ export interface CheckedLicense {
   readonly license: License | LicError;
   /** The addresses of its servers that the product can reach, by rank. */
   readonly addresses: readonly string[];
-  /** Whether it was refused as another vendor's. */
+  /** Whether the license was refused as another vendor's. */
   readonly isForeign?: boolean;
 }
 

@@ -10,7 +10,7 @@ const writeMsMax = 1000;
 
 type Append = (line: string) => void;
 
-/** Logs other than regular files stay open, because the reader of a pipe would take a close for its end. */
+/** The open logs that are not regular files. They stay open, since a pipe's reader would take a close for the end. */
 const streams = new Map<string, Append>();
 
 /** Adds the log that `LIC_LOG` names to the product's logger. Lines that can't be written at once are dropped. */
@@ -42,7 +42,10 @@ function open(target: string, runtime: Runtime): Append {
 const openWithoutBlocking = (path: string): number =>
   openSync(path, constants.O_WRONLY | constants.O_APPEND | constants.O_CREAT | constants.O_NONBLOCK, 0o600);
 
-/** Linux can open a pipe or terminal a second time, with flags that the product and its children don't share. */
+/**
+ * Returns a descriptor for standard error. On Linux it opens a pipe or terminal again, to get flags that the product
+ * and its children don't share.
+ */
 function reopenStandardError(): number {
   try {
     if (process.platform === 'linux' && !fstatSync(2).isFile()) return openWithoutBlocking('/proc/self/fd/2');

@@ -15,9 +15,10 @@ export interface InstallLicenseOptions {
 }
 
 /**
- * Verifies and saves a license without a client, as an installer needs to, and resolves to the file's path. It works
- * and fails like {@link NodeClient.install}, but takes the vendor's name from the license. The command `lic install`
- * does the same.
+ * Verifies and saves a license without a client, as an installer needs to, and resolves to the file's path.
+ *
+ * It works and fails like {@link NodeClient.install}, but takes the vendor's name from the license. The command
+ * `lic install` does the same.
  */
 export async function installLicense(options: InstallLicenseOptions): Promise<string> {
   checkOptions(options, 'installLicense', namesOf<InstallLicenseOptions>({ text: true, vendorKey: true, scope: true }));

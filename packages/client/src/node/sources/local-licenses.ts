@@ -32,7 +32,7 @@ export class LocalLicenses {
     this.#parts = parts;
   }
 
-  /** Takes the present files of all settings, in order, and checks those that have changed. The keys are their paths. */
+  /** Checks those of the settings' files that have changed, and returns each file's sources by its path. */
   async update(files: readonly LicenseFile[]): Promise<ReadonlyMap<string, OpenedFile>> {
     const distinct = new Map(files.map((file) => [file.path, file]));
     this.#files = await Promise.all([...distinct.values()].map((file) => this.#check(file)));

@@ -63,7 +63,7 @@ const ownNames = namesOf<SourceOptions>({
   proxy: true,
 });
 
-/** Validates the options, and returns those that the clients of all settings' servers share. */
+/** Validates the options, and returns the part that is passed to the client of each set of servers. */
 export function commonOptions(options: NodeClientOptions): ClientOptions {
   checkOptions(options, 'createClient', new Set([...optionNames.createClient, ...ownNames]));
   const { vendor, activation, proxy, localLicenses, trial, licenseStore, ...rest } = options;

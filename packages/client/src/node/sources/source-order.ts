@@ -13,7 +13,7 @@ import type { AllSources, Source, SourceCalls } from './source.ts';
 import { combinedError, type Failures, isOutage, isUndecided, trialUse } from './source-failures.ts';
 import { SourceList, type SourceListParts } from './source-list.ts';
 
-/** For this long, servers that could not be used don't delay the sources after them again, ms. */
+/** How long servers that have failed are tried last, so that they don't delay the other sources again, ms. */
 const outageMs = 60_000;
 
 /** One call on its way through the sources. */

@@ -19,7 +19,7 @@ export interface Source {
   readonly name: SeatSource;
   readonly calls: SourceCalls | LicError;
   readonly servers?: Servers;
-  /** Whether it is a file with another vendor's license. */
+  /** Whether the source is a file with another vendor's license. */
   readonly isForeign?: boolean | undefined;
 }
 
