@@ -66,7 +66,9 @@ export class Inbox implements MessageSource {
   /** The rate limit of the messages that change no seat. */
   #bucket: TokenBucket | undefined;
   #delay: { cancel(): void } | undefined;
-  /** `ending`: the connection has ended, and its waiting messages are still being handled. */
+  /**
+   * The state of the inbox. While it is `ending`, the connection has ended but its waiting messages are still handled.
+   */
   #state: 'open' | 'ending' | 'ended' = 'open';
 
   constructor(owner: InboxOwner, group: InboxGroup) {

@@ -118,8 +118,8 @@ export const consumeSchema = z.strictObject({
 
 /**
  * Returns borrowed seats before the borrow expires, without a session. Answered `returned`, also if the id is unknown.
- * From protocol version 2 on. From version 3 on it also gives back units that were used under an id whose answer the
- * client did not wait for.
+ * From protocol version 2 on. From version 3 on it also gives back the units of a consumption whose client stopped
+ * waiting for the answer.
  */
 export const returnSchema = z.strictObject({ t: z.literal('return'), id, borrow: id128Schema });
 

@@ -23,7 +23,7 @@ export interface ForeseenSeats {
   readonly feature: string;
   readonly version: string;
   readonly count: number;
-  /** The suite seats or tokens that they would take. An already shared seat is not counted again. */
+  /** The suite seats or tokens that the checkout would take. An already shared seat is not counted again. */
   readonly takes?: SeatsTaken;
 }
 

@@ -206,7 +206,7 @@ export interface KnownEnd {
 export interface Linger extends RecordBase {
   readonly kind: typeof kinds.linger;
   pool: Pool;
-  /** The serial of the grant that held them. */
+  /** The serial of the grant that held the seats. */
   readonly grant: number;
   readonly key: string;
   readonly user: string;

@@ -52,6 +52,6 @@ export interface EndedSession extends RecordBase {
   readonly kind: typeof kinds.endedSession;
   readonly id: string;
   readonly reason: SessionEnd;
-  /** License time until which it is remembered. */
+  /** License time until which the id is remembered. */
   readonly untilMs: number;
 }
