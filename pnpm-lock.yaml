@@ -804,6 +804,9 @@ importers:
         specifier: workspace:*
         version: link:../interfaces
     devDependencies:
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9

@@ -1,4 +1,5 @@
-import type { LogEntry, Runtime, StateMachine } from '@lic/interfaces';
+import type { LogEntry, Runtime } from '@lic/interfaces';
+import { ListMachine } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { Applier } from './applier.ts';
 
@@ -21,28 +22,10 @@ function slowRuntime(): Runtime & { readonly timers: (() => void)[] } {
   };
 }
 
-/** Its state is the list of commands. `slow:…` is prepared asynchronously; `refuses` can't be. */
-class ListMachine {
-  readonly list: string[] = [];
-  refuses: string | undefined;
-
-  prepare(data: Uint8Array): Promise<void> | undefined {
-    const text = Buffer.from(data).toString();
-    if (text === this.refuses) return Promise.reject(new Error('the signature is wrong'));
-    return text.startsWith('slow:') ? Promise.resolve() : undefined;
-  }
-
-  apply(_: number, data: Uint8Array): string {
-    this.list.push(Buffer.from(data).toString());
-    return `${this.list.length}`;
-  }
-}
-
 function setUp(machine = new ListMachine()) {
   const runtime = slowRuntime();
   const told: string[] = [];
-  // Snapshots are the engines' part.
-  const applier = new Applier(machine as unknown as StateMachine<string>, runtime, {
+  const applier = new Applier(machine, runtime, {
     onResult: (entry, result) => told.push(`${entry.index}=${result}`),
     onOwnEntry: (entry) => told.push(`own ${entry.index}`),
     onApplied: (index) => told.push(`at ${index}`),

@@ -14,6 +14,7 @@ export type {
   LogStoreSuiteOptions,
 } from './log-store-suite/log-store-subject.ts';
 export { testLogStore } from './log-store-suite/log-store-suite.ts';
+export { ListMachine } from './memory-consensus/list-machine.ts';
 export {
   createMemoryConsensusService,
   type MemoryConsensusService,

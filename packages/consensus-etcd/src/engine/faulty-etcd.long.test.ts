@@ -49,7 +49,7 @@ describeEtcd('an etcd that fails', () => {
     const results: string[] = [];
     for (const text of numbers(20)) results.push((await leader.consensus.propose(Buffer.from(text))).result);
     expect(results).toEqual(numbers(20));
-    expect(leader.machine.texts).toEqual(numbers(20));
+    expect(leader.machine.list).toEqual(numbers(20));
     expect(leader.events).toHaveLength(1);
     expect(appends).toBeGreaterThan(20);
   });
@@ -90,7 +90,7 @@ describeEtcd('an etcd that fails', () => {
     await triad.propose('last');
     await triad.agreeOn('last');
     expect(triad.all.map(({ machine }) => machine.restores)).toEqual([0, 0, 1]);
-    expect(triad.all[2]!.machine.texts).toEqual([...texts, 'last']);
+    expect(triad.all[2]!.machine.list).toEqual([...texts, 'last']);
   });
 
   it('between the snapshot and the log after it: a starting server says that it lacks entries', async () => {
@@ -112,7 +112,7 @@ describeEtcd('an etcd that fails', () => {
     proxy.decide = () => 'pass';
     proxy.cut();
     await until('the log is read', () => consensus.unappliedCommands?.()?.length === 0);
-    expect(machine.texts).toEqual(numbers(12));
+    expect(machine.list).toEqual(numbers(12));
     consensus.suspend('for the test');
     await triad.propose('unapplied');
     await until('it has the command', () => consensus.unappliedCommands?.()?.length === 1);
@@ -135,9 +135,9 @@ describeEtcd('an etcd that fails', () => {
       return 'pass';
     };
     await using late = await new TestServers({ endpoints: [proxy.endpoint], namespace }).start('b');
-    await until('it has all', () => late.all[0]!.machine.texts.length === 6);
+    await until('it has all', () => late.all[0]!.machine.list.length === 6);
     await triad.propose('after');
-    await until('it follows', () => late.all[0]!.machine.texts.at(-1) === 'after');
+    await until('it follows', () => late.all[0]!.machine.list.at(-1) === 'after');
     expect(watches).toBeGreaterThan(1);
   });
 
@@ -192,7 +192,7 @@ describeEtcd('an etcd that fails', () => {
     for (const member of [first!, second!]) member.start();
     await triad.propose('after');
     await triad.agreeOn('after');
-    expect(leader.machine.texts.filter((text) => text === 'doubtful').length).toBeLessThanOrEqual(1);
+    expect(leader.machine.list.filter((text) => text === 'doubtful').length).toBeLessThanOrEqual(1);
     expect(triad.all.every(({ consensus }) => consensus.status().trouble === null)).toBe(true);
     await Promise.all([first!, second!].map((member) => member.healthy(20_000)));
   });

@@ -43,7 +43,7 @@ describeEtcd('servers on one etcd cluster', () => {
     await using theirs = await servers('triads/ours-too').start('a', 'b');
     await Promise.all([ours.propose('ours'), theirs.propose('theirs')]);
     await Promise.all([ours.agreeOn('ours'), theirs.agreeOn('theirs')]);
-    expect(ours.all[1]!.machine.texts).toEqual(['ours']);
-    expect(theirs.all[1]!.machine.texts).toEqual(['theirs']);
+    expect(ours.all[1]!.machine.list).toEqual(['ours']);
+    expect(theirs.all[1]!.machine.list).toEqual(['theirs']);
   });
 });

@@ -71,7 +71,7 @@ describeEtcd('a writer whose term is over', () => {
     feed.stop();
     gateway.close();
     expect(isConfirmed).toBe(false);
-    expect(triad.all[0]!.machine.texts).toEqual(['one', 'two']);
+    expect(triad.all[0]!.machine.list).toEqual(['one', 'two']);
   });
 
   it('confirms no read barrier, although all its writes are in the log', async () => {

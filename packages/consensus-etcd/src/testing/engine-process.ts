@@ -7,9 +7,9 @@ import {
   sharedIncarnation,
 } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { ListMachine } from '@lic/testkit';
 import { etcd } from '../etcd.ts';
 import type { EtcdOptions } from '../options.ts';
-import { ListMachine } from './list-machine.ts';
 import { testLogger, testTiming } from './test-context.ts';
 
 /** The options of the process, as JSON in its first argument. */
@@ -95,6 +95,6 @@ process.on('message', (message: ToEngine) => {
       consensus.readBarrier().then(() => machine.list.length),
       message.request,
     );
-  else void answer(Promise.resolve(machine.list), message.request);
+  else void answer(Promise.resolve(machine.list.map((text, at) => `${machine.indexes[at]} ${text}`)), message.request);
 });
 await consensus.start(machine);

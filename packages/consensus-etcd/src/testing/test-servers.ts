@@ -2,9 +2,9 @@ import { type Consensus, type ConsensusContext, isLicError, sharedIncarnation } 
 import { MemoryPeerHub } from '@lic/replication';
 import { runtime } from '@lic/runtime';
 import { sleep, until } from '@lic/support/waiting';
+import { ListMachine } from '@lic/testkit';
 import { etcd } from '../etcd.ts';
 import type { EtcdOptions } from '../options.ts';
-import { ListMachine } from './list-machine.ts';
 import { testLogger, testTiming } from './test-context.ts';
 
 /** One engine with its state machine and its recorded events. */
@@ -78,7 +78,7 @@ export class TestServers implements AsyncDisposable {
       `all have ${text}`,
       () => {
         const hashes = new Set(this.#servers.map(({ machine }) => machine.hash()));
-        return hashes.size === 1 && this.#servers[0]!.machine.texts.includes(text);
+        return hashes.size === 1 && this.#servers[0]!.machine.list.includes(text);
       },
       { seen: () => this.#servers.map(({ id, consensus }) => ({ id, ...consensus.status() })) },
     );

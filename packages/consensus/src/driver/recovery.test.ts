@@ -1,5 +1,5 @@
+import { ListMachine } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import { ListMachine } from '../testing/list-machine.ts';
 import { type TestServer, TestTriad, type TestTriadOptions } from '../testing/test-triad.ts';
 
 /** A triad of which only `b` is left, with what it had on disk. */

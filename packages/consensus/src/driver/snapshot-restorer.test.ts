@@ -1,7 +1,6 @@
 import { LicError, type Runtime } from '@lic/interfaces';
-import { createMemoryLogStore, MemoryDisk } from '@lic/testkit';
+import { createMemoryLogStore, ListMachine, MemoryDisk } from '@lic/testkit';
 import { expect, it } from 'vitest';
-import { ListMachine } from '../testing/list-machine.ts';
 import { SnapshotRestorer } from './snapshot-restorer.ts';
 
 /** Its timers fire at once. */

@@ -1,5 +1,5 @@
+import { ListMachine } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
-import { ListMachine } from '../testing/list-machine.ts';
 import type { TestServer } from '../testing/test-triad.ts';
 import { TestTriad } from '../testing/test-triad.ts';
 

@@ -14,13 +14,13 @@ import { MemoryPeerHub } from '@lic/replication';
 import {
   createMemoryLogStore,
   createVirtualWorld,
+  ListMachine,
   MemoryDisk,
   type VirtualRuntime,
   type VirtualWorld,
 } from '@lic/testkit';
 import type { RaftOptions } from '../driver/options.ts';
 import { raft } from '../driver/raft.ts';
-import { ListMachine } from './list-machine.ts';
 
 /** Profile `lan`. */
 export const timing: ConsensusTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1000 };
