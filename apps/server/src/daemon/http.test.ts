@@ -1,44 +1,21 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { connectTo, createClient } from '@lic/client';
 import { type AdminRole, adminKeyOf } from '@lic/core';
-import { silentLogger } from '@lic/interfaces';
 import { adminRequestSchema, isPublicVerb, isSignInRequest, protocolLimits, roleFor } from '@lic/protocol';
 import { seatVerbs, verbResults } from '@lic/protocol/api';
-import { runtime } from '@lic/runtime';
-import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';
-import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { ws } from '@lic/transport-ws';
-import { directoryReader, withEstimates } from '@lic/usage/node';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
-import { readServerConfig } from '../config/server-config.ts';
-import { prepareTriadDirectory } from '../site/triad/triad-directory.ts';
-import { LiveSettings } from './live-settings.ts';
-import { composeServer } from './serve.ts';
+import { InProcessTriad } from '../testing/in-process-triad.ts';
 
 async function start(overrides: object = {}) {
-  const directory = await TemporaryDirectory.make();
-  const terms = directory.at('terms.json');
   const features = ['compare', 'merge'].map((name) => ({ name, version: '12.0', count: 1 }));
-  await writeFile(
-    terms,
-    JSON.stringify({ vendor: 'acme', licensee: 'Test', servers: [{ rank: 1, name: 'only' }], features }),
-  );
-  const basePort = await freeBasePort();
-  const { servers, vendorKey } = await prepareTriadDirectory({
-    directory: directory.at('triad'),
-    terms,
-    basePort,
-    overrides: { ...overrides },
-  });
-  const config = await readServerConfig(servers[0]?.configPath ?? '');
-  const live = await LiveSettings.read(config);
-  const usageReader = (folder: string) => withEstimates(directoryReader(folder), runtime);
-  const server = await composeServer(config, { isNew: true, logger: silentLogger, live, usageReader });
-  await server.start();
-  const url = `http://127.0.0.1:${basePort + 1}`;
+  const triad = await InProcessTriad.start(features, overrides, { isSingle: true });
+  const { vendorKey, folder: directory } = triad;
+  const live = triad.live(1);
+  const url = `http://127.0.0.1:${triad.port(1) + 1}`;
   await until('it is ready', async () => (await askHttp(`${url}/ready?control`)).body.ok || undefined);
   const [address, access] = [url.replace('http', 'ws'), { vendorKey, transports: [ws()] }];
   const clients: AsyncDisposable[] = [];
@@ -57,8 +34,7 @@ async function start(overrides: object = {}) {
     },
     async [Symbol.asyncDispose]() {
       for (const client of clients) await client[Symbol.asyncDispose]();
-      await server.stop({ handover: false });
-      await directory[Symbol.asyncDispose]();
+      await triad[Symbol.asyncDispose]();
     },
   };
 }
@@ -313,7 +289,7 @@ it('reads a chunked body within the limit of one with a length', async () => {
 });
 
 it('reads a reload that is longer than other bodies', async () => {
-  const license = await readFile(served.directory.at('triad/license.json'), 'utf8');
+  const license = await readFile(served.directory.at('license.json'), 'utf8');
   const body = JSON.stringify({ license, dryRun: true }).padEnd(protocolLimits.reloadBytesMax);
   expect(await ask('admin/reload', { token: served.token, body })).toMatchObject({ status: 200 });
 });

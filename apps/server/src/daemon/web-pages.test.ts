@@ -1,13 +1,7 @@
 import { once } from 'node:events';
-import { writeFile } from 'node:fs/promises';
-import { silentLogger } from '@lic/interfaces';
-import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { WebSocket } from 'ws';
-import { readServerConfig } from '../config/server-config.ts';
-import { prepareTriadDirectory } from '../site/triad/triad-directory.ts';
-import { LiveSettings } from './live-settings.ts';
-import { composeServer } from './serve.ts';
+import { InProcessTriad } from '../testing/in-process-triad.ts';
 
 const hello = { t: 'hello', protocol: { min: 1, max: 1 }, nonce: 'A'.repeat(43), agent: 'page' };
 const listed = 'https://compare.example.com';
@@ -40,26 +34,12 @@ const own = 'https://lic1.example.com:7412';
 
 /** One server that is known at the address of that origin. */
 async function serveOn(listen: string, plain: 'accept' | 'refuse') {
-  const directory = await TemporaryDirectory.make();
   const features = [{ name: 'compare', version: '12.0', count: 2 }];
-  const servers = [{ rank: 1, name: 'only' }];
-  await writeFile(directory.at('terms.json'), JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
-  const triad = await prepareTriadDirectory({
-    directory: directory.at('triad'),
-    terms: directory.at('terms.json'),
-    basePort: 7411,
-    overrides: { listen: [listen], plain, servers: [{ name: 'only', addresses: [own.replace('https', 'ws')] }] },
-  });
-  const config = await readServerConfig(triad.servers[0]?.configPath ?? '');
-  const live = await LiveSettings.read(config);
-  const server = await composeServer(config, { isNew: true, logger: silentLogger, live });
-  await server.start();
+  const servers = [{ name: 'lic1', addresses: [own.replace('https', 'ws')] }];
+  const triad = await InProcessTriad.start(features, { listen: [listen], plain, servers }, { isSingle: true });
+  const server = triad.server(1);
   const [address = ''] = server.addresses;
-  const end = async (): Promise<void> => {
-    await server.stop({ handover: false });
-    await directory[Symbol.asyncDispose]();
-  };
-  return { server, live, address, [Symbol.asyncDispose]: end };
+  return { server, live: triad.live(1), address, [Symbol.asyncDispose]: () => triad[Symbol.asyncDispose]() };
 }
 
 it('web pages connect and administer as configured, and programs are not treated as pages', {

@@ -2,12 +2,13 @@ import { writeFile } from 'node:fs/promises';
 import { type Client, createClient } from '@lic/client';
 import { type Logger, silentLogger } from '@lic/interfaces';
 import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import { runtime } from '@lic/runtime';
 import type { Server } from '@lic/server-app';
 import { freeBasePort } from '@lic/support/free-ports';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
-import { directoryReader } from '@lic/usage/node';
+import { directoryReader, withEstimates } from '@lic/usage/node';
 import { expect } from 'vitest';
 import { readServerConfig, type ServerConfig, type ServerConfigFile } from '../config/server-config.ts';
 import { LiveSettings } from '../daemon/live-settings.ts';
@@ -21,15 +22,18 @@ type ServerId = number | string;
 
 type SiteView = Parameters<typeof composeServer>[1]['site'];
 
-/** The addresses of a triad. Default: `tcp` and `ws` on 127.0.0.1. */
-interface AddressOptions {
-  /** `tls` and `wss` instead. */
+/** By default, a triad has three servers that listen with `tcp` and `ws` on 127.0.0.1. */
+interface TriadOptions {
+  /** Whether the license names only the server `lic1`. */
+  readonly isSingle?: boolean;
+  /** Whether the servers listen with `tls` and `wss`. */
   readonly tls?: boolean;
   /** The scheme and host of each server's only address, such as `ws://[::1]`. */
   readonly origin?: string;
 }
 
 const parties = { vendor: 'acme', licensee: 'Example GmbH' };
+const usageReader = (directory: string) => withEstimates(directoryReader(directory), runtime);
 const nameOf = (id: ServerId): string => (typeof id === 'number' ? `lic${id}` : id);
 
 /** The feature that {@link InProcessTriad.unconfigured} licenses. */
@@ -38,7 +42,7 @@ export const compare = { name: 'compare', version: '12.0', count: 5, borrow: { l
 /** The servers `lic1` to `lic3` as `lic serve` composes them, with real sockets and disks, in the test's process. */
 export class InProcessTriad implements AsyncDisposable {
   static readonly names = ['lic1', 'lic2', 'lic3'];
-  readonly ranks = [1, 2, 3] as const;
+  readonly ranks: readonly number[];
   readonly folder: TemporaryDirectory;
   readonly vendorKey: string;
   /** The warnings that the servers have logged, each after its server's name. */
@@ -48,7 +52,14 @@ export class InProcessTriad implements AsyncDisposable {
   readonly #running = new Map<string, { readonly server: Server; readonly live: LiveSettings }>();
   #prepared: TriadDirectory | undefined;
 
-  private constructor(folder: TemporaryDirectory, vendorKey: string, origin: string, basePort: number) {
+  private constructor(
+    folder: TemporaryDirectory,
+    vendorKey: string,
+    origin: string,
+    basePort: number,
+    isSingle: boolean,
+  ) {
+    this.ranks = isSingle ? [1] : [1, 2, 3];
     this.folder = folder;
     this.vendorKey = vendorKey;
     this.#origin = origin;
@@ -59,9 +70,23 @@ export class InProcessTriad implements AsyncDisposable {
   static async start(
     features: readonly object[],
     overrides: Partial<ServerConfigFile> = {},
-    { tls = false, origin }: AddressOptions = {},
+    options: TriadOptions = {},
   ): Promise<InProcessTriad> {
-    const triad = await InProcessTriad.#withVendorKey(origin ?? `${tls ? 'tls' : 'tcp'}://127.0.0.1`);
+    const triad = await InProcessTriad.configured(features, overrides, options);
+    await Promise.all(
+      triad.addresses.map((address, at) => triad.start(at + 1, options.origin ? { listen: [address] } : {})),
+    );
+    await triad.inSync();
+    return triad;
+  }
+
+  /** Configures the servers as `lic triad` does, but starts none. */
+  static async configured(
+    features: readonly object[],
+    overrides: Partial<ServerConfigFile> = {},
+    { tls = false, origin, isSingle }: TriadOptions = {},
+  ): Promise<InProcessTriad> {
+    const triad = await InProcessTriad.#withVendorKey(origin ?? `${tls ? 'tls' : 'tcp'}://127.0.0.1`, isSingle);
     const only = triad.addresses.map((address, index) => ({ name: nameOf(index + 1), addresses: [address] }));
     const servers = triad.ranks.map((rank) => ({ rank, name: nameOf(rank) }));
     triad.#prepared = await prepareTriadDirectory({
@@ -71,8 +96,6 @@ export class InProcessTriad implements AsyncDisposable {
       basePort: triad.#basePort,
       overrides: { failback: 'sticky', ...(origin && { servers: only }), ...overrides },
     });
-    await Promise.all(only.map(({ name, addresses }) => triad.start(name, origin ? { listen: addresses } : {})));
-    await triad.inSync();
     return triad;
   }
 
@@ -83,10 +106,10 @@ export class InProcessTriad implements AsyncDisposable {
     return triad;
   }
 
-  static async #withVendorKey(origin: string): Promise<InProcessTriad> {
+  static async #withVendorKey(origin: string, isSingle = false): Promise<InProcessTriad> {
     const folder = await TemporaryDirectory.make();
     const { publicKey } = await makeVendorKey(folder.at('vendor'), 'Ed25519');
-    return new InProcessTriad(folder, publicKey, origin, await freeBasePort());
+    return new InProcessTriad(folder, publicKey, origin, await freeBasePort(), isSingle);
   }
 
   /** The license and the addresses that {@link InProcessTriad.start} has configured. */
@@ -132,7 +155,7 @@ export class InProcessTriad implements AsyncDisposable {
     const warn = (message: string): void => void this.warnings.push(`${nameOf(id)}: ${message}`);
     const logger: Logger = { ...silentLogger, warn, child: () => logger };
     const live = await LiveSettings.read(config);
-    const server = await composeServer(config, { isNew: true, logger, live, usageReader: directoryReader, site });
+    const server = await composeServer(config, { isNew: true, logger, live, usageReader, site });
     this.#running.set(nameOf(id), { server, live });
     await server.start();
     return server;
@@ -141,6 +164,11 @@ export class InProcessTriad implements AsyncDisposable {
   /** Has the effect of SIGHUP after a change of the configuration. */
   async reread(id: ServerId, changes: Partial<ServerConfig> = {}): Promise<void> {
     await this.#running.get(nameOf(id))?.live.reload({ ...(await this.config(id)), ...changes });
+  }
+
+  /** Returns a running server. */
+  server(id: ServerId): Server {
+    return this.#running.get(nameOf(id))!.server;
   }
 
   /** The settings of a running server, which a test may change. */

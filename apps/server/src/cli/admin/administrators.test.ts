@@ -1,53 +1,29 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
-import { type Connection, silentLogger } from '@lic/interfaces';
-import type { Server } from '@lic/server-app';
-import { freeBasePort } from '@lic/support/free-ports';
+import type { Connection } from '@lic/interfaces';
 import { LicProcess } from '@lic/support/lic-process';
-import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { readServerConfig } from '../../config/server-config.ts';
-import { LiveSettings } from '../../daemon/live-settings.ts';
-import { composeServer } from '../../daemon/serve.ts';
-import { prepareTriadDirectory } from '../../site/triad/triad-directory.ts';
+import { InProcessTriad } from '../../testing/in-process-triad.ts';
 import { lic } from '../../testing/printed.ts';
 import { tamperingRelay } from '../../testing/tampering-relay.ts';
 
-let directory: TemporaryDirectory;
-let running: Server;
+let triad: InProcessTriad;
 /** The address of the only server. */
 let server: string;
 
 beforeAll(async () => {
-  directory = await TemporaryDirectory.make();
-  const terms = directory.at('terms.json');
-  const [servers, features] = [[{ rank: 1, name: 'only' }], [{ name: 'compare', version: '12.0', count: 1 }]];
-  await writeFile(terms, JSON.stringify({ vendor: 'acme', licensee: 'Test', servers, features }));
-  const path = directory.at('triad');
-  const prepared = await prepareTriadDirectory({
-    directory: path,
-    terms,
-    basePort: await freeBasePort(),
-    overrides: {},
-  });
-  const config = await readServerConfig(prepared.servers[0]!.configPath);
-  running = await composeServer(config, { isNew: true, logger: silentLogger, live: await LiveSettings.read(config) });
-  await running.start();
-  server = prepared.servers[0]!.addresses[0]!;
-  await until('it serves', async () => (await running.status()).open || undefined);
-  const added = await lic('admin', 'add', 'root', '--role', 'admin', '-o', secretOf('root'), '--dir', path);
+  triad = await InProcessTriad.start([{ name: 'compare', version: '12.0', count: 1 }], {}, { isSingle: true });
+  server = triad.addresses[0]!;
+  const added = await triad.lic('admin', 'add', 'root', '--role', 'admin', '-o', secretOf('root'));
   expect(added).toMatchObject({ code: 0 });
 });
 
-afterAll(async () => {
-  await running.stop({ handover: false });
-  await directory[Symbol.asyncDispose]();
-});
+afterAll(() => triad[Symbol.asyncDispose]());
 
-const secretOf = (name: string): string => directory.at(`${name}.secret`);
+const secretOf = (name: string): string => triad.folder.at(`${name}.secret`);
 const at = (servers: readonly string[], name = 'root'): string[] => [
-  ...['--servers', servers.join(), '--dir', directory.at('triad')],
+  ...['--servers', servers.join(), '--dir', triad.folder.path],
   ...['--token-file', secretOf(name)],
 ];
 const isValid = async (name: string): Promise<boolean> =>
@@ -129,8 +105,8 @@ describe('an administrative command', () => {
   it('goes to the next server after BUSY, but not once it may have been carried out', async () => {
     await using busy = await tamperingRelay(server, { admin: refuse('BUSY') });
     await using lossy = await tamperingRelay(server, { adminAnswer: loseAnswer });
-    expect(await lic('undrain', 'only', ...at([busy.address, server]))).toMatchObject({ code: 0 });
-    const lost = await lic('undrain', 'only', ...at([busy.address, lossy.address, server]));
+    expect(await lic('undrain', 'lic1', ...at([busy.address, server]))).toMatchObject({ code: 0 });
+    const lost = await lic('undrain', 'lic1', ...at([busy.address, lossy.address, server]));
     expect([lost.code, lost.stderr]).toEqual([1, expect.stringContaining('may have been carried out')]);
     await until('both acts are recorded', async () => (await undrains()) >= 2 || undefined);
     expect(await undrains()).toBe(2);
