@@ -1,9 +1,9 @@
 import { consensusErrors } from '@lic/interfaces';
 
-/** Holds proposals back while one caller has the end of the log to itself. They keep their order. */
+/** Delays proposals while one caller needs exclusive access to the end of the log. The proposals keep their order. */
 export class ProposalGate {
   readonly #term: () => number;
-  /** Undefined while the gate is open. */
+  /** The callbacks that release the delayed proposals; undefined while the gate is open. */
   #held: (() => void)[] | undefined;
 
   constructor(term: () => number) {
@@ -11,8 +11,8 @@ export class ProposalGate {
   }
 
   /**
-   * Undefined while the gate is open. Otherwise it resolves when the caller may propose, or rejects with
-   * `NOT_IN_CONTROL`: a command such as a reclaim is valid only in the term in which it was decided.
+   * Returns undefined while the gate is open. Otherwise it returns a promise that resolves when the caller may propose,
+   * or rejects with `NOT_IN_CONTROL`: a command such as a reclaim is valid only in the term in which it was decided.
    */
   wait(): Promise<void> | undefined {
     const held = this.#held;

@@ -9,9 +9,9 @@ const pollMsMax = 250;
 const { graceMsMax, graceRefillShare } = limits.storm;
 
 /**
- * Monotonic time without this server's own stalls, which measures a client's silence (guarantee
- * L3 Hold). A stall longer than `marginMs` is left out as a whole; the margin covers shorter ones. Each reading checks
- * for a stall, so that the first timer after a stall does not mistake it for silence.
+ * A monotonic clock that leaves out this server's own stalls. The hold timers use it to measure a client's silence
+ * (guarantee L3 Hold). A stall longer than `marginMs` is left out as a whole; the margin covers shorter ones. Each
+ * reading checks for a stall, so that the first timer after a stall does not mistake it for silence.
  *
  * The clock also stops while the server is overloaded. That time comes from a budget which refills slowly, so a flood
  * can't keep dead clients' seats forever.
@@ -36,7 +36,7 @@ export class ActiveClock extends PeriodicTask {
     this.#lastMs = runtime.monotonic();
   }
 
-  /** Milliseconds in which this process was able to receive its clients' messages. Never runs backwards. */
+  /** Returns the *active time*: the milliseconds in which this process could receive messages. It never decreases. */
   now(): number {
     const readMs = this.#runtime.monotonic();
     const pastMs = readMs - this.#lastMs;

@@ -11,7 +11,7 @@ export class AddressShares {
   readonly #options: LimitedOptions;
   readonly #addresses = new Map<string, string>();
   readonly #sessions = new KeyedCounter();
-  /** Keyed by address and queue. */
+  /** The number of queued checkouts for each pair of an address and a queue. */
   readonly #waiting = new KeyedCounter();
 
   /** The limits are read each time, since they may change while the server runs. */
@@ -25,12 +25,12 @@ export class AddressShares {
     return this.#sessions.get(address) < clientLimit(this.#options, 'sessionsPerAddress');
   }
 
-  /** Whether one more checkout of the feature may wait for the address. */
+  /** Whether the clients at the address may queue one more checkout of the feature. */
   mayWait(address: string, feature: string): boolean {
     return this.#waiting.get(this.#queueKey(address, feature)) < clientLimit(this.#options, 'waitingPerAddress');
   }
 
-  /** Whether the session has sent a message in this term. */
+  /** Whether the session has been bound to a connection in this term. */
   knows(session: string): boolean {
     return this.#addresses.has(session);
   }

@@ -3,22 +3,24 @@ import { limits } from '@lic/overload';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
 
-/** The connection of a session: it has one at a time (guarantee Q2 One connection). */
+/** The connection that a session is bound to. A session has one at a time (guarantee Q2 One connection). */
 export interface Binding {
   readonly link: ClientLink;
   readonly epoch: number;
 }
 
-/** Which session is bound to which connection, for one term. */
+/** Tracks which session is bound to which connection during one term. */
 export class Bindings {
   readonly #bySession = new Map<string, Binding>();
   readonly #byLink = new Map<ClientLink, SmallMap<string, Binding>>();
-  /** Sessions of HTTP callers between two requests. */
+  /** The sessions of HTTP callers that are between two requests, and so have no connection. */
   readonly #idleOverHttp = new Set<string>();
   readonly #costMs: (link: ClientLink) => number;
   #returnMs = 0;
 
-  /** `returnMsOfClient`: how much time a server takes for each client that reconnects, ms. Default: `limits.storm`. */
+  /**
+   * `returnMsOfClient` is the time that a server takes for each client that reconnects, ms. Default: `limits.storm`.
+   */
   constructor(returnMsOfClient?: number) {
     this.#costMs = ({ isEncrypted }) =>
       returnMsOfClient ?? (isEncrypted ? limits.storm.tlsReconnectMs : limits.storm.reconnectMs);
@@ -29,17 +31,17 @@ export class Bindings {
     return this.#returnMs;
   }
 
-  /** The same time if it is long enough to be sent to clients, else undefined. */
+  /** {@link Bindings.returnMs} if it is long enough to be announced to clients, else undefined. */
   get returnOverMs(): number | undefined {
     return this.#returnMs < limits.storm.announcedMsMin ? undefined : this.#returnMs;
   }
 
-  /** Sessions whose clients won't reconnect: they are bound, or have no lasting connection. */
+  /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */
   get settled(): number {
     return this.#bySession.size + this.#idleOverHttp.size;
   }
 
-  /** Whether the session is one of those. */
+  /** Whether the session's client need not reconnect, because it is bound or uses HTTP. */
   isSettled(session: string): boolean {
     return this.#bySession.has(session) || this.#idleOverHttp.has(session);
   }

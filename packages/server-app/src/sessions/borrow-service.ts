@@ -56,16 +56,16 @@ export class BorrowService {
   }
 
   /**
-   * Gives a borrow back, by the client's id for it or by its id in reports. Throws `BORROW_REFUSED`, and what `Propose`
-   * throws.
+   * Returns a borrow's seats to their pool. The borrow is named by the client's id for it or by its id in reports.
+   * Throws `BORROW_REFUSED`, and what `Propose` throws.
    */
   async giveBack(borrow: string): Promise<void> {
     await this.#commit({ kind: 'return', borrow });
   }
 
   /**
-   * Accepts a borrow that this triad may have lost in a recovery. Throws `BORROW_REFUSED` if the token is invalid, of
-   * another triad, or of a borrow that was not lost, and what `Propose` throws.
+   * Accepts a borrow that this triad may have lost in a recovery. Throws `BORROW_REFUSED` if the token is invalid,
+   * comes from another triad, or proves a borrow that was not lost, and what `Propose` throws.
    */
   async present(text: string): Promise<void> {
     const { options, ledger } = this.#parts;

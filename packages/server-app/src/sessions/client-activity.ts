@@ -4,7 +4,7 @@ import type { Binding, Bindings } from './bindings.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { IdleTimes } from './idle-monitor.ts';
 
-/** The sessions that are silent and the grants that are idle, each with how long, ms. */
+/** The sessions that are silent and the grants that are idle, each with the duration of that state, ms. */
 export interface Activity {
   readonly silent: [session: string, ms: number][];
   readonly idle: [grant: string, ms: number][];
@@ -18,7 +18,10 @@ export interface ClientActivityParts {
   readonly holds: Pick<HoldTimers, 'silentMs'>;
 }
 
-/** What only the leader knows about holders, for the lists of grants. Nothing is decided by it. */
+/**
+ * Tracks how long sessions are silent and grants are idle, which only the leader knows. The lists of grants show these
+ * times, but no decision depends on them.
+ */
 export class ClientActivity {
   readonly #parts: ClientActivityParts;
   /** The idle grants of each connection's last heartbeat. They are forgotten with the connection. */
@@ -28,7 +31,7 @@ export class ClientActivity {
     this.#parts = parts;
   }
 
-  /** A heartbeat of this session was confirmed. */
+  /** Records the idle times of a heartbeat that the leader has confirmed. */
   received(session: string, times: IdleTimes | undefined): void {
     const { bindings, ledger } = this.#parts;
     const binding = bindings.get(session);
@@ -41,7 +44,7 @@ export class ClientActivity {
     else this.#idle.set(binding, [...new Map(idle.map(({ grant, ms }) => [grant, ms]))]);
   }
 
-  /** Looks at all sessions, in steps between which other work can run. */
+  /** Collects the activity of all sessions. It yields between batches, so that other work can run. */
   *report(): Generator<void, Activity> {
     const { ledger, bindings, holds } = this.#parts;
     const activity: Activity = { silent: [], idle: [] };
@@ -56,7 +59,10 @@ export class ClientActivity {
     return activity;
   }
 
-  /** A client sends a heartbeat in each quarter of its lease, and reconnects at once if it has lost its connection. */
+  /**
+   * The longest silence of a healthy client, ms. A client sends a heartbeat in each quarter of its lease, and
+   * reconnects at once if it has lost its connection.
+   */
   #normalSilenceMs(session: string): number {
     const { ledger, bindings } = this.#parts;
     const halfLeaseMs = ((ledger.session(session)?.leaseMsMin ?? Infinity) + ledger.leaseExtensionMs()) / 2;

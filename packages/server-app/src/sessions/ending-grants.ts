@@ -4,11 +4,14 @@ import type { EndReason, GrantView } from '@lic/core';
 export interface EndingNotice {
   readonly grant: string;
   readonly reason: EndReason;
-  /** The operator's reason. */
+  /** The reason that the operator gave for ending the grant. */
   readonly note?: string;
 }
 
-/** The *ending* grants by session, for the answers to heartbeats. */
+/**
+ * An index of the *ending* grants by session. A grant is ending from its revocation until its client acknowledges that
+ * or its hold passes. Each answer to a heartbeat lists these grants.
+ */
 export class EndingGrants {
   readonly #bySession = new Map<string, EndingNotice[]>();
 
@@ -20,7 +23,7 @@ export class EndingGrants {
     return this.#bySession.get(session) ?? none;
   }
 
-  /** Adds a grant that is ending, and returns the notice for its client. Undefined if it is not ending. */
+  /** Adds a grant that is ending, and returns the notice for its client. Returns undefined for any other grant. */
   add({ id, session, ending }: GrantView): EndingNotice | undefined {
     if (ending === undefined) return undefined;
     const notice = { grant: id, ...ending };
@@ -30,7 +33,7 @@ export class EndingGrants {
     return notice;
   }
 
-  /** Does nothing for a grant that was not ending. */
+  /** Removes a grant that has ended. Does nothing for a grant that was not ending. */
   delete({ id, session, ending }: GrantView): void {
     if (ending === undefined) return;
     const left = this.of(session).filter(({ grant }) => grant !== id);

@@ -6,17 +6,17 @@ import type { ActiveClock } from './active-clock.ts';
 export interface HoldTimersParts extends Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose'> {
   readonly clock: ActiveClock;
   /**
-   * A reclaim of the session is being proposed. Until its outcome is known none of its heartbeats may be answered, not
-   * even one that is being confirmed (guarantee L2 Confirmed heartbeats).
+   * Called before a reclaim of the session is proposed. Until the outcome is known, none of the session's heartbeats
+   * may be answered, not even one that is being confirmed (guarantee L2 Confirmed heartbeats).
    */
   readonly onReclaiming: (session: string) => void;
 }
 
-/** Bounds, so that many unresponsive sessions neither block the event loop nor delay requests. */
+/** These limits ensure that many unresponsive sessions neither block the event loop nor delay requests. */
 const holdLimits = {
-  /** Sessions that are checked at once. */
+  /** The maximum number of sessions that one run of the timer checks. */
   checksMax: 1_000,
-  /** Reclaims that are in flight at once, since all their results are handled together. */
+  /** The maximum number of reclaims in flight. It is low because all their results are handled together. */
   reclaimsMax: 32,
   /** The pause before a failed reclaim is repeated, ms. */
   retryMs: 200,
@@ -34,7 +34,7 @@ interface Watch extends Due {
   readonly session: string;
   /** When the last message of its client arrived, in active time. */
   lastMessageMs: number;
-  /** A reclaim is in flight. The timer is not in the heap meanwhile. */
+  /** Whether a reclaim of the session is in flight. The timer is not in the heap meanwhile. */
   isReclaiming: boolean;
 }
 
@@ -54,8 +54,8 @@ export class HoldTimers {
   readonly #due = new IndexedHeap<Watch>(isDueBefore);
   readonly #endingDue = new IndexedHeap<EndingWatch>(isDueBefore);
   /**
-   * Sessions from before the term. They get timers when the shortest hold has passed, so that a failover with many
-   * sessions is quick.
+   * The sessions from before this term. They get their timers only when the shortest hold has passed, so that a
+   * failover with many sessions is quick.
    */
   #inherited: IterableIterator<string> | undefined;
   readonly #inheritedDueMs: number;
@@ -93,7 +93,7 @@ export class HoldTimers {
     return this.#parts.clock.now() - (this.#watches.get(session)?.lastMessageMs ?? this.#startedMs);
   }
 
-  /** A session began. */
+  /** Starts the timer of a new session. */
   began(session: string): void {
     this.#begin(session, this.#parts.clock.now());
   }
@@ -105,7 +105,7 @@ export class HoldTimers {
     else this.#hasten(watch);
   }
 
-  /** The session has ended. */
+  /** Removes the timer of a session that has ended. */
   ended(session: string): void {
     const watch = this.#watches.get(session);
     if (watch === undefined) return;
@@ -113,7 +113,7 @@ export class HoldTimers {
     this.#due.delete(watch);
   }
 
-  /** Starts the hold of an *ending* grant, which takes its seats until it is acknowledged or the hold has passed. */
+  /** Starts the hold of an *ending* grant, which occupies its seats until it is acknowledged or the hold has passed. */
   watchEnding(grant: string, holdMs: number): void {
     schedule(this.#endingDue, { grant, atMs: 0, heapIndex: -1 }, this.#parts.clock.now() + holdMs);
     this.#arm();

@@ -23,7 +23,7 @@ export class IdleMonitor {
     this.#parts = parts;
   }
 
-  /** A heartbeat of this session was confirmed. */
+  /** Checks the idle times of a heartbeat that the leader has confirmed, and ends the grants over their limit. */
   received(session: string, idle: IdleTimes): void {
     const { ledger } = this.#parts;
     const grants = idle.flatMap(({ grant: id, ms }) => {

@@ -19,7 +19,7 @@ export interface LeadershipTermParts
   > {
   /** Creates the service for the sessions of a new term. */
   readonly createSessions: () => SessionService;
-  /** All servers were started `--new`. */
+  /** Whether all servers were started with `--new`. */
   readonly isNew: boolean;
   readonly recovery: Recovery;
   readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs'>;
@@ -51,7 +51,7 @@ export class LeadershipTerm {
     this.#parts = parts;
   }
 
-  /** Undefined while this server serves no sessions. */
+  /** The session service of the current term; undefined while this server serves no sessions. */
   get sessions(): SessionService | undefined {
     return this.#sessions;
   }
@@ -75,8 +75,8 @@ export class LeadershipTerm {
   }
 
   /**
-   * An operator has said that the log may have lost entries: checkouts are enabled again after one longest hold. Throws
-   * `NOT_IN_CONTROL`, and what `Propose` throws.
+   * Records an operator's statement that the log may have lost entries. Checkouts are enabled again after one longest
+   * hold. Throws `NOT_IN_CONTROL`, and what `Propose` throws.
    */
   async recover(): Promise<void> {
     const term = this.#term;
@@ -139,8 +139,8 @@ export class LeadershipTerm {
   }
 
   /**
-   * Records in the log that entries which only other servers had are lost. Before that nothing is granted and no other
-   * server is a member.
+   * Records in the log that entries which only other servers had are lost. Until that entry is committed, nothing is
+   * granted and no other server is a member.
    */
   async #recover(): Promise<void> {
     const { propose, ledger, recovery, logger, rivals, runtime } = this.#parts;

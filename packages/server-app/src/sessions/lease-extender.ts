@@ -21,7 +21,7 @@ const checkMs = 1_000;
  */
 export class LeaseExtender extends PeriodicTask {
   readonly #parts: LeaseExtenderParts;
-  /** Since when a shorter extension would be enough, and its length. */
+  /** A shorter extension that would suffice, and the monotonic time since which it would have sufficed. */
   #lowering: { readonly toMs: number; readonly sinceMs: number } | undefined;
 
   constructor(parts: LeaseExtenderParts) {
@@ -29,7 +29,7 @@ export class LeaseExtender extends PeriodicTask {
     this.#parts = parts;
   }
 
-  /** By how much an answer extends a lease beyond what the license says, ms. */
+  /** The time that an answer adds to the normal length of a lease, ms. */
   get extensionMs(): number {
     // A failover disconnects all clients, so they count as gone only after one longest hold.
     return this.#lowering !== undefined && this.#loweredForMs() >= this.#parts.ledger.longestHoldMs()
@@ -67,7 +67,9 @@ export class LeaseExtender extends PeriodicTask {
   }
 }
 
-/** The extension is a multiple of the lease, so that it changes rarely. */
+/**
+ * Returns the extension that lets all clients reconnect, ms. It is a multiple of the lease, so that it changes rarely.
+ */
 export function extensionFor(returnMs: number, leaseMs: number): number {
   const leases = Math.max(0, Math.ceil((limits.storm.reconnectsPerLease * returnMs) / leaseMs) - 1);
   return Math.min(leases * leaseMs, ledgerLimits.leaseExtensionMsMax);

@@ -12,7 +12,7 @@ export interface Receipt extends UsageMark {
   readonly signature: string;
 }
 
-/** At most one receipt is signed in this time, ms. All clients get the same one. */
+/** The minimum interval between two signed receipts, ms. Within it, all clients get the same receipt. */
 const renewMs = 250;
 
 const receiptPattern = /^([1-9]\d{0,14}) ([0-9a-f]{64}) (\d{1,15}) (ed25519:[\w-]{43}) ([\w-]{86})$/;
@@ -65,7 +65,7 @@ export class ReceiptSigner {
     );
   }
 
-  /** The newest receipt, once for each connection. */
+  /** Returns the newest receipt, or undefined if there is none or this connection has had it already. */
   takeFor(link: object): string | undefined {
     if (this.#newest === undefined || this.#given.get(link) === this.#newest) return undefined;
     this.#given.set(link, this.#newest);

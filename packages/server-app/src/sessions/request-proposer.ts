@@ -24,7 +24,7 @@ export interface RequestProposerParts
 
 const refused = Promise.resolve(undefined);
 
-/** Undefined if the transport's addresses name no host. */
+/** Returns the client's host, or undefined if the transport's addresses name no host. */
 const knownHost = ({ address, remote }: ClientLink): string | undefined => (address === remote ? undefined : address);
 
 /**
@@ -39,12 +39,15 @@ export class RequestProposer {
     this.#parts = parts;
   }
 
-  /** The term has ended: what is committed from now on is answered by the next leader. */
+  /** Called when the term has ended. The next leader answers the requests that are committed from now on. */
   stop(): void {
     this.#isStopped = true;
   }
 
-  /** Neither this method nor its callees are async, so that a checkout allocates fewer promises. */
+  /**
+   * Proposes the command for a session's request, and returns the ledger's result. Neither this method nor its callees
+   * are async, so that a checkout allocates fewer promises.
+   */
   proposeRequest(link: ClientLink, message: SessionMessage): Promise<LedgerResult | undefined> {
     switch (message.t) {
       case 'checkout':
@@ -66,7 +69,8 @@ export class RequestProposer {
     try {
       const result = await this.#parts.propose(command);
       if (!this.#isStopped) return result;
-      // It is committed, but this server may be deposed by now: the next leader binds the session and counts its hold.
+      // The command is committed, but this server may be deposed by now: the next leader binds the session and counts
+      // its hold.
       link.send(consensusErrorReply({ code: 'UNKNOWN' }, id, null));
     } catch (error) {
       link.send(consensusErrorReply(error, id, this.hintFrom(error)));
@@ -80,7 +84,7 @@ export class RequestProposer {
     return { isPastQueue: features.every((feature) => queue.mayPass(feature)), isHalted: isHalted(), address };
   }
 
-  /** Refuses what the ledger version in force does not know yet. */
+  /** Returns whether `version` of the ledger is in force. If it is not, this sends the client `NOT_READY`. */
   isInForce(
     link: ClientLink,
     id: number,

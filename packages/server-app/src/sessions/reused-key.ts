@@ -3,14 +3,15 @@ import type { BorrowMessage, SessionMessage } from '@lic/protocol';
 import { LicenseTimelines } from '../cluster/license/license-timelines.ts';
 
 /**
- * By how much the expiry that a repeated borrow asks for may differ from the borrow's actual expiry, ms. A duration
- * counts from the proposal of the first request.
+ * The largest allowed difference between the expiry that a repeated borrow asks for and the borrow's actual expiry, ms.
+ * A duration counts from the proposal of the first request.
  */
 const borrowEndToleranceMs = 60_000;
 
 /**
- * Says how an HTTP request differs from the earlier one with the same key. Undefined if it is a repeat, or the first
- * one. This compares only what answers don't show: the HTTP plug-in compares features, versions and counts.
+ * Says how an HTTP request differs from the earlier one with the same key. Returns undefined for an exact repeat, and
+ * for the first request with its key. This compares only what answers don't show: the HTTP plug-in compares features,
+ * versions and counts.
  */
 export function keyReuseOf(
   ledger: Pick<Ledger, 'session' | 'borrow' | 'license'>,

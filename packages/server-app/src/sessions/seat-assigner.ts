@@ -27,8 +27,8 @@ export class SeatAssigner {
   readonly #parts: SeatAssignerParts;
   readonly #assigning = new Set<string>();
   /**
-   * By feature: how many checkouts that may wait, and resumes of waiting sessions, are in flight. A later checkout must
-   * not overtake them.
+   * For each feature, the number of commands in flight that may add a servable entry to its queue: checkouts that may
+   * wait, and resumes of waiting sessions. A later checkout must not overtake them.
    */
   readonly #entering = new Map<string, number>();
   #timer: Timer | undefined;
@@ -41,7 +41,10 @@ export class SeatAssigner {
     this.#awaitHead(limits.storm.graceMsMax);
   }
 
-  /** Waits longer while the server is overloaded, since the first client may be among those that wait. */
+  /**
+   * Gives the head of each queue time to resume. The wait is extended while the server is overloaded, since that
+   * client's resume may be among the unread messages.
+   */
   #awaitHead(leftMs: number): void {
     const check = (): void => {
       this.#isHeadAwaited = leftMs > headResumeMs && this.#parts.isOverloaded();
@@ -57,12 +60,12 @@ export class SeatAssigner {
     this.#haltedTimer?.cancel();
   }
 
-  /** A command is being proposed that may add a servable checkout to the queue of this feature. */
+  /** Called before a command is proposed that may add a servable checkout to the queue of this feature. */
   entering(feature: string): void {
     this.#entering.set(feature, (this.#entering.get(feature) ?? 0) + 1);
   }
 
-  /** The outcome of that command is known. */
+  /** Called when the outcome of a command that {@link SeatAssigner.entering} has announced is known. */
   entered(feature: string): void {
     const left = (this.#entering.get(feature) ?? 0) - 1;
     if (left > 0) this.#entering.set(feature, left);

@@ -18,7 +18,9 @@ type Writable<Part> = { -readonly [Key in keyof Part]: Part[Key] };
 
 /** The context that the leader adds to a request for seats. */
 export interface RequestContext {
+  /** Whether the request may overtake the queues of its features, because no queued checkout can be served now. */
   readonly isPastQueue: boolean;
+  /** Whether nothing may be granted now. `MemberContext.isHalted` gives the reasons. */
   readonly isHalted: boolean;
   /** The client's address. */
   readonly address?: string | undefined;

@@ -31,7 +31,7 @@ export class SessionEvents {
     shares.applied(event);
     switch (event.kind) {
       case 'granted':
-        // Any other grant is the reply to its checkout.
+        // Any other grant reaches its client as the reply to the checkout.
         if (event.fromQueue) this.#grantedFromQueue(event.grant);
         return;
       case 'ending':
@@ -77,13 +77,13 @@ export class SessionEvents {
   }
 
   /**
-   * The ledger serves a queue entry that shares seats whether or not its client is connected. That client may never
-   * have verified the license in force, and could obtain the grant by a resume under another license. A client that
-   * finds its grant ending asks again.
+   * Revokes a grant whose client may not trust the license's signer. The ledger serves a queue entry that shares seats
+   * whether or not its client is connected. That client may never have verified the license in force, and could obtain
+   * the grant by a resume under another license. A client that finds its grant ending asks again.
    */
   #takeBack({ id }: GrantView): void {
     const { propose, logger } = this.#parts;
-    // Deferred, because nothing may be proposed from within `apply`.
+    // The proposal is deferred, because nothing may be proposed from within `apply`.
     Promise.resolve()
       .then(() => propose({ kind: 'revoke', grants: [id], reason: 'The license has another signer.', as: 'removed' }))
       .catch((error: unknown) => logger.debug('a grant was not taken back', { grant: id, code: errorCode(error) }));

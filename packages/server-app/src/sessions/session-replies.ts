@@ -5,12 +5,12 @@ import { type Claimed, maskedDenial } from './masked-denial.ts';
 
 /** The request that is answered. */
 export interface Answered {
-  /** Its id on the connection. Absent in messages that the client did not ask for. */
+  /** The request's id on the connection. It is absent in messages that the client did not ask for. */
   readonly id?: number;
   readonly seq: number;
   /** The client's own names, which are not masked in a denial. */
   readonly claimed?: Claimed | undefined;
-  /** The client has a role, or names are public. */
+  /** Whether the client may see the names of others, because it has a role or names are public. */
   readonly seesNames?: boolean | undefined;
 }
 
@@ -45,7 +45,7 @@ export function replyMessage(asked: Answered & { readonly id: number }, reply: L
         ...(reply.reason === undefined ? {} : { reason: reply.reason }),
       });
     case 'ok':
-    // `BorrowService` answers it with a token.
+    // `BorrowService` answers a borrow, with a token.
     case 'borrowed':
       return errorReply('INTERNAL', 'The ledger answered a session as it answers an administrator.', { id });
     case 'rejected':

@@ -50,8 +50,8 @@ type Message<Type extends ClientMessage['t']> = Extract<ClientMessage, { t: Type
 
 /**
  * Serves sessions for one term as leader: their bindings, holds and queue entries last as long as the term. A request
- * is answered only by what was committed in this term, a heartbeat only once a quorum has confirmed the leadership
- * (guarantee L2 Confirmed heartbeats).
+ * is answered only once its command was committed in this term. A heartbeat is answered only once a quorum has
+ * confirmed the leadership (guarantee L2 Confirmed heartbeats).
  */
 export class SessionService {
   readonly activity: ClientActivity;
@@ -121,7 +121,7 @@ export class SessionService {
     });
   }
 
-  /** The term has ended for this server: nothing is answered from here any more. */
+  /** Called when this server's term has ended. The service grants and confirms nothing from then on. */
   stop(): void {
     this.#isStopped = true;
     for (const part of [this.#holds, this.#queue, this.#deadlines, this.#proposer, this.#leases]) part.stop();
@@ -191,7 +191,7 @@ export class SessionService {
     }
   }
 
-  /** Binds a session to the asking connection; takes no seat (I6). */
+  /** Binds a session to the connection that asks for it. A resume never takes a seat (I6). */
   async resume(link: ClientLink, message: ResumeMessage): Promise<void> {
     const { id, session } = message;
     // A reclaim that is in flight comes first in the log: the answer lists what the reclaim has left.
@@ -209,8 +209,8 @@ export class SessionService {
   }
 
   /**
-   * Answers once a quorum has confirmed, by a round that began after the heartbeat arrived, that this server is the
-   * leader.
+   * Answers a heartbeat once a quorum has confirmed, by a round that began after the heartbeat arrived, that this
+   * server is the leader.
    */
   async heartbeat(link: ClientLink, message: Message<'heartbeat'>): Promise<void> {
     const { session, epoch, number } = message;
@@ -238,15 +238,15 @@ export class SessionService {
   }
 
   /**
-   * The connection has ended. Only an orderly end may release seats (guarantee L6 Release on
-   * disconnect).
+   * Unbinds the sessions of a connection that has ended. Only an orderly close may release seats (guarantee L6 Release
+   * on disconnect).
    */
   linkClosed(link: ClientLink, reason: CloseReason): void {
     for (const { session, epoch } of this.#bindings.unbindLink(link))
       if (reason.kind === 'orderly') this.#disconnects.left(session, epoch);
   }
 
-  /** A command was applied here, in log order. */
+  /** Called with the events of each command that this server has applied, in log order. */
   applied(events: readonly LedgerEvent[]): void {
     for (const event of events) this.#events.applied(event);
     if (events.length > 0) this.#queue.serve();
@@ -264,7 +264,7 @@ export class SessionService {
     return this.#storm.isStorm;
   }
 
-  /** Sessions whose clients won't reconnect. */
+  /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */
   get settledSessions(): number {
     return this.#bindings.settled;
   }
@@ -321,8 +321,8 @@ export class SessionService {
 
   #bind(session: string, link: ClientLink, epoch: number): void {
     // A reclaim that was proposed earlier comes earlier in the log. If the session were bound now, its heartbeats would
-    // be answered while the reclaim is in flight. Unbound, the client is sent RESUME, and that resume comes after the
-    // reclaim.
+    // be answered while the reclaim is in flight. While the session is unbound, its client is sent RESUME, and that
+    // resume comes after the reclaim.
     if (this.#holds.isReclaiming(session)) return;
     // A first request that is denied begins no session.
     if (this.#parts.ledger.session(session) === undefined) return;
@@ -345,7 +345,10 @@ export class SessionService {
     link.send({ t: 'heartbeatRefused', number, code, control: this.#parts.status.leaderHint() });
   }
 
-  /** The ledger remembers the id of a borrow that never existed: that counts against the address. */
+  /**
+   * Whether the client may return this borrow. The ledger has to remember the id of a returned borrow that never
+   * existed, so such returns are limited for each address.
+   */
   #mayReturn(link: ClientLink, borrow: string): boolean {
     const { ledger } = this.#parts;
     const isKnown = ledger.borrow(borrow) ?? ledger.replyWithoutEffect({ kind: 'return', at: 0, borrow });
@@ -353,10 +356,7 @@ export class SessionService {
   }
 }
 
-/**
- * Whether a request begins a session: the only one that needs no bound connection (guarantee Q1
- * Session).
- */
+/** Whether a request begins a session. Only such a request needs no bound connection (guarantee Q1 Session). */
 function mayOpen(message: SessionMessage): boolean {
   return 'opening' in message && message.opening !== undefined && message.seq === 1 && message.epoch === 0;
 }

@@ -13,7 +13,7 @@ interface Window {
 export class UnknownReturns {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #rememberedMs: () => number;
-  /** Oldest first. */
+  /** The current time window of each address, oldest first. */
   readonly #windows = new Map<string, Window>();
 
   constructor(runtime: Pick<Runtime, 'monotonic'>, rememberedMs: () => number) {
@@ -21,7 +21,7 @@ export class UnknownReturns {
     this.#rememberedMs = rememberedMs;
   }
 
-  /** Counts one more. Returns false if the address has reached its limit. */
+  /** Counts the return of an unknown borrow. Returns false if the address has reached its limit. */
   take(address: string): boolean {
     const nowMs = this.#runtime.monotonic();
     for (const [oldest, { untilMs }] of this.#windows) {

@@ -3,7 +3,7 @@ import { type ControlChange, controlChangeSchema } from '@lic/protocol';
 import * as z from 'zod';
 import type { MemberContext } from '../replica/context.ts';
 
-/** The changes that are remembered. */
+/** The maximum number of leader changes that a server remembers. */
 export const controlChangesMax = 20;
 const callMs = 500;
 const changesSchema = z.array(controlChangeSchema);
@@ -13,7 +13,7 @@ const changesSchema = z.array(controlChangeSchema);
  * restart. So the list lasts as long as one server runs, and a failover needs no log entry for it.
  */
 export class ControlHistory {
-  /** Newest first. */
+  /** The remembered changes, newest first. */
   changes: ControlChange[] = [];
   readonly #parts: Pick<MemberContext, 'calls' | 'peers'>;
 
@@ -29,7 +29,7 @@ export class ControlHistory {
     });
   }
 
-  /** This server has become the leader. The election with which a triad starts is no change. */
+  /** Records that this server has become the leader. A triad's first election does not count as a change. */
   add(change: ControlChange): void {
     if (change.reason === 'election' && this.changes.length === 0) return;
     this.#merge([change]);

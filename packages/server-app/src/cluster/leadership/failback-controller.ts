@@ -64,7 +64,7 @@ export class FailbackController extends PeriodicTask {
   readonly #isCertificateRefused: () => boolean;
   /** The last other server that was the leader since this server's last term. */
   #predecessor: PeerId | undefined;
-  /** How long a better-ranked server must have been healthy, ms. */
+  /** How long a better-ranked server must have been healthy before a failback, without any backoff, ms. */
   readonly #initialWaitMs: number;
   readonly #healthySinceMs = new Map<PeerId, number>();
   /** For each server that could not take over as leader, the time until which it is not asked again, monotonic ms. */
@@ -76,7 +76,7 @@ export class FailbackController extends PeriodicTask {
   #gaveBackMs: number | null = null;
   #isSuspended = false;
   /**
-   * Another server has announced that it transfers leadership to this server. The announcement expires, since the
+   * Another server's announcement that it transfers leadership to this server. The announcement expires, since the
    * transfer may fail.
    */
   #expected: { readonly untilMs: number; readonly suspend: boolean; readonly reason: string } | null = null;
@@ -131,7 +131,7 @@ export class FailbackController extends PeriodicTask {
     });
   }
 
-  /** This server has become the leader. Unless that was announced, the triad has just lost a server. */
+  /** Called when this server has become the leader. Unless that was announced, the triad has just lost a server. */
   leadershipGained(): void {
     const nowMs = this.#parts.runtime.monotonic();
     const isPlanned = this.#isExpecting;
@@ -177,8 +177,8 @@ export class FailbackController extends PeriodicTask {
   }
 
   /**
-   * A server that has agreed to take over stays electable unless it stops, because the leader holds all requests back
-   * until the transfer ends.
+   * Tells consensus whether this server may be elected. A server that has agreed to take over stays electable unless it
+   * stops, because the leader holds all requests back until the transfer ends.
    */
   #updateElectable(): void {
     const hasAgreed = this.#isExpecting && !this.#isLeaving;
@@ -186,8 +186,8 @@ export class FailbackController extends PeriodicTask {
   }
 
   /**
-   * An operator's transfer: suspends failback until the next unplanned change. Without `to`: the best other server.
-   * Throws `TRANSFER_FAILED` if no server can take over.
+   * Transfers leadership at an operator's request, to `to` or else to the best other server. This suspends failback
+   * until the next unplanned change of the leader. Throws `TRANSFER_FAILED` if no server can take over.
    */
   async transfer(to: PeerId | undefined): Promise<PeerEndpoint> {
     if (this.#moving !== undefined)
@@ -306,7 +306,7 @@ export class FailbackController extends PeriodicTask {
       if (why === 'failback') this.#gaveBackMs = this.#parts.runtime.monotonic();
       logger.info('control was handed over as planned', { to: roster.nameOf(to), why });
     } catch (error) {
-      // Expected for some seconds after all servers have started.
+      // `NOT_READY` is expected for some seconds after all servers have started.
       const level = isLicError(error, 'NOT_READY') ? 'debug' : 'warn';
       logger[level]('control could not be moved', { reason: errorMessage(error) });
     }

@@ -1,37 +1,39 @@
-/** Entries that a peer may lack and still count as caught up, since some are always being replicated. */
+/**
+ * The number of log entries that a peer may lack and still count as caught up, since some are always being replicated.
+ */
 export const caughtUpEntriesMax = 1_000;
 
 /** The facts by which the leader decides on a planned handover. */
 export interface FailbackFacts {
-  /** Monotonic ms. */
+  /** The current time, monotonic ms. */
   readonly nowMs: number;
   readonly mode: 'auto' | 'sticky';
   readonly self: FailbackMember;
   readonly others: readonly FailbackPeer[];
-  /** An operator's transfer holds until the next unplanned change. */
+  /** Whether an operator's transfer has suspended failback. That lasts until the next unplanned change. */
   readonly isSuspended: boolean;
   /**
-   * Clients have recently waited for the server to read their messages. Another transfer would make all of them
+   * Whether clients have recently waited for the server to read their messages. Another transfer would make all of them
    * reconnect.
    */
   readonly isOverloaded: boolean;
-  /** How long a better server must have been healthy, ms. Grows after failbacks that were followed by a loss. */
+  /** How long a better-ranked server must have been healthy, ms. It grows when a leader fails soon after a failback. */
   readonly waitMs: number;
 }
 
 /** A server as a candidate for leadership. */
 export interface FailbackMember {
   readonly id: string;
-  /** 1 is the primary. */
+  /** The server's rank in the license. Rank 1 is the primary. */
   readonly rank: number;
   readonly isDrained: boolean;
-  /** Its clock or its disk raises an alarm, a proxy refuses its certificate, or it is stopping. */
+  /** Whether the server's clock or disk raises an alarm, a proxy refuses its certificate, or it is stopping. */
   readonly hasAlarm: boolean;
 }
 
 /** Another server as the leader sees it. */
 export interface FailbackPeer extends FailbackMember {
-  /** Linked, answering, a voter, and caught up. */
+  /** Whether the server is a voter that is connected, answers, and has nearly all of the log. */
   readonly isCaughtUp: boolean;
   /** Since when the server has been healthy, monotonic ms. Valid only while it is healthy. */
   readonly healthySinceMs: number;
@@ -63,7 +65,9 @@ export function decideFailback(facts: FailbackFacts): FailbackDecision | null {
   return better === undefined ? null : { to: better.id, why: 'failback' };
 }
 
-/** A loss within this time after a failback doubles the pause before the next one, up to an hour, ms. */
+/**
+ * The loss of the leader within this time after a failback doubles the pause before the next one, up to an hour, ms.
+ */
 export const failbackLossMs = 10 * 60_000;
 export const failbackWaitMsMax = 60 * 60_000;
 

@@ -1,9 +1,9 @@
 import type { Consensus } from '@lic/interfaces';
 
-/** A reason that may keep a server from taking part. */
+/** A reason that may keep a server from taking part in consensus. */
 export type SuspensionCause = 'identity' | 'clone' | 'state' | 'superseded';
 
-/** Suspends consensus while there is any cause for it, with the reason of one of them. */
+/** Suspends consensus while there is any cause for it. Consensus reports the reason of the oldest cause. */
 export class Suspensions {
   readonly #consensus: Pick<Consensus<unknown>, 'suspend'>;
   readonly #reasons = new Map<SuspensionCause, string>();

@@ -12,9 +12,15 @@ import type { Propose } from './propose.ts';
 import type { ServerFacts } from './server-facts.ts';
 import type { ServerStatus } from './server-status.ts';
 
-/** The context that all components of a server share. `lifecycle/composition` creates it. */
+/**
+ * The dependencies that the components of a server share. Each component picks those that it uses, and
+ * `lifecycle/composition` passes them by name.
+ */
 export interface ServerContext {
-  /** Some options are getters, since the configuration may be reloaded: read each option when it is needed. */
+  /**
+   * The server's options. Some are getters, since the configuration may be reloaded: read each option when it is
+   * needed.
+   */
   readonly options: ServerOptions;
   readonly runtime: Runtime;
   readonly logger: Logger;

@@ -9,7 +9,7 @@ export interface LeaderView {
   readonly leader: PeerId | null;
   /** Why this server takes no part in consensus; null if it does. */
   readonly trouble: string | null;
-  /** The server is stopping: its connections are about to be closed. */
+  /** Whether the server is stopping, so that its connections are about to be closed. */
   readonly isStopping?: boolean;
 }
 

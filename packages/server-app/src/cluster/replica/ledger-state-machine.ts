@@ -16,15 +16,15 @@ const hashNotesMax = 16;
 
 /** The ledger as the state machine of consensus. It also records state hashes, which the servers compare. */
 export interface LedgerStateMachine extends StateMachine<LedgerResult> {
-  /** Hashes at multiples of {@link hashNoteEntries}, oldest first. */
+  /** Returns the state hashes at multiples of {@link hashNoteEntries}, oldest first. */
   hashNotes(): readonly HashNote[];
 }
 
-/** Called when the ledger has changed. */
+/** The callbacks that run when the ledger has changed. */
 export interface LedgerStateMachineHooks {
   /** Called within `apply`, in log order. */
   onApplied(result: LedgerResult): void;
-  /** The ledger was restored from a snapshot. */
+  /** Called after the ledger was restored from a snapshot. */
   onRestored(): void;
   /**
    * Resolves once the usage record is durable outside of the log. A snapshot is not complete before then, so that the
@@ -33,7 +33,7 @@ export interface LedgerStateMachineHooks {
   keepUsage(): Promise<void>;
 }
 
-/** Wraps the ledger. A hook that throws has a bug: it is logged, and the log is applied all the same. */
+/** Wraps the ledger as a state machine. If a hook throws, the error is logged and the entry stays applied. */
 export function createLedgerStateMachine(
   ledger: Ledger,
   logger: Logger,

@@ -13,7 +13,7 @@ export abstract class PeriodicTask {
   #timer: Timer | undefined;
   #isStopped = false;
 
-  /** `firstMs`: the pause before the first run. Default: `start` runs it at once. */
+  /** `firstMs` is the delay before the first run. By default, `start` runs the task at once. */
   protected constructor(runtime: Pick<Runtime, 'setTimer'>, firstMs = 0) {
     this.#runtime = runtime;
     this.#firstMs = firstMs;

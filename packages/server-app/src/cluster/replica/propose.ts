@@ -23,11 +23,11 @@ export function createPropose(
   return async (command) => {
     const held = gate?.wait();
     if (held !== undefined) await held;
-    // Changes the caller's object, since a copy would take most of this function's time.
+    // This mutates the caller's object, since a copy would take most of this function's time.
     const stamped = Object.assign(command, { at: stampMs() }) as LedgerCommand;
     if (ledger.replyWithoutEffect(stamped) !== undefined) {
-      // Without `seq`, a newer leader may know the session or borrow. With `seq`, this server has served the session,
-      // so an unknown session has ended.
+      // If the command has no `seq`, a newer leader may know its session or borrow. If it has one, this server has
+      // served the session, so an unknown session has ended.
       if (!('seq' in stamped)) await consensus.readBarrier();
       const reply = ledger.replyWithoutEffect(stamped);
       if (reply !== undefined) return { reply, events: [], lines: [] };

@@ -2,7 +2,7 @@ import type { Notice } from '@lic/protocol';
 
 /** Asks for a server to be started again in its process, on the same addresses. */
 export interface RestartRequest {
-  /** A sentence for status and log. */
+  /** The reason for the restart, as a sentence for the status and the log. */
   readonly why: string;
   /**
    * Changes the data directory while the server is stopped; opens the store and closes it. Called until it has
@@ -10,7 +10,7 @@ export interface RestartRequest {
    * can continue.
    */
   prepare(): Promise<void>;
-  /** An operator has said that the shared log may have lost entries. */
+  /** Whether an operator has said that the shared log may have lost entries. */
   readonly isRecovering?: boolean;
   /** A notice that is reported for a while after the restart, since a restart is too short for anybody to see it. */
   readonly notice?: Notice;
@@ -28,13 +28,13 @@ export interface SupervisorHandle {
    * called it.
    */
   open(): Promise<void>;
-  /** Closes the addresses for good. */
+  /** Closes the listeners permanently. */
   close(): Promise<void>;
   /** How long a connection waits at most to be accepted, ms. */
   longestWaitMs(): number;
   /** Whether a trusted proxy keeps refusing this server's certificate. */
   isCertificateRefused(): boolean;
-  /** The notices about such proxies, and that of the restart that began this server, while it is recent. */
+  /** Returns the notices about proxies that refuse the certificate, and about this server's restart if it is recent. */
   notices(): readonly Notice[];
   /**
    * Stops the server that calls it and starts another one. Returns at once; does nothing while a restart is in

@@ -17,11 +17,11 @@ export const serverFactsSchema = z.object({
   version: z.string().nullable(),
   lastApplied: z.int(),
   stateHash: z.string(),
-  /** Hashes at earlier indexes, oldest first. */
+  /** The server's state hashes at earlier log indexes, oldest first. */
   hashNotes: z.array(z.object({ index: z.int(), hash: z.string() })).readonly(),
   clockAlarm: z.boolean(),
   trouble: z.string().nullable(),
-  /** Its notices as sentences, which is all that version 0.0.0 sends and reads. */
+  /** The server's notices as sentences, which is all that version 0.0.0 sends and reads. */
   notices: z.array(z.string()).readonly(),
   noticeDetails: z.array(noticeSchema).readonly().optional(),
   /** The hash of the license that the server has applied last. */
@@ -30,13 +30,16 @@ export const serverFactsSchema = z.object({
   clients: z.int().optional(),
   diskFreeBytes: z.number().optional(),
   /**
-   * The highest ledger version that it knows. Servers without the field know only the ledger version of their own
-   * release.
+   * The highest ledger version that the server knows. Servers without the field know only the ledger version of their
+   * own release.
    */
   ledgerVersionMax: z.int().optional(),
-  /** The connections without TLS at addresses that have it. Servers are listed by key. */
+  /** The connections without TLS at addresses that offer TLS. Servers are listed by key. */
   plain: z.object({ clients: z.int(), servers: z.array(z.string()).readonly() }).optional(),
-  /** Present if peers have committed entries that this server can't get (guarantee M3 Lost disks). */
+  /**
+   * How this server's log differs from its peers' logs. It is present only if peers have committed entries that this
+   * server can't get (guarantee M3 Lost disks).
+   */
   history: z
     .object({
       lastIndex: z.int(),
@@ -48,11 +51,11 @@ export const serverFactsSchema = z.object({
       newer: z.array(z.string()),
     })
     .optional(),
-  /** The peers to which it has no link, by key, each with the last failure. */
+  /** The peers to which the server has no link, by key, each with the last failure. */
   unlinked: z.array(z.object({ peer: z.string(), failure: reportedFailureSchema.optional() })).optional(),
-  /** False while it waits for its rollback check. */
+  /** False while the server waits for its rollback check. */
   isConfirmed: z.boolean().optional(),
-  /** True if an invalid certificate would keep it out of the triad after a restart. */
+  /** Whether an invalid certificate would keep the server out of the triad after a restart. */
   isLockedOut: z.boolean().optional(),
   /** The web pages that clients run in. */
   origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),

@@ -22,17 +22,17 @@ export interface ServerStatusParts {
  * The observable state of one server. A component that changes an input of {@link ServerStatus.view} calls `changed`.
  */
 export class ServerStatus {
-  /** Undefined until the server has joined its triad. */
+  /** The consensus engine; undefined until the server has joined its triad. */
   consensus: Pick<Consensus<unknown>, 'status' | 'readBarrier' | 'unappliedCommands'> | undefined;
-  /** Sessions are served here. */
+  /** Whether this server serves sessions. */
   isServing = false;
-  /** The condition that it waits for before it can join its triad. */
+  /** The condition that this server waits for before it can join its triad. */
   waitingFor: string | null = null;
-  /** Why it takes no part in any triad until it is repaired. */
+  /** Why this server takes no part in any triad until it is repaired. */
   failure: { readonly code: string; readonly message: string } | null = null;
-  /** Peers have found another process with this server's identity, and no operator has named one yet. */
+  /** Whether peers have found another process with this server's identity, and no operator has chosen one yet. */
   hasDuplicate = false;
-  /** Set once the server has stopped serving. */
+  /** Why the server has stopped serving, and whether it restarts; undefined until it stops. */
   ending: { readonly why: string; readonly isRestarting: boolean } | undefined;
   readonly #parts: ServerStatusParts;
   readonly #listeners: (() => void)[] = [];

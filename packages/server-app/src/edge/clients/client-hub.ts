@@ -23,7 +23,7 @@ export interface ClientHubParts extends Pick<InboxPolicy, 'isStormExpected' | 's
 export class ClientHub {
   readonly #parts: ClientHubParts;
   readonly #links = new Set<HubLink>();
-  /** Connections without a first frame, with the timers that close them. */
+  /** The connections that have not sent their first frame, with the timers that close them. */
   readonly #awaitingHello = new Map<Connection, Timer>();
   /**
    * Delays the hellos of an address whose connections keep ending without a session. Connections that get a session
@@ -66,7 +66,7 @@ export class ClientHub {
     return this.#linkParts.inboxes.scheduler.longestWaitMs;
   }
 
-  /** Answers over HTTP count against the same limit. */
+  /** The limit on answers that clients have not read. Answers over HTTP count against the same limit. */
   get unread(): UnreadAnswers {
     return this.#linkParts.unread;
   }
@@ -105,7 +105,7 @@ export class ClientHub {
     connection.onFrame((frame) => link.receive(frame));
   }
 
-  /** How many clients each other server relays, of those that `isCounted` selects. */
+  /** Returns the number of clients that each other server relays. Only clients that `isCounted` selects count. */
   relayed(isCounted: (link: HubLink) => boolean = () => true): ReadonlyMap<PeerId, number> {
     const counts = new Map<PeerId, number>();
     for (const link of this.#links) {
@@ -116,8 +116,8 @@ export class ClientHub {
   }
 
   /**
-   * Sends a message to every greeted client. The `control` message of this server is not for clients that another one
-   * relays.
+   * Sends a message to every greeted client. The `control` message of this server is not sent to clients that another
+   * server relays.
    */
   broadcast(message: ServerMessage): void {
     const text = encodeServerMessage(message);

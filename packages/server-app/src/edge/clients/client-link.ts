@@ -1,7 +1,7 @@
 import type { CloseReason, PeerId } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 
-/** The license of a welcome. */
+/** The license that a server has shown to a client in its welcome. */
 export interface ShownLicense {
   readonly hash: string;
   /** The ids of the keys that have signed its files. */
@@ -10,10 +10,10 @@ export interface ShownLicense {
 
 /** A client's connection after its hello, as the services see it. */
 export interface ClientLink {
-  /** For the log. */
+  /** The number that identifies this connection in the server's log. */
   readonly id: number;
   readonly remote: string;
-  /** The client's host. Limits for all clients of one host are counted by it. */
+  /** The client's host. It is the key of the limits that all clients of one host share. */
   readonly address: string;
   /** The version of the client protocol that was negotiated; 0 before the welcome. */
   readonly protocol: number;
@@ -27,27 +27,28 @@ export interface ClientLink {
   /** The stand-by that relays this client; undefined if it is connected to this server. */
   readonly relayedBy: PeerId | undefined;
   /**
-   * The client has asked to be relayed while this server is not the leader. False for a client that is relayed already.
+   * Whether the client has asked to be relayed while this server is not the leader. It is false for a client that is
+   * relayed already.
    */
   readonly mayBeRelayed: boolean;
-  /** The client is an HTTP caller with the token of an administrator. */
+  /** Whether the client is an HTTP caller with the token of an administrator. */
   readonly hasRole?: boolean | undefined;
-  /** The client has connected through a trusted proxy. */
+  /** Whether the client has connected through a trusted proxy. */
   readonly isProxied?: boolean | undefined;
-  /** The connection has TLS. */
+  /** Whether the connection uses TLS. */
   readonly isEncrypted: boolean;
   readonly isOpen: boolean;
   /** How the connection ended; undefined while it has not. */
   readonly end: CloseReason | undefined;
   /** Called when a session is bound to the connection, which may have more requests in flight from then on. */
   beginSession(): void;
-  /** Sends a message; dropped after the end. */
+  /** Sends a message, or drops it if the connection has ended. */
   send(message: ServerMessage): void;
   /** Sends a message that is encoded already. */
   sendText(text: string): void;
   /**
-   * Sends a message of the leader to a relayed client. That client may then send one more, so only the leader's rate
-   * limit applies.
+   * Sends a message of the leader to a relayed client. This refunds one message to that client's rate limit here, so
+   * only the leader's rate limit applies.
    */
   sendRelayed(text: string): void;
   /** Closes the connection after all pending messages. */

@@ -3,7 +3,7 @@ import type { HubLink } from './hub-link.ts';
 
 type CountedLink = Pick<HubLink, 'remote' | 'origin' | 'relayedBy'>;
 
-/** Origins that are listed in a report. */
+/** The maximum number of origins that a status report lists. */
 const originsMax = 20;
 
 /**
@@ -14,7 +14,7 @@ export class ConnectionCounts {
   readonly #isPlain: (address: string) => boolean;
   readonly #origins = new KeyedCounter();
   all = 0;
-  /** Without TLS. */
+  /** The number of connections without TLS. */
   plain = 0;
 
   constructor(isPlain: (address: string) => boolean) {
@@ -35,7 +35,7 @@ export class ConnectionCounts {
     this.#count(link, -1);
   }
 
-  /** A client that another server relays is counted there. */
+  /** A client that another server relays is counted by that server. */
   #count({ remote, origin, relayedBy }: CountedLink, change: 1 | -1): void {
     if (relayedBy !== undefined) return;
     this.all += change;

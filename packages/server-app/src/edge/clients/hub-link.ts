@@ -25,33 +25,36 @@ import { hostOf } from './host-of.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
 import type { WebPages } from './web-pages.ts';
 
-/** The answers that clients have not read yet, in characters. A holder is aborted if they are too many. */
+/**
+ * The answers that clients have not read yet, in characters. Above the limit, the connection with the most unread
+ * characters is aborted.
+ */
 export type UnreadAnswers = MemoryLimit<Pick<Connection, 'abort'>>;
 
 /** Handles what arrives on the connections of clients. */
 export interface ClientHandlers {
   /** Answers the hello of a connection. Throws `PROTOCOL_UNSUPPORTED`. */
   welcome(hello: HelloMessage, connection: Pick<Connection, 'remote' | 'certificateSha256'>): Promise<WelcomeMessage>;
-  /** The welcome was sent. Notifies the client of what has changed since the welcome was made. */
+  /** Called after the welcome was sent. Notifies the client of what has changed since the welcome was made. */
   greeted(link: ClientLink, welcome: WelcomeMessage): void;
   /** Whether a long message of this sender may be read. */
   mayBeLong(sender: LongSender): boolean;
   /**
-   * Handles a message after the hello. Resolves once it is answered. Undefined if it does not count as a request in
-   * flight.
+   * Handles a message after the hello. Resolves once it is answered. Returns undefined if the message does not count as
+   * a request in flight.
    */
   message(link: ClientLink, message: Exclude<ClientMessage, HelloMessage>): Promise<void> | undefined;
   closed(link: ClientLink, reason: CloseReason): void;
 }
 
-/** What all links of a hub share. */
+/** The dependencies that all links of a hub share. */
 export interface HubLinkParts {
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
   readonly inboxes: InboxGroup;
   readonly unread: UnreadAnswers;
   readonly pages: Pick<WebPages, 'mayAdminister'>;
-  /** The connection has ended, and all its messages were handled. */
+  /** Called once the connection has ended, and all its messages were handled. */
   readonly onEnd: (link: HubLink, reason: CloseReason) => void;
 }
 
@@ -75,7 +78,7 @@ export class HubLink implements ClientLink, InboxOwner {
   readonly #parts: HubLinkParts;
   readonly #inbox: Inbox;
   #isGreeting = false;
-  /** This server has closed the connection, and ignores what still arrives. */
+  /** Whether this server has closed the connection, and ignores what still arrives. */
   #isClosed = false;
   #badMessages = 0;
   /** Why the connection has ended. It becomes `end` once the messages that arrived before are handled. */
@@ -129,13 +132,13 @@ export class HubLink implements ClientLink, InboxOwner {
     this.#inbox.beginSession();
   }
 
-  /** Handles no message for so long. */
+  /** Postpones the handling of this connection's messages by `delayMs`. */
   delay(delayMs: number): void {
     this.#inbox.delay(delayMs);
   }
 
   send(message: ServerMessage): void {
-    // Only the answer shows that such a request has changed no seat.
+    // A request that changes no seat counts against the rate limit. For these requests, only the answer shows that.
     if (message.t === 'error' && this.#isServed) this.#inbox.charge();
     if (message.t === 'denied' && this.#isServed) this.#inbox.charge(limits.rates.denialWeight);
     this.sendText(encodeServerMessage(message));
@@ -146,7 +149,10 @@ export class HubLink implements ClientLink, InboxOwner {
     this.sendText(text);
   }
 
-  /** A client that does not read its answers is not served until it does, so it has few unread ones. */
+  /**
+   * Sends an encoded message. If the client does not read its answers, its inbox is paused until it does, so that few
+   * unread answers pile up.
+   */
   sendText(text: string): void {
     if (!this.isOpen || this.#connection.send(text) || this.#closeReason !== undefined) return;
     this.#parts.unread.add(this, text.length);
@@ -172,7 +178,7 @@ export class HubLink implements ClientLink, InboxOwner {
     if (this.isOpen) this.#inbox.add(frame);
   }
 
-  /** The connection has ended. */
+  /** Called when the transport reports that the connection has ended. */
   ended(reason: CloseReason): void {
     this.#closeReason = reason;
     if (this.#isClosed || !this.isGreeted) this.#inbox.clear();

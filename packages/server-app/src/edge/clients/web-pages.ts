@@ -12,7 +12,8 @@ interface Roster {
 const usualPorts: Readonly<Record<string, string>> = { 'http:': '80', 'https:': '443' };
 
 /**
- * Which web pages may do what. A browser sends the page's origin, so a foreign page can't act on behalf of its visitor.
+ * Decides which web pages may connect, and which may administer. A browser sends the page's origin, so a foreign page
+ * can't act on behalf of its visitor.
  */
 export class WebPages {
   readonly #options: OriginOptions;
@@ -23,7 +24,7 @@ export class WebPages {
     this.#roster = roster;
   }
 
-  /** Whether clients in this page are served. Without a list, all pages are. */
+  /** Whether clients in this page are served. If no origins are configured, all pages are served. */
   mayConnect(origin: string): boolean {
     return this.#options.origins === undefined || this.mayAdminister(origin);
   }

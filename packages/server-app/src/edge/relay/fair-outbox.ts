@@ -2,9 +2,9 @@ import type { PeerLink } from '@lic/interfaces';
 import { FairQueue, KeyedCounter } from '@lic/overload';
 
 /**
- * Frames that wait for a peer link, in one named queue for each relay. The queues are served round-robin, and the link
- * gets no more than it accepts without backpressure. So neither a flood of one client nor a slow link delays other
- * clients or consensus.
+ * Buffers the frames that wait for a peer link, in one named queue for each relay. The queues are served round-robin,
+ * and the link gets no more than it accepts without backpressure. So neither a flood of one client nor a slow link
+ * delays other clients or consensus.
  */
 export class FairOutbox {
   readonly #link: PeerLink;
@@ -17,7 +17,7 @@ export class FairOutbox {
     this.#link = link;
   }
 
-  /** Bytes that wait in a queue. */
+  /** Returns the number of bytes that wait in a queue. */
   waitingBytes(name: string): number {
     return this.#bytes.get(name);
   }

@@ -1,18 +1,18 @@
 import * as z from 'zod';
 
 /**
- * The first byte of a frame on channel `relay`. All but `serves` have the number of a relay, which the server that
- * opened it has assigned.
+ * The first byte of a frame on channel `relay`. All frames but `serves` carry the number of a relay, which the server
+ * that opened it has assigned.
  */
 export const relayFrame = {
   /** The sender has started or stopped serving sessions: JSON {@link servesSchema}. */
   serves: 0x01,
-  /** A client that reaches only the sender: JSON {@link openSchema}. */
+  /** The sender opens a relay for a client that reaches only the sender: JSON {@link openSchema}. */
   open: 0x02,
-  /** A part of a message of that client; the last one ends it. */
+  /** A part of a message from the relayed client. `askedLast` marks the last part. */
   asked: 0x03,
   askedLast: 0x04,
-  /** A part of a message to that client. */
+  /** A part of a message to the relayed client. `answeredLast` marks the last part. */
   answered: 0x05,
   answeredLast: 0x06,
   /** The client's connection has ended: JSON {@link endSchema}. */
@@ -21,12 +21,15 @@ export const relayFrame = {
   ended: 0x08,
 } as const;
 
-/** `protocol`: the highest version of the client protocol that is understood there; null: no sessions are served. */
+/**
+ * The body of a `serves` frame. `protocol` is the highest version of the client protocol that the sender understands,
+ * or null if the sender serves no sessions.
+ */
 export const servesSchema = z.object({ protocol: z.int().min(1).nullable(), bookings: z.boolean().optional() });
 
 /**
- * `remote`: the client's address as the relaying server saw it. `protocol`: the version that was negotiated with the
- * client. `hasRole`, `isProxied`: see `RemoteEnd`.
+ * The body of an `open` frame. `remote` is the client's address as the relaying server saw it, and `protocol` is the
+ * version that was negotiated with the client. `RemoteEnd` explains `hasRole` and `isProxied`.
  */
 export const openSchema = z.object({
   remote: z.string().max(256),
@@ -53,12 +56,12 @@ export interface RelayFrame {
   readonly body: Uint8Array;
 }
 
-/** A frame with a body of JSON. */
+/** Encodes a frame with a JSON body. */
 export function encodeRelayJson(type: number, relay: number, body: object): Uint8Array {
   return encode(type, relay, encoder.encode(JSON.stringify(body)));
 }
 
-/** A message of a client, or to one, in as many frames as it takes. */
+/** Encodes a message from or to a client in as many frames as it takes. */
 export function encodeRelayText(type: 'asked' | 'answered', relay: number, text: string): readonly Uint8Array[] {
   const bytes = encoder.encode(text);
   const frames: Uint8Array[] = [];
@@ -69,7 +72,7 @@ export function encodeRelayText(type: 'asked' | 'answered', relay: number, text:
   return frames;
 }
 
-/** Undefined if the frame is too short. */
+/** Decodes a frame. Returns undefined if the frame is too short. */
 export function decodeRelayFrame(frame: Uint8Array): RelayFrame | undefined {
   if (frame.length < headerBytes) return undefined;
   const view = new DataView(frame.buffer, frame.byteOffset);
@@ -77,8 +80,8 @@ export function decodeRelayFrame(frame: Uint8Array): RelayFrame | undefined {
 }
 
 /**
- * Reads a body of JSON. Undefined if it does not match the schema: the peer is authenticated, so it must have a newer
- * version.
+ * Reads a JSON body. Returns undefined if the body does not match the schema: the peer is authenticated, so it must
+ * have a newer version.
  */
 export function readRelayJson<Schema extends z.ZodType>(
   schema: Schema,
@@ -95,7 +98,7 @@ export function readRelayJson<Schema extends z.ZodType>(
 export class MessageParts {
   #parts: Uint8Array[] = [];
 
-  /** Returns the whole text with its last part. */
+  /** Adds a part. Returns the whole message if this part is the last, else undefined. */
   add(part: Uint8Array, isLast: boolean): string | undefined {
     this.#parts.push(part);
     if (!isLast) return undefined;

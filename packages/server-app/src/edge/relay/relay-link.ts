@@ -23,9 +23,9 @@ export interface RelayLinkOwner {
   readonly logger: Logger;
   /** Takes the connection of a client that the peer has greeted. */
   accept(connection: Connection, relayedBy: RelayedBy): void;
-  /** The peer has started or stopped serving sessions. */
+  /** Called when the peer has started or stopped serving sessions. */
   onServes(): void;
-  /** The relay of a client of this server has ended, although the client is still connected. */
+  /** Called when the relay of a client of this server has ended, although the client is still connected. */
   onEnded(client: ClientLink): void;
 }
 
@@ -47,7 +47,7 @@ interface Incoming {
  * while the link lasts.
  */
 export class RelayLink {
-  /** The highest version of the client protocol that the peer serves; null: it serves no sessions. */
+  /** The highest version of the client protocol that the peer serves; null if it serves no sessions. */
   protocolMax: number | null = null;
   readonly #link: PeerLink;
   readonly #owner: RelayLinkOwner;
@@ -102,7 +102,7 @@ export class RelayLink {
     for (const client of [...this.#outgoing.keys()]) this.leave(client, message);
   }
 
-  /** The link has ended, and all relays with it. */
+  /** Ends all relays, because the link to the peer has ended. */
   end(message: string): void {
     this.protocolMax = null;
     for (const { connection } of [...this.#incoming.values()]) connection.gone(message);
@@ -180,7 +180,7 @@ export class RelayLink {
         return;
       }
       default:
-        // A frame of a newer version.
+        // The frame comes from a newer version, and is ignored.
         return;
     }
   }

@@ -4,10 +4,10 @@ import { limits } from '@lic/overload';
 /** The channel that carries the frames of one relayed client to the server that it is connected to. */
 export interface RelayWire {
   send(text: string): void;
-  /** Bytes that have not gone out yet. */
+  /** Returns the number of bytes that have not been sent yet. */
   waitingBytes(): number;
   drained(): Promise<void>;
-  /** Ends the relay. `isAtOnce`: drops what has not been sent yet. */
+  /** Ends the relay. With `isAtOnce`, unsent frames are dropped. */
   end(reason: CloseReason, isAtOnce: boolean): void;
 }
 
@@ -68,13 +68,13 @@ export class RelayedConnection implements Connection {
   /** Does nothing: the link to the other server has its own keep-alive. */
   setKeepAlive(): void {}
 
-  /** A message of the client has arrived. */
+  /** Called when a message of the client has arrived. */
   receive(text: string): void {
     this.#early.push(text);
     this.#deliver();
   }
 
-  /** The client, or the link to its server, is gone. */
+  /** Called when the client, or the link to its server, is gone. */
   gone(message: string): void {
     if (this.#end !== undefined) return;
     this.#end = { kind: 'reset', message };

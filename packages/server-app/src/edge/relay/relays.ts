@@ -67,7 +67,7 @@ export class Relays {
     return true;
   }
 
-  /** The client's connection has ended. */
+  /** Ends the relay of a client whose connection has ended. */
   closed(client: ClientLink): void {
     for (const link of this.#links.values()) link.leave(client, 'The connection of the client has ended.');
   }

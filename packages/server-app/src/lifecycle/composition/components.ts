@@ -42,7 +42,7 @@ export interface ServerParts {
   readonly transports: readonly Transport[];
   readonly backend: LogBackend;
   readonly supervisor: SupervisorHandle;
-  /** For the admin requests that repair this server. */
+  /** The dependencies of the admin requests that repair this server. */
   readonly recovery: Pick<RecoveryContext, 'joined' | 'restart'>;
 }
 
@@ -50,9 +50,9 @@ export interface ServerParts {
 export interface ComposedServer extends ClusterComponents, ObserveComponents, AdminComponents, EdgeComponents {
   readonly stateMachine: LedgerStateMachine;
   readonly activeClock: ActiveClock;
-  /** Undefined if no usage record is kept. */
+  /** The usage recorder; undefined if no usage record is kept. */
   readonly usage: UsageRecorder | undefined;
-  /** Undefined until the server has joined its triad. */
+  /** The components of a member; undefined until the server has joined its triad. */
   member: Member | undefined;
 }
 

@@ -34,12 +34,12 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
   readonly queries: Pick<QueryService, 'run'>;
   readonly signIns: Pick<SignInService, 'run'>;
   readonly reports: StatusService;
-  /** Undefined while this server serves no sessions. */
+  /** Returns the session service, or undefined while this server serves no sessions. */
   readonly sessions: () => SessionService | undefined;
-  /** Undefined until the server has joined its triad. */
+  /** Returns the admin service, or undefined until the server has joined its triad. */
   readonly admin: () => AdminService | undefined;
   readonly recovery: RecoveryService;
-  /** Undefined if no usage record is kept. */
+  /** The usage recorder; undefined if no usage record is kept. */
   readonly usage: Pick<UsageRecorder, 'read'> | undefined;
   readonly relays: Pick<Relays, 'pass'>;
   readonly detour: Pick<ClientDetour, 'refuses'>;
@@ -90,8 +90,8 @@ export class ClientRouter {
   }
 
   /**
-   * Resolves once the message is answered. Undefined for heartbeats, which don't count as requests in flight: all of
-   * them wait for the same round.
+   * Routes a message, and resolves once it is answered. Returns undefined for heartbeats, which don't count as requests
+   * in flight: all of them wait for the same round.
    */
   receive(link: ClientLink, message: Request): Promise<void> | undefined {
     const answered = this.#answer(link, message)?.catch((error: unknown) => this.#fail(link, message, error));
@@ -160,8 +160,8 @@ export class ClientRouter {
   }
 
   /**
-   * Carries out a verb whose sender has permission for it, and sends the answer. `by`: as `Administrators.check` gives
-   * it; undefined for a public query or a sign-in.
+   * Carries out a verb whose sender has permission for it, and sends the answer. `by` is the sender as
+   * `Administrators.check` names it, or undefined for a public query or a sign-in.
    */
   async carryOut(
     link: Asker,
@@ -215,7 +215,7 @@ export class ClientRouter {
     }
   }
 
-  /** Refuses the message if no administrator has sent it. */
+  /** Returns the administrator who has sent the message. If there is none, it refuses the message. */
   async #senderOf(link: ClientLink, message: AdminMessage | StatusMessage): Promise<string | undefined> {
     try {
       return await this.#parts.administrators.check(link, message);

@@ -16,7 +16,7 @@ export class ReportSender {
     this.#scheduler = new LowPriorityScheduler(runtime, limits.lowPriority.reportShare);
   }
 
-  /** `isFull`: with the names of people. */
+  /** Sends the status report. With `isFull`, the report includes the names of people. */
   async send(link: Pick<ClientLink, 'address' | 'sendText'>, id: number, isFull: boolean): Promise<void> {
     // A `statusAnswer` whose report is encoded once for all who have asked.
     const answer = `{"t":"statusAnswer","id":${id},"report":${await this.#reports.reportText(isFull)}}`;

@@ -17,14 +17,15 @@ const repeatAfterRounds = 2.5;
 const repeatPerSessionMs = 1;
 const repeatAfterMsMax = 5_000;
 
-/** No two connections have the same challenge. */
+/** The size of a challenge, which is large enough that no two connections get the same one. */
 const challengeBytes = 32;
 
 const encoder = new TextEncoder();
 
 /**
- * Answers a hello: the client's nonce signed by this server's identity key (docs/reference/protocol.md, Hello and
- * welcome). The license's text is left out where the client has verified it before. Throws `PROTOCOL_UNSUPPORTED`.
+ * Answers a hello with a welcome, which contains the client's nonce signed by this server's identity key
+ * (docs/reference/protocol.md, Hello and welcome). The license's text is left out where the client has verified it
+ * before. Throws `PROTOCOL_UNSUPPORTED`.
  */
 export async function makeWelcome(
   context: ServerContext,
