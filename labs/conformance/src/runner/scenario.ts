@@ -3,8 +3,6 @@ import type { Player } from './player.ts';
 
 interface Described {
   readonly name: string;
-  /** The attempts of docs/guides/vendor/security.md that it makes, in that page's words. */
-  readonly attempts?: readonly string[];
 }
 
 /** A scenario against fake servers, which each player starts for itself. */

@@ -39,7 +39,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a borrow that the license does not let return stays usable',
-    attempts: ['borrow, copy the file, return, and repeat'],
     triad: 'shared',
     features: { kept: { count: 2, borrow: { ...lent, returnsMax: 0 } } },
     async play(player, { triad, feature }) {
@@ -53,7 +52,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a borrow is valid only on its host, unchanged, and until its end',
-    attempts: ['use a borrow for longer, or on another machine'],
     async play(player) {
       const server = await player.fake({ features });
       const open = async (changes: Parameters<typeof borrowFile>[2], host = 'desk') =>
@@ -117,7 +115,6 @@ export const borrowScenarios: readonly Scenario[] = [
   },
   {
     name: 'a forged borrow gets nothing beyond the license',
-    attempts: ['sign a borrow until 2099'],
     async play(player) {
       const maintained = { ...compare, supportedUntil: '2025-12-31' };
       const [old, server] = [

@@ -4,8 +4,6 @@ import { expectError, expectFields, expectThat } from '../runner/expectations.ts
 import type { FakeScenario } from '../runner/scenario.ts';
 import { compare, evaluation, features, merge } from './terms.ts';
 
-const lying = 'grant another feature, version or count, or invent `vendorData`';
-
 const wrongGrants = [
   ['another feature', { feature: 'merge' }, {}, 'REQUEST'],
   ['a lower version', {}, { version: '13.0' }, 'REQUEST'],
@@ -23,7 +21,6 @@ const ways = [
 const checkedGrants = ways.map(
   ([way, via]): FakeScenario => ({
     name: `a grant ${way} must match the request and the license`,
-    attempts: [lying],
     isSlow: via !== undefined,
     async play(player) {
       const check = async ([what, lie, request, reason]: (typeof wrongGrants)[number]): Promise<void> => {
@@ -65,7 +62,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   ...checkedGrants,
   {
     name: 'the key of an expired license grants nothing',
-    attempts: ['use an expired license, or a very long lease'],
     async play(player) {
       const product = await player.open(await player.fake({ features: evaluation }));
       await expectError(product.checkout('enterprise', { count: 500 }), 'NOT_COVERED/FEATURE');
@@ -82,7 +78,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'one client gets no more than the count, however often it asks',
-    attempts: [lying],
     async play(player) {
       const product = await player.open(await player.fake({ features }));
       const [seat] = [await product.checkout('merge', { count: 2 }), await product.checkout('merge', { count: 3 })];
@@ -165,7 +160,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: "another triad's server keeps a seat alive only as far as its own license covers it",
-    attempts: ['keep a seat of the real servers alive'],
     async play(player) {
       const grants: WireGrant[] = [];
       const company = await player.fake({ features: [{ ...compare, count: 50 }, merge], grants });
@@ -184,7 +178,6 @@ export const grantScenarios: readonly FakeScenario[] = [
   },
   {
     name: 'a seat ends if a resume lists other seats under its id',
-    attempts: ['keep a seat of the real servers alive'],
     async play(player) {
       const grants: WireGrant[] = [];
       const server = await player.fake({ features, grants });

@@ -82,7 +82,6 @@ export const leaseScenarios: readonly Scenario[] = [
   },
   {
     name: 'a seat ends two days after the expiry of its license, despite a lease of ten years',
-    attempts: ['use an expired license, or a very long lease'],
     isSlow: true,
     async play(player) {
       const { seat, endMs } = await seatNearExpiry(player, false);

@@ -85,7 +85,6 @@ export const licenseScenarios: readonly TriadScenario[] = [
   },
   {
     name: 'a self-signed license gives a connected product nothing',
-    attempts: ['load a self-signed license while products are connected'],
     triad: 'exclusive',
     features: { solve: { count: 2 } },
     async play(player, { triad, feature, together }) {

@@ -5,7 +5,6 @@ import type { TriadScenario } from '../runner/scenario.ts';
 export const seatScenarios: readonly TriadScenario[] = [
   {
     name: 'a checkout takes a seat with the terms of the license, and a checkin frees it',
-    attempts: ['take more seats than are licensed'],
     triad: 'shared',
     features: { solve: { count: 1, vendorData: 'größe=XL "quoted" \\ 😀', expiresAt: '2098-12-31' } },
     async play(player, { triad, feature }) {

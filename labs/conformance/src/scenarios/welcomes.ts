@@ -8,8 +8,6 @@ import type { TlsFake } from '../servers/tls-fake.ts';
 import { rsaKey, strangersKey } from '../servers/vendor-keys.ts';
 import { borrowFile, compare, features, merge } from './terms.ts';
 
-const relaying = 'point the product to a relay that forwards a real welcome and grants by itself';
-
 /** Throws unless the client refuses the server without sending it anything but hellos. */
 async function expectDistrust(player: Player, server: TlsFake, what: string): Promise<void> {
   await expectError(player.checkout(server, 'compare'), 'SERVER_NOT_TRUSTED', what);
@@ -26,7 +24,6 @@ async function expectEachDistrusted(player: Player, cases: Record<string, Partia
 export const welcomeScenarios: readonly Scenario[] = [
   {
     name: 'a welcome must be signed for this connection and this certificate',
-    attempts: [relaying],
     play: (player) =>
       expectEachDistrusted(player, {
         'the nonce of another connection': { welcome: { nonce: 'A'.repeat(43) } },
@@ -39,7 +36,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: "a server needs a license of the vendor that names the server's key",
-    attempts: ['run a server without a licensed key'],
     play: (player) =>
       expectEachDistrusted(player, {
         'a license by another signer': { privateKeyPem: strangersKey.privateKeyPem },
@@ -52,7 +48,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'an edited license is refused',
-    attempts: ['edit the license'],
     async play(player) {
       const raised = await player.fake({ features });
       raised.license = raised.license.replace('"count": 5', '"count": 500');
@@ -120,7 +115,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'revoked licenses and server keys are refused, also in a borrow',
-    attempts: ['publish the license and its keys'],
     async play(player) {
       const [leaked, other] = [await player.fake({ features }), await player.fake({ features, id: 'ACME-2' })];
       const borrow = { file: await borrowFile(player, leaked), feature: 'compare' };
@@ -145,7 +139,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a client never connects without TLS, whoever names the address',
-    attempts: [relaying, 'do the same to a product that allows `tcp://` or `ws://`'],
     isSlow: true,
     async play(player) {
       let connections = 0;
@@ -162,7 +155,6 @@ export const welcomeScenarios: readonly Scenario[] = [
   },
   {
     name: 'a proxy that ends TLS in front of real servers is refused',
-    attempts: ['use a proxy that ends TLS', 'read names, or the secret of an administrator'],
     triad: 'shared',
     features: { solve: { count: 1 } },
     async play(player, { triad, feature }) {

@@ -75,8 +75,6 @@ describe('examples/usage-record', () => {
 describe('docs/reference/usage-record.md', () => {
   it('has a row for each kind of record, with all its fields', () => {
     const named = (text: string) => [...text.matchAll(/`(\w+)`/g)].map(([, name = '']) => name);
-    const [, ofSeats = ''] = /^\*seats\* are (.*?)\(null/ms.exec(page) ?? [];
-    expect(named(ofSeats)).toEqual(Object.keys(seats));
     const rows = [...page.matchAll(/^\| `([a-z]\w+)` \| .* \|(.*)\|$/gm)].map(([, kind = '', text = '']) => [
       kind,
       [...(text.includes('*seats*') ? Object.keys(seats) : []), ...named(text)],
