@@ -149,12 +149,12 @@ bool link_next_message(struct link *link, struct json *message) {
   return false;
 }
 
+void link_announce_resets(struct link *link) { send_frame(link, FRAME_PONG, "", 0); }
+
 void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt) {
   link->stage = LINK_GREETING;
   crypto_random_id(link->greeting.nonce, sizeof link->greeting.nonce);
   text_copy(link->greeting.certificate_hash, sizeof link->greeting.certificate_hash, certificate_hash);
-  // Announces that this client resets connections, so that the server may take a FIN for the end of the process.
-  send_frame(link, FRAME_PONG, "", 0);
   struct buffer hello = {0};
   json_open(&hello, NULL, '{');
   json_put_text(&hello, "t", "hello");

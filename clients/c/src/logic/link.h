@@ -118,6 +118,9 @@ void link_forgive(struct link *link);
 /** Takes the next message out of the inbox. The caller frees it. A malformed frame or message fails the link. */
 bool link_next_message(struct link *link, struct json *message);
 
+/** Tells the server before the hello that this client resets connections, so that a FIN means the process's end. */
+void link_announce_resets(struct link *link);
+
 /** Sends the hello once TLS is established. */
 void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt);
 

@@ -163,6 +163,8 @@ static void receive(struct network *network, struct connection *connection, stru
   bool is_alive = error == 0 && tls_receive(connection->tls, bytes, length, &link->inbox);
   char hash[HASH_SIZE];
   if (link->stage == LINK_ACCEPTED && tls_certificate_hash(connection->tls, hash)) {
+    // A proxy would forward a reset as a FIN (guarantee L6 Release on disconnect).
+    if (network->proxy->address.port == 0) link_announce_resets(link);
     engine_link_opened(network->engine, link, hash);
   }
   // The last bytes before the end may hold a message, such as the reason for that end.

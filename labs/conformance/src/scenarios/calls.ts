@@ -11,7 +11,6 @@ const proxyUrl = (address: string, credentials: string): string => address.repla
 export const callScenarios: readonly Scenario[] = [
   {
     name: "calls: the features of the servers' license are listed without a seat",
-    ability: 'features',
     async play(player) {
       const office = { name: 'office', version: '1.0', count: 1, suite: [{ name: 'merge', version: '3.0' }] };
       const old = { ...compare, version: '9.0', expiresAt: '2020-12-31', graceDays: 5 };
@@ -34,7 +33,6 @@ export const callScenarios: readonly Scenario[] = [
   },
   {
     name: 'calls: a reclaimed seat is taken again',
-    ability: 'retake',
     triad: 'shared',
     features: { solve: { count: 2, leaseSeconds: 2 } },
     async play(player, { triad, feature }) {
@@ -57,7 +55,6 @@ export const callScenarios: readonly Scenario[] = [
   },
   {
     name: 'calls: an HTTP proxy carries the connection, and needs its password',
-    ability: 'proxy',
     isSlow: true,
     async play(player) {
       const [server, down] = [await player.fake({ features }), await player.fake({ features })];
@@ -67,12 +64,15 @@ export const callScenarios: readonly Scenario[] = [
       await expectError(player.checkout(down, 'compare', wrong), 'NO_SERVER');
       const product = await player.open(down, { proxy: proxyUrl(proxy.address, 'ann:p%40ss') });
       await (await product.checkout('compare')).expectKept();
+      // A proxy forwards a reset as a FIN, which would free seats in use (guarantee L6 Release on disconnect).
+      expectThat(server.pongs === 0, 'The client has announced its resets through a proxy.');
       await product.close();
+      await player.checkout(server, 'compare');
+      expectThat(server.pongs > 0, 'The client has not announced its resets on a direct connection.');
     },
   },
   {
     name: 'calls: LIC_LOG names a log that has no secrets',
-    ability: 'log',
     isSlow: true,
     async play(player) {
       const [server, log] = [await player.fake({ features }), await player.file('lic.log')];
@@ -95,7 +95,6 @@ export const callScenarios: readonly Scenario[] = [
   },
   {
     name: 'calls: a borrow is presented to the servers',
-    ability: 'presentBorrow',
     async play(player) {
       const server = await player.fake({ features });
       const [product, file] = [await player.open(server), await borrowFile(player, server)];
@@ -107,7 +106,6 @@ export const callScenarios: readonly Scenario[] = [
   },
   {
     name: 'calls: a checkout falls back to a borrow only without servers, and within its count',
-    ability: 'orBorrowed',
     isSlow: true,
     async play(player) {
       const server = await player.fake({ features });

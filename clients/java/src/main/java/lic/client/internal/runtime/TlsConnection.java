@@ -139,8 +139,10 @@ final class TlsConnection implements Connection {
       InputStream input = tls.getInputStream();
       OutputStream output = new BufferedOutputStream(tls.getOutputStream());
       // A pong as the first frame announces that this client aborts with a reset, so that a bare
-      // FIN means its end.
-      outbox.add(new Frame(Frame.PONG, ""));
+      // FIN means its end. A proxy would forward a reset as a FIN.
+      if (proxy == null) {
+        outbox.add(new Frame(Frame.PONG, ""));
+      }
       threads.start("lic-writer", () -> write(output));
       isSecured = true;
       tell(() -> listener.secured(certificateSha256));
