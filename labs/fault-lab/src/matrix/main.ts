@@ -1,6 +1,6 @@
 /**
  * `npm run matrix`: one scenario on every combination of engine, transport and security, with real servers on this
- * machine. docs/internals/testing.md describes the scenario.
+ * machine. labs/fault-lab/README.md describes the scenario.
  */
 import { parseArgs, styleText } from 'node:util';
 import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';

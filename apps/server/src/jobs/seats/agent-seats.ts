@@ -20,7 +20,7 @@ const agentRefusals: ReadonlySet<string> = new Set(['AGENT_STOPPING', 'AGENT_BUS
 /** Whether the agent is a version before `counts`, which names the key as unknown. */
 const isTooOld = ({ code, message }: Refusal): boolean => code === 'INVALID_REQUEST' && message.includes('"counts"');
 
-/** A line that the agent sends (docs/guides/product/run-and-agent.md, The agent's socket). */
+/** A line that the agent sends (docs/reference/commands.md, The agent's messages). */
 type AgentLine =
   | { readonly granted: true; readonly grant: GrantFacts; readonly grants?: readonly GrantFacts[] }
   | Refusal
