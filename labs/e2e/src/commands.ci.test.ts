@@ -300,7 +300,7 @@ it('does not restart a killed server but prints the command for that, and refuse
   await holder.line('"granted":true');
   process.kill(pids[0] ?? 0, 'SIGKILL');
   const told = await triad.line('primary (pid');
-  const [, config = ''] = / was ended by SIGKILL\. To start it again: {2}npx --no lic serve -c (\S+)$/.exec(told) ?? [];
+  const [, config = ''] = / was ended by SIGKILL\. To start it again: {2}node \S+ serve -c (\S+)$/.exec(told) ?? [];
   await holder.line('"resumed"');
   const degraded = await lic('status', ...here());
   expect(degraded).toMatchObject({ code: 0, stdout: expect.stringContaining('Degraded') as string });
@@ -355,7 +355,7 @@ it('stops its servers when it is killed, and restarts from their disks at other 
   expect(report).toMatchObject({ quorum: true, grants: [{ id: grant.id }], pools: [{ count: 5 }, { count: 1 }] });
   expect(report.servers[2]?.addresses).toEqual(expect.arrayContaining([addressOf('tls', 3), addressOf('wss', 3)]));
   expect(
-    triad.lines.some((line) => line.includes('npx --no lic reload')),
+    triad.lines.some((line) => line.includes('lic.js reload')),
     'the old terms differ now',
   ).toBe(true);
 });

@@ -74,7 +74,7 @@ it("passes a program's input, output and exit code through, and uses its own exi
     [build, ['/'], 126, 'executed'],
     [['--feature', 'nothing'], ['true'], 124, 'UNKNOWN_FEATURE'],
     [[...build, '--wait', 'x'], ['true'], 125, 'wait'],
-    [[...build, '--servers', 'nonsense'], ['true'], 125, 'nonsense'],
+    [[...build, '--servers', 'nonsense:0'], ['true'], 125, 'nonsense'],
   ];
   for (const [args, command, code, said] of cases) {
     const outcome = await runLic(['run', ...args, '--', ...command]);

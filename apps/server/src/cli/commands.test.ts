@@ -28,7 +28,7 @@ it.each([
   [['inspect', 'missing.lic']],
   [['serve', '-c', 'missing.yaml']],
   [['triad', '--base-port', 'x']],
-  [['status', '--servers', 'nonsense']],
+  [['status', '--servers', 'nonsense:0']],
   [['drain', 'primary', '--token-file', 'missing']],
 ])('exits with 2 for %j', async (args) => {
   const printed = await lic(...args);
@@ -55,7 +55,7 @@ it('generates an identity once, and prints the same one afterwards', async () =>
   const first = JSON.parse((await lic('identity', '-o', directory.at('s'), '--json')).stdout) as { key: string };
   const again = await lic('identity', '-o', directory.at('s'), '--json');
   expect(JSON.parse(again.stdout)).toEqual(first);
-  expect(Object.keys(first)).toEqual(['key', 'hostId']);
+  expect(Object.keys(first)).toEqual(['key', 'hostId', 'address']);
   expect((await lic('identity', '-o', directory.at('s'), '--explain')).stdout).toMatch(/machine id.*\n.*product UUID/);
   expect(first.key).toMatch(/^ed25519:[\w-]{43}$/);
   expect(await modeOf(directory.at('s', 'identity.key'))).toBe(0o600);

@@ -1,16 +1,27 @@
+import { dirname } from 'node:path';
 import type { Notice } from '@lic/protocol';
+import { debianFirstConfig } from '../config/debian-service.ts';
 import { quoted } from '../system/shell-words.ts';
+
+const pull = 'lic license pull';
 
 /** The absolute paths of a server's files. */
 export interface ServerPaths {
   readonly config: string | undefined;
+  /** The configuration of the machine's first vendor, by which `lic license pull` finds all others. */
+  readonly firstConfig?: string | undefined;
   readonly license: readonly string[];
   /** The certificate that the server shows. */
   readonly certificate: string;
 }
 
 /** The advice of a notice with this server's files in its commands, so that they work in any directory. */
-export function adviceWithPaths({ code, advice }: Notice, { config, license, certificate }: ServerPaths): string {
+export function adviceWithPaths({ code, advice }: Notice, paths: ServerPaths): string {
+  const { config, firstConfig, license, certificate } = paths;
+  if (firstConfig !== undefined && advice.includes(pull))
+    return advice.replace(pull, () =>
+      firstConfig === debianFirstConfig ? `sudo ${pull}` : `${pull} --dir ${quoted(dirname(firstConfig))}`,
+    );
   if (code === 'PROXY_REFUSES_CERTIFICATE') return advice.replace('DATA/tls.pem', () => quoted(certificate));
   const [file, ...others] = license;
   // Of several files, only the administrator knows which one is new.

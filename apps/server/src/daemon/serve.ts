@@ -10,6 +10,7 @@ import { asConfigError } from '../config/as-config-error.ts';
 import { usageDirectory } from '../config/data-paths.ts';
 import { ledgerSettingsOf } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
+import { firstConfigPath } from '../config/site-members.ts';
 import { certificatePath } from '../keys/certificate.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../system/product-version.ts';
@@ -60,6 +61,7 @@ export async function composeServer(
   const disk = new DiskSpace();
   await disk.watch(runtime, data);
   const [files, pulled] = [licenseFiles(license), new PulledLicense()];
+  const firstConfig = options.configPath && firstConfigPath(options.configPath, config);
   await pulled.watch(runtime, data, files.readLicense);
   // Without a clock, it never writes synchronously.
   const usageDisk = new UsageDisk(nodeFileSystem(), runtime);
@@ -96,7 +98,7 @@ export async function composeServer(
       ...logNotices(),
       ...pulled.notices,
     ],
-    adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, license, certificate }),
+    adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, firstConfig, license, certificate }),
     diskFreeBytes: () => disk.freeBytes,
     probeDisk: () => probeDisk(data),
     isLockedOut: () => certificateProblems(live.certificates, runtime.now()).some(({ locksOut }) => locksOut),

@@ -49,7 +49,12 @@ it('reads LIC_SERVERS as products do', async () => {
   await expect(addresses({})).rejects.toMatchObject({ code: 'USAGE' });
 });
 
-it.each(['a:7411', 'http://a:1', 'tcp://a', 'tcp://a:0', 'tcp://a:7411,', 'tcp://a:99999'])(
+it('takes the short forms of products and of lic setup in --servers', async () => {
+  const whole = ['tls://a:7411', 'tls://b:7421', 'tls://c:7431', 'tcp://d:7411', 'tls://[fe80::1%eth0]:1'];
+  expect(await addresses({ servers: 'a, b:7421,7431@c,tcp://d,tls://[fe80::1%eth0]:1' })).toEqual(whole);
+});
+
+it.each(['', '7411', 'http://a:1', 'tcp://a:0', 'tcp://a:7411,', 'tcp://a:99999'])(
   'refuses --servers %s',
   async (servers) => {
     await expect(resolveServers({ servers })).rejects.toMatchObject({ code: 'USAGE' });
@@ -79,7 +84,7 @@ it('reads addresses, tokens and the vendor key from a directory, ignoring the en
 it('says what is wrong with a directory, a token file, a certificate file', async () => {
   await using temporary = await TemporaryDirectory.make();
   await writeFile(temporary.at('empty'), '\n');
-  await expect(resolveServers({ dir: temporary.path })).rejects.toThrow('not the directory of a triad');
+  await expect(resolveServers({ dir: temporary.path })).rejects.toThrow(/not the directory of a triad.*--servers/);
   await expect(resolveServers({ tokenFile: temporary.at('none') })).rejects.toThrow(
     "can't be read: there is no such file",
   );

@@ -2,10 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { ClientOptions, TrustOptions } from '@lic/client';
-import { parseSetting, type Setting } from '@lic/client/node';
+import { parseServers, parseSetting, type Setting } from '@lic/client/node';
 import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
 import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
-import { addressExpected, isDialable } from '../config/address.ts';
+import { isDialable } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readPem, readText } from '../files/read-file.ts';
@@ -69,15 +69,23 @@ export async function listServers(options: ServerListOptions): Promise<readonly 
   const fallbackToken = process.env['LIC_ADMIN_TOKEN']?.trim() || undefined;
   if (given === undefined && dir !== undefined)
     return local.map((server) => ({ ...server, token: explicitToken ?? server.token ?? fallbackToken }));
-  const addresses = given === undefined ? defaultServers : given.split(',').map((address) => address.trim());
+  const addresses = given === undefined ? defaultServers : given.split(',').flatMap(addressesIn);
   return addresses.map((address) => {
-    if (!isDialable(address))
-      throw usageError(
-        `${JSON.stringify(address)} is not a server address: ${addressExpected}; separate several by commas.`,
-      );
     const known = local.find((server) => server.address === address);
     return { address, name: '', rank: undefined, token: explicitToken ?? known?.token ?? fallbackToken };
   });
+}
+
+/** An entry of `--servers` has a form that products accept, or is a whole address, which may also have an IPv6 zone. */
+function addressesIn(entry: string): readonly string[] {
+  if (isDialable(entry.trim())) return [entry.trim()];
+  try {
+    const addresses = parseServers(entry, '--servers');
+    if (addresses.length > 0) return addresses;
+  } catch (error) {
+    throw usageError(errorMessage(error));
+  }
+  throw usageError('The list of servers has an empty entry. Write host or host:port, and separate several by commas.');
 }
 
 /** Products read the same variable, so it accepts the same short forms. */
@@ -123,7 +131,7 @@ async function triadServers(directory: string): Promise<readonly KnownServer[]> 
 async function triadConfigs(directory: string) {
   const text = await readFile(join(directory, 'license.json'), 'utf8').catch((error: unknown) => {
     throw usageError(
-      `${directory} is not the directory of a triad: its license.json can't be read (${errorCode(error)}). lic triad --dir creates one.`,
+      `${directory} is not the directory of a triad: its license.json can't be read (${errorCode(error)}). lic triad --dir creates one. For other servers, pass --servers HOST and --vendor-key FILE instead.`,
     );
   });
   const { splitLicenses } = await import('@lic/core');

@@ -16,8 +16,10 @@ export function typedCommand(): string {
     existsSync(path) && realpathSync(path) === realpathSync(process.argv[1] ?? '.');
   // A checkout has this link, since npx takes seconds there.
   if (isThis('lic')) return './lic';
+  const found = process.env['PATH']?.split(delimiter).filter((directory) => isThis(join(directory, 'lic'))) ?? [];
+  if (found.length === 0) return `node ${quoted(process.argv[1] ?? '')}`;
   // npx and npm scripts add these directories for this process alone.
-  const directories =
-    process.env['PATH']?.split(delimiter).filter((directory) => !directory.includes('node_modules')) ?? [];
-  return directories.some((directory) => isThis(join(directory, 'lic'))) ? 'lic' : 'npx --no lic';
+  const isAdded = (directory: string): boolean =>
+    process.env['npm_config_user_agent'] !== undefined && directory.includes('node_modules');
+  return found.every(isAdded) ? 'npx --no lic' : 'lic';
 }

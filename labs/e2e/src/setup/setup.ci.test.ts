@@ -139,7 +139,7 @@ it('lets a server from a file pull, and leaves a loss to the administrator', asy
 
   const [, advised = ''] = /Preview it with: .*?(license add .*) --dry-run/.exec(held.stderr) ?? [];
   const load = async () => expect(await runLic([...advised.split(' '), '--yes'])).toMatchObject({ code: 0 });
-  const lic = (...args: string[]) => (args[0] === 'status' ? ask(...args) : runLic([...args, '--dir', site.at('one')]));
+  const lic = (...args: string[]) => (args[0] === 'status' ? ask(...args) : runLic(args));
   await follow({ lic, until }, 'LICENSE_NOT_LOADED', { 'lic license pull': { exitCode: 2, after: load } });
   expect(await pull()).toMatchObject({ code: 0, stdout: expect.stringContaining('up to date') });
   expect(existsSync(pulled)).toBe(false);

@@ -9,6 +9,7 @@ const listed = (help: string): string[] => help.match(/(?<=^ {2})\S+/gm) ?? [];
 it('shows the common commands on a screen of 80 by 24, with a line left for the prompt', async () => {
   const { stdout } = await lic('--help');
   expect(new Set(listed(stdout))).toEqual(commonCommands);
+  expect(stdout).toMatch(/For vendors:\n +keygen .*\n +office .*\n +sell .*\n +issue /);
   expect(stdout).toContain('lic help --all');
   expect(stdout).not.toMatch(/.{81}/);
   expect(stdout.trimEnd().split('\n').length).toBeLessThan(24);
@@ -30,9 +31,9 @@ it('has the help of every command, and of subcommands', async () => {
     });
 });
 
-it.each(['keygne', 'help keygne'])('suggests a command that the first screen omits for lic %s', async (line) => {
+it.each(['inspetc', 'help inspetc'])('suggests a command that the first screen omits for lic %s', async (line) => {
   expect(await lic(...line.split(' '))).toMatchObject({
     code: 2,
-    stderr: expect.stringContaining('Did you mean keygen?'),
+    stderr: expect.stringContaining('Did you mean inspect?'),
   });
 });

@@ -27,7 +27,7 @@ function subcommand(parent: CommandUnknownOpts, name: string): CommandUnknownOpt
 
 function firstScreen(): string {
   const common = groupTexts((name) => commonCommands.has(name)).join('\n');
-  return `${usage}\n\n${common}\n\nAll commands, also for vendors: lic help --all. Options: lic help COMMAND.\n`;
+  return `${usage}\n${common}\n\nAll commands: lic help --all. Options: lic help COMMAND.\n`;
 }
 
 function allCommands(program: Command): string {

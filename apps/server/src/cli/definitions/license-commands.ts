@@ -13,6 +13,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(keys, 'keygen'));
   addCommand('identity', "generate or show this server's identity: the key and host id that the vendor needs")
     .option('-o, --out <dir>', 'directory for identity.key', '.')
+    .option('--address <address>', 'where clients reach this server (default: tls://HOSTNAME:7411)')
     .option('--explain', 'also show which facts of this machine the host id is derived from')
     .option('--json', 'one line of JSON')
     .action(runs(keys, 'identity'));

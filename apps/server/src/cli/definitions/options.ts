@@ -60,7 +60,10 @@ export function optionSet<Added extends OptionValues>(add: (command: Command) =>
 /** Options of a command that connects to servers. */
 export const withServerOptions = optionSet((command) =>
   command
-    .option('--servers <list>', 'addresses, comma-separated (LIC_SERVERS; else ports 7411, 7421, 7431 on this machine)')
+    .option(
+      '--servers <list>',
+      'hosts or addresses, comma-separated (LIC_SERVERS; else ports 7411, 7421, 7431 on this machine)',
+    )
     .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
     .option(
       '--dir <dir>',

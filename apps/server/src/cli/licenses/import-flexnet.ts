@@ -37,6 +37,7 @@ export async function importFlexnet(
   if (options.out === undefined) print(JSON.stringify(terms, null, 2));
   for (const path of files)
     print(`Wrote ${path}. Fill in the missing fields, then: lic sign ${path} -k vendor.key -o acme.lic`);
+  if (files.length > 0) print("To sell a key instead, copy the features into your office's catalog.");
   if (options.out === undefined && moreTerms.length > 0)
     printError(
       `This file needs more than one license. Use -o FILE to write the ${moreTerms.length} other terms files too.`,

@@ -17,6 +17,7 @@ import { newPassphrase } from '../../keys/passphrase.ts';
 import { type SignerOptions, signerOf } from '../../keys/vendor-signer.ts';
 import { standaloneText } from '../../output/license-kind.ts';
 import { plain, print, printError } from '../../output/print.ts';
+import { requestedAddress } from '../../site/setup/server-addresses.ts';
 import { explainHost } from './explain-host.ts';
 import { signWarnings } from './sign-warnings.ts';
 
@@ -44,20 +45,23 @@ export async function keygen(options: {
 /** `lic identity [-o DIR]`: generates or shows this server's identity. */
 export async function identity(options: {
   readonly out: string;
+  readonly address?: string;
   readonly explain?: boolean;
   readonly json?: boolean;
 }): Promise<number> {
+  const address = requestedAddress(options.address);
   const { path, publicKey, hostId, hostFacts, isNew } = await loadOrMakeIdentity(options.out);
   const { unreadable } = hostFacts;
   if (unreadable !== undefined) printError(`Warning: This machine has no host id: ${unreadable}.`);
   if (options.json === true) {
     const facts = options.explain === true ? { facts: hostFactHashes(hostFacts) } : {};
-    print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, ...facts }));
+    print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, address, ...facts }));
     return 0;
   }
-  print(`${isNew ? 'Made' : 'Found'} ${path}. Send these two lines to the vendor:`);
+  print(`${isNew ? 'Made' : 'Found'} ${path}. Send these lines to the vendor:`);
   print(`  key     ${publicKey}`);
   print(`  hostId  ${hostId ?? "(nothing identifies this machine, so a license can't be bound to it)"}`);
+  print(`  address ${address}`);
   if (options.explain === true) explainHost(hostFacts);
   return 0;
 }

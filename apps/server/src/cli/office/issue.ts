@@ -1,13 +1,11 @@
-import { existsSync } from 'node:fs';
-import { type IssuedFile, type IssuePlan, type LicenseRequest, Office, type Order, parseRequest } from '@lic/vendor';
-import { fileKinds } from '../../files/file-kinds.ts';
-import { readText } from '../../files/read-file.ts';
+import { type IssuedFile, type IssuePlan, Office, type Order } from '@lic/vendor';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { print, printError } from '../../output/print.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { OfficeOptions } from './office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
+import { readRequest } from './read-request.ts';
 import { showPlan } from './show-plan.ts';
 
 /** Options of `lic issue`. */
@@ -84,14 +82,6 @@ export async function carryOut<Result extends Pick<IssuedFile, 'plan'>>(
   const result = await record(mustAsk ? plan : yes);
   if (!mustAsk && json !== true && result.plan !== undefined) showPlan(result.plan);
   return result;
-}
-
-async function readRequest(path: string): Promise<LicenseRequest> {
-  if (/^(?:host|machine|product|mac):/i.test(path) && !existsSync(path))
-    throw usageError(
-      "--rehost and --request take the file that lic request writes on a server, not a host id. Name a single seat's machine with --host-id.",
-    );
-  return parseRequest(await readText(path, fileKinds.request), path);
 }
 
 async function isConfirmed(): Promise<boolean> {

@@ -110,3 +110,10 @@ it('sells and cancels a single seat, and says which option takes a host id', asy
   expect((await issue('--cancel', '--yes')).stdout).toContain('Cancelled.');
   expect((await lic('customers')).stdout).toMatch(/ann +cancelled/);
 });
+
+it('suggests a sale that finds the new office', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const { stdout } = await lic('office', 'init', '--vendor', 'acme', '--office', directory.path);
+  const [, options = ''] = /sell CUSTOMER (.*)/.exec(stdout) ?? [];
+  expect(await lic('sell', 'example', ...options.split(' '), '--dry-run')).toMatchObject({ code: 0 });
+});

@@ -2,6 +2,8 @@ import { join } from 'node:path';
 import { errorMessage, isLicError } from '@lic/interfaces';
 import { Office } from '@lic/vendor';
 import { plain, print, printError } from '../../output/print.ts';
+import { typedCommand } from '../../system/own-command.ts';
+import { quoted } from '../../system/shell-words.ts';
 
 /** The options of every command that works in a vendor's office. */
 export interface OfficeOptions {
@@ -11,9 +13,10 @@ export interface OfficeOptions {
 /** `lic office init --vendor NAME`. */
 export async function init({ office, vendor }: OfficeOptions & { readonly vendor: string }): Promise<number> {
   await Office.create(office, { vendor });
-  print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then sell a key or issue a file:`);
-  print('\n  lic sell CUSTOMER --product studio=25 --for 1y');
-  print('  lic issue CUSTOMER --request FILE… --product studio=25 --for 1y -k vendor.key');
+  print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then issue a trial or sell a key:`);
+  const where = office === (process.env['LIC_OFFICE'] ?? '.') ? '' : ` --office ${quoted(office)}`;
+  print(`\n  ${typedCommand()} issue trial --product studio=1 --trial 30d -k KEY_FILE -o trial.lic${where}`);
+  print(`  ${typedCommand()} sell CUSTOMER --product studio=25 --for 1y${where}`);
   return 0;
 }
 

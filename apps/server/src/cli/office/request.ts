@@ -1,4 +1,3 @@
-import { hostname } from 'node:os';
 import { type License, licenseServerSchema, licensesInForce, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { formatRequest, type LicenseRequest } from '@lic/vendor';
@@ -6,6 +5,7 @@ import { loadOrMakeIdentity } from '../../keys/key-files.ts';
 import { plain, print, printError, printTable } from '../../output/print.ts';
 import { askStatus, bestReport, connect, tokenMissing } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import { requestedAddress } from '../../site/setup/server-addresses.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
 
@@ -42,9 +42,9 @@ export async function request(options: RequestOptions): Promise<number> {
 }
 
 async function requestOfMachine(directory: string, options: RequestOptions): Promise<LicenseRequest> {
-  const { name, address = `tls://${hostname()}:7411` } = options;
+  const { name } = options;
+  const address = requestedAddress(options.address);
   const { shape } = licenseServerSchema;
-  if (!shape.address.safeParse(address).success) throw usageError(`--address must be ${shape.address.description}.`);
   if (!shape.name.optional().safeParse(name).success) throw usageError(`--name must be ${shape.name.description}.`);
   const { publicKey, hostId } = await loadOrMakeIdentity(directory);
   return { licRequest: 1, servers: [{ name, address, key: publicKey, hostId }] };

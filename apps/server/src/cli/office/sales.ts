@@ -35,8 +35,8 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
   print(`License key: ${sold.key}`);
   print(
     order.machines === undefined
-      ? 'The customer runs on each server, with the URL of lic office serve: sudo lic setup URL KEY --servers HOST,HOST,HOST'
-      : 'The customer enters it in your product, which activates at lic office serve.',
+      ? 'Send it with the URL of your service (lic office serve). The customer runs: sudo lic setup URL KEY'
+      : 'The customer enters it in your product, which gets its license from your service (lic office serve).',
   );
   return 0;
 }

@@ -23,6 +23,7 @@ import { waitFor } from './wait-for.ts';
 
 const pollMs = 250;
 const secretBytes = 32;
+const starting = 'Waiting for this server to start.';
 /** The refusals of a triad whose leader is just changing. */
 const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
@@ -41,7 +42,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
   const hasSecret = existsSync(secret);
   const lines = [
     '',
-    `The license of ${license.licensee} is served, on the TCP ports ${[...ports].join(', ')}.`,
+    `The license of ${license.licensee} is served on the TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [openingDelayNote]),
     'Give your users:',
     `  ${serversVariable(license.vendor)}=${list}`,
@@ -59,11 +60,12 @@ function formedTriad(server: OwnServer): Promise<StatusReport> {
   return waitFor(pollMs, async () => {
     const report = await server.status();
     if (report === undefined) {
-      if (runtime.monotonic() - answeredAtMs < startMsMax) return 'Waiting for this server to start.';
+      if (runtime.monotonic() - answeredAtMs < startMsMax) return starting;
       throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
     }
     answeredAtMs = runtime.monotonic();
     if (report.quorum && report.licenseTime !== null) return report;
+    if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
     if (missing.length === 0) return 'Waiting for the servers to agree. If this lasts, lic status says why.';
     const names = missing.map(({ addresses }) => endpointOf(addresses[0] ?? '')).join(', ');

@@ -7,11 +7,10 @@ import { hostIn, isLoopback, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { checkListening, checkServers } from '../setup/check-network.ts';
 import { type Finding, failed, hasErrors, printFindings } from '../setup/finding.ts';
-import { addressServers, listenAddress } from '../setup/server-addresses.ts';
+import { addressServers, firstPort, listenAddress } from '../setup/server-addresses.ts';
 import { portStep } from '../vendors/choose-addresses.ts';
 import { checkUnused } from '../vendors/draft-vendor.ts';
 
-const firstPort = 7411;
 /** Half of what servers tolerate between their clocks (guarantee T3 Clock alarm). */
 export const clockOffsetMsMax = 30_000;
 

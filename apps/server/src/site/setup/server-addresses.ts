@@ -1,5 +1,6 @@
 import { isIPv6 } from 'node:net';
-import type { LicenseServer } from '@lic/core';
+import { hostname } from 'node:os';
+import { type LicenseServer, licenseServerSchema } from '@lic/core';
 import { hostIn, isDialable, isLoopback, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -8,6 +9,9 @@ export interface AddressedServer {
   readonly name: string;
   readonly addresses: string[];
 }
+
+/** The default port of a machine's first server. */
+export const firstPort = 7411;
 
 const bracketed = (host: string): string => (isIPv6(host) ? `[${host}]` : host);
 
@@ -46,6 +50,15 @@ function addressesOf(text: string, defaultPort: number, hasWeb: boolean): string
     hasWeb && !isWebSocket ? [first, `wss://${bracketed(hostIn(first))}:${portIn(first) + 1}`] : [first];
   if (addresses.every(isDialable)) return addresses;
   throw usageError(`${JSON.stringify(text)} is not the address of a server: expected host, host:port or port@host.`);
+}
+
+/** The address that this machine tells the vendor, from `--address` or else from its host name. */
+export function requestedAddress(typed: string | undefined): string {
+  if (typed === undefined) return `tls://${hostname()}:${firstPort}`;
+  const [address = ''] = typed.includes('://') ? [typed] : addressesOf(typed, firstPort, false);
+  const schema = licenseServerSchema.shape.address;
+  if (schema.safeParse(address).success) return address;
+  throw usageError(`--address must be ${schema.description}.`);
 }
 
 /**

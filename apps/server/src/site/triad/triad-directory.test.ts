@@ -91,7 +91,7 @@ it('signs changed terms for a reload, until a majority of servers has them', asy
   expect(second.license).toEqual(first.license);
   const next = directory.at('t', 'next.license.json');
   expect(second.remarks).toHaveLength(1);
-  expect(second.remarks[0]).toContain(`npx --no lic reload ${next} --dir ${directory.at('t')}`);
+  expect(second.remarks[0]).toContain(` reload ${next} --dir ${directory.at('t')}`);
   const text = await readFile(next, 'utf8');
   expect(JSON.parse(text)).toMatchObject({ features: [{ count: 3 }], servers: first.license.servers });
   await writeFile(directory.at('t', 'primary', 'license.json'), text);
