@@ -13,7 +13,7 @@ const slowFiles: readonly string[] = [
   'labs/e2e/src/commands.ci.test.ts',
   'labs/e2e/src/triad.test.ts',
   'labs/e2e/src/borrow.ci.test.ts',
-  'labs/e2e/src/getting-started.ci.test.ts',
+  'labs/e2e/src/tutorials/tutorials.ci.test.ts',
   'labs/e2e/src/released/side-by-side.ci.test.ts',
   'packages/simulator/src/seeds/seeds.ci.test.ts',
   'packages/simulator/src/planted/planted-search.test.ts',

@@ -20,16 +20,13 @@ export class GuideStage implements AsyncDisposable {
   /** For clients in the test's process. */
   readonly runtime: Runtime = { ...runtime, now: () => Date.now() + this.#shiftMs };
   /** The names of the blocks that were not used yet. */
-  readonly unused: Set<string>;
-  readonly #blocks: ReadonlyMap<string, string>;
+  unused = new Set<string>();
+  #blocks: ReadonlyMap<string, string> = new Map();
   readonly #basePort: number;
   readonly #servers = new Map<string, ChildProcess>();
   #shiftMs = 0;
 
-  private constructor(page: string, folder: TemporaryDirectory, basePort: number) {
-    const blocks = [...page.matchAll(/^```\w+ ?([\w-]*)\n(.*?)^```/gms)];
-    this.#blocks = new Map(blocks.map(([, name = '', text = '']) => [name, text]));
-    this.unused = new Set(this.#blocks.keys());
+  private constructor(folder: TemporaryDirectory, basePort: number) {
     this.folder = folder;
     this.#basePort = basePort;
     const PATH = `${folder.path}:${process.env.PATH}`;
@@ -38,8 +35,8 @@ export class GuideStage implements AsyncDisposable {
 
   /** @param guide A path below docs/guides. */
   static async open(guide: string, parties: readonly string[]): Promise<GuideStage> {
-    const page = readFileSync(new URL(`../../../docs/guides/${guide}`, import.meta.url), 'utf8');
-    const stage = new GuideStage(page, await TemporaryDirectory.make(), await freeBasePort());
+    const stage = new GuideStage(await TemporaryDirectory.make(), await freeBasePort());
+    stage.turnTo(guide);
     const clock = new URL('shifted-clock.mjs', import.meta.url).href;
     const command = `#!/bin/sh\nexec '${process.execPath}' --import '${clock}' '${lic}' "$@"\n`;
     await writeFile(stage.folder.at('lic'), command, { mode: 0o755 });
@@ -48,15 +45,27 @@ export class GuideStage implements AsyncDisposable {
     return stage;
   }
 
+  /** Continues with the blocks of another guide. */
+  turnTo(guide: string): void {
+    const page = readFileSync(new URL(`../../../docs/guides/${guide}`, import.meta.url), 'utf8');
+    const blocks = [...page.matchAll(/^```\w+ ?([\w.-]*)\n(.*?)^```/gms)];
+    this.#blocks = new Map(blocks.map(([, name = '', text = '']) => [name, text]));
+    this.unused = new Set(this.#blocks.keys());
+  }
+
   /** The addresses of the three servers. */
   get addresses(): string[] {
     return [1, 2, 3].map((rank) => this.local(`tls://lic${rank}.example.com:7411`));
   }
 
-  /** The text with the servers' addresses on this machine. */
+  /** The text with free ports on this machine. The vendor's service takes that of the third server. */
   local(text: string): string {
     const address = (_: string, rank: string) => `127.0.0.1:${this.#basePort + 10 * (Number(rank) - 1)}`;
-    return text.replaceAll(/lic(\d)\.example\.com:7411/g, address);
+    return text
+      .replaceAll('127.0.0.1:7411', 'lic1.example.com:7411')
+      .replaceAll('127.0.0.1:8080', 'lic3.example.com:7411')
+      .replaceAll('7411@lic1.example.com', `${this.#basePort}@127.0.0.1`)
+      .replaceAll(/lic(\d)\.example\.com:7411/g, address);
   }
 
   /** The code block that has this name behind its language. */
@@ -94,8 +103,13 @@ export class GuideStage implements AsyncDisposable {
 
   /** Starts the server of a machine with a block. */
   serve(machine: string, name: string): void {
-    const options = { cwd: this.folder.at(machine), env: this.env, stdio: 'ignore' } as const;
-    this.#servers.set(machine, spawn('sh', ['-ec', `exec ${this.block(name)}`], options));
+    this.start(machine, machine, this.block(name));
+  }
+
+  /** Starts a command in a party's directory. It runs until {@link stop} is called with its name. */
+  start(name: string, party: string, command: string): void {
+    const options = { cwd: this.folder.at(party), env: this.env, stdio: 'ignore' } as const;
+    this.#servers.set(name, spawn('sh', ['-ec', `exec ${this.local(command)}`], options));
   }
 
   async stop(machine: string, signal: NodeJS.Signals): Promise<void> {

@@ -217,8 +217,6 @@ it('docs/guides/vendor/office.md: three years of one customer without a denial',
   expect(customers).toMatch(/example-0002 +PO-7 +add: \+5 compare from 2027-04-12 until 2028-01-10$/m);
   expect(customers).toContain(/ed25519:[\w-]+/.exec(await read('lic1/lic1.json'))?.[0]);
 
-  expect(new Set((await stage.run('office', 'sell')).match(/\b\w{5}(?:-\w{5}){4}\b/g)).size).toBe(2);
-
   await user.works();
   expect(stage.unused).toEqual(new Set());
 

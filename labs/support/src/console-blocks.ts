@@ -18,3 +18,9 @@ export function patternOf(line: string): RegExp {
   const parts = line.split('…').map((part) => part.replace(/[.*+?^${}()|[\]\\]/g, '\\$&').replace(/ +/g, ' +'));
   return new RegExp(`^${parts.join('.*')}$`);
 }
+
+/** A regular expression for output that has the lines of an excerpt in their order, with any others among them. */
+export function excerptPattern(excerpt: string): RegExp {
+  const lines = excerpt.trimEnd().split('\n');
+  return new RegExp(lines.map((line) => patternOf(line).source).join('\\n(?:.*\\n)*?'), 'm');
+}

@@ -102,7 +102,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .enum(['accept', 'refuse'])
         .default('refuse')
         .describe(
-          'Whether addresses with `tls` and `wss` also accept clients and servers without TLS. Use `accept` while you [switch to TLS](../operations/setup.md#switching-to-tls).',
+          'Whether addresses with `tls` and `wss` also accept clients and servers without TLS. Use `accept` while you [switch to TLS](setup.md#switching-to-tls).',
         ),
       trustedProxies: z
         .array(

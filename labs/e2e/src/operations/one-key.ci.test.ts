@@ -1,9 +1,11 @@
 import { readFile } from 'node:fs/promises';
 import { spawnSync } from '@lic/support/children';
+import { excerptPattern } from '@lic/support/console-blocks';
 import { missingForNetworkLab } from '@lic/support/network-lab';
 import { sh } from '@lic/support/shell';
 import { expect, it } from 'vitest';
 import { Vendor } from '../setup/vendor.ts';
+import { block } from './page.ts';
 import { eventually, Site } from './site.ts';
 
 const hasTools = spawnSync('which', ['apt', 'sudo', 'tini', 'systemd-cat', 'openssl']).status === 0;
@@ -15,11 +17,11 @@ async function publish(site: Site, name: string, vendor: Vendor): Promise<void> 
   const subject = `-subj /CN=${name} -addext subjectAltName=DNS:licenses.${name}.example`;
   await sh(`openssl req -x509 -newkey ed25519 -nodes ${subject} -out '${cert}' -keyout '${key}'`, '.');
   await vendor.serve(['--listen', `${host.address}:443`, '--tls-cert', cert, '--tls-key', key], host.enter);
-  await site.onEach(async (server) => {
+  for (const server of [...site.servers, site.admin]) {
     await server.put('vendor.pem', await readFile(cert));
     await server.sh(`sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
       echo ${host.address} licenses.${name}.example | sudo tee -a /etc/hosts`);
-  });
+  }
 }
 
 it('one key leads from the sale to a seat, through kill -9 and a renewal', { timeout: 900_000 }, async ({ skip }) => {
@@ -42,6 +44,7 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   const printed = await site.onEach((server) => server.run('setup', key));
   expect(printed.map((text) => text.includes('licadmin is the first administrator'))).toEqual([true, false, false]);
   for (const text of printed) expect(text).toContain('ACME_LICENSE_SERVERS=tls://lic1.example.com:7411,tls://lic2');
+  for (const text of printed) expect(text).toMatch(excerptPattern(block('setup-output')));
   await servers[0].run('take-secret');
   await admin.put('vendor.pub', await servers[0].get('vendor.pub'));
   await site.becomeAdministrator();
@@ -83,5 +86,14 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
     expect(text).toMatch(/ports 7511, 7512\.\nGive your users:\n +GLOBEX_LICENSE_SERVERS=/);
   await acme.crash();
   await expect(servers[0].sh('sudo lic license pull')).rejects.toThrow(/acme: .*UNAVAILABLE.*globex: .*up to date/s);
-  expect(await admin.run('try')).toContain('at work under a seat');
+  expect(await admin.run('try')).toMatch(excerptPattern(block('try-output')));
+
+  // The tutorial says that one server suffices, and that it may be the admin machine.
+  const alone = (name: string) => block(name).replace(/lic1(\.example[^,]*),\S+/, 'admin$1');
+  await admin.sh('sudo mkdir -p /run/systemd/system');
+  await admin.sh(alone('setup').replace('acme.example KEY', `globex.example ${await globex.sell('small')}`));
+  await admin.run('take-secret');
+  await admin.sh(alone('profile'));
+  expect(await admin.run('try')).toMatch(excerptPattern(block('try-output')));
+  expect(await admin.sh('lic admin list')).toContain('licadmin');
 });

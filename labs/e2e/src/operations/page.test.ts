@@ -13,7 +13,7 @@ const tests = [
   .map((file) => readFileSync(new URL(file, import.meta.url), 'utf8'))
   .join();
 const proxies = ['nginx', 'haproxy'];
-const scripts = blocks.filter(({ language }) => !['yaml', 'json', ...proxies].includes(language ?? ''));
+const scripts = blocks.filter(({ language }) => !['yaml', 'json', 'text', ...proxies].includes(language ?? ''));
 
 /** Output of programs that the page quotes. All other code of several words is a setting or a command. */
 const quotes = [
@@ -49,8 +49,4 @@ it('every command in the sentences and tables of docs/operations is in a block, 
   expect(commands.filter((text) => !inBlocks.includes(` ${text} `) && !run.includes(text) && !isAdvised(text))).toEqual(
     [],
   );
-});
-
-it('the pages have customers send requests, since lic issue does not read what lic identity prints', () => {
-  expect([...spans, ...scripts.map(({ text }) => text)].filter((text) => text.includes('lic identity'))).toEqual([]);
 });

@@ -1,0 +1,105 @@
+import { appendFile, copyFile, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { parseYaml } from '@lic/server/src/files/parse-yaml.ts';
+import { excerptPattern } from '@lic/support/console-blocks';
+import { sh } from '@lic/support/shell';
+import { until } from '@lic/support/waiting';
+import { expect } from 'vitest';
+import { GuideStage } from '../guide-stage.ts';
+
+/** The directory in which the reader works. */
+const reader = 'acme';
+
+/** Follows the vendor's tutorial, and then the move from FlexNet, with nothing but this package. */
+export async function followTutorials(tarball: string): Promise<void> {
+  await using stage = await GuideStage.open('getting-started.md', [reader, 'home']);
+  await install(stage, tarball);
+  await firstHour(stage);
+  expect(stage.unused).toEqual(new Set());
+  const startServer = stage.block('server').replace('example', 'initech').replace('--dir server', '--dir initech');
+  stage.turnTo('from-flexnet.md');
+  await fromFlexnet(stage, startServer);
+  expect(stage.unused).toEqual(new Set());
+}
+
+/** The reader has an empty home, no other `lic`, and the oldest Node of this machine, which in CI is Node 20. */
+async function install(stage: GuideStage, tarball: string): Promise<void> {
+  const { env, folder } = stage;
+  const oldest =
+    'type -ap node | while read -r node; do echo "$("$node" -v) $node"; done | sort -V | sed "s/[^ ]* //;q"';
+  await symlink((await sh(oldest, '.')).trim(), folder.at('node'));
+  await rm(folder.at('lic'));
+  for (const name of Object.keys(env)) if (!['PATH', 'NO_COLOR'].includes(name)) delete env[name];
+  Object.assign(env, { HOME: folder.at('home'), npm_config_offline: 'true', npm_config_update_notifier: 'false' });
+  await copyFile(tarball, folder.at(reader, basename(tarball)));
+  await stage.run(reader, 'install');
+  const exported = await stage.sh(reader, `${stage.block('profile')}node -p 'JSON.stringify(process.env)'`);
+  Object.assign(env, JSON.parse(exported));
+}
+
+async function firstHour(stage: GuideStage): Promise<void> {
+  await stage.run(reader, 'office');
+  await stage.run(reader, 'trial');
+  await save(stage, 'product.mjs');
+  await check(stage, 'try');
+  await check(stage, 'sell');
+  await expect(stage.run(reader, 'activate')).rejects.toThrow('ACTIVATION_UNAVAILABLE');
+  await leaveRunning(stage, 'service', stage.block('service'), shown(stage, 'service'));
+  await check(stage, 'activate');
+  expect(await stage.run(reader, 'try')).toMatch(shown(stage, 'activate'));
+  expect(await stage.run(reader, 'deactivate')).toMatch(shown(stage, 'try'));
+  await stage.run(reader, 'sell-floating');
+  const printed = await leaveRunning(stage, 'server', stage.block('server'), /This command is the server/);
+  expect(printed).toMatch(shown(stage, 'server'));
+  expect(printed).toMatch(/^ {2}lic console /m);
+  expect(printed).not.toContain('the servers to agree');
+  await check(stage, 'floating');
+  await stage.stop('server', 'SIGINT');
+}
+
+async function fromFlexnet(stage: GuideStage, startServer: string): Promise<void> {
+  const read = (path: string) => readFile(stage.folder.at(reader, path), 'utf8');
+  await save(stage, 'flexnet.lic');
+  await stage.run(reader, 'import');
+  const { features } = JSON.parse(await read('terms.json'));
+  expect(parseYaml(stage.block('catalog'))).toEqual({ classic: { features } });
+  await appendFile(stage.folder.at(reader, 'office/catalog.yaml'), stage.block('catalog'));
+  await check(stage, 'sell');
+
+  // This stands for the customer's tutorial, which ../operations/one-key.ci.test.ts follows on Debian.
+  await leaveRunning(stage, 'server', startServer, /This command is the server/);
+  Object.assign(stage.env, {
+    LIC_SERVERS: stage.addresses[0],
+    LIC_VENDOR_KEY: 'initech/vendor.pub',
+    LIC_ADMIN_TOKEN: await read('initech/admin.secret'),
+  });
+  const product = 'LIC_SERVERS= ACME_LICENSE_SERVERS=7411@lic1.example.com node product.mjs';
+  expect(await stage.sh(reader, product)).toContain('Licensed by a server');
+  await save(stage, 'acme.opt');
+  await check(stage, 'options');
+  await stage.run(reader, 'apply');
+  await expect(stage.run(reader, 'explain')).rejects.toThrow(shown(stage, 'explain'));
+  await check(stage, 'lmstat');
+}
+
+const shown = (stage: GuideStage, name: string): RegExp => excerptPattern(stage.local(stage.block(`${name}-output`)));
+
+const save = (stage: GuideStage, name: string): Promise<void> =>
+  writeFile(stage.folder.at(reader, name), stage.local(stage.block(name)));
+
+/** Runs a block, and compares both of its output streams with the page. */
+async function check(stage: GuideStage, name: string): Promise<void> {
+  expect(await stage.sh(reader, `exec 2>&1\n${stage.block(name)}`)).toMatch(shown(stage, name));
+}
+
+/** Starts a command in another terminal, and resolves to its output once that matches. */
+async function leaveRunning(stage: GuideStage, terminal: string, command: string, ready: RegExp): Promise<string> {
+  const log = stage.folder.at(`${terminal}.log`);
+  await writeFile(log, '');
+  stage.start(terminal, reader, `${command.trim()} >'${log}' 2>&1`);
+  return until(`the ${terminal}`, async () => {
+    const text = await readFile(log, 'utf8');
+    expect(text).toMatch(ready);
+    return text;
+  });
+}
