@@ -22,13 +22,18 @@ const challengeBytes = 32;
 
 const encoder = new TextEncoder();
 
+type WelcomeParts = Pick<
+  ServerContext,
+  'options' | 'runtime' | 'timing' | 'self' | 'bootId' | 'ledger' | 'license' | 'roster' | 'peers' | 'status'
+>;
+
 /**
  * Answers a hello with a welcome, which contains the client's nonce signed by this server's identity key
  * (docs/reference/protocol.md, Hello and welcome). The license's text is left out where the client has verified it
  * before. Throws `PROTOCOL_UNSUPPORTED`.
  */
 export async function makeWelcome(
-  context: ServerContext,
+  context: WelcomeParts,
   { relays, returnOverMs }: { readonly relays: Pick<Relays, 'isOpen'>; readonly returnOverMs: number | undefined },
   hello: HelloMessage,
   { certificateSha256, remote: { origin } }: Pick<Connection, 'remote' | 'certificateSha256'>,

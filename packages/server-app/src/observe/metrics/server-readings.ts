@@ -33,7 +33,8 @@ export interface ServerReadings {
   readonly notices: readonly Pick<Notice, 'code' | 'severity' | 'server'>[];
 }
 
-interface ReadServer extends ServerContext {
+interface ReadServer
+  extends Pick<ServerContext, 'runtime' | 'self' | 'ledger' | 'roster' | 'peers' | 'clock' | 'status'> {
   readonly member: { readonly readiness: { readonly isReady: boolean } } | undefined;
   readonly hub: { readonly size: number };
   readonly reports: { brief(): Promise<StatusReport> };

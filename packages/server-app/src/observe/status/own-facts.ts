@@ -16,9 +16,11 @@ export interface ComponentFacts {
   readonly plainPeers: readonly PeerId[];
 }
 
+type OwnFactsParts = Pick<ServerContext, 'options' | 'ledger' | 'license' | 'roster' | 'peers' | 'clock' | 'status'>;
+
 /** Collects the facts that this server reports to the others. */
 export async function ownFacts(
-  context: Omit<ServerContext, 'facts'>,
+  context: OwnFactsParts,
   stateMachine: LedgerStateMachine,
   { notices, counts, plainPeers }: ComponentFacts,
 ): Promise<ServerFacts> {
@@ -56,7 +58,7 @@ export async function ownFacts(
   };
 }
 
-async function ownNotices({ license, clock, peers, roster }: Omit<ServerContext, 'facts'>): Promise<readonly Notice[]> {
+async function ownNotices({ license, clock, peers, roster }: OwnFactsParts): Promise<readonly Notice[]> {
   const notices = [...(await license.notices())];
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
