@@ -14,7 +14,9 @@ export {
   paidCount,
 } from '@lic/core';
 export { actionText, describeActions, refusedVerb } from './api/action-text.ts';
+export { type AdviceDetailsOptions, adviceDetails, adviceSentence } from './api/advice-texts.ts';
 export type { ApiAccess, ApiBackend, HttpApiFactory, ServerHealth } from './api/backend.ts';
+export { describeForming, type Forming } from './api/forming.ts';
 export { describePool, type ReportedTimeline, reportedTimeline, stepsOfPool } from './api/pool-timeline.ts';
 export {
   type Advice,

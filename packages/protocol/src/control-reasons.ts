@@ -4,7 +4,7 @@ import type { StatusReport } from './values.ts';
 const controlReasons = {
   election: () => 'it was elected while no server was in control',
   failover: (from) => `${from} was lost`,
-  failback: (from) => `${from} gave control back to the better rank`,
+  failback: (from) => `${from} gave control back to the preferred server`,
   transfer: (from) => `an administrator moved control from ${from}`,
   drain: (from) => `${from} was drained`,
   alarm: (from) => `${from} had trouble with its clock or disk`,

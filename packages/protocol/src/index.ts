@@ -107,6 +107,7 @@ export {
   type WelcomeMessage,
   welcomeSchema,
 } from './server-messages.ts';
+export { serversVariable } from './servers-variable.ts';
 export type { SignInRequest } from './sign-in-verbs.ts';
 export {
   type ControlChange,

@@ -1,9 +1,15 @@
 import { signal } from '@preact/signals';
 import { goTo, route } from './route.ts';
 
-/** Files that were dropped on the page, until the license view takes them. */
+/** Files that were chosen or dropped on the page, until the license view takes them. */
 export const droppedFiles = signal<readonly File[]>([]);
 export const isDraggingFiles = signal(false);
+
+/** Opens the license view, which previews these files. */
+export function offerFiles(files: readonly File[]): void {
+  droppedFiles.value = files;
+  if (route.value.view !== 'license') goTo('license');
+}
 
 /** Accepts dropped files in every view. Otherwise the browser would leave the console to display them. */
 export function acceptDroppedFiles(): void {
@@ -11,9 +17,7 @@ export function acceptDroppedFiles(): void {
     if (!event.dataTransfer?.types.includes('Files')) return;
     event.preventDefault();
     isDraggingFiles.value = event.type === 'dragover';
-    if (event.type !== 'drop') return;
-    droppedFiles.value = [...event.dataTransfer.files];
-    if (route.value.view !== 'license') goTo('license');
+    if (event.type === 'drop') offerFiles([...event.dataTransfer.files]);
   };
   for (const type of ['dragover', 'dragleave', 'drop'] as const) addEventListener(type, onDrag);
 }

@@ -55,17 +55,17 @@ export function Callout({ tone, isAlert, children }: Parent & { readonly tone: T
 interface BannerProps extends Parent {
   readonly tone: Tone;
   readonly title: string;
-  readonly text: string;
+  readonly text: ComponentChildren;
 }
 
-/** A view's summary, which answers the question in its heading. The children are its details. */
+/** A view's summary. The children are its details. */
 export function Banner({ tone, title, text, children }: BannerProps) {
   return (
     <div class="banner" data-tone={tone}>
       <Icon name={tone} />
       <div>
         <h2>{title}</h2>
-        <p>{text}</p>
+        <div>{text}</div>
       </div>
       {children}
     </div>

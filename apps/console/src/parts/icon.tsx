@@ -13,6 +13,7 @@ const paths = {
   menu: 'M4 6h16M4 12h16M4 18h16',
   remove: 'M9 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM2 20c1-6 13-6 14 0M17 8l5 5M22 8l-5 5',
   theme: `${ring}M12 3v18M12 8h8M12 12h9M12 16h8`,
+  calendar: 'M4 6h16v14H4zM4 11h16M8 3v5M16 3v5',
   lock: 'M5 11h14v9H5zM8 11V8a4 4 0 0 1 8 0v3',
   good: `${ring}M8 12l3 3 5-6`,
   info: `${ring}M12 8v.1M12 12v4`,

@@ -40,7 +40,7 @@ export function useRowKeys({ scroller, total, reveal }: RowKeys): void {
         row.focus();
       }
       const focused = rowAround(document.activeElement);
-      for (const control of scroller.querySelectorAll<HTMLElement>('tbody :is(a, button)'))
+      for (const control of scroller.querySelectorAll<HTMLElement>('tbody :is(a, button, summary)'))
         control.tabIndex = reveal === undefined || rowAround(control) === focused ? 0 : -1;
     };
     const onKey = (event: KeyboardEvent) => {

@@ -6,7 +6,20 @@ import { dayOf, momentTexts, timeText, userZone } from '../text/times.ts';
 
 /** An untrusted name. Its hidden characters are shown, and its direction does not affect the text around it. */
 export function Name({ text }: { readonly text: string }) {
-  return <bdi>{plain(text)}</bdi>;
+  return <bdi>{unbroken(plain(text))}</bdi>;
+}
+
+/** Keeps each address and date on one line, with its punctuation. Browsers would break them after a hyphen or a slash. */
+function unbroken(text: string) {
+  return text.split(/(\(?\b(?:[a-z]{2,5}:\/\/[\w.:[\]-]+|\d{4}-\d\d-\d\d\b)[).,;:]*)/).map((part, index) =>
+    index % 2 === 0 ? (
+      part
+    ) : (
+      <span key={index} class="unbroken">
+        {part}
+      </span>
+    ),
+  );
 }
 
 /** A user, who links to the user's page. */
@@ -66,7 +79,7 @@ export function Feature({
 /** A server's message, in which commands are enclosed in backticks. */
 export function Message({ text }: { readonly text: string }) {
   const parts = plain(text.replaceAll('\n', ' ')).split(/`([^`]+)`/);
-  return <>{parts.map((part, index) => (index % 2 === 0 ? part : <code key={index}>{part}</code>))}</>;
+  return <>{parts.map((part, index) => (index % 2 === 0 ? unbroken(part) : <code key={index}>{part}</code>))}</>;
 }
 
 interface MomentProps {
@@ -80,9 +93,9 @@ interface MomentProps {
 export function Moment({ at, length, hasWeekday }: MomentProps) {
   const date = new Date(at);
   const ms = date.getTime();
-  const { local, utc } = momentTexts(ms, nowMs.value);
+  const { local, utc } = momentTexts(ms);
   const isToday = dayOf(date) === dayOf(new Date(nowMs.value));
-  const text = length === 'short' ? timeText(ms, isToday ? 'time' : 'day', userZone) : local;
+  const text = length === 'short' ? timeText(ms, isToday ? 'time' : 'date', userZone) : local;
   return (
     <time dateTime={date.toISOString()} title={length && `${local} (${utc})`}>
       <span>{hasWeekday ? `${timeText(ms, 'dayName', userZone)} ${text}` : text}</span>{' '}

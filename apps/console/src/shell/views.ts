@@ -28,14 +28,14 @@ type MenuView = View<Exclude<ViewName, PageName>>;
 
 /** The views, with the most common questions first. */
 export const menu: readonly [MenuView, ...MenuView[]] = [
-  { name: 'overview', label: 'Overview', heading: 'Is all well?', Content: OverviewView },
-  { name: 'seats', label: 'Seats', heading: 'Is there a seat for me?', Content: SeatsView },
-  { name: 'holders', label: 'Holders', heading: 'Who has it?', Content: HoldersView },
-  { name: 'usage', label: 'Usage', heading: 'Do we need more?', Content: UsageView, isForViewers: true },
+  { name: 'overview', label: 'Overview', heading: 'Overview', Content: OverviewView },
+  { name: 'seats', label: 'Seats', heading: 'Seats', Content: SeatsView },
+  { name: 'holders', label: 'Holders', heading: 'Holders', Content: HoldersView },
+  { name: 'usage', label: 'Usage', heading: 'Usage and advice', Content: UsageView, isForViewers: true },
   { name: 'license', label: 'License', heading: 'License and policy', Content: LicenseView },
-  { name: 'groups', label: 'Groups', heading: 'Who belongs where?', Content: GroupsView, isForViewers: true },
+  { name: 'groups', label: 'Groups', heading: 'Groups', Content: GroupsView, isForViewers: true },
   { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },
-  { name: 'audit', label: 'Audit', heading: 'Who did what?', Content: AuditView, isForViewers: true },
+  { name: 'audit', label: 'Audit', heading: 'Audit trail', Content: AuditView, isForViewers: true },
 ];
 
 const pages: readonly View[] = [

@@ -6,7 +6,7 @@ const titles: Readonly<Record<string, string>> = {
   NOT_INCLUDED: 'Not included',
   NOT_NAMED: 'No named seat',
   CHANGES_USED: 'No reassignment left',
-  WAIT_OVER: 'Waited in vain',
+  WAIT_OVER: 'Wait timed out',
   COUNT_TOO_HIGH: 'More than licensed',
   UNKNOWN_FEATURE: 'Not licensed',
   USED_UP: 'Units used up',

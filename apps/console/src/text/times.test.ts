@@ -2,12 +2,12 @@ import { expect, it } from 'vitest';
 import { durationText, elapsedText, momentTexts } from './times.ts';
 
 it.each([
-  ['2027-03-10T12:00Z', 'UTC', '10 Mar, 12:00', 'UTC'],
-  ['2027-07-10T12:00Z', 'Europe/Berlin', '10 Jul 2027, 14:00', '12:00 UTC'],
-  ['2027-03-10T02:00Z', 'America/Los_Angeles', '9 Mar, 18:00', '10 Mar, 02:00 UTC'],
-  ['2027-12-31T23:59Z', 'Europe/Berlin', '1 Jan 2028, 00:59', '31 Dec 2027, 23:59 UTC'],
+  ['2027-03-10T12:00Z', 'UTC', '2027-03-10 12:00', 'UTC'],
+  ['2027-07-10T12:00Z', 'Europe/Berlin', '2027-07-10 14:00', '12:00 UTC'],
+  ['2027-03-10T02:00Z', 'America/Los_Angeles', '2027-03-09 18:00', '2027-03-10 02:00 UTC'],
+  ['2027-12-31T23:59Z', 'Europe/Berlin', '2028-01-01 00:59', '2027-12-31 23:59 UTC'],
 ])('writes %s in %s, with UTC beside it', (at, zone, local, utc) => {
-  expect(momentTexts(Date.parse(at), Date.parse('2027-03-10'), zone)).toEqual({ local, utc });
+  expect(momentTexts(Date.parse(at), zone)).toEqual({ local, utc });
 });
 
 it('writes durations in hours and minutes', () => {

@@ -4,31 +4,29 @@ import { countText, numberText } from './numbers.ts';
 export const userZone = new Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 const styles = {
-  time: { hour: '2-digit', minute: '2-digit' },
-  day: { day: 'numeric', month: 'short' },
-  weekday: { weekday: 'short', day: 'numeric', month: 'short' },
-  dayName: { weekday: 'short' },
-  date: { day: 'numeric', month: 'short', year: 'numeric' },
-  month: { month: 'short', year: 'numeric' },
-} satisfies Record<string, Intl.DateTimeFormatOptions>;
+  time: ['en-GB', { hour: '2-digit', minute: '2-digit' }],
+  dayName: ['en-GB', { weekday: 'short' }],
+  // Swedish dates are those of ISO 8601.
+  date: ['sv-SE', { dateStyle: 'short' }],
+} satisfies Record<string, [string, Intl.DateTimeFormatOptions]>;
 
 /** Creating a format takes far longer than using it. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 export function timeText(ms: number, style: keyof typeof styles, timeZone: string): string {
   const key = `${style} ${timeZone}`;
-  const format = formats.get(key) ?? new Intl.DateTimeFormat('en-GB', { ...styles[style], timeZone });
+  const [locale, options] = styles[style];
+  const format = formats.get(key) ?? new Intl.DateTimeFormat(locale, { ...options, timeZone });
   formats.set(key, format);
   return format.format(ms);
 }
 
-/** A moment in a zone and in UTC. The year is left out within a month of now, and the day in UTC if it is the same. */
-export function momentTexts(ms: number, nowMs: number, zone = userZone): { local: string; utc: string } {
-  const style = Math.abs(ms - nowMs) < 31 * dayMs ? 'day' : 'date';
-  const [day, utcDay] = [timeText(ms, style, zone), timeText(ms, style, 'UTC')];
+/** A moment in a zone and in UTC. The day in UTC is left out if it is the same. */
+export function momentTexts(ms: number, zone = userZone): { local: string; utc: string } {
+  const [day, utcDay] = [timeText(ms, 'date', zone), timeText(ms, 'date', 'UTC')];
   const [time, utcTime] = [timeText(ms, 'time', zone), timeText(ms, 'time', 'UTC')];
-  if (time === utcTime) return { local: `${day}, ${time}`, utc: 'UTC' };
-  return { local: `${day}, ${time}`, utc: `${day === utcDay ? '' : `${utcDay}, `}${utcTime} UTC` };
+  if (time === utcTime) return { local: `${day} ${time}`, utc: 'UTC' };
+  return { local: `${day} ${time}`, utc: `${day === utcDay ? '' : `${utcDay} `}${utcTime} UTC` };
 }
 
 /** The date in the user's zone, as `2026-12-17`. */

@@ -24,9 +24,9 @@ export function coverageTexts({
     list === undefined ? [] : [`${name} ${version} ${what}: ${list.map(one).join(', ')}`];
   return [
     ...text('is a package, each of', components, ({ seats = 1, ...one }) => `${seats} ${nameOf(one)}`),
-    ...text('has seats of packages', packages, (one) => `${one.count} of ${one.name}`),
+    ...text('gets seats from packages', packages, (one) => `${one.count} from ${one.name}`),
     ...text('is a suite of', suite, nameOf),
-    ...text('has tokens', tokens, (one) => `${one.tokens} for ${nameOf(one)}`),
+    ...text('is a token pool, where a seat costs', tokens, (one) => `${one.tokens} for ${nameOf(one)}`),
   ];
 }
 

@@ -18,7 +18,13 @@ export function connect(server: KnownServer, access: Access): Promise<ServerConn
 
 /** The report of a server, or the error. */
 export type StatusAnswer =
-  | { readonly server: KnownServer; readonly report: StatusReport; readonly isFull: boolean }
+  | {
+      readonly server: KnownServer;
+      readonly report: StatusReport;
+      readonly isFull: boolean;
+      /** The texts of the server's licenses, if it has sent them. */
+      readonly license?: string | undefined;
+    }
   | { readonly server: KnownServer; readonly error: unknown };
 
 /** Requests the reports of all servers at once. */
@@ -27,7 +33,7 @@ export function askStatus(servers: readonly KnownServer[], access: Access): Prom
     servers.map(async (server): Promise<StatusAnswer> => {
       try {
         await using connection = await connect(server, access);
-        return { server, ...(await reportOf(connection, server.token)) };
+        return { server, license: connection.welcome.license, ...(await reportOf(connection, server.token)) };
       } catch (error) {
         return { server, error };
       }

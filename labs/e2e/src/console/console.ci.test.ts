@@ -5,6 +5,8 @@ import { needsChromium } from '../browser/chromium.ts';
 import { textOf, views } from './console-tab.ts';
 import { Site } from './site.ts';
 
+const dateWithMonthName = /\d (Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)/;
+
 describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
   let site: Site;
   let token: string;
@@ -13,6 +15,20 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     token = site.triad.token;
   });
   afterAll(() => site?.[Symbol.asyncDispose]());
+
+  it('opens the demo without an alarm, and has the setting for users, with each address on one line', async () => {
+    const viewport = { width: 375, height: 640 };
+    await using tab = await site.open(undefined, { viewport, permissions: ['clipboard-read', 'clipboard-write'] });
+    await tab.page.getByRole('heading', { name: 'License notices' }).waitFor();
+    await tab.go('Servers');
+    await tab.button('Copy').click();
+    await tab.shows('Copied.');
+    const addresses = site.triad.addresses('tcp');
+    expect(await tab.page.evaluate('navigator.clipboard.readText()')).toBe(`DEMO_LICENSE_SERVERS=${addresses.join()}`);
+    const shown = await tab.page.getByText(/^tcp:\/\/[\d.:]+,?$/).all();
+    expect(shown).toHaveLength(6);
+    for (const address of shown) expect((await address.boundingBox())?.height).toBeLessThan(24);
+  });
 
   it("shows each feature's timeline", async () => {
     await using tab = await site.open();
@@ -26,6 +42,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     for (const view of views) {
       await tab.go(view);
       expect(await tab.flaws(), view).toEqual([]);
+      expect(await textOf(tab.page.getByRole('main')), view).not.toMatch(dateWithMonthName);
     }
   });
 

@@ -71,6 +71,20 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     expect(await textOf(tab.row('Administrative actions', 'refused: POLICY_CHANGED'))).toContain('olga');
   });
 
+  it('take a license file at the notice that asks for one', async () => {
+    await using tab = await signedIn('overview');
+    expect(await textOf(tab.page.getByRole('list', { name: 'About the license' }))).not.toContain('lic license');
+    const choose = async (button: string) => {
+      const [chooser] = await Promise.all([tab.page.waitForEvent('filechooser'), tab.button(button).click()]);
+      return chooser;
+    };
+    const renewal = await site.signLicense('ACME-8', [{ name: 'legacy', version: '1.0', count: 2 }]);
+    await (await choose('Add a license')).setFiles(renewal);
+    await tab.row('Seats over time', 'legacy').waitFor();
+    await (await choose('Choose files')).setFiles({ name: 'a.lic', mimeType: 'text/plain', buffer: Buffer.alloc(0) });
+    await tab.shows('This file is empty');
+  });
+
   it('keep the service apart from a lapsed feature, which can be acknowledged', async () => {
     await using tab = await signedIn('overview');
     const badges = tab.card('Tools');

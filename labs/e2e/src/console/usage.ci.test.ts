@@ -27,12 +27,19 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
   }
   /** The one click that leads from the overview to the usage view. */
   async function openUsage(): Promise<void> {
-    await visit('overview', 'Is all well?');
+    await visit('overview', 'Most in demand');
     await tab.go('Usage');
   }
   const names = (table: string) =>
     tab.page.getByRole('table', { name: table, exact: true }).getByRole('rowheader').locator('bdi').allTextContents();
   const feature = (name: string) => textOf(tab.row('Use of all features', new RegExp(`^${name} `)));
+  async function explained(name: string): Promise<string> {
+    await tab
+      .row('Use of all features', new RegExp(`^${name} `))
+      .getByText('Why?')
+      .click();
+    return feature(name);
+  }
   const figures = () => textOf(tab.page.locator('.figures'));
   const chart = (title: string) => tab.page.getByRole('img', { name: new RegExp(`^${title}`) });
 
@@ -55,9 +62,8 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     const unused =
       (await summary()).features?.flatMap(({ feature, advice }) => (advice?.action === 'cancel' ? feature : [])) ?? [];
     expect(unused).toEqual(expect.arrayContaining(Object.keys(unusedFeatures)));
-    expect(await feature('piping')).toMatch(
-      /Cancel\s+0\s+due [\d-]{10}\s+\d+ days, no use on record.*saves €17,600 a year/,
-    );
+    expect(await feature('piping')).toMatch(/Cancel\s+due [\d-]{10}\s+Cancel it, since nobody used it. Why\?\s*$/);
+    expect(await explained('piping')).toMatch(/Nobody used it in \d+ days.*saves €17,600 a year/s);
     await tab.page.getByRole('button', { name: /^To cancel \d+ features saves €/ }).click();
     await tab.shows(/^\d+ of \d+ features/);
     expect(await names('Use of all features')).toEqual(unused);
@@ -71,11 +77,12 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     expect(scarce.map((row) => row.feature)).toContain('merge');
     expect(await names('Use of all features')).toEqual(scarce.map((row) => row.feature));
     const { change, recommended, range, due } = scarce.find((row) => row.feature === 'merge')!.advice!;
-    const estimate = range ? ` estimate: ${range.low} to ${range.high}` : '';
     expect((await feature('merge')).replaceAll(/\s+/g, ' ')).toContain(
-      `Buy ${change} ${recommended}${estimate} due ${due}`,
+      `Buy ${change} due ${due} Buy ${range ? 'about ' : ''}${change} more`,
     );
-    expect(await feature('merge')).toMatch(/Gain: \d+ people no longer short \(€/);
+    expect(await explained('merge')).toMatch(
+      new RegExp(`for ${recommended} in all.*spared \\d+ people a wait or a denial, at €`, 's'),
+    );
   });
 
   it('begins with what to renew, says what the advice rests on, and takes a target', async () => {
@@ -88,16 +95,16 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await tab.shows('90 % of requests');
   });
 
-  it('says after two clicks who hoards', async () => {
+  it('says after two clicks who holds seats for long', async () => {
     await openUsage();
-    await tab.openTab('Who hoards');
+    await tab.openTab('Long holds');
     expect(await textOf(tab.row('Long checkouts', 'kira'))).toContain('merge: { idle: 1h }');
     expect(await saved('Save CSV of longHolds')).toContain('\r\nkira,merge,12.0,,grant,');
   });
 
   it('says after two clicks what the group structures costs', async () => {
     await openUsage();
-    await tab.openTab('Who pays');
+    await tab.openTab('Costs');
     const eurosIn = (text: string) => Number(/€([\d,.]+)/.exec(text)?.[1]?.replaceAll(',', ''));
     const shown = eurosIn(await textOf(tab.row('Use by group', 'structures')));
     const { cents = 0 } = (await summary()).costs?.groups.find(({ name }) => name === 'structures') ?? {};
@@ -125,11 +132,11 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     await openUsage();
     // The demo's history differs with the weekday and the time at which it ends.
     const { peak } = (await summary()).features!.find((row) => row.feature === 'tokens')!;
-    expect(await feature('flow')).toContain(`From tokens: peak ${peak} of 100`);
-    expect(await feature('vault')).toMatch(/25 owners, 8 idle.*3 people had no seat/s);
+    expect(await feature('flow')).toContain('Uses the token pool tokens');
+    expect(await explained('vault')).toMatch(/25 owners, 8 idle.*3 people had no seat/s);
     expect(await feature('export')).toMatch(/Metered: [\d,]+ units used/);
-    expect(await feature('solver')).toMatch(/\d by policy/);
-    expect(await feature('cam')).toMatch(/(\d+) otherwise.*and \1 (people were|person was) denied/s);
+    for (const name of ['solver', 'cam']) expect(await feature(name), 'other denials').toMatch(/\s[1-9]\d*\s+Renew/);
+    expect(await explained('cam')).toMatch(/no longer licensed, and \d+ (people were|person was) denied/);
     await tab.button('Licensed').click();
     await tab.page.locator('[aria-sort]').waitFor();
     expect((await names('Use of all features')).slice(0, 3)).toEqual(['viewer', 'export', 'cores']);

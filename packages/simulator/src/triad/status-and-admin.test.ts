@@ -1,3 +1,4 @@
+import { describeForming } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
@@ -185,6 +186,7 @@ describe('a status', () => {
     const report = await (await cluster.link(first)).status();
     expect(report).toMatchObject({ quorum: false, stale: true, licenseHash: null, licenseTime: null });
     expect(report.servers[0]).toMatchObject({ state: 'forming', trouble: expect.stringContaining('secondary-1') });
+    expect(describeForming(report)).toEqual({ text: expect.stringContaining('secondary-1 and'), notices: [] });
   });
 });
 

@@ -1,5 +1,5 @@
 import { hourMs } from '@lic/interfaces';
-import type { FeatureUse } from '@lic/protocol/api';
+import { adviceDetails, adviceSentence, type FeatureUse } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
 import { denied, featureRow, november, summaryWith } from '../testing/feature-rows.ts';
 import { advise } from './advise.ts';
@@ -31,13 +31,13 @@ function sized(servedPercent: number, needed: number, seats: number, growth = 0)
 
 const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[] = [
   ['unused', {}, 'cancel 0 UNUSED', 'Nobody used it in 30 days.'],
-  ['with seats to spare', sized(100, 5, 6), 'reduce 6 SPARE', 'The target takes 5, plus 1 as a margin.'],
+  ['with seats to spare', sized(100, 5, 6), 'reduce 6 SPARE', 'needs 5 seats; 1 more allows for busier weeks.'],
   ['with just enough seats', sized(100, 10, 10), 'keep 10 ENOUGH', '100 % of 500 requests'],
-  ['scarce', { ...sized(80, 12, 13), ...short }, 'buy 13 SHORT', 'With 13: nobody short.'],
+  ['scarce', { ...sized(80, 12, 13), ...short }, 'buy 13 SHORT', 'With 13 seats, nobody would have waited'],
   ['rarely short', { ...sized(99.4, 10, 10), ...short }, 'keep 10 RARELY_SHORT', 'With 10 seats, 99.4 %'],
-  ['that grows', sized(100, 9, 13, 3), 'buy 13 GROWING', 'plus 3 for growth and 1 as a margin'],
+  ['that grows', sized(100, 9, 13, 3), 'buy 13 GROWING', '3 more allow for growth; 1 more allows'],
   ['reserved', { feature: 'kept', peak: 2, demand: 4, ...short }, 'keep 10 RESERVED', 'the policy reserves'],
-  ['beyond its overdraft', { overdraft: 5, ...sized(90, 16, 12), ...short }, 'buy 12 SHORT', 'less the overdraft'],
+  ['beyond its overdraft', { overdraft: 5, ...sized(90, 16, 12), ...short }, 'buy 12 SHORT', 'overdraft covers 5'],
   ['cut too far', { ...counts(20, 10), ...sized(70, 14, 15) }, 'buy 15 ABOVE_COUNT', '70 %'],
   [
     'raised since',
@@ -55,11 +55,11 @@ const cases: readonly (readonly [string, Partial<FeatureUse>, string, string])[]
   ],
   ['with all names taken', { ...named(25, 0), ...short }, 'buy 28 NAMED_SHORT', '25 of 25 seats have an owner.'],
   ['with idle owners and refusals', { ...named(25, 5), ...short }, 'reduce 23 NAMED_SHORT', 'Reassign idle seats'],
-  ['with idle owners', named(20, 5), 'reduce 15 NAMED_IDLE', '5 of them did not use it'],
+  ['with idle owners', named(20, 5), 'reduce 15 NAMED_IDLE', '5 owners did not use theirs'],
   ['with active owners', named(25, 0), 'keep 25 ENOUGH', '25 of 25'],
-  ['with units to spare', metered(3_688), 'reduce 4200 SPARE', 'a month takes 3,749 units, of 5,000'],
+  ['with units to spare', metered(3_688), 'reduce 4200 SPARE', 'a month needs 3,749 units, and the license has 5,000'],
   ['used up', { ...metered(5_000), ...short, fullMs: 240 * hourMs }, 'buy 8400 USED_UP', 'for lack of units'],
-  ['that will be used up', metered(600, 'year'), 'buy 8100 USED_UP', 'At this rate, a year takes 7,300 units'],
+  ['that will be used up', metered(600, 'year'), 'buy 8100 USED_UP', 'At this rate, a year needs 7,300 units'],
   ['uncounted', { kind: 'uncounted', licensed: null, peak: 7 }, 'keep null UNCOUNTED', 'The peak was 7 seats'],
   ['uncounted and unused', { kind: 'uncounted', licensed: null }, 'cancel 0 UNUSED', 'Nobody'],
   ['denied by the policy', denied('policy', 2), 'none null BLOCKED', '2 people were denied by the policy'],
@@ -76,6 +76,42 @@ it.each(cases)('advises on a feature %s', (_, fields, expected, text) => {
   const { advice } = advise(summaryWith({ features: [featureRow(fields)], denials })).features![0]!;
   expect(`${advice?.action} ${advice?.recommended} ${advice?.reason}`).toBe(expected);
   expect(advice?.text).toContain(text);
+});
+
+function advised(name: string) {
+  const [, fields] = cases.find(([one]) => one === name)!;
+  return advise(summaryWith({ features: [featureRow(fields)], denials })).features![0]!;
+}
+
+it.each([
+  ['unused', 'Cancel it, since nobody used it.'],
+  ['scarce', 'Buy 3 more seats, for 13 in all.'],
+  ['of tokens', 'Buy 5 more tokens, for 15 in all.'],
+  ['with units to spare', 'Reduce it to 4,200 units.'],
+  ['with idle owners and refusals', 'Reassign the idle seats, and reduce it to 23 seats.'],
+  ['rarely short', 'Keep 10 seats.'],
+  ['reserved', 'Keep 10 seats, and check the reservations.'],
+  ['uncounted', 'Keep it.'],
+  ['of a full token pool', 'See the advice on credits.'],
+  ['denied by the policy', 'Check why people were denied.'],
+  ['lapsed', 'Nothing needs to be done.'],
+  ['lapsed and missed', 'Renew it with 2 seats.'],
+  ['new and scarce', 'The period is too short for advice.'],
+])('has one sentence for a feature %s', (name, sentence) => {
+  const use = advised(name);
+  expect(adviceSentence(use, use.advice!)).toBe(sentence);
+});
+
+it('gives the price, the gain and the last use as reasons, and never 0 days as evidence', () => {
+  const gain = { people: 2, waitedMs: 3 * hourMs, centsPerPerson: 450 };
+  const advice = { ...advised('scarce').advice!, centsPerYear: 900, gain, evidenceDays: 0 };
+  expect(adviceDetails(advice, { lastUsedOn: '2026-11-30', money: (cents) => `${cents} ct` })).toEqual([
+    advice.text,
+    'The change costs 900 ct a year.',
+    'It would have spared 2 people a wait or a denial, at 450 ct a year each.',
+    'It would have avoided 3 hours of waiting.',
+    'The feature was last used on 2026-11-30.',
+  ]);
 });
 
 it('has a case for each reason', () => {

@@ -147,23 +147,30 @@ function reasonOf({ licensed, overdraft = 0, peopleShort }: Counted, { needed, p
 
 /** How the licensed count does, what the proposed one consists of, and how it would do. */
 function sizingText({ kind, licensed, overdraft, counts, peopleShort }: Counted, sizing: Sizing): string {
-  const { target, requests, needed, growth, margin, present, proposed } = sizing;
+  const { target, requests, present, proposed } = sizing;
   const having = `With ${countText(licensed, unitOf(kind))}${overdraft ? ` and the overdraft of ${overdraft}` : ''}`;
   const atMost = sizing.range?.unclearRetries ? 'at most ' : '';
   const served = `${atMost}${percentText(present.servedPercent)} of ${countText(requests, 'request')}`;
   const isSolved = counts.length > 1 && peopleShort > 0 && present.servedPercent === 100;
-  const earlier = isSolved ? ' People were short only with the earlier count.' : '';
-  const now = requests === 0 ? 'There were no new requests.' : `${having}, ${served} are served at once.${earlier}`;
+  const earlier = isSolved ? ' People waited or were denied only with the earlier count.' : '';
+  const now =
+    requests === 0 ? 'There were no new requests.' : `${having}, ${served} would have been served at once.${earlier}`;
   if (proposed.seats === licensed)
-    return present.servedPercent < target ? `${now} Only ${present.short} fell short, which may be chance.` : now;
-  const added = [growth > 0 && `${growth} for growth`, margin > 0 && `${margin} as a margin`].filter(Boolean);
-  const plus = added.length === 0 ? '' : `, plus ${added.join(' and ')}`;
-  const less = overdraft && proposed.seats > licensed ? ', less the overdraft' : '';
-  const waiting = proposed.waitedMs === 0 ? '' : `, ${hoursText(proposed.waitedMs)} of waiting`;
-  const short = `${peopleText(proposed.people)} short${waiting}`;
-  const then = proposed.people === 0 ? 'nobody short' : `${percentText(proposed.servedPercent)}, ${short}`;
-  if (sizing.range !== undefined) return `${now} The target takes about ${needed}${plus}${less}.`;
-  return `${now} The target takes ${needed}${plus}${less}. With ${proposed.seats}: ${then}.`;
+    return present.servedPercent < target ? `${now} Only ${present.short} would not, which may be chance.` : now;
+  const parts = partsText(unitOf(kind), sizing);
+  const less = overdraft && proposed.seats > licensed ? ` The overdraft covers ${overdraft} of them.` : '';
+  if (sizing.range !== undefined) return `${now} ${parts}${less}`;
+  const who = proposed.people === 0 ? 'nobody' : peopleText(proposed.people);
+  const waiting = proposed.waitedMs === 0 ? '' : `, with ${hoursText(proposed.waitedMs)} of waiting in all`;
+  const then = `With ${countText(proposed.seats, unitOf(kind))}, ${who} would have waited or been denied${waiting}.`;
+  return `${now} ${parts}${less} ${then}`;
+}
+
+function partsText(unit: string, { target, needed, growth, margin, range }: Sizing): string {
+  const more = (count: number, purpose: string) =>
+    count > 0 ? `; ${count} more ${count === 1 ? 'allows' : 'allow'} for ${purpose}` : '';
+  const count = `${range === undefined ? '' : 'about '}${countText(needed, unit)}`;
+  return `Serving ${percentText(target)} of requests at once needs ${count}${more(growth, 'growth')}${more(margin, 'busier weeks')}.`;
 }
 
 /** Says which part of the advice is a guess. */
@@ -179,10 +186,10 @@ function rangeText({ kind, peak, waited, denied }: Counted, { range }: Sizing): 
 function named({ licensed, named: seats, peopleShort, peak }: Counted): Finding {
   const { owners = 0, idle = 0 } = seats ?? {};
   const active = Math.max(owners - idle, Math.min(peak, licensed));
-  const unusedBy = idle === 0 ? '' : `, and ${idle} of them did not use it`;
+  const unusedBy = idle === 0 ? '' : `, and ${countText(idle, 'owner')} did not use theirs`;
   const state = `${owners} of ${countText(licensed, 'seat')} ${owners === 1 ? 'has' : 'have'} an owner${unusedBy}.`;
   if (peopleShort === 0) return [active < licensed ? 'NAMED_IDLE' : 'ENOUGH', active, state];
-  const reassign = idle === 0 ? '' : ' Reassign idle seats first (lic name).';
+  const reassign = idle === 0 ? '' : ' Reassign idle seats first (`lic name`).';
   return ['NAMED_SHORT', active + peopleShort, `${peopleText(peopleShort)} had no seat. ${state}${reassign}`];
 }
 
@@ -196,8 +203,8 @@ function metered(use: Counted, { licensedMs }: Evidence): Finding {
   const need = Math.max(peak, Math.round((used * licensePeriodMs[per]) / availableMs));
   const count = roundedUp(1.1 * Math.max(need, peopleShort > 0 ? licensed : 0));
   const period = per === 'once' ? 'year' : per;
-  const rate = need > peak ? `At this rate, a ${period} takes` : `The busiest ${period} took`;
-  const text = `${rate} ${countText(need, 'unit')}, of ${licensed.toLocaleString('en-US')}.`;
+  const rate = need > peak ? `At this rate, a ${period} needs` : `The busiest ${period} needed`;
+  const text = `${rate} ${countText(need, 'unit')}, and the license has ${licensed.toLocaleString('en-US')}.`;
   if (peopleShort > 0) return ['USED_UP', count, `${deniedText(peopleShort)} for lack of units. ${text}`];
   if (need > licensed) return ['USED_UP', count, text];
   return count < licensed ? ['SPARE', count, text] : ['ENOUGH', licensed, text];

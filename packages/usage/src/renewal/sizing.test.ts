@@ -37,7 +37,7 @@ it('buys nothing for one busy hour of a month that narrowly misses the target', 
 
 it('reduces to the need and a margin, and not into the overdraft', () => {
   const [cad] = advised(month(3, { name: 'cad', count: 9, overdraft: 2 }));
-  expect(cad?.advice?.text).toContain('The target takes 3, plus 1 as a margin. With 4: nobody short.');
+  expect(cad?.advice?.text).toContain('needs 3 seats; 1 more allows for busier weeks. With 4 seats, nobody');
 });
 
 it('keeps the seats that are held throughout the period', () => {

@@ -6,7 +6,7 @@ import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';
 
 const columns: readonly Column<RowOf<'acts'>>[] = [
-  { title: 'When', width: '15rem', cell: ({ at, done = at }) => <Moment at={done} /> },
+  { title: 'When', kind: 'half', width: '15rem', cell: ({ at, done = at }) => <Moment at={done} /> },
   {
     title: 'Who',
     width: '14rem',

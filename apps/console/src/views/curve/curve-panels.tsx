@@ -73,7 +73,7 @@ function panelsOf(curve: Curve, pool: Curve | undefined): readonly Panel[] {
     const used: Series = { label: 'Used', colour: '--chart', shape: 'area', values: curve.units };
     return [
       { title: `${name}: units`, heightPx: 200, series: [soFar, licensedOf(curve)] },
-      { title: 'In each step', heightPx: 100, series: [used, denied] },
+      { title: 'Units used and denials per step', heightPx: 100, series: [used, denied] },
     ];
   }
   const use: Series[] = [
@@ -99,7 +99,8 @@ const licensedOf = ({ licensed }: Curve): Series => ({
   shape: 'dashes',
   values: licensed,
 });
-const momentText = (ms: number) => `${timeText(ms, 'weekday', userZone)}, ${timeText(ms, 'time', userZone)}`;
+const momentText = (ms: number) =>
+  `${timeText(ms, 'dayName', userZone)} ${timeText(ms, 'date', userZone)} ${timeText(ms, 'time', userZone)}`;
 const valueText = (value: number | null = 0) => numberText(value ?? 'uncounted');
 
 function rangeText({ label, values }: Series): string {

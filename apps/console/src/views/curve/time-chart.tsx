@@ -95,12 +95,12 @@ function optionsOf(host: HTMLElement, props: () => TimeChartProps): Omit<UPlot.O
   });
   return {
     ms: 1,
-    padding: [8, 16, 0, 0],
+    padding: [8, 34, 0, 0],
     legend: { show: false },
     series: [{}, ...props().series.map(drawn)],
     scales: { y: { range: (_plot, _min, max) => [0, Math.max(1, max) * 1.08] } },
     axes: [
-      { ...axis, size: 26, gap: 8, space: 64, values: (_plot, ticks) => ticks.map(tickText) },
+      { ...axis, size: 26, gap: 8, space: 84, values: (_plot, ticks) => ticks.map(tickText) },
       { ...axis, size: 48, space: 24, incrs: wholeNumbers, values: (_plot, ticks) => ticks.map(shortText) },
     ],
     cursor: {
@@ -140,7 +140,7 @@ function stepAt(plot: UPlot, edgesMs: readonly number[]): number | undefined {
 /** Midnight is labelled with its day. */
 function tickText(ms: number): string {
   const time = timeText(ms, 'time', userZone);
-  return time === '00:00' ? timeText(ms, 'day', userZone) : time;
+  return time === '00:00' ? timeText(ms, 'date', userZone) : time;
 }
 
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumFractionDigits: 1 });

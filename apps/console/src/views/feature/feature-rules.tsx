@@ -19,7 +19,7 @@ const columns: readonly Column<Rule>[] = [
       </code>
     ),
   },
-  { title: 'Written for', cell: ({ feature }) => (feature === '*' ? 'every feature' : <Name text={feature} />) },
+  { title: 'Applies to', cell: ({ feature }) => (feature === '*' ? 'every feature' : <Name text={feature} />) },
   { title: 'Line', kind: 'number', cell: ({ line }) => line },
 ];
 

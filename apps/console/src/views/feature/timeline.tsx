@@ -20,7 +20,7 @@ export function Timeline({ pool }: { readonly pool: Pool }) {
           const { fromMs, count, overdraft } = step;
           const graced = count === 'uncounted' ? step.withoutGrace !== undefined : paidCount(step) < count;
           const notes = [
-            graced && 'with grace',
+            graced && 'grace period',
             overdraft && `overdraft ${numberText(overdraft)}`,
             steps.length === 1 && count !== 0 && 'permanent',
           ];

@@ -81,7 +81,7 @@ export function GroupsView() {
 function AllGroups() {
   return (
     <Card
-      title="Groups"
+      title="All groups"
       note={
         <>
           As <a href={linkTo('license')}>the policy</a> in force defines them

@@ -18,7 +18,7 @@ const lists = [
 
 const nobodyIs = {
   borrowed: 'Nothing is borrowed.',
-  idle: 'No holder is idle. Only products that report activity can be.',
+  idle: 'No holder is idle. Idleness is known only for products that report activity.',
   silent: 'No client is silent.',
 } as const;
 

@@ -51,13 +51,13 @@ function timeColumn<Row>(title: string, sortKey: string, timeIn: (row: Row) => s
     const at = timeIn(row);
     return at && <Moment at={at} length="local" />;
   };
-  return { title, sortKey, width: '7.5rem', cell };
+  return { title, sortKey, width: '9.25rem', cell };
 }
 
 const since: Column<Grant> = {
   title: 'Since',
   sortKey: 'since',
-  width: '4.5rem',
+  width: '6rem',
   cell: (grant) => <Moment at={grant.since} length="short" />,
 };
 const state: Column<Grant> = {
@@ -98,7 +98,7 @@ export const queueColumns = (scope: Scope): readonly Column<RowOf<'queue'>>[] =>
   ...requestColumns(scope),
   seats,
   { title: 'Position', sortKey: 'position', width: '6rem', cell: ({ position }) => numberText(position) },
-  timeColumn<RowOf<'queue'>>('Waits until', 'until', ({ until }) => until),
+  timeColumn<RowOf<'queue'>>('Gives up at', 'until', ({ until }) => until),
 ];
 
 export const denialColumns = (scope: Scope): readonly Column<RowOf<'denials'>>[] => [

@@ -14,7 +14,7 @@ type SeatColumn = Column<{ readonly user: string; readonly since: string }>;
 
 const columns: readonly SeatColumn[] = [
   { title: 'User', sortBy: ({ user }) => user, cell: ({ user }) => <User user={user} /> },
-  { title: 'Since', sortBy: ({ since }) => since, cell: ({ since }) => <Moment at={since} /> },
+  { title: 'Since', sortBy: ({ since }) => since, cell: ({ since }) => <Moment at={since} length="local" /> },
 ];
 
 /** The owners of a pool's seats; nothing for a pool without named users. */

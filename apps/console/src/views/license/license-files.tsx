@@ -27,7 +27,7 @@ const columns: readonly Column<License>[] = [
     ),
   },
   { title: 'Issued', kind: 'prose', cell: ({ issuedAt }) => <Moment at={issuedAt} /> },
-  { title: 'Longest term', kind: 'prose', cell: validityOf },
+  { title: 'Longest validity', kind: 'prose', cell: validityOf },
 ];
 
 /** The license files in force, to be downloaded and removed. */

@@ -3,6 +3,7 @@ import { Badge, Callout } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Message, Name, Person } from '../../parts/texts.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
+import { withUploadAdvice } from '../../text/upload-advice.ts';
 import { Changes } from './changes.tsx';
 
 type PoolChange = ChangePreview['pools'][number];
@@ -32,8 +33,16 @@ const namedLossesMax = 5;
 
 const timelineColumns: readonly Column<ChangePreview['timelines'][number] & { readonly isLoss: boolean }>[] = [
   featureColumn,
-  { title: 'Before', kind: 'prose', cell: ({ before }) => before },
-  { title: 'Afterwards', kind: 'prose', cell: ({ after }) => <b>{after}</b> },
+  { title: 'Before', kind: 'prose', cell: ({ before }) => <Name text={before} /> },
+  {
+    title: 'Afterwards',
+    kind: 'prose',
+    cell: ({ after }) => (
+      <b>
+        <Name text={after} />
+      </b>
+    ),
+  },
   { title: 'Effect', cell: ({ isLoss }) => isLoss && <Badge tone="warning">Fewer seats</Badge> },
 ];
 
@@ -60,7 +69,7 @@ export function LicensePreview({ preview }: { readonly preview: ChangePreview })
               <li key={text}>{text}</li>
             ))}
           </ul>
-          <Message text={advice.join(' ')} />
+          <Message text={advice.map(withUploadAdvice).join(' ')} />
         </Callout>
       )}
       <Changes added={added} replaced={replaced} removed={removed} />

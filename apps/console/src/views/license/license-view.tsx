@@ -4,6 +4,7 @@ import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
+import { Name } from '../../parts/texts.tsx';
 import { featureColumn, timeLeftColumn, timelineText } from '../seats/pool-table.tsx';
 import { LicenseFiles } from './license-files.tsx';
 import { LicenseTerms } from './license-terms.tsx';
@@ -12,7 +13,7 @@ import { Policy } from './policy.tsx';
 
 const columns: readonly Column<Pool>[] = [
   featureColumn,
-  { title: 'Licensed (days in UTC)', kind: 'prose', cell: timelineText },
+  { title: 'Licensed (days in UTC)', kind: 'prose', cell: (pool) => <Name text={timelineText(pool)} /> },
   timeLeftColumn,
 ];
 

@@ -4,6 +4,8 @@ import { linkTo } from '../../page/route.ts';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { Icon } from '../../parts/icon.tsx';
 import { Message, Moment, Name } from '../../parts/texts.tsx';
+import { UploadButton } from '../../parts/upload-button.tsx';
+import { withUploadAdvice } from '../../text/upload-advice.ts';
 
 /** Each notice with what to do, and the view in which to do it. Acknowledged ones come last. */
 export function Notices({ label, notices }: { readonly label: string; readonly notices: readonly Notice[] }) {
@@ -15,11 +17,13 @@ export function Notices({ label, notices }: { readonly label: string; readonly n
   return (
     <ul class="notices" aria-label={label}>
       {sorted.map((notice) => {
-        const { id, severity, advice, acknowledged } = notice;
+        const { id, severity, acknowledged } = notice;
+        const advice = withUploadAdvice(notice.advice);
+        const offersUpload = advice !== notice.advice && mayAct && hasRole('admin');
         const isOffered = acknowledged !== undefined || (severity !== 'info' && mayBeAcknowledged(notice));
         return (
           <li key={id} data-tone={acknowledged ? 'neutral' : severity}>
-            <Icon name={severity} />
+            <Icon name={acknowledged ? 'info' : severity} />
             <div>
               <span class="spoken">{severity}: </span>
               <b>
@@ -28,7 +32,7 @@ export function Notices({ label, notices }: { readonly label: string; readonly n
               <p class="muted">{acknowledged ? <Acknowledged {...acknowledged} /> : <Message text={advice} />}</p>
             </div>
             <span class="row">
-              {linkFor(notice)}
+              {offersUpload ? <UploadButton text="Add a license" look="small" /> : linkFor(notice)}
               {mayAct && isOffered && <ActionButton action={acknowledged ? withdraw(notice) : acknowledge(notice)} />}
             </span>
           </li>
@@ -70,6 +74,6 @@ const acknowledge = (notice: Notice): Action => ({
 const withdraw = ({ id, code }: Notice): Action => ({
   buttonText: 'Undo',
   title: `Undo the acknowledgement of ${code}`,
-  effect: 'The notice counts again, for everybody.',
+  effect: 'For everybody, this notice colours the console and causes alerts again.',
   run: () => send({ verb: 'acknowledge', notice: id, undo: true }),
 });

@@ -1,13 +1,16 @@
 import type { StatusEvent } from '@lic/http-api';
 import { isLicenseNotice } from '@lic/protocol';
+import { describeForming } from '@lic/protocol/api';
 import { poolOrders } from '../../api/pools.ts';
 import { connection } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';
 import { useSorted } from '../../page/use-sorted.ts';
 import { Banner, Card } from '../../parts/blocks.tsx';
+import { Message } from '../../parts/texts.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
 import { PoolTable } from '../seats/pool-table.tsx';
 import { RoleDescription, ServerCard } from '../servers/server-card.tsx';
+import { UserSetting } from '../servers/user-setting.tsx';
 import { ControlChanges } from './control-changes.tsx';
 import { Notices } from './notices.tsx';
 import { SiteTriads } from './site-triads.tsx';
@@ -16,18 +19,26 @@ import { licenseVerdictOn, verdictOn } from './verdict.ts';
 const busiestShown = 5;
 
 export function OverviewView({ status }: { readonly status: StatusEvent }) {
-  const { pools, servers, noticeDetails = [], controlChanges = [] } = status;
+  const { pools, servers, controlChanges = [] } = status;
+  const forming = describeForming(status);
+  const notices = forming?.notices ?? status.noticeDetails ?? [];
   const isCurrent = connection.outage.value === undefined;
   const busiest = useSorted(pools, poolOrders.demand).slice(0, busiestShown);
+  const verdict = verdictOn(status, isCurrent);
   const license = licenseVerdictOn(status);
   // Features count different things, such as cores, tokens and seats, so their counts have no sum.
   const used = pools.filter(({ inUse }) => inUse > 0).length;
   const waiting = sumOf(pools, ({ queued }) => queued);
+  const licenseBanner = isCurrent && license && (
+    <Banner {...license}>
+      <Notices label="About the license" notices={notices.filter(isLicenseNotice)} />
+    </Banner>
+  );
   return (
     <>
       {isCurrent && <SiteTriads />}
-      <Banner {...verdictOn(status, isCurrent)}>
-        {isCurrent && <Notices label="Notices" notices={noticeDetails.filter((one) => !isLicenseNotice(one))} />}
+      <Banner {...verdict} text={<Message text={verdict.text} />}>
+        {isCurrent && <Notices label="Notices" notices={notices.filter((one) => !isLicenseNotice(one))} />}
       </Banner>
       <div class="triad">
         {servers.map((server) => (
@@ -36,19 +47,21 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
           </ServerCard>
         ))}
       </div>
-      {isCurrent && license && (
-        <Banner {...license}>
-          <Notices label="About the license" notices={noticeDetails.filter(isLicenseNotice)} />
-        </Banner>
+      {license?.tone !== 'info' && licenseBanner}
+      {forming === undefined && (
+        <>
+          <Card
+            title="Most in demand"
+            note={`${numberText(used)} of ${countText(pools.length, 'feature')} in use, ${waiting === 0 ? 'nobody' : countText(waiting, 'checkout')} waiting`}
+            aside={<a href={linkTo('seats')}>All features</a>}
+          >
+            <PoolTable pools={busiest} />
+          </Card>
+          <UserSetting servers={servers} />
+          {license?.tone === 'info' && licenseBanner}
+          <ControlChanges changes={controlChanges} />
+        </>
       )}
-      <Card
-        title="Most in demand"
-        note={`${numberText(used)} of ${countText(pools.length, 'feature')} in use, ${waiting === 0 ? 'nobody' : countText(waiting, 'checkout')} waiting`}
-        aside={<a href={linkTo('seats')}>All features</a>}
-      >
-        <PoolTable pools={busiest} />
-      </Card>
-      <ControlChanges changes={controlChanges} />
     </>
   );
 }

@@ -21,7 +21,7 @@ const columns: readonly Column<SiteTriad>[] = [
     cell: (triad) => (triad.fullCount > 0 ? <Name text={fullText(triad)} /> : <None triad={triad} />),
   },
   {
-    title: 'Next end',
+    title: 'Next expiry',
     hint: 'The last day, in UTC, before licensed seats expire',
     cell: (triad) => (triad.nextEnd ? <NextEnd end={triad.nextEnd} /> : <None triad={triad} />),
   },

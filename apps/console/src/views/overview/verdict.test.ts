@@ -2,7 +2,7 @@ import { notice } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { type Health, licenseVerdictOn, verdictOn } from './verdict.ts';
 
-const healthy: Health = { quorum: true, degraded: false, open: true, noticeDetails: [] };
+const healthy: Health = { quorum: true, degraded: false, open: true, servers: [], noticeDetails: [] };
 const acknowledged = { at: '2030-01-01T00:00:00.000Z' };
 
 it.each<[Partial<Health>, string]>([
@@ -13,7 +13,8 @@ it.each<[Partial<Health>, string]>([
   [{ degraded: true, noticeDetails: [{ ...notice('SERVER_LOST', ''), acknowledged }] }, 'warning'],
   [{ open: false }, 'warning'],
   [{ degraded: true, noticeDetails: [notice('DISK_FULL', '')] }, 'critical'],
-  [{ quorum: false }, 'critical'],
+  [{ quorum: false, servers: [{ rank: 1, name: 'a', addresses: [], state: 'isolated' }] }, 'critical'],
+  [{ quorum: false, servers: [{ rank: 1, name: 'a', addresses: [], state: 'forming' }] }, 'info'],
 ])('is green only when the service needs no attention: case %#', (change, tone) => {
   expect(verdictOn({ ...healthy, ...change }, true).tone).toBe(tone);
 });

@@ -1,5 +1,6 @@
 import type { StatusEvent } from '@lic/http-api';
 import { isLicenseNotice, type Notice, type NoticeSeverity } from '@lic/protocol';
+import { describeForming } from '@lic/protocol/api';
 import { countText } from '../../text/numbers.ts';
 
 export interface Verdict {
@@ -8,7 +9,7 @@ export interface Verdict {
   readonly text: string;
 }
 
-export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'noticeDetails'>;
+export type Health = Pick<StatusEvent, 'quorum' | 'degraded' | 'open' | 'servers' | 'noticeDetails'>;
 
 const isPressing = ({ severity, acknowledged }: Notice): boolean => severity !== 'info' && acknowledged === undefined;
 const isCritical = ({ severity }: Notice): boolean => severity === 'critical';
@@ -16,12 +17,20 @@ const needText = ({ length }: readonly Notice[]) =>
   `${countText(length, 'notice needs', 'notices need')} an administrator.`;
 
 /** The health of the service. Notices about the license never hide it, and neither does an acknowledgement. */
-export function verdictOn({ quorum, degraded, open, noticeDetails = [] }: Health, isCurrent: boolean): Verdict {
+export function verdictOn(health: Health, isCurrent: boolean): Verdict {
+  const { quorum, degraded, open, noticeDetails = [] } = health;
   if (!isCurrent)
     return {
       tone: 'critical',
       title: 'No connection',
       text: 'Check that the servers run, and that this machine can reach them.',
+    };
+  const forming = describeForming(health);
+  if (forming !== undefined)
+    return {
+      tone: forming.notices.some(isPressing) ? 'warning' : 'info',
+      title: 'Forming the triad',
+      text: forming.text,
     };
   if (!quorum)
     return {
@@ -51,5 +60,5 @@ export function licenseVerdictOn({ noticeDetails = [] }: Pick<Health, 'noticeDet
   const text = needText(pressing);
   if (pressing.some(isCritical)) return { tone: 'critical', title: 'License needs action', text };
   if (pressing.length > 0) return { tone: 'warning', title: 'License needs attention', text };
-  return { tone: 'info', title: 'License notices', text: 'They are acknowledged, or need no action.' };
+  return { tone: 'info', title: 'License notices', text: 'These notices are acknowledged, or need no action.' };
 }

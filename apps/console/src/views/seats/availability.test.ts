@@ -11,7 +11,7 @@ it.each<[Partial<Pool>, string, string]>([
   [{ expiresAt: '2027-03-10T12:00Z' }, 'Expired', 'Expired'],
   [{ expiresAt: '2027-03-10', inGrace: true, graceUntil: '2027-03-15' }, '3 free', '4 days of grace'],
   [{ startsAt: '2027-04-01', free: 0 }, 'Not started', 'Begins in 21 days'],
-  [{ timeline: [{ count: 5, until: '2027-03-18' }, { count: 3 }] }, '3 free', '7 days, then 3'],
+  [{ timeline: [{ count: 5, until: '2027-03-18' }, { count: 3 }] }, '3 free', '7 days, then 3 seats'],
   [{ timeline: [{ count: 5, until: '2027-03-18' }, { count: 9 }] }, '3 free', 'Permanent'],
   [
     { timeline: [{ count: 5, until: '2027-03-18' }, { count: 0, until: '2027-04-01' }, { count: 5 }] },

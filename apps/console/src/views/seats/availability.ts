@@ -54,7 +54,8 @@ export function timeLeftOf(pool: Pool, timeMs: number): Rating {
   const drop = later.find((step) => paidCount(step) < seats);
   if (drop === undefined) return { tone: 'neutral', text: 'Permanent' };
   const leftMs = drop.fromMs - timeMs;
-  const then = paidCount(drop) === 0 ? '' : `, then ${numberText(paidCount(drop))}`;
+  const unit = pool.metered ? 'unit' : pool.tokens ? 'token' : 'seat';
+  const then = paidCount(drop) === 0 ? '' : `, then ${countText(paidCount(drop), unit)}`;
   if (leftMs < dayMs) return { tone: 'critical', text: `${elapsedText(leftMs)}${then}` };
   const tone = leftMs <= endingSoonMs ? 'warning' : 'neutral';
   return { tone, text: `${countText(Math.floor(leftMs / dayMs), 'day')}${then}` };

@@ -1,6 +1,7 @@
 import type { StatusEvent } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
 import { controlReasonText } from '@lic/protocol';
+import { describeForming } from '@lic/protocol/api';
 import { connection } from '../../page/connection.ts';
 import { Badge, Card, type Parent, type Tone } from '../../parts/blocks.tsx';
 import { Moment } from '../../parts/texts.tsx';
@@ -19,13 +20,23 @@ const states: Record<Server['state'], { readonly label: string; readonly tone?: 
     unreachable: { label: 'Unreachable', tone: 'critical', description: 'Does not answer the other servers.' },
   };
 
+/** While a new triad waits for its servers, neither a waiting nor a missing one is an alarm. */
+function lookOf(state: Server['state']): (typeof states)[Server['state']] {
+  const status = connection.status.value;
+  if (status === undefined || describeForming(status) === undefined) return states[state];
+  return state === 'unreachable'
+    ? { label: 'Expected', description: 'Has not answered yet.' }
+    : { ...states[state], tone: 'info' };
+}
+
 /** A server with its name, rank and state. */
 export function ServerCard({ server: { name, rank, state, drained }, children }: Parent & { readonly server: Server }) {
   const isKnown = connection.outage.value === undefined;
+  const { tone, label } = lookOf(state);
   const badges = (
     <div class="row">
       {drained && <Badge tone="warning">Drained</Badge>}
-      {isKnown ? <Badge tone={states[state].tone}>{states[state].label}</Badge> : <Badge>Unknown</Badge>}
+      {isKnown ? <Badge tone={tone}>{label}</Badge> : <Badge>Unknown</Badge>}
     </div>
   );
   return (
@@ -52,10 +63,10 @@ export function RoleDescription({
     return <p class="muted">Last known: {states[server.state].label.toLowerCase()}.</p>;
   if (server.rank === inControl && control !== undefined)
     return (
-      <p>
-        Since <Moment at={control.since} />, because {plain(controlReasonText(control))}.
+      <p title={plain(`It took control because ${controlReasonText(control)}.`)}>
+        Serving seats since <Moment at={control.since} length="local" />
       </p>
     );
   const isPassive = server.drained && server.state === 'standby';
-  return <p class="muted">{isPassive ? 'Votes, but does not take control.' : states[server.state].description}</p>;
+  return <p class="muted">{isPassive ? 'Votes, but does not take control.' : lookOf(server.state).description}</p>;
 }

@@ -1,4 +1,5 @@
 import type { StatusEvent } from '@lic/http-api';
+import { describeForming } from '@lic/protocol/api';
 import { Fragment } from 'preact';
 import { connection, hasRole } from '../../page/connection.ts';
 import { Callout } from '../../parts/blocks.tsx';
@@ -6,27 +7,33 @@ import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { Message } from '../../parts/texts.tsx';
 import { bytesText, numberText } from '../../text/numbers.ts';
 import { type Server, ServerCard } from './server-card.tsx';
+import { UserSetting } from './user-setting.tsx';
 
-export function ServersView({ status: { servers, quorum } }: { readonly status: StatusEvent }) {
+export function ServersView({ status }: { readonly status: StatusEvent }) {
+  const { servers, quorum } = status;
+  const isForming = describeForming(status) !== undefined;
   return (
-    <div class="triad">
-      {servers.map((server) => (
-        <ServerCard key={server.name} server={server}>
-          <Facts server={server} />
-          {server.trouble && (
-            <Callout tone="warning">
-              <Message text={server.trouble} />
-            </Callout>
-          )}
-          {quorum && hasRole('operator') && (
-            <div class="row">
-              <ActionButton action={server.drained ? undrain(server) : drain(server)} />
-              {server.state === 'standby' && !server.drained && <ActionButton action={transferTo(server)} />}
-            </div>
-          )}
-        </ServerCard>
-      ))}
-    </div>
+    <>
+      <div class="triad">
+        {servers.map((server) => (
+          <ServerCard key={server.name} server={server}>
+            <Facts server={server} />
+            {!isForming && server.trouble && (
+              <Callout tone="warning">
+                <Message text={server.trouble} />
+              </Callout>
+            )}
+            {quorum && hasRole('operator') && (
+              <div class="row">
+                <ActionButton action={server.drained ? undrain(server) : drain(server)} />
+                {server.state === 'standby' && !server.drained && <ActionButton action={transferTo(server)} />}
+              </div>
+            )}
+          </ServerCard>
+        ))}
+      </div>
+      <UserSetting servers={servers} />
+    </>
   );
 }
 
@@ -42,12 +49,7 @@ function Facts({ server }: { readonly server: Server }) {
       server.name === connection.current.me.server
         ? 'reference'
         : known(server.clockOffsetMs, (ms) => `${ms > 0 ? '+' : ''}${numberText(ms)} ms`),
-    Process: known(server.pid, String),
-    Addresses: server.addresses.map((address) => (
-      <span key={address} class="below">
-        {address}
-      </span>
-    )),
+    'Process id': known(server.pid, String),
   };
   return (
     <dl class="facts">
@@ -56,6 +58,12 @@ function Facts({ server }: { readonly server: Server }) {
           <dt>{label}</dt>
           <dd>{value}</dd>
         </Fragment>
+      ))}
+      <dt>Addresses</dt>
+      {server.addresses.map((address) => (
+        <dd key={address} class="address" title={address}>
+          {address}
+        </dd>
       ))}
     </dl>
   );

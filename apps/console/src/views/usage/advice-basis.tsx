@@ -22,8 +22,8 @@ export function AdviceBasis({
     <div class="spread advice-basis">
       <p>
         The advice rests on <b>{days === 0 ? 'less than a day' : countText(days, 'day')} of records</b>
-        {days < chosenDays - 1 && `, not on all ${countText(chosenDays, 'day')} of the period`}. Its target:{' '}
-        <b>{target} % of requests</b> get a seat at once.
+        {days < chosenDays - 1 && `, not on all ${countText(chosenDays, 'day')} of the period`}. It aims to serve{' '}
+        <b>{target} % of requests</b> at once.
       </p>
       <Choice
         label="Target"

@@ -66,11 +66,11 @@ export function FeatureFigures({ row }: { readonly row: FeatureUse }) {
   return (
     <dl class="figures">
       {peakFigure}
-      <Figure label="95 % level" value={countText(level95, unitOf(row))}>
-        or fewer were in use for 95 % of the busy time; for 99 %, {numberText(level99)}
+      <Figure label="95th percentile" value={countText(level95, unitOf(row))}>
+        or fewer were in use for 95 % of the busy time. The 99th percentile is {numberText(level99)}.
       </Figure>
       <Figure label="Full for" value={durationText(fullMs)}>
-        {hoursText(seatMs)} {unitOf(row)} hours by {peopleText(users)}
+        In all, {peopleText(users)} used {hoursText(seatMs)} {unitOf(row)} hours
       </Figure>
       {short}
     </dl>

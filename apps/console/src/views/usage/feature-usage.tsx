@@ -1,14 +1,14 @@
 import type { Usage } from '@lic/http-api';
 import { plain } from '@lic/interfaces';
-import type { FeatureUse } from '@lic/protocol/api';
+import { adviceSentence, type FeatureUse } from '@lic/protocol/api';
 import { poolKey } from '../../api/pools.ts';
 import { Banner, Card } from '../../parts/blocks.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { User } from '../../parts/texts.tsx';
-import { countText } from '../../text/numbers.ts';
 import { CurveCard } from '../curve/curve-card.tsx';
 import { chosenVariant, VariantChoice } from '../curve/variants.tsx';
 import { AdviceBasis } from './advice-basis.tsx';
+import { AdviceReasons } from './advice-reasons.tsx';
 import { CsvButton } from './csv-button.tsx';
 import { DenialCounts } from './denial-counts.tsx';
 import { FeatureFigures } from './feature-figures.tsx';
@@ -16,7 +16,7 @@ import { HeatMap } from './heat-map.tsx';
 import type { Period } from './period.ts';
 import { Ranking, type Share, sharesOf } from './ranking.tsx';
 import { WhatIf } from './what-if.tsx';
-import { actionOf, evidenceText, gainText, unitOf, yearlyText } from './wording.ts';
+import { actionOf, unitOf } from './wording.ts';
 
 interface FeatureUsageProps {
   readonly usage: Usage;
@@ -119,26 +119,17 @@ interface AdviceProps {
 function AdviceBanner({ row, servedFeature, currency }: AdviceProps) {
   const { advice } = row;
   if (advice === undefined) return null;
-  const { tone, text } = actionOf(advice, row.peopleShort);
-  const { action, recommended } = advice;
-  const about = advice.range && action === 'buy' ? 'about ' : '';
-  const count = recommended === null || action === 'cancel' ? '' : about + countText(recommended, unitOf(row));
-  const money = yearlyText(advice.centsPerYear, currency);
-  const evidence = evidenceText(row);
-  const sentences = [
-    servedFeature && `${servedFeature} takes its seats from ${row.feature}.`,
-    advice.text,
-    money && `The change ${money}.`,
-    gainText(advice, currency),
-    advice.due && `Decision due: ${advice.due}.`,
-  ];
+  const { tone } = actionOf(advice, row.peopleShort);
   return (
     <Banner
-      tone={tone === 'neutral' ? 'info' : tone}
-      title={plain(
-        `${poolKey(row)}: ${text.toLowerCase()}${count && (action === 'keep' ? ` ${count}` : `, for ${count} in all`)}${evidence && ` (${evidence})`}`,
-      )}
-      text={plain(sentences.filter(Boolean).join(' '))}
+      tone={tone === 'good' ? tone : 'info'}
+      title={plain(`${poolKey(row)}: ${adviceSentence(row, advice)}`)}
+      text={
+        <AdviceReasons row={row} currency={currency}>
+          {servedFeature && plain(`${servedFeature} takes its seats from ${row.feature}.`)}{' '}
+          {advice.due && `The decision is due on ${advice.due}.`}
+        </AdviceReasons>
+      }
     />
   );
 }

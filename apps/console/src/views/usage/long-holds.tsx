@@ -28,9 +28,14 @@ const columns: readonly Column<Row>[] = [
     cell: ({ feature, version }) => <Feature feature={feature} version={version} href={linkToReport({ feature })} />,
   },
   figure('Requests blocked', 'Requests of others that waited or were denied meanwhile', ({ blocked }) => blocked),
-  figure('Holds', 'Long holds during which that happened', ({ holds }) => holds),
-  figure('Overnight', 'Those of them that included 3:00 at night', ({ overnight }) => overnight),
-  figure('Held for', 'The longest that a seat had been held by then', ({ longestMs }) => longestMs, durationText),
+  figure('Holds', 'Long holds during which others waited or were denied', ({ holds }) => holds),
+  figure('Overnight', 'Long holds that included 03:00', ({ overnight }) => overnight),
+  figure(
+    'Held for',
+    'The longest time that a seat had been held when somebody else needed it',
+    ({ longestMs }) => longestMs,
+    durationText,
+  ),
   { title: 'Rule that frees the seats', kind: 'prose', cell: ({ rule }) => <code>{plain(rule)}</code> },
 ];
 
@@ -47,7 +52,7 @@ export function LongHolds({ usage: { longHolds }, period }: { readonly usage: Us
         columns={columns}
         keyOf={(row) => `${poolKey(row)} ${row.pool} ${row.user}`}
         limit={10}
-        empty="None while others were short."
+        empty="None kept anybody else from a seat."
       />
     </>
   );

@@ -63,7 +63,7 @@ export function Payers({ usage, period }: { readonly usage: Usage; readonly peri
     ...cost,
     ...(costs ? [shareColumn<Payer>('Share of all costs', ({ cents = 0 }) => cents / Math.max(1, costs.cents))] : []),
     { title: 'Checkouts', kind: 'number', sortBy: grantsOf, cell: (payer) => numberText(grantsOf(payer)) },
-    { title: 'Mostly for', kind: 'prose', cell: ({ items }) => namesText(items.map(({ feature }) => feature)) },
+    { title: 'Main features', kind: 'prose', cell: ({ items }) => namesText(items.map(({ feature }) => feature)) },
   ];
 
   return (

@@ -1,18 +1,19 @@
 import type { Usage } from '@lic/http-api';
-import type { FeatureUse } from '@lic/protocol/api';
+import { adviceSentence, type FeatureUse } from '@lic/protocol/api';
 import { useMemo } from 'preact/hooks';
 import { poolKey } from '../../api/pools.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { Badge } from '../../parts/blocks.tsx';
 import { SearchField, searched } from '../../parts/search-field.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
-import { Feature, Message } from '../../parts/texts.tsx';
+import { Feature, Name } from '../../parts/texts.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
 import { variantParameters } from '../curve/variants.tsx';
 import { AdviceBasis } from './advice-basis.tsx';
+import { AdviceReasons } from './advice-reasons.tsx';
 import { CsvButton } from './csv-button.tsx';
 import { linkToReport, type Period } from './period.ts';
-import { actionOf, evidenceText, gainText, hoursText, kindText, namesText, yearlyText } from './wording.ts';
+import { actionOf, hoursText, kindText, namesText, yearlyText } from './wording.ts';
 
 const actions = [
   ['renew', 'To renew'],
@@ -63,42 +64,34 @@ function columnsFor(currency: string | undefined): readonly Column<FeatureUse>[]
     figure('Peak', 'The most in use at one time; of a metered feature, in one license period', ({ peak }) => peak),
     figure('Hours full', 'How long nothing was free, in the feature or in its pool', ({ fullMs }) => fullMs, hoursText),
     {
-      title: 'Waited or denied',
-      hint: 'People who waited or were denied for lack of seats, and below them people denied by the policy or otherwise',
-      kind: 'number',
-      sortBy: ({ peopleShort }) => peopleShort,
-      cell: ({ peopleShort, denied: { policy, other } }) => (
-        <>
-          {peopleShort > 0 ? (
-            <b>{numberText(peopleShort)}</b>
-          ) : (
-            <span class={policy.people + other.people > 0 ? 'muted' : 'muted zero'}>0</span>
-          )}{' '}
-          {policy.people > 0 && <small class="below">{numberText(policy.people)} by policy</small>}{' '}
-          {other.people > 0 && <small class="below">{numberText(other.people)} otherwise</small>}
-        </>
+      ...figure(
+        'People without a seat',
+        'People who waited or were denied for lack of seats',
+        (row) => row.peopleShort,
       ),
+      sortKey: 'waited-or-denied',
     },
+    figure(
+      'Other denials',
+      'Denials that more seats would not have prevented, as by the policy or after an expiry',
+      ({ denied }) => denied.policy.times + denied.other.times,
+    ),
     {
-      title: 'Recommended',
-      hint: 'The count to renew. It sorts by the change',
+      title: 'Action',
+      sortKey: 'recommended',
+      hint: 'Sorts by the change of the count',
       kind: 'number',
       sortBy: ({ advice }) => advice?.change,
       cell: (row) => <Recommendation row={row} />,
     },
     {
-      title: 'Reason',
+      title: 'Advice',
       kind: 'prose',
-      cell: (row) => {
-        const { advice } = row;
-        const [money, evidence] = [yearlyText(advice?.centsPerYear, currency), evidenceText(row)];
-        return (
-          <span class="reason">
-            {evidence && <b>{evidence}.</b>} <Message text={advice?.text ?? ''} /> {money && <b>The change {money}.</b>}{' '}
-            {advice && gainText(advice, currency)}
-          </span>
-        );
-      },
+      cell: (row) => (
+        <AdviceReasons row={row} currency={currency}>
+          {row.advice && <Name text={adviceSentence(row, row.advice)} />}
+        </AdviceReasons>
+      ),
     },
   ];
 }
@@ -108,13 +101,9 @@ function Recommendation({ row: { advice, peopleShort } }: { readonly row: Featur
   const { tone, text } = actionOf(advice, peopleShort);
   return (
     <>
-      <Badge tone={tone}>{text}</Badge>{' '}
-      <b class="recommended">{advice.recommended === null ? '' : numberText(advice.recommended)}</b>{' '}
-      {advice.range && (
-        <small class="below">
-          estimate: {numberText(advice.range.low)} to {numberText(advice.range.high)}
-        </small>
-      )}{' '}
+      <span class="recommended">
+        <Badge tone={tone}>{text}</Badge>
+      </span>{' '}
       {advice.due && <small class="below">due {advice.due}</small>}
     </>
   );

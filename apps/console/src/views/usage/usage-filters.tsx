@@ -1,10 +1,10 @@
-import { useState } from 'preact/hooks';
 import type { Query } from '../../api/endpoint.ts';
 import { nowMs } from '../../page/clock.ts';
 import { printPage } from '../../page/printing.ts';
 import { linkTo, setParameters } from '../../page/route.ts';
 import { useLicenses } from '../../page/use-answer.ts';
 import { Choice } from '../../parts/choice.tsx';
+import { DayField } from '../../parts/day-field.tsx';
 import { Name } from '../../parts/texts.tsx';
 import { dayOf } from '../../text/times.ts';
 import { linkToReport, type Period, usualPeriods } from './period.ts';
@@ -55,36 +55,5 @@ export function UsageFilters({ period, feature }: FiltersProps) {
         </button>
       </div>
     </>
-  );
-}
-
-/** A day that is typed passes through incomplete values, which stay in the field and are not sent. */
-function DayField({
-  label,
-  day,
-  onChoose,
-}: {
-  readonly label: string;
-  readonly day: string;
-  readonly onChoose: (day: string) => void;
-}) {
-  const [typed, setTyped] = useState<string>();
-  const type = ({ value, validity }: HTMLInputElement) => {
-    setTyped(value);
-    if (validity.valid) onChoose(value);
-  };
-  return (
-    <label class="field">
-      <span>{label}</span>
-      <input
-        type="date"
-        required
-        min="2000-01-01"
-        max="2999-12-31"
-        value={typed ?? day}
-        onInput={(event) => type(event.currentTarget)}
-        onBlur={() => setTyped(undefined)}
-      />
-    </label>
   );
 }

@@ -19,8 +19,8 @@ import { UsageFilters } from './usage-filters.tsx';
 
 const tabs = [
   { name: 'features', label: 'Features' },
-  { name: 'payers', label: 'Who pays' },
-  { name: 'holds', label: 'Who hoards' },
+  { name: 'payers', label: 'Costs' },
+  { name: 'holds', label: 'Long holds' },
   { name: 'denials', label: 'Denials' },
 ] as const;
 

@@ -59,7 +59,9 @@ export function WhatIf({
   const side = (name: 'fewer' | 'more', rows: readonly Outcome[], max?: number) => (
     <div class="stack">
       <div class="spread">
-        <h3>With {name}</h3>
+        <h3>
+          With {name} {unit}s
+        </h3>
         <CountField name={name} label={`${unit}s ${name}`} max={max} />
       </div>
       {value && (
@@ -67,7 +69,7 @@ export function WhatIf({
           label={`With ${name}`}
           rows={rows}
           columns={columnsFor(unit, own[0]?.recommended)}
-          empty={`There is no estimate with ${name}.`}
+          empty={`There is no estimate with ${name} ${unit}s.`}
         />
       )}
     </div>
@@ -120,14 +122,14 @@ function columnsFor(unit: string, recommended: number | undefined): readonly Col
             {numberText(Math.abs(change))} {change < 0 ? 'fewer' : 'more'}
           </b>{' '}
           <small>
-            {countText(seats, unit)}
+            · {countText(seats, unit)}
             {seats === recommended && ', as advised'}
           </small>
         </>
       ),
     },
     {
-      title: 'People',
+      title: 'People affected',
       hint: 'Who would have waited or been denied',
       kind: 'number',
       cell: ({ people }) => (people === 0 ? 'nobody' : numberText(people)),
@@ -135,7 +137,7 @@ function columnsFor(unit: string, recommended: number | undefined): readonly Col
     { title: 'Waiting', hint: 'All waits together', kind: 'number', cell: ({ waitedMs }) => durationText(waitedMs) },
     { title: 'Denials', kind: 'number', cell: ({ denied }) => numberText(denied) },
     {
-      title: 'At once',
+      title: 'Served at once',
       hint: 'The requests that would have got a seat at once',
       kind: 'number',
       cell: ({ servedPercent }) => (servedPercent === undefined ? '–' : `${servedPercent} %`),

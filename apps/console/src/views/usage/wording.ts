@@ -2,7 +2,6 @@ import { hourMs, plain } from '@lic/interfaces';
 import type { Advice, FeatureUse } from '@lic/protocol/api';
 import type { Tone } from '../../parts/blocks.tsx';
 import { countText, numberText } from '../../text/numbers.ts';
-import { dayOf } from '../../text/times.ts';
 
 /** What a feature's counts are counts of. */
 export const unitOf = ({ kind }: Pick<FeatureUse, 'kind'>): string =>
@@ -29,25 +28,6 @@ export function yearlyText(cents: number | undefined, currency: string | undefin
   return `${cents < 0 ? 'saves' : 'costs'} ${moneyText(Math.abs(cents), currency)} a year`;
 }
 
-/** What a purchase gains, with the price of each; empty for other advice. */
-export function gainText({ gain }: Advice, currency: string | undefined): string {
-  const { people = 0, waitedMs = 0, centsPerPerson, centsPerHour } = gain ?? {};
-  const price = (cents: number | undefined, per: string) =>
-    cents && currency ? ` (${moneyText(cents, currency)} ${per})` : '';
-  const gains = [
-    people > 0 && `${peopleText(people)} no longer short${price(centsPerPerson, 'a year each')}`,
-    waitedMs > 0 && `${hoursText(waitedMs)} h less waiting${price(centsPerHour, 'an hour')}`,
-  ].filter(Boolean);
-  return gains.length === 0 ? '' : `Gain: ${gains.join(', ')}.`;
-}
-
-/** What the advice rests on; empty if an older server does not say. */
-export function evidenceText({ advice, lastUsedAt }: FeatureUse): string {
-  if (advice?.evidenceDays === undefined) return '';
-  const last = lastUsedAt === undefined ? 'no use on record' : `last used ${dayOf(new Date(lastUsedAt))}`;
-  return `${countText(advice.evidenceDays, 'day')}, ${last}`;
-}
-
 /** The servers' advice in a few words. It is green only if nobody was short of a seat. */
 export function actionOf(
   { action, decision, change, recommended }: Advice,
@@ -66,10 +46,8 @@ export function actionOf(
 
 /** The kind of a feature, with the figures that only this kind has. Empty for plain seats. */
 export function kindText({ kind, pool, named, units }: FeatureUse): string {
-  if (pool !== undefined) {
-    const state = `peak ${numberText(pool.peak)}${pool.licensed === null ? '' : ` of ${numberText(pool.licensed)}`}`;
-    return plain(`From ${pool.feature}: ${state}`);
-  }
+  if (pool !== undefined)
+    return plain(`Uses ${pool.kind === 'tokens' ? 'the token pool' : 'the suite'} ${pool.feature}`);
   if (named !== undefined) return `Named: ${countText(named.owners, 'owner')}, ${numberText(named.idle)} idle`;
   if (units !== undefined) return `Metered: ${countText(units.used, 'unit')} used`;
   return kind === 'tokens' ? 'Tokens' : kind === 'suite' ? 'Suite' : '';

@@ -35,7 +35,12 @@ const outcomes: Readonly<Record<string, string>> = {
   waitOver: 'then gave up',
 };
 
-const when: Column<UserEvent> = { title: 'When', width: '15rem', cell: ({ at }) => <Moment at={at} hasWeekday /> };
+const when: Column<UserEvent> = {
+  title: 'When',
+  kind: 'half',
+  width: '16.5rem',
+  cell: ({ at }) => <Moment at={at} hasWeekday />,
+};
 const request: readonly Column<UserEvent>[] = [
   when,
   {

@@ -38,6 +38,7 @@ export function addReportCommands({ addCommand, runs }: CommandLine): void {
         .default('month'),
     )
     .option('--target <percent>', target, targetPercent)
+    .option('--reasons', 'explain each piece of advice')
     .option('--user <user>', "this user's shares, waits and denials only, without advice and costs")
     .option('--group <group>', 'the same for a group of the policy, as it was at the time')
     .addOption(new Option('--sort <column>', 'the order of the features').choices(sortColumns).default('advice'))

@@ -18,10 +18,12 @@ export interface SummaryLayout {
   readonly sort: SortColumn;
   /** The period of the table by period. */
   readonly per: Period;
+  /** Whether each piece of advice is followed by its reasons. */
+  readonly reasons?: boolean;
 }
 
 /** Prints a summary: all features with advice, who pays, and the periods, denials, waits and users. */
-export function showSummary(usage: Usage, { sort, per }: SummaryLayout): void {
+export function showSummary(usage: Usage, { sort, per, reasons }: SummaryLayout): void {
   const { from, to, zone, incidents = [], skipped, missing = 0 } = usage;
   showIncidents(incidents);
   if (from === null || to === null) {
@@ -30,7 +32,7 @@ export function showSummary(usage: Usage, { sort, per }: SummaryLayout): void {
   }
   const timeText = localTimes(zone);
   print(`Usage from ${timeText(from)} to ${timeText(to)} ${plain(zone)}`);
-  showFeatures(usage, sort);
+  showFeatures(usage, sort, reasons);
   showPayers(usage);
   for (const section of [periodsOf(usage, per), ...peopleOf(usage, timeText)]) showSection(section);
   if (skipped + missing > 0)
@@ -90,7 +92,7 @@ function peopleOf(usage: Usage, timeText: (time: string) => string): Section[] {
     },
     {
       title: 'Longest waits',
-      head: ['FEATURE', 'SEATS>', 'USER', 'WAITED', 'SINCE', 'THEN'],
+      head: ['FEATURE', 'SEATS>', 'USER', 'WAITED', 'SINCE', 'OUTCOME'],
       rows: waits.map(({ feature, count, user, waitedMs, since, outcome }) => [
         plain(feature),
         String(count),

@@ -45,7 +45,10 @@ it('gives a range if most of the demand is estimated from denials', async () => 
   expect(features[0].advice).toMatchObject({ recommended: 16, range: { low: 7, high: 21 } });
   const { stdout } = await lic('report', directory.path);
   expect(stdout).toMatch(/ 16 \(7 to 21\) +buy 14 /);
-  expect(stdout).toContain('Demand above 2 seats is estimated from denials and waits');
+  expect(stdout).toContain('\ncompare: Buy about 14 more seats, for 16 in all.\n');
+  const reason = 'Demand above 2 seats is estimated from denials and waits';
+  expect(stdout).not.toContain(reason);
+  expect((await lic('report', directory.path, '--reasons')).stdout).toContain(reason);
 });
 
 it('uses the days and times of a zone', async () => {

@@ -19,6 +19,7 @@ export interface ReportOptions extends SelectionOptions {
   readonly per: Period;
   readonly sort: SortColumn;
   readonly target?: number;
+  readonly reasons?: boolean;
   readonly user?: string;
   readonly group?: string;
   readonly csv?: string;

@@ -52,7 +52,7 @@ function noList(errors: readonly unknown[]): LicError {
 }
 
 function showTriads(triads: readonly SiteTriad[]): void {
-  printTable(['VENDOR', 'HEALTH', 'FULL', 'NEXT END', 'CONSOLE'], triads.map(rowOf));
+  printTable(['VENDOR', 'HEALTH', 'FULL', 'NEXT EXPIRY', 'CONSOLE'], triads.map(rowOf));
   if (triads.some(({ problem }) => problem !== undefined)) print('');
   for (const { vendor, problem } of triads)
     if (problem !== undefined)

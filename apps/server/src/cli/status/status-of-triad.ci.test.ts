@@ -102,6 +102,7 @@ describe('on three servers', { timeout }, () => {
     const renewal = await triad.sign([{ ...compare, count: 1, startsAt: '2999-01-01' }]);
     expect(await triad.lic('reload', running, renewal, '--yes')).toMatchObject({ code: 0 });
     expect(await shown()).toMatch(/^compare .* 2 seats until 2998-12-31, then 1 permanently$/m);
+    expect(await shown()).toMatch(/^Setting for users: [A-Z]+_LICENSE_SERVERS=\w+:\/\/\S+:\d+$/m);
     await using client = triad.client('ann');
     await client.checkout('compare', { count: 2 });
     for (const command of [['checkout'], ['checkout', '--wait', '0.1'], ['explain']]) {

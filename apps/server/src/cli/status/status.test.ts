@@ -1,4 +1,4 @@
-import { notice, type StatusReport } from '@lic/protocol';
+import { type Notice, notice, noticeAt, type StatusReport, withServerNotices } from '@lic/protocol';
 import { afterEach, expect, it, vi } from 'vitest';
 import { showStatus } from './status.ts';
 
@@ -130,4 +130,35 @@ it('lists an acknowledged notice last, and the failovers of the last week', () =
   });
   expect(text).toMatch(/! Plain\..*i cad\.\n {2}Acknowledged by olga on 2030-01-02 03:04 UTC: cancelled/s);
   expect(text.match(/\w took over, because a was lost/g)).toEqual(['b took over, because a was lost']);
+});
+
+/** The lines above the table, if only the first server runs. */
+function shownAlone(first: Partial<ServerInReport>, ...notices: readonly Notice[]): string {
+  const servers = [first, {}, {}].map(
+    (server, at): ServerInReport => ({
+      rank: at + 1,
+      name: `s${at + 1}`,
+      addresses: [],
+      state: 'unreachable',
+      ...server,
+    }),
+  );
+  const noticeDetails = withServerNotices({ quorum: false, servers }, notices);
+  return shownFor(servers, { quorum: false, noticeDetails }).split('\n\n')[0]!;
+}
+const waiting = { state: 'forming', trouble: "s2 and s3 can't be reached. All servers must be up to form." } as const;
+
+it('prints one line while a new triad waits for its servers, and the notices that waiting does not end', () => {
+  expect(shownAlone(waiting)).toBe('Forming: Waiting for s2 and s3. Start them, or check the firewall.');
+  const refused = notice('SERVER_LOST', 'The server does not answer. The certificate at tls://s2:7411 is refused.');
+  expect(shownAlone(waiting, noticeAt('s2', refused))).toMatch(/^Forming: .*\n! s2: .*certificate/);
+});
+
+it.each<Partial<ServerInReport>>([
+  { state: 'isolated' },
+  { state: 'learner' },
+  { state: 'forming', trouble: 'the data directory holds a log, but no record of the triad that it belongs to.' },
+  { state: 'forming', trouble: "s2 (LICENSE_DIFFERS: no) and s3 can't be reached. All servers must be up to form." },
+])('raises the alarm if the only running server has %j', (server) => {
+  expect(shownAlone(server)).toMatch(/^No quorum.*NO_QUORUM.*SERVER_LOST/s);
 });

@@ -1,6 +1,6 @@
 import { endText } from '@lic/core';
 import { controlReasonText, type Notice, noticesOf, noticeText, type StatusReport } from '@lic/protocol';
-import { describePool, describeReservations } from '@lic/protocol/api';
+import { describeForming, describePool, describeReservations } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { coverageTexts } from '../../output/coverage.ts';
 import { countText, startText } from '../../output/feature-terms.ts';
@@ -9,6 +9,7 @@ import { momentText, spanText } from '../../output/readable.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import type { SiteStatusOptions } from './site-status.ts';
+import { userSetting } from './user-setting.ts';
 
 /** A healthy stand-by may lag behind by this many log entries. */
 const caughtUpEntriesMax = 1_000;
@@ -22,19 +23,19 @@ export async function status(
 ): Promise<number> {
   if (options.all === true) return (await import('./site-status.ts')).siteStatus(options);
   if (options.lmstat === true) return (await import('./lmstat.ts')).showLmstat(options, { usage: 'all' });
-  const report = await statusReport(options);
+  const answers = await askServers(options);
+  const report = bestReport(answers) ?? nothingReached(answers);
   if (options.json === true) print(JSON.stringify(report));
-  else showStatus(report);
+  else showStatus(report, userSetting(report, answers));
   return report.quorum && lapseText(report) === undefined && !hasRival(report) ? 0 : 1;
 }
 
-/** The best report of all servers that can be reached. */
-export async function statusReport(options: ServerListOptions): Promise<StatusReport> {
+async function askServers(options: ServerListOptions): Promise<readonly StatusAnswer[]> {
   const answers = await askStatus(await resolveServers(options), await resolveAccess(options));
   const reports = answers.filter((answer) => 'report' in answer);
   if (reports.some(({ server }) => server.token !== undefined) && !reports.some(({ isFull }) => isFull))
     printError('secret not accepted: this is the report that everybody gets');
-  return bestReport(answers) ?? nothingReached(answers);
+  return answers;
 }
 
 /** The report if no server answered. */
@@ -68,7 +69,7 @@ function nothingReached(answers: readonly StatusAnswer[]): StatusReport {
 }
 
 /** Prints a report for people. */
-export function showStatus(report: StatusReport): void {
+export function showStatus(report: StatusReport, setting?: string): void {
   print(headline(report));
   const { control } = report;
   if (control !== undefined)
@@ -90,6 +91,7 @@ export function showStatus(report: StatusReport): void {
     ]),
   );
   for (const text of connectionTexts(report.servers)) print(style('dim', text));
+  if (setting !== undefined) print(`${style('dim', 'Setting for users:')} ${plain(setting)}`);
   if (report.pools.length > 0) {
     print('');
     const kept = keptColumns.filter((column) => report.pools.some((pool) => pool[column] !== undefined));
@@ -166,7 +168,7 @@ function failoverTexts({ controlChanges = [], control }: StatusReport): readonly
 const marks = { critical: ['red', '!'], warning: ['yellow', '!'], info: ['dim', 'i'] } as const;
 
 function showNotices(report: StatusReport): void {
-  const all = noticesOf(report);
+  const all = describeForming(report)?.notices ?? noticesOf(report);
   for (const notice of [...all.filter((one) => !one.acknowledged), ...all.filter((one) => one.acknowledged)]) {
     const { code, severity, advice, acknowledged } = notice;
     // If no server was reached, only the notices that give the reason for each address are shown.
@@ -252,7 +254,7 @@ function reservedTexts(pool: StatusReport['pools'][number]): readonly string[] {
 function namedTexts({ feature, version, named }: StatusReport['pools'][number]): readonly string[] {
   if (named === undefined) return [];
   const changes = `${named.changesLeft} can change their user before ${momentText(named.until)}`;
-  return [`${feature} ${version}: ${named.seats} seats have a user, ${changes}`];
+  return [`${feature} ${version}: ${named.seats} ${named.seats === 1 ? 'seat has' : 'seats have'} a user, ${changes}`];
 }
 
 /** How many borrowed seats may be returned early, where the license limits that. */
@@ -275,8 +277,10 @@ function headline(report: StatusReport): string {
   const { quorum, degraded, inControl, servers, term, asOf, open } = report;
   const who = servers.find(({ rank }) => rank === inControl);
   if (isNoneReached(report)) return `${style('red', 'No server could be reached')}: seats and grants are unknown.`;
+  const forming = describeForming(report);
+  if (forming !== undefined) return `${style('cyan', 'Forming')}: ${plain(forming.text)}`;
   if (!quorum) {
-    const known = asOf === undefined ? '' : ` The following is from ${asOf.slice(0, 19).replace('T', ' ')} UTC.`;
+    const known = asOf === undefined ? '' : ` The following is from ${momentText(asOf)}.`;
     return `${style('red', 'No quorum')}: nothing new is granted, and held seats are kept.${known}`;
   }
   const lapse = lapseText(report);

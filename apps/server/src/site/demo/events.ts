@@ -1,7 +1,7 @@
 import type { ActionFields, AdminRole, InstallCommand } from '@lic/core';
 import { parsePolicy } from '@lic/core/policy-text';
 import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
-import { actionDetails } from '@lic/server-app';
+import { actionDetails, featureExpiryNotices, noticeCause } from '@lic/server-app';
 import { localMs, weekdayOf } from './calendar.ts';
 import { vaultOwners } from './demands.ts';
 import { demoPolicy } from './policy.ts';
@@ -21,7 +21,7 @@ export interface AdministratorKeys {
 export const purchaseDaysAgo = 15;
 const reorganizationDaysAgo = 21;
 
-/** Schedules what the administrators do: the set-up now, and later a reorganization, a purchase and a revocation. */
+/** Schedules what the administrators do: the set-up, a reorganization, a purchase, a revocation, acknowledgements. */
 export function scheduleAdministration(stage: Stage, keys: AdministratorKeys, purchased: LicenseFields): void {
   const { triad, people, nowMs } = stage;
   const act = (by: keyof AdministratorKeys, verb: string, fields: ActionFields, subject?: string): void => {
@@ -58,6 +58,14 @@ export function scheduleAdministration(stage: Stage, keys: AdministratorKeys, pu
       });
     }),
   );
+  // The site knows of its expiries, so the demo opens without an alarm.
+  triad.at(nowMs - hourMs, () => {
+    const note = 'The renewal is ordered';
+    for (const notice of featureExpiryNotices(triad.ledger.license(), nowMs)) {
+      act('olga', 'acknowledge', { notice: notice.code, note });
+      triad.apply({ kind: 'notice', id: notice.id, acknowledged: { cause: noticeCause(notice), by: keys.olga, note } });
+    }
+  });
 }
 
 /** Schedules the denials, borrows and the dead client that a help desk is asked about. */

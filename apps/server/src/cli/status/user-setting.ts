@@ -1,0 +1,19 @@
+import { parseLicense, splitLicenses } from '@lic/core';
+import { type StatusReport, serversVariable } from '@lic/protocol';
+import type { StatusAnswer } from '../../remote/requests.ts';
+
+/** The environment variable with which the vendor's products find the servers of this report, with its value. */
+export function userSetting(report: StatusReport, answers: readonly StatusAnswer[]): string | undefined {
+  const [license] = answers.flatMap((one) => ('report' in one && one.report === report ? [one.license] : []));
+  if (license === undefined) return undefined;
+  return `${variableIn(license)}=${report.servers.flatMap(({ addresses }) => addresses.slice(0, 1)).join()}`;
+}
+
+function variableIn(licenses: string): string {
+  try {
+    return serversVariable(parseLicense(splitLicenses(licenses)[0]).vendor);
+  } catch {
+    // A newer license may have terms that this release can't parse. Every vendor's products read this variable.
+    return 'LIC_SERVERS';
+  }
+}

@@ -1,0 +1,53 @@
+// The console imports this file, so it must not import a schema.
+import { hourMs } from '@lic/interfaces';
+import type { Advice } from './renewal.ts';
+import type { FeatureUse } from './usage.ts';
+
+const countText = (count: number, one: string, many = `${one}s`): string =>
+  `${count.toLocaleString('en-US')} ${count === 1 ? one : many}`;
+const peopleText = (count: number): string => countText(count, 'person', 'people');
+
+/** The advice on a feature in one short sentence, such as "Buy 11 more seats, for 19 in all." */
+export function adviceSentence({ kind, pool }: Pick<FeatureUse, 'kind' | 'pool'>, advice: Advice): string {
+  const { action, decision, recommended, change, range, reason } = advice;
+  const unit = kind === 'tokens' ? 'token' : kind === 'metered' ? 'unit' : 'seat';
+  const about = range === undefined ? '' : 'about ';
+  const count = countText(recommended ?? 0, unit);
+  if (decision === 'renew') return recommended === null ? 'Renew it.' : `Renew it with ${about}${count}.`;
+  if (action === 'cancel') return 'Cancel it, since nobody used it.';
+  if (action === 'buy')
+    return `Buy ${about}${countText(change, `more ${unit}`)}, for ${recommended?.toLocaleString('en-US')} in all.`;
+  if (reason === 'NAMED_SHORT') return `Reassign the idle seats, and ${change < 0 ? 'reduce it to' : 'keep'} ${count}.`;
+  if (action === 'reduce') return `Reduce it to ${count}.`;
+  if (reason === 'RESERVED') return `Keep ${count}, and check the reservations.`;
+  if (action === 'keep') return recommended === null ? 'Keep it.' : `Keep ${count}.`;
+  if (pool !== undefined) return `See the advice on ${pool.feature}.`;
+  if (reason === 'BLOCKED') return 'Check why people were denied.';
+  if (reason === 'TOO_SHORT') return 'The period is too short for advice.';
+  return 'Nothing needs to be done.';
+}
+
+/** What {@link adviceDetails} needs besides the advice. */
+export interface AdviceDetailsOptions {
+  /** The day on which the feature was last used, in the reader's time zone. */
+  readonly lastUsedOn: string | undefined;
+  /** Formats an amount of the policy's currency. It is called only if the feature has a price. */
+  readonly money: (cents: number) => string;
+}
+
+/** The reasons for a piece of advice as short paragraphs: the finding, the price, the gain and the evidence. */
+export function adviceDetails(advice: Advice, { lastUsedOn, money }: AdviceDetailsOptions): string[] {
+  const { text, centsPerYear = 0, gain, evidenceDays = 0, reason } = advice;
+  const { people = 0, waitedMs = 0, centsPerPerson, centsPerHour } = gain ?? {};
+  const price = (cents: number | undefined, per: string) => (cents ? `, at ${money(cents)} ${per}` : '');
+  const waiting = waitedMs < hourMs ? 'less than an hour' : countText(Math.round(waitedMs / hourMs), 'hour');
+  return [
+    text,
+    centsPerYear !== 0 && `The change ${centsPerYear < 0 ? 'saves' : 'costs'} ${money(Math.abs(centsPerYear))} a year.`,
+    people > 0 &&
+      `It would have spared ${peopleText(people)} a wait or a denial${price(centsPerPerson, 'a year each')}.`,
+    waitedMs > 0 && `It would have avoided ${waiting} of waiting${price(centsPerHour, 'an hour')}.`,
+    evidenceDays > 0 && reason !== 'TOO_SHORT' && `The advice rests on ${countText(evidenceDays, 'day')} of records.`,
+    lastUsedOn !== undefined && `The feature was last used on ${lastUsedOn}.`,
+  ].filter((paragraph) => paragraph !== false);
+}

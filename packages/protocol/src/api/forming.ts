@@ -1,0 +1,44 @@
+// The console imports this file, so it must not import a schema.
+import type { Notice, StatusReport } from '../values.ts';
+
+/** What people are shown while a new triad waits for its servers. */
+export interface Forming {
+  /** Says which servers are missing. */
+  readonly text: string;
+  /** The notices that the wait does not explain, such as a refused certificate. */
+  readonly notices: readonly Notice[];
+}
+
+// Servers of all releases report these causes only as sentences. Any sentence that does not match remains an alarm.
+const plainWait = /^[^(]* can't be reached\. All servers must be up to form\.| is about to |^all servers are there\.$/;
+const notStarted = /^The server does not answer\.($| Nothing listens| Connections to \S+ (time out|fail))/;
+
+/**
+ * Describes a triad whose running servers have never formed it, and only wait for the others. The result is undefined
+ * if any server has data, or if something else prevents the forming, such as different licenses.
+ */
+export function describeForming({
+  quorum,
+  servers,
+  noticeDetails,
+}: Pick<StatusReport, 'quorum' | 'servers' | 'noticeDetails'>): Forming | undefined {
+  const running = servers.filter(({ state }) => state !== 'unreachable');
+  const areWaiting = running.every(
+    ({ state, trouble }) => state === 'forming' && (!trouble || plainWait.test(trouble)),
+  );
+  if (quorum || running.length === 0 || !areWaiting || noticeDetails === undefined) return undefined;
+  const missing = servers.filter((server) => !running.includes(server)).map(({ name }) => name);
+  return { text: waitText(missing), notices: noticeDetails.filter((one) => !isPartOfWait(one)) };
+}
+
+const isPartOfWait = ({ code, text }: Notice): boolean =>
+  code === 'NO_QUORUM' || code === 'SERVER_TROUBLE' || (code === 'SERVER_LOST' && notStarted.test(text));
+
+function waitText(missing: readonly string[]): string {
+  if (missing.length === 0) return 'All servers are up, and are about to form the triad.';
+  const advice =
+    missing.length === 1
+      ? 'Start it, or check the firewall. `lic form` begins without it.'
+      : 'Start them, or check the firewall.';
+  return `Waiting for ${missing.join(' and ')}. ${advice}`;
+}
