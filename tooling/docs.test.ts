@@ -1,27 +1,15 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, posix, resolve } from 'node:path';
 import { expect, it } from 'vitest';
+import { anchorOf, linkPattern, sectionsOf } from './markdown.mjs';
 import { sourceFiles } from './source-files.mjs';
 
 const root = resolve(import.meta.dirname, '..');
 const documents = sourceFiles(/\.md$/);
 
-const linkPattern = /\]\((?!https?:|mailto:)([^)#\s]*)(?:#([^)]*))?\)/g;
-
 function headingsOf(page: string): readonly string[] {
   const text = readFileSync(page, 'utf8').replaceAll(/^```.*?^```/gms, '');
   return [...text.matchAll(/^#+ +(.+)$/gm)].map(([, heading]) => heading as string);
-}
-
-/** The anchors that GitHub generates for a page's headings. */
-function anchorsOf(page: string): readonly string[] {
-  return headingsOf(page).map((heading) =>
-    heading
-      .trim()
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N}_ -]/gu, '')
-      .replaceAll(' ', '-'),
-  );
 }
 
 it.each(documents)('%s has no dead link', (document) => {
@@ -29,9 +17,16 @@ it.each(documents)('%s has no dead link', (document) => {
   const dead = [...text.matchAll(linkPattern)].filter(([, target = '', anchor]) => {
     const path = target === '' ? join(root, document) : join(root, dirname(document), target);
     if (!existsSync(path)) return true;
-    return anchor !== undefined && path.endsWith('.md') && !anchorsOf(path).includes(anchor);
+    return anchor !== undefined && path.endsWith('.md') && !headingsOf(path).map(anchorOf).includes(anchor);
   });
   expect(dead.map(([link]) => link)).toEqual([]);
+});
+
+it('docs/README.md lists each page of the manual and each client once', () => {
+  const sections = sectionsOf(readFileSync(join(root, 'docs/README.md'), 'utf8'));
+  const listed = sections.flatMap(({ entries }) => entries.map(({ path }) => posix.join('docs', path)));
+  const pattern = /^(docs\/(?!README).+|clients\/\w+\/README)\.md$/;
+  expect(listed.filter((path) => pattern.test(path)).sort()).toEqual(sourceFiles(pattern));
 });
 
 const sources = sourceFiles(/\.(ts|mjs|pml|py)$/);

@@ -109,15 +109,9 @@ const artifact =
       return 2;
     }
     const destination = resolve(process.env.INIT_CWD ?? '.', directory);
-    try {
-      if (needsBuild) await (await import('./release/build.mjs')).buildPublished();
-      await (await import('./release/commands.mjs'))[name](destination);
-      return 0;
-    } catch (error) {
-      if (!(error instanceof StepError)) throw error;
-      console.error(error.message);
-      return 1;
-    }
+    if (needsBuild) await (await import('./release/build.mjs')).buildPublished();
+    await (await import('./release/commands.mjs'))[name](destination);
+    return 0;
   };
 
 /** @type {Record<string, (...args: string[]) => Promise<number>>} */
@@ -140,6 +134,7 @@ const commands = {
   release: artifact('release', { needsBuild: false }),
   bump: artifact('bump', { needsBuild: false }),
   check,
+  docs: async (...args) => (await import('./docs-site/commands.mjs')).docs(args),
   conformance,
   sim: (...args) => runBuilt('packages/simulator/dist/main.js', ...args),
   bench: (...args) => runBuilt('labs/bench/dist/main.js', ...args),
@@ -163,5 +158,9 @@ if (command === undefined) {
   console.error(`No command ${JSON.stringify(name)}: there are ${Object.keys(commands).join(', ')}`);
   process.exitCode = 2;
 } else {
-  process.exitCode = await command(...args);
+  process.exitCode = await command(...args).catch((error) => {
+    if (!(error instanceof StepError)) throw error;
+    console.error(error.message);
+    return 1;
+  });
 }

@@ -1,12 +1,14 @@
 // `npm run release`: makes everything, with license texts, a bill of materials and checksums. It publishes nothing.
-import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { packSite } from '../docs-site/commands.mjs';
 import { manifestOf } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
+import { packAllInOne } from './all-in-one.mjs';
 import { makeBinary, writeLicenseTexts } from './binary.mjs';
 import { packBindings } from './bindings.mjs';
 import { buildPublished } from './build.mjs';
 import { missingForCLibraries, packCClient } from './c-client.mjs';
+import { pendingChanges } from './changelog.mjs';
 import { signingKey, writeChecksums } from './checksums.mjs';
 import { makeDeb } from './deb.mjs';
 import { endOfLifeWarning } from './embedded-node.mjs';
@@ -17,6 +19,7 @@ import { missingForNuget, packNuget } from './nuget.mjs';
 import { unpackedOpenssl } from './openssl.mjs';
 import { packAll } from './pack.mjs';
 import { makeParts, missingTool } from './parts.mjs';
+import { writeReleaseNotes } from './release-notes.mjs';
 import { writeSbom } from './sbom.mjs';
 import { assertDescribedSince } from './undescribed-changes.mjs';
 import { lastRelease, missingCommit } from './versions.mjs';
@@ -34,15 +37,18 @@ export const release = async (directory) => {
   // Packagers build from shallow clones. `bump` has refused to work without the history.
   const noHistory = missingCommit(lastRelease().commit);
   if (noHistory === '') await assertDescribedSince(lastRelease());
-  else console.error(`The changelogs are not checked: that ${noHistory}`);
+  else console.error(`The changelog is not checked: that ${noHistory}`);
 
   await buildPublished();
   const { paths, warning } = await makeParts(directory, [
-    { name: 'the npm packages', make: packAll },
+    { name: 'the README and the changelog', make: writeReleaseNotes },
+    { name: 'the all-in-one npm package', make: async () => [await packAllInOne(directory)] },
+    { name: 'the separate npm packages', make: packAll },
     ...nodes.map(executablePart),
     { name: 'lic.exe', missing: noWindows ?? '' },
     debianPart(node),
     { name: 'the Helm chart', make: packChart },
+    { name: 'the manual', make: packSite },
     ...clientParts(),
   ]);
   const sbom = join(directory, 'lic.cdx.json');
@@ -52,7 +58,7 @@ export const release = async (directory) => {
   const { version } = manifestOf(root);
   console.log(`\nlic ${version} is in ${directory}.`);
   console.log(key === undefined ? 'SHA256SUMS is not signed: LIC_RELEASE_KEY names no key.' : 'SHA256SUMS is signed.');
-  if (readdirSync(join(root, '.changeset')).some((name) => name.endsWith('.md')))
+  if (pendingChanges().length > 0)
     console.log(`The release contains changes since ${version}. Before you publish: npm run bump`);
   for (const text of [...nodes.map((one) => endOfLifeWarning(one.version, Date.now())), warning])
     if (text !== undefined) console.error(text);

@@ -1,0 +1,102 @@
+// The API reference: TypeDoc turns the TSDoc of the entry points into Markdown pages.
+import { join } from 'node:path';
+import { Application, CommentTag, Converter, TypeScript } from 'typedoc';
+import { root, StepError } from '../process.mjs';
+import { entryPoints } from '../release/all-in-one.mjs';
+import { write, writeJson } from '../release/files.mjs';
+
+/**
+ * What each import path re-exports, and the exports that a newcomer needs, in reading order.
+ *
+ * @type {Record<string, { from: string[]; first: string[] }>}
+ */
+const modules = {
+  lic: {
+    from: entryPoints.index,
+    first: ['createClient', 'ClientOptions', 'ProductClient', 'CheckoutOptions', 'Grant', 'DenialError', 'tls', 'wss'],
+  },
+  'lic/node': { from: entryPoints.node, first: ['createClient', 'NodeClientOptions', 'ActivatingClient'] },
+  'lic/testing': { from: entryPoints.testing, first: ['startTestServer', 'TestServerOptions', 'TestServer'] },
+  'lic/vendor': { from: entryPoints.vendor, first: ['Office', 'Order', 'Sales', 'Shop'] },
+  '@lic/vendor/service': { from: ['@lic/vendor/service'], first: ['OfficeService'] },
+};
+
+/** The page of each import path, relative to the output directory. */
+export const modulePages = Object.keys(modules).map((name) => ({ name, page: `${name}/README.md` }));
+
+const firstGroup = 'Start here';
+
+/** @type {import('typedoc').TypeDocOptions & import('typedoc-plugin-markdown').PluginOptions} */
+const options = {
+  name: 'API',
+  plugin: ['typedoc-plugin-markdown', 'typedoc-plugin-zod'],
+  logLevel: 'Warn',
+  readme: 'none',
+  // `npm run check` checks the types.
+  skipErrorChecking: true,
+  disableSources: true,
+  excludeExternals: true,
+  excludeInternal: true,
+  validation: { notDocumented: true, invalidLink: true, notExported: false },
+  requiredToBeDocumented: ['Variable', 'Function', 'Class', 'Interface', 'TypeAlias', 'Method'],
+  packagesRequiringDocumentation: Object.values(modules).flatMap(({ from }) =>
+    from.map((name) => name.split('/', 2).join('/')),
+  ),
+  sort: ['source-order'],
+  sortEntryPoints: false,
+  groupOrder: [firstGroup, 'Functions', 'Classes', 'Constructors', 'Properties', '*', 'References', 'Deprecated'],
+  hidePageHeader: true,
+  hideBreadcrumbs: true,
+  indexFormat: 'table',
+  parametersFormat: 'table',
+  expandParameters: true,
+  pageTitleTemplates: { member: '{name}' },
+};
+
+/** Moves the main exports into the first group, and deprecated ones into the last. @param {import('typedoc').Context} context */
+const regroup = ({ project }) => {
+  for (const { name, children = [] } of project.children ?? [])
+    for (const child of children) {
+      const isFirst = modules[name]?.first.includes(child.name);
+      if (!isFirst && !child.isDeprecated()) continue;
+      const tag = new CommentTag('@group', [{ kind: 'text', text: isFirst ? firstGroup : 'Deprecated' }]);
+      (child.comment ?? child.signatures?.[0]?.comment)?.blockTags.push(tag);
+    }
+};
+
+/**
+ * Writes a page for each import path and each export. Throws if an export or a method has no comment.
+ *
+ * @param {string} out
+ * @param {string} scratch A directory in the repository, so that its files can import the packages.
+ */
+export const writeApi = async (out, scratch) => {
+  const files = Object.entries(modules).map(([name, { from }]) => {
+    const file = join(scratch, `${name}.ts`);
+    write(file, `/** @module ${name} */\n${from.map((one) => `export * from '${one}';\n`).join('')}`);
+    return file.replaceAll('\\', '/');
+  });
+  const tsconfig = join(scratch, 'tsconfig.json');
+  writeJson(tsconfig, { extends: join(root, 'tooling/tsconfig.base.json'), files });
+  const app = await Application.bootstrapWithPlugins({ ...options, entryPoints: files, tsconfig, out });
+  app.converter.on(Converter.EVENT_RESOLVE_BEGIN, regroup);
+  // Show the types in a signature as the source names them. The compiler would spell out those that come from a schema.
+  app.converter.on(Converter.EVENT_CREATE_SIGNATURE, (context, signature, node) => {
+    const written = [node, ...(node?.parameters ?? [])].map((one) => (one && 'type' in one ? one.type : undefined));
+    for (const [index, typed] of [signature, ...(signature.parameters ?? [])].entries()) {
+      const type = written[index];
+      if (type !== undefined && TypeScript.isTypeReferenceNode(type))
+        typed.type = app.converter.convertType(context.withScope(signature), type);
+    }
+  });
+  const project = await app.convert();
+  if (project === undefined) throw new StepError('TypeDoc could not read the sources.');
+  for (const { name, groups = [] } of project.children ?? []) {
+    const order = modules[name]?.first ?? [];
+    for (const { children } of groups)
+      children.sort((a, b) => order.indexOf(a.name) - order.indexOf(b.name) || a.name.localeCompare(b.name, 'en'));
+  }
+  app.validate(project);
+  await app.generateOutputs(project);
+  if (app.logger.hasErrors() || app.logger.hasWarnings()) throw new StepError('Correct the TSDoc that is named above.');
+};
