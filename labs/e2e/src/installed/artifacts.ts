@@ -3,10 +3,17 @@ import { join } from 'node:path';
 import { lic } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
-import { named } from '../operations/page.ts';
 
 /** The repository's root directory. */
 export const repository = join(import.meta.dirname, '../../../..');
+
+/** The shell commands of install.md in the code block of this name. */
+export function installCommands(name: string): string {
+  const page = readFileSync(join(repository, 'docs/operations/install.md'), 'utf8');
+  const block = page.split('```').find((text) => text.startsWith(`sh ${name}\n`));
+  if (block === undefined) throw new Error(`install.md has no block ${name}`);
+  return block.slice(block.indexOf('\n') + 1);
+}
 
 /** Bounds a build or an installation on a busy machine, ms. */
 export const buildMsMax = 2_400_000;
@@ -79,6 +86,6 @@ export async function releasedDeb(): Promise<string> {
 /** The package that `npm run deb` makes. `LIC_DEB` names one that exists already. */
 export async function builtDeb(): Promise<string> {
   if (process.env.LIC_DEB !== undefined) return process.env.LIC_DEB;
-  const directory = await madeOnce('deb', (path) => sh(`${named('npm run deb')} -- '${path}'`, repository));
+  const directory = await madeOnce('deb', (path) => sh(`npm run deb -- '${path}'`, repository));
   return join(directory, ...readdirSync(directory));
 }

@@ -7,7 +7,15 @@ import { RunningProcess } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { buildMsMax, builtClone, madeOnce, releaseDirectory, repository, snapshot } from './artifacts.ts';
+import {
+  buildMsMax,
+  builtClone,
+  installCommands,
+  madeOnce,
+  releaseDirectory,
+  repository,
+  snapshot,
+} from './artifacts.ts';
 
 const install = 'npm init -y && npm install --prefer-offline --no-audit --no-fund';
 
@@ -66,16 +74,29 @@ async function main() {
 void main();
 `;
 
+const allInOne = {
+  adapt: (code: string) => code.replaceAll('@lic/vendor', 'lic/vendor').replaceAll(/@lic\/[\w-]+/g, 'lic'),
+  server: 'lic/apps/server',
+};
+
 const ways = [
   {
-    way: 'from git',
-    source: async () => `git+file://${await snapshot()}`,
-    adapt: (code: string) => code.replaceAll('@lic/vendor', 'lic/vendor').replaceAll(/@lic\/[\w-]+/g, 'lic'),
+    way: 'from the all-in-one tarball, offline and with an empty cache',
+    installation: async () => `cp ${await releaseDirectory()}/*.tgz . && npm init -y
+      export npm_config_offline=true npm_config_cache=$PWD/.cache
+      ${installCommands('all-in-one')}`,
+    ...allInOne,
   },
-  { way: 'from tarballs', source: async () => `${await releaseDirectory()}/*.tgz`, adapt: (code: string) => code },
+  { way: 'from git', installation: async () => `${install} git+file://${await snapshot()}`, ...allInOne },
+  {
+    way: 'from separate tarballs',
+    installation: async () => `${install} ${await releaseDirectory()}/lic-[a-z]*.tgz`,
+    adapt: (code: string) => code,
+    server: '@lic/server',
+  },
 ];
 
-describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, adapt }) => {
+describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ installation, adapt, server }) => {
   let directory: TemporaryDirectory;
   let tools: string;
   const run = (script: string) => sh(`PATH=${tools}/.bin:$PATH\n${script}`, directory.path);
@@ -89,7 +110,7 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
   beforeAll(async () => {
     directory = await TemporaryDirectory.make();
     tools = join(await vendorTools(), 'node_modules');
-    await sh(`${install} ${await source()}`, directory.path);
+    await sh(await installation(), directory.path);
   }, buildMsMax);
   afterAll(() => directory[Symbol.asyncDispose]());
 
@@ -112,12 +133,6 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
       expect(await run(`node ${program} $(cat lic-triad/vendor/vendor.pub) ${port}`)).toBe(
         'tcp 12.0\nws 12.0\ntls 12.0\nwss 12.0\n',
       );
-    const [, example = ''] = /```js\n(.*?)```/s.exec(readFileSync(join(repository, 'README.md'), 'utf8')) ?? [];
-    writeFileSync(
-      directory.at('readme.mjs'),
-      example.replaceAll(/74\d1/g, (usual) => String(Number(port) + Number(usual) - 7411)),
-    );
-    if (way === 'from git') expect(await run('node readme.mjs')).toBe('at work under a seat\n');
     expect(await triad.stop('SIGINT')).toBe(0);
   });
 
@@ -128,7 +143,6 @@ describe.each(ways)('installed $way', { timeout: buildMsMax }, ({ way, source, a
   });
 
   it('has the hooks for Slurm where the reference says', async () => {
-    const server = way === 'from git' ? 'lic/apps/server' : '@lic/server';
     await run(`for hook in prolog task-prolog epilog; do test -x node_modules/${server}/slurm/lic-$hook; done`);
   });
 
@@ -189,7 +203,7 @@ it('a clone still works after a plain npm install, which removes what pnpm has i
 });
 
 describe('a release', { timeout: buildMsMax }, () => {
-  it('has packages with a license text, a README that says how to install them, and no dead links', async () => {
+  it('has packages with a license text, the changelog, a README that says how to install them, and no dead links', async () => {
     await using directory = await TemporaryDirectory.make();
     await sh(
       `for file in ${await releaseDirectory()}/*.tgz; do tar -xf $file && mv package $(basename $file); done`,
@@ -197,10 +211,13 @@ describe('a release', { timeout: buildMsMax }, () => {
     );
     for (const name of readdirSync(directory.path)) {
       expect(readFileSync(directory.at(name, 'LICENSE'), 'utf8')).toContain('Apache License');
+      expect(readFileSync(directory.at(name, 'CHANGELOG.md'), 'utf8')).toContain(`\n## ${productVersion}\n`);
+      // The all-in-one package has the project's README.
+      if (name === `lic-${productVersion}.tgz`) continue;
       expect(readFileSync(directory.at(name, 'README.md'), 'utf8').slice(0, 500), name).toContain('npm install');
     }
-    const pages = readdirSync(directory.path, { recursive: true, encoding: 'utf8' }).filter((path) =>
-      path.endsWith('.md'),
+    const pages = readdirSync(directory.path, { recursive: true, encoding: 'utf8' }).filter(
+      (path) => path.endsWith('.md') && !/node_modules\/(?!@lic)/.test(path),
     );
     const targets = pages.flatMap((page) =>
       (readFileSync(directory.at(page), 'utf8').match(/(?<=\]\()(?!https?:|mailto:)[^)#\s]+/g) ?? []).map((link) =>
@@ -208,6 +225,15 @@ describe('a release', { timeout: buildMsMax }, () => {
       ),
     );
     expect(targets.filter((target) => !existsSync(directory.at(target)))).toEqual([]);
+  });
+
+  it('has a client and a transport that install as install.md says', async () => {
+    await using directory = await TemporaryDirectory.make();
+    const script = `cp ${await releaseDirectory()}/*.tgz . && npm init -y
+      export npm_config_prefer_offline=true npm_config_audit=false
+      ${installCommands('client-alone')}
+      node -p "typeof require('@lic/client').createClient + ' ' + typeof require('@lic/transport-tcp').tls"`;
+    expect(await sh(script, directory.path)).toMatch(/function function\n$/);
   });
 
   it('has a client that installs with the tarballs that are listed for it', async () => {

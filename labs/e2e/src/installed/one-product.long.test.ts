@@ -15,6 +15,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { buildMsMax, missingInRelease, releaseDirectory } from './artifacts.ts';
 
 const kit = `lic-c-${productVersion}-linux-${process.arch}`;
+const tarball = `lic-${productVersion}.tgz`;
 const jar = `lic-client-${productVersion}.jar`;
 const wheel = `lic_client-${productVersion}-py3-none-any.whl`;
 
@@ -29,9 +30,8 @@ const products = [
   {
     language: 'JavaScript',
     source: 'product.mjs',
-    library: `lic-client-${productVersion}.tgz`,
-    build: `npm init -y && npm install --prefer-offline --no-audit --no-fund \
-      $release/lic-{client,core,interfaces,overload,protocol,runtime,sockets,transport-tcp}-*.tgz`,
+    library: tarball,
+    build: `npm init -y && npm install --offline $release/${tarball}`,
     command: 'node product.mjs',
   },
   {

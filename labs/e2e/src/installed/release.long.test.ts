@@ -17,6 +17,17 @@ describe('a release', { timeout: buildMsMax }, () => {
     await sh('ssh-keygen -Y check-novalidate -n file -s SHA256SUMS.sig <SHA256SUMS', directory);
   });
 
+  it('has the changelog, and a README whose tables name files that exist', async ({ skip }) => {
+    expect(await read('CHANGELOG.md')).toContain(`\n## ${productVersion}\n`);
+    const missing =
+      (await missingInRelease('lic.exe')) || (await missingInRelease(`Lic.Client.${productVersion}.nupkg`));
+    skip(missing !== '', missing);
+    const patterns = (await read('README.md')).match(/(?<=^\| `)[^`]+/gm) ?? [];
+    expect(await sh(`ls ${patterns.join(' ')} README.md`, await releaseDirectory())).toContain(
+      `lic-${productVersion}.tgz`,
+    );
+  });
+
   it.for([
     { file: 'lic', os: 'linux', notices: 'THIRD-PARTY-LICENSES' },
     { file: 'lic.exe', os: 'win32', notices: 'THIRD-PARTY-LICENSES-WINDOWS' },
@@ -36,6 +47,7 @@ describe('a release', { timeout: buildMsMax }, () => {
     const stem = `lic-client-${productVersion}`;
     const listing = await sh(`ls ${stem}.pom; for jar in ${stem}*.jar; do jar tf $jar; done`, await releaseDirectory());
     for (const end of ['class', 'java', 'html']) expect(listing).toContain(`lic/client/LicenseClient.${end}`);
+    expect(listing).toContain('META-INF/CHANGELOG.md');
   });
 
   it('has the sources of the C client, and libraries that link', async ({ skip }) => {
@@ -46,7 +58,9 @@ describe('a release', { timeout: buildMsMax }, () => {
     skip(missing !== '', missing);
     const script = `for archive in ${name} ${built}; do tar -xf ${await releaseDirectory()}/$archive.tar.gz; done
       cc ${name}/examples/hold.c -I${built}/include ${built}/lib/liblic.a -o hold; ./hold 2>&1 || ls ${built}`;
-    expect(await sh(script, directory.path)).toMatch(/"vendor_keys" must be.*\bTHIRD-PARTY-LICENSES\b/s);
+    expect(await sh(script, directory.path)).toMatch(
+      /"vendor_keys" must be.*\bCHANGELOG\.md\b.*\bTHIRD-PARTY-LICENSES\b/s,
+    );
   });
 
   it('has the archive of the OpenSSL that its bill of materials names', async ({ skip }) => {
@@ -54,6 +68,15 @@ describe('a release', { timeout: buildMsMax }, () => {
     skip(missing !== '', missing);
     const [, version, hash] = /generic\/openssl@([\d.]+)".*?"content": "(\w+)"/s.exec(await read('lic.cdx.json')) ?? [];
     expect(await read('SHA256SUMS')).toContain(`${hash}  openssl-${version}.tar.gz\n`);
+  });
+
+  it('has the manual where its README says', async () => {
+    await using directory = await TemporaryDirectory.make();
+    const readme = await read('README.md');
+    const [, unpack] = /```sh\n(.*?)```/s.exec(readme) ?? [];
+    const files = readme.match(/lic-manual-[\d.]+\/[\w.]+/g) ?? [];
+    const script = `cp ${await releaseDirectory()}/lic-manual-* .\n${unpack}ls ${files.join(' ')}`;
+    expect(await sh(script, directory.path)).toMatch(/index\.html\n.*serve\.mjs/);
   });
 
   it('has the Helm chart', async () => {

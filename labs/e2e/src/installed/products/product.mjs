@@ -1,6 +1,6 @@
 import { text } from 'node:stream/consumers';
-import { createClient, hostHere } from '@lic/client/node';
-import { tls } from '@lic/transport-tcp';
+import { tls } from 'lic';
+import { createClient, hostHere } from 'lic/node';
 
 if (process.argv[2] === '--host-id') {
   process.stdout.write(`${(await hostHere()).hostId}\n`);
