@@ -16,7 +16,7 @@ const [demo = ''] = /(?<=`)\.\/lic triad --demo(?=`)/.exec(readme) ?? [];
 const commands = (readme.match(/(?<=```sh\n).*?(?=\n```)/gs) ?? []).flatMap((block) => block.split('\n'));
 
 /** The process id in the row of the server in control, which follows its applied index. */
-const leaderOf = (status: string) => /^ *\d .* in control\D+\d+ +(\d+)/m.exec(status)?.[1];
+const leaderOf = (status: string) => /^ *\d .* in-control\D+\d+ +(\d+)/m.exec(status)?.[1];
 
 /** Runs commands in the clone, with their own network and process ids. Disposal ends them all. */
 async function startMachine(clone: TemporaryDirectory) {
