@@ -65,6 +65,8 @@ export async function printedNotices(terminal: Terminal, code: NoticeCode): Prom
   const { stdout } = await terminal.lic('status');
   // Without an answer, every notice would seem to have cleared.
   expect(stdout).not.toContain('No server could be reached');
+  // While a new triad waits for its servers, the headline stands for their trouble.
+  if (code === 'SERVER_TROUBLE' && stdout.startsWith('Forming: ')) return stdout.split('\n', 1);
   return stdout.match(new RegExp(`^[!i] .*\\n  .* \\(${code}\\)$`, 'gm')) ?? [];
 }
 

@@ -146,6 +146,7 @@ it('two servers form without the third', async () => {
   const cluster = await Cluster.make();
   for (const rank of [2, 3]) await cluster.during(cluster.server(rank).start());
   await using terminal = await ClusterTerminal.withToken(cluster, cluster.server(3));
+  await terminal.untilStatus(/^Forming: Waiting for primary\. .*`lic form` begins without it\.\n\n/);
   await follow(terminal, 'SERVER_TROUBLE', { 'lic form': { shows: 'The triad has formed' } });
   await terminal.untilStatus(/^Degraded/);
 });
