@@ -310,10 +310,11 @@ test('the README shows a product that borrows, and every code of an error', asyn
       await client.borrow('compare', { store, for: hourMs });
       {
         const needed = { feature: 'compare', version: '12.0' };
-        await using borrow = await openBorrow({ ...needed, store, vendorKey, host: 'laptop' });
+        const borrow = await openBorrow({ ...needed, store, vendorKey, host: 'laptop' });
         borrow.signal.addEventListener('abort', () => save());
         if (borrow.holds) work();
         await client.returnBorrow(store);
+        await borrow.close();
       }
     })(),
   );
