@@ -20,6 +20,7 @@ export async function followTutorials(tarball: string): Promise<void> {
   stage.turnTo('from-flexnet.md');
   await fromFlexnet(stage, startServer);
   expect(stage.unused).toEqual(new Set());
+  await trialOfReadme(stage);
 }
 
 /** The reader has an empty home, no other `lic`, and the oldest Node of this machine, which in CI is Node 20. */
@@ -80,6 +81,16 @@ async function fromFlexnet(stage: GuideStage, startServer: string): Promise<void
   await stage.run(reader, 'apply');
   await expect(stage.run(reader, 'explain')).rejects.toThrow(shown(stage, 'explain'));
   await check(stage, 'lmstat');
+}
+
+async function trialOfReadme(stage: GuideStage): Promise<void> {
+  stage.turnTo('../../packages/client/README.md');
+  await writeFile(
+    stage.folder.at(reader, 'readme.mjs'),
+    `const { vendorKey, text } = process.env;\n${stage.block('trial')}`,
+  );
+  const command = 'LIC_SERVERS= vendorKey=$(cat keys/vendor.pub) text=$(cat trial.lic) node readme.mjs';
+  expect(await stage.sh(reader, command)).toContain('Your trial ends on');
 }
 
 const shown = (stage: GuideStage, name: string): RegExp => excerptPattern(stage.local(stage.block(`${name}-output`)));

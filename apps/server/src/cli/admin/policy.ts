@@ -5,6 +5,7 @@ import type { AdminRequest } from '@lic/protocol';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { plain, print } from '../../output/print.ts';
+import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, type Ask, admin, administering, printAnswer } from './admin.ts';
 
 /** The identity of the client whose access is explained. */
@@ -82,5 +83,8 @@ function showLines({ lines }: Readonly<Record<string, unknown>>): void {
 }
 
 async function read(file: string): Promise<string> {
-  return plainYaml(await readText(file, fileKinds.policy));
+  const text = await readText(file, fileKinds.policy);
+  if (/^(?:INCLUDE|EXCLUDE|RESERVE|MAX|GROUP|TIMEOUT)\w*[ \t]/m.test(text) && !/\bpolicy["' ]*:/.test(text))
+    throw usageError(`${file} is a FlexNet options file. Convert it with lic import flexnet-options.`);
+  return plainYaml(text);
 }

@@ -40,3 +40,12 @@ it('exits with 2 for files of the wrong kind', async () => {
   for (const name of ['other.yaml', 'missing.opt'])
     expect(await lic('import', 'flexnet-options', directory.at(name))).toMatchObject({ code: 2, stdout: '' });
 });
+
+it('names the converter when an options file is applied as a policy', async () => {
+  await using directory = await TemporaryDirectory.make();
+  await writeFile(directory.at('acme.opt'), '# Our policy\nEXCLUDEALL USER eve\n');
+  expect(await lic('policy', 'apply', directory.at('acme.opt'), '--dir', directory.path)).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining('lic import flexnet-options'),
+  });
+});

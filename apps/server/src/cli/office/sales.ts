@@ -35,7 +35,7 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
   print(`License key: ${sold.key}`);
   print(
     order.machines === undefined
-      ? 'Send it with the URL of your service (lic office serve). The customer runs: sudo lic setup URL KEY'
+      ? 'Send it with the URL of your service (lic office serve).\nThe customer runs on one server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
       : 'The customer enters it in your product, which gets its license from your service (lic office serve).',
   );
   return 0;
