@@ -63,12 +63,15 @@ it("the README's commands work as printed", { timeout: buildMsMax }, async ({ sk
   await run(pack);
   expect(await run(runProduct)).toBe('at work under a seat\n');
 
+  // A stand-by that wins the first election soon hands control to the primary.
+  await until('the primary is in control', async () => /primary +in-control/.test(await run(status)));
   const holder = terminal(checkout);
   const grantRow = /^\S+ +compare +1 /m;
   const before = await until('the seat is held', () => run(status).then((text) => grantRow.test(text) && text));
   await run(kill.replace('PID', leaderOf(before) ?? expect.unreachable(before)));
-  await holder.line('reconnecting');
   await holder.line('resumed');
+  const [, ...quoted] = /The second terminal says `(.+?)`.*`(.+?)`/.exec(readme) ?? expect.unreachable('no quotes');
+  for (const text of quoted) expect(holder.lines.join('\n')).toContain(text);
   // The exit code of the status is not 0 while a server is down.
   const after = await run(`set +e; ${statusAgain}\ntrue`);
   expect([undefined, leaderOf(before)], after).not.toContain(leaderOf(after));
