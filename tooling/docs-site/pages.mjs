@@ -41,7 +41,7 @@ const tidyApi = (markdown) =>
     .replaceAll(/^#+ \S+\.retryable\n|(?<=: (`\w+`)) = \1$/gm, '')
     // Without a description, these sections only repeat the signature.
     .replaceAll(/^#+ (?:Type )?Parameters\n\n(?!.*Description)(?:\|.*\n)+/gm, '')
-    .replaceAll(/^#+ Returns\n\n.*[^.\n]\n(?=\n*(?:#|(?![\s\S])))/gm, '')
+    .replaceAll(/^#+ Returns\n\n.*[^.\n]\n(?=\n*(?:#|\*\*|(?![\s\S])))/gm, '')
     .replaceAll(/(?<=^|\s|[^\]]\()`?((?:docs|packages)\/[\w/-]+\.md)(#[\w-]+)?`?/g, (_, page, anchor = '') => {
       const [, title] = /^# (.+)/.exec(read(page)) ?? [];
       return `[${title}](/${page}${anchor})`;
