@@ -271,3 +271,20 @@ describe('a damaged usage file', () => {
     expect(await noticesAt(cluster, emptied)).toEqual(['USAGE_LOST']);
   });
 });
+
+it('refuses a statement of a new instance until the record has the recovery that explains it', async () => {
+  const cluster = await Cluster.start();
+  const survivor = await cluster.leader();
+  for (const server of cluster.servers) if (server !== survivor) server.kill();
+  await cluster.run(15_000);
+  await (await cluster.link(survivor)).admin(survivor.adminToken, { verb: 'recover' });
+  await cluster.until('it leads', () => survivor.server.inspect().consensus?.state === 'in-control');
+  const endStall = survivor.disk.stall();
+  const link = await cluster.link(survivor);
+  const ask = () => link.admin(survivor.adminToken, { verb: 'statement', month: '2026-01' });
+  expect(await ask()).toMatchObject({ message: expect.stringContaining('No server serves clients yet') });
+  endStall();
+  await cluster.run(1_000);
+  // The request now gets as far as the reader, which simulated servers lack.
+  expect(await ask()).toMatchObject({ details: { reason: 'NO_USAGE_RECORD' } });
+});
