@@ -122,7 +122,8 @@ export default {
       name: 'could-not-resolve',
       comment: 'An import that resolves to nothing breaks at run time, and escapes every other rule here.',
       severity: 'error',
-      from: {},
+      // These products run outside the workspace, and import the installed release.
+      from: { pathNot: '^labs/e2e/src/installed/products/' },
       to: { couldNotResolve: true },
     },
     {
