@@ -15,13 +15,6 @@ it('the README has a row for each part', () => {
   expect([...page.matchAll(/^\| `([\w-]+)` \|/gm)].map(([, name]) => name)).toEqual(Object.keys(parts));
 });
 
-it('accepts the names of version 0.1.0', () => {
-  expect(parseOptions(['--house', 'tls:5', '--house-client', 'a'])).toEqual(
-    parseOptions(['--clients', 'tls:5', '--client-build', 'a']),
-  );
-  expect(choose(parts, 'house,monday')).toEqual(choose(parts, 'peak-load,cold-start'));
-});
-
 it('refuses to write the page from a part of a run', () => {
   expect(() => parseOptions(['--write-docs', '--only', 'kills'])).toThrow("can't be combined with --only");
 });

@@ -14,16 +14,12 @@ export const benchOptions = {
   render: { type: 'boolean' },
 } as const;
 
-/** The names of options and parts in version 0.1.0. */
-const optionAliases = { house: { type: 'string' }, 'house-client': { type: 'string' } } as const;
-const partAliases: Readonly<Record<string, string>> = { house: 'peak-load', monday: 'cold-start' };
-
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
-const docsParts = 'throughput,kills,handovers,idle,sizing,peak-load,grants,clients,workers';
+const docsParts = 'throughput,kills,handovers,idle,sizing,peak-load,grants,clients,workers,ledger,office,activations';
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {
-  const { values } = parseArgs({ args: [...args], options: { ...benchOptions, ...optionAliases } });
+  const { values } = parseArgs({ args: [...args], options: benchOptions });
   const { 'write-docs': writesDocs = false, tiny, quick } = values;
   const other = Object.keys(values).find((name) => !['write-docs', 'tiny', 'json'].includes(name));
   if (writesDocs && other !== undefined)
@@ -36,15 +32,15 @@ export function parseOptions(args: readonly string[]) {
     only: writesDocs ? docsParts : values.only,
     json: values.json,
     against: values.against,
-    clients: values.clients ?? values.house,
-    clientBuild: values['client-build'] ?? values['house-client'],
+    clients: values.clients,
+    clientBuild: values['client-build'],
   };
 }
 
 /** The parts that `--only` names, or all. Throws if a name is unknown. */
 export function choose<Part>(parts: Readonly<Record<string, Part>>, only?: string): readonly Part[] {
   return (only?.split(',') ?? Object.keys(parts)).map((name) => {
-    const part = parts[partAliases[name] ?? name];
+    const part = parts[name];
     if (part === undefined) throw new Error(`no part ${name}: there are ${Object.keys(parts).join()}`);
     return part;
   });

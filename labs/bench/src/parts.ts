@@ -16,7 +16,7 @@ import { floodKinds } from './flood/kinds.ts';
 import { measureDisk } from './floor/disk-rate.ts';
 import { measureFirstCheckouts } from './jobs/first-checkouts.ts';
 import { measureShortJobs } from './jobs/short-jobs.ts';
-import { printLedgerCosts } from './ledger/report.ts';
+import { measureLedgerCosts } from './ledger/report.ts';
 import { measureActivations } from './office/activations.ts';
 import { measureOffice } from './office/office-costs.ts';
 import { measureColdStarts } from './peak-load/cold-start.ts';
@@ -105,7 +105,7 @@ export const parts: Readonly<Record<string, Part>> = {
     await using triad = await startTlsTriad();
     await measureWorkers(triad, workers, report);
   },
-  ledger: ({ ledgerGrants }, report) => printLedgerCosts(ledgerGrants, (line) => report.note(line)),
+  ledger: ({ ledgerGrants }, report) => measureLedgerCosts(ledgerGrants, report),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),
   activations: ({ office }, report) => measureActivations(office, report),

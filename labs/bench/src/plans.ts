@@ -76,6 +76,8 @@ const docs: Plan = {
   idle: { clients: 3_000, cpu: false },
   peakLoads: parseLoads('tls:2000'),
   grants: { ...full.grants, snapshots: 0 },
+  ledgerGrants: [100_000, 1_000_000],
+  office: { ...full.office, rounds: 3 },
 };
 
 /** Only shows that every part works. Its figures mean nothing. */
