@@ -1,12 +1,27 @@
 import { barePrograms } from '../clients/bare-programs.ts';
+import { plans } from '../plans.ts';
 import { contenders, kill } from './charts.ts';
 import { table, withPart } from './markdown.ts';
 import { shownNumber, shownSpread } from './report.ts';
-import { figure, type RowQuery, type Run, rowOf, rowsOf } from './run.ts';
+import { figure, type RowQuery, type Run, rowOf } from './run.ts';
+
+const languages = Object.keys(barePrograms);
 
 /** Replaces the generated parts of docs/internals/benchmarks.md. Throws if the page lacks their markers. */
 export function withTables(page: string, run: Run): string {
-  const parts = { origin, goals, throughput, failover, 'peak-load': peakLoad, memory, grants, clients, workers };
+  const parts = {
+    origin,
+    throughput,
+    failover,
+    'peak-load': peakLoad,
+    memory,
+    grants,
+    clients,
+    workers,
+    ledger,
+    office,
+    service,
+  };
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
 
@@ -14,21 +29,6 @@ function origin({ commit, plan, machine, tlsGroup }: Run): string {
   const { processors, model, memoryGiB, kernel, node, etcd } = machine;
   const text = `Commit ${commit}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
   return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
-}
-
-function goals(run: Run): string {
-  const ratios = {
-    '`kill -9` to the next checkout': 'kill -9 → next checkout ÷ etcd, median',
-    'commands per second of 64 clients': 'checkouts/s ÷ etcd puts/s',
-    'median latency of one client': 'p50 ÷ etcd p50',
-  };
-  return table(
-    ['lic over TLS ÷ etcd without TLS', 'median (range)', 'goal'],
-    Object.entries(ratios).map(([label, what]) => {
-      const row = rowOf(run, { what, transport: 'tls' });
-      return [label, shownSpread(row), `${row.bound} ${row.goal}`];
-    }),
-  );
 }
 
 function throughput(run: Run): string {
@@ -87,10 +87,8 @@ function grants(run: Run): string {
   );
 }
 
-/** Leaves out the languages whose tools the machine lacked. */
 function clients(run: Run): string {
   const seat = (language: string): RowQuery => ({ what: `a seat ÷ a bare handshake in ${language}` });
-  const languages = Object.keys(barePrograms).filter((language) => rowsOf(run, seat(language)).length > 0);
   return table(
     ['', 'CPU time of a seat ÷ that of a bare handshake', 'wake-ups of an idle client for each heartbeat'],
     languages.map((of) => [of, figure(run, seat(of)), figure(run, { what: 'wake-ups for each heartbeat', of })]),
@@ -99,11 +97,62 @@ function clients(run: Run): string {
 
 function workers(run: Run): string {
   const what = 'seats of many workers';
-  const languages = Object.keys(barePrograms).filter((of) => rowsOf(run, { what, of }).length > 0);
-  if (languages.length === 0) return 'This run lacks these figures: `npm run bench -- --only workers` prints them.';
   const failures = (of: string): string => figure(run, { what: `failed checkouts of many workers in ${of}` });
   return table(
     ['', 'seats', 'failed checkouts'],
     languages.map((of) => [of, figure(run, { what, of }), failures(of)]),
+  );
+}
+
+function ledger(run: Run): string {
+  const whats = [
+    'commands without a policy',
+    'commands with the policy',
+    'pause to check the policy',
+    'pause to apply the policy',
+  ];
+  return table(
+    ['Held grants', ...whats],
+    plans[run.plan].ledgerGrants.map((count) => [
+      shownNumber(count),
+      ...whats.map((what) => figure(run, { of: 'ledger', what, grants: count })),
+    ]),
+  );
+}
+
+const officeSize = (run: Run): string => `${shownNumber(plans[run.plan].office.customers)} customers`;
+
+function office(run: Run): string {
+  const size = officeSize(run);
+  const cost = (what: string, quantity: string): string =>
+    figure(run, { of: 'office', what: `${what}, ${size}: ${quantity}` });
+  return table(
+    [`With ${size}`, 'CPU time', 'peak memory', 'CPU time ÷ that with 50 customers'],
+    [
+      ...['a look-up', 'an add-on', 'a first order'].map((what) => [
+        what,
+        cost(what, 'CPU time'),
+        cost(what, 'memory'),
+        figure(run, { what: `${what}, ${size} ÷ 50: CPU time` }),
+      ]),
+      [
+        'a listing of all',
+        cost('lic customers', 'CPU time'),
+        figure(run, { what: `lic customers, ${size}: memory` }),
+        '',
+      ],
+    ],
+  );
+}
+
+function service(run: Run): string {
+  const size = officeSize(run);
+  return table(
+    ['100 at once', 'last answer after', 'CPU time of the service'],
+    ['sales', 'activations', 'refreshes'].map((name) => [
+      name,
+      figure(run, { what: `100 ${name} at once: the last answer, ${size}` }),
+      figure(run, { of: 'service', what: `100 ${name} at once: CPU time, ${size}` }),
+    ]),
   );
 }

@@ -13,16 +13,17 @@ export interface Run {
 }
 
 /** Selects rows. `of` defaults to the triad, and any other missing field matches every row. */
-export type RowQuery = Pick<Result, 'what'> & Partial<Pick<Result, 'of' | 'transport' | 'clients'>>;
+export type RowQuery = Pick<Result, 'what'> & Partial<Pick<Result, 'of' | 'transport' | 'clients' | 'grants'>>;
 
 export function rowsOf({ rows }: Run, query: RowQuery): readonly Result[] {
-  const { what, of = 'triad', transport, clients } = query;
+  const { what, of = 'triad', transport, clients, grants } = query;
   return rows.filter(
     (row) =>
       row.what === what &&
       row.of === of &&
       (transport === undefined || row.transport === transport) &&
-      (clients === undefined || row.clients === clients),
+      (clients === undefined || row.clients === clients) &&
+      (grants === undefined || row.grants === grants),
   );
 }
 
