@@ -92,8 +92,13 @@ export default defineConfig({
       options: {
         detailedView: true,
         miniSearch: {
-          // A code such as NO_SEATS is one word.
-          options: { tokenize: (text) => text.split(/[^\p{L}\p{N}_]+/u) },
+          options: {
+            // A code such as NO_SEATS is one word.
+            tokenize: (text) => text.split(/[^\p{L}\p{N}_]+/u),
+            // Terms match as prefixes, so the "a" in a question would match half of the manual.
+            processTerm: (term) =>
+              /^(an?|and|can|do|how|i|in|is|my|of|on|the|to)$/i.test(term) ? null : term.toLowerCase(),
+          },
           searchOptions: {
             combineWith: 'AND',
             // Guides rank first, and the API's many short members last. The browser gets this function as text.

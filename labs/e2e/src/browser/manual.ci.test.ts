@@ -36,8 +36,10 @@ describe.skipIf(needs !== '')(`the manual's site${needs}`, () => {
     await page.goto(served);
     await page.locator('.VPSwitchAppearance[title^="Switch"]').first().waitFor();
     await page.getByRole('button', { name: 'Search' }).click();
+    await page.getByRole('searchbox').fill('how do I borrow a seat');
+    expect(await page.locator('a.result').first().getAttribute('href')).toContain('borrow');
     await page.getByRole('searchbox').fill('createClient');
-    await page.locator('a.result').first().click();
+    await page.locator('li:first-child > a.result[href*=createClient]').click();
     await page.getByRole('heading', { level: 1, name: 'createClient' }).waitFor();
     expect(faults).toEqual([]);
   });
