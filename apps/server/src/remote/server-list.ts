@@ -13,6 +13,7 @@ import { readVendorKey } from '../keys/key-files.ts';
 import { printError } from '../output/print.ts';
 import { userName } from '../system/own-user.ts';
 import { usageError } from '../system/usage-error.ts';
+import { defaultServers } from './default-servers.ts';
 import { wsOnDemand } from './ws-on-demand.ts';
 
 /** Options of every command that connects to servers. */
@@ -48,9 +49,6 @@ export type Access = TrustOptions & {
   readonly answerTimeoutMs?: number;
 };
 
-/** The servers of a `lic triad` on this machine. */
-const defaultServers = ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431'];
-
 /** {@link listServers}, with the secret of `lic login` for those that have no other. */
 export async function resolveServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const servers = await listServers(options);
@@ -60,7 +58,7 @@ export async function resolveServers(options: ServerListOptions): Promise<readon
   return servers.map((server) => ({ ...server, token: server.token ?? signIn?.secret }));
 }
 
-/** The servers to ask: `--servers`, else the triad in `--dir`, else LIC_SERVERS, else the default ports on loopback. */
+/** The servers to ask: `--servers`, else the triad in `--dir`, else LIC_SERVERS, else those on this machine. */
 export async function listServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const { dir, servers, tokenFile } = options;
   const local = dir === undefined ? [] : await triadServers(dir);
@@ -69,7 +67,7 @@ export async function listServers(options: ServerListOptions): Promise<readonly 
   const fallbackToken = process.env['LIC_ADMIN_TOKEN']?.trim() || undefined;
   if (given === undefined && dir !== undefined)
     return local.map((server) => ({ ...server, token: explicitToken ?? server.token ?? fallbackToken }));
-  const addresses = given === undefined ? defaultServers : given.split(',').flatMap(addressesIn);
+  const addresses = given === undefined ? await defaultServers() : given.split(',').flatMap(addressesIn);
   return addresses.map((address) => {
     const known = local.find((server) => server.address === address);
     return { address, name: '', rank: undefined, token: explicitToken ?? known?.token ?? fallbackToken };
