@@ -52,7 +52,9 @@ it("a product sends its key only to a certificate that the system's or Node's st
   const heard = vi.fn();
   for (const { server } of [right, wrong]) server.on('request', heard);
   const at = ({ port }: typeof right) => ({ activation: `https://127.0.0.1:${port}`, key: desk.key });
-  expect(await run(at(right), { NODE_TLS_REJECT_UNAUTHORIZED: '0' })).toMatch(/^ACTIVATION_UNAVAILABLE.*self-signed/);
+  expect(await run(at(right), { NODE_TLS_REJECT_UNAUTHORIZED: '0' })).toMatch(
+    /^ACTIVATION_UNAVAILABLE.*self-signed(?!.*Node)/,
+  );
   expect(await run(at(wrong), { SSL_CERT_FILE: wrong.authority })).toMatch(/^ACTIVATION_UNAVAILABLE.*does not match/);
   expect(heard).not.toHaveBeenCalled();
   expect(await run(at(right), { SSL_CERT_FILE: right.authority })).toBe('Ann');

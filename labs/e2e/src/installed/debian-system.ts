@@ -43,7 +43,7 @@ export const minimalArchive = (): Promise<string> =>
   debianArchive(
     'minimal',
     `--include=systemd,passwd --skip=cleanup/apt \
-      --customize-hook='chroot "$1" apt-get install -y --download-only libatomic1'`,
+      --customize-hook='chroot "$1" apt-get install -y --download-only libatomic1 ca-certificates'`,
   );
 
 /**

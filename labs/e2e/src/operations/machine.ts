@@ -13,7 +13,7 @@ export const machineArchive = (): Promise<string> =>
   debianArchive(
     'operations',
     `--include=systemd,passwd,sudo,tini --skip=cleanup/apt \
-      --customize-hook='chroot "$1" apt-get install -y --download-only --no-install-recommends prometheus cron libatomic1'`,
+      --customize-hook='chroot "$1" apt-get install -y --download-only --no-install-recommends prometheus cron libatomic1 ca-certificates'`,
   );
 
 /** How a {@link Machine} is made. */

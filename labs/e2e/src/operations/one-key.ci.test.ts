@@ -31,7 +31,7 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   await site.boot();
   const { admin, servers } = site;
   await site.onEach(async (server) => {
-    await server.run('install');
+    expect(await server.run('install')).not.toContain('Send these lines');
     // This directory tells programs that systemd runs.
     await server.sh('sudo mkdir -p /run/systemd/system');
   });
@@ -45,6 +45,8 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   expect(printed.map((text) => text.includes('licadmin is the first administrator'))).toEqual([true, false, false]);
   for (const text of printed) expect(text).toContain('ACME_LICENSE_SERVERS=tls://lic1.example.com:7411,tls://lic2');
   for (const text of printed) expect(text).toMatch(excerptPattern(block('setup-output')));
+  // On a server, commands need no setting.
+  expect(await servers[1].sh('lic run --feature compare -- lic status')).toContain('is in control');
   await servers[0].run('take-secret');
   await admin.put('vendor.pub', await servers[0].get('vendor.pub'));
   await site.becomeAdministrator();

@@ -40,7 +40,7 @@ async function install(stage: GuideStage, tarball: string): Promise<void> {
 
 async function firstHour(stage: GuideStage): Promise<void> {
   await stage.run(reader, 'office');
-  await stage.run(reader, 'trial');
+  expect(await stage.run(reader, 'trial')).toContain('with a copy in trial.lic');
   await save(stage, 'product.mjs');
   await check(stage, 'try');
   await check(stage, 'sell');

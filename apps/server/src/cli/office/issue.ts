@@ -99,6 +99,7 @@ function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2):
 
 async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOptions): Promise<number> {
   const { out, json, dryRun, request } = options;
+  const where = out === undefined ? path : `${path}, with a copy in ${out}`;
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined)
@@ -111,7 +112,7 @@ async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOp
     print(
       `Recorded ${entry.file}. ${entry.sale.machines === undefined ? 'The servers get it with lic setup' : 'Each machine gets it with its next refresh'}.`,
     );
-  else if (entry.servers.length === 0) print(`Issued ${path}. It needs no server: the product opens the file.`);
+  else if (entry.servers.length === 0) print(`Issued ${where}. It needs no server: the product opens the file.`);
   else {
     const isForNewServers =
       ((entry.number === 1 ||
@@ -120,7 +121,7 @@ async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOp
       (entry.reasons.includes('activate') && plan.licenses.every(({ terms }) => terms.supersedes === undefined)) ||
       entry.replaced?.length === entry.servers.length;
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
-    print(`Issued ${path}. The customer runs: ${next} FILE`);
+    print(`Issued ${where}. The customer runs: ${next} FILE`);
   }
   // After the result is printed, so that a failure here does not look as if nothing was issued.
   if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);

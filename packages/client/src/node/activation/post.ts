@@ -36,8 +36,13 @@ export async function post(request: VendorRequest): Promise<string> {
     .catch((error: unknown) => {
       signal?.throwIfAborted();
       if (end.signal.aborted) throw unavailable(url, `it has not answered within ${requestMsMax / 1000} s`);
+      // Node advises one of its flags, although the system's store is in use already.
+      const cause = errorMessage(error).replace(
+        /; if the root CA .*/,
+        "; if you trust its CA, add that to the system's store",
+      );
       // The error for a name with several addresses has no message.
-      throw unavailable(url, errorMessage(error).trim() || errorCode(error));
+      throw unavailable(url, cause.trim() || errorCode(error));
     })
     .finally(() => {
       timer.cancel();
