@@ -13,7 +13,15 @@ test('the workflow calls .ci/run, with the whole git history', () => {
 
 test(".ci/run has the short tests on the machine's Node, and then all tests on the Node of releases", () => {
   const steps = readFileSync(join(root, '.ci/run'), 'utf8').match(/^npm .*|newest-node\.mjs|^export PATH/gm);
-  expect(steps).toEqual(['npm run check', 'npm test', 'newest-node.mjs', 'export PATH', 'npm test', 'npm run test:ci']);
+  expect(steps).toEqual([
+    'npm run check',
+    'npm test',
+    'newest-node.mjs',
+    'export PATH',
+    'npm test',
+    'npm run docs',
+    'npm run test:ci',
+  ]);
 });
 
 test('the workflow runs the long tests on a schedule', () => {
