@@ -103,8 +103,8 @@ export default defineConfig({
             combineWith: 'AND',
             // Guides rank first, and the API's many short members last. The browser gets this function as text.
             boostDocument: (id, term) => {
-              // These pages define the codes that users look up.
-              if (term.includes('_') && /\/(denials|notices|clientErrorCodes)\./.test(id)) return 10;
+              // These pages define the codes that users look up. With a higher boost, "borrow" finds BORROW_LIMIT first.
+              if (term.includes('_') && /\/(denials|notices|clientErrorCodes)\./.test(id)) return 5;
               if (/^\/docs\/(guides|operations)/.test(id)) return 2;
               return /\/api\/.*(interfaces|aliases|variables)|^\/(labs|CHANGELOG)/.test(id) ? 0.3 : 1;
             },

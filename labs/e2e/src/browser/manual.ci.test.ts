@@ -28,7 +28,7 @@ describe.skipIf(needs !== '')(`the manual's site${needs}`, () => {
     await Promise.all([exitCodeOf(server), browser.close()]);
   });
 
-  it('finds createClient by search, without errors or requests to other hosts', async () => {
+  it('finds a task, a code and a function by search, without errors or requests to other hosts', async () => {
     const page = await browser.newPage();
     const faults: string[] = [];
     page.on('pageerror', ({ message }) => faults.push(message));
@@ -38,6 +38,8 @@ describe.skipIf(needs !== '')(`the manual's site${needs}`, () => {
     await page.getByRole('button', { name: 'Search' }).click();
     await page.getByRole('searchbox').fill('how do I borrow a seat');
     expect(await page.locator('a.result').first().getAttribute('href')).toContain('borrow');
+    await page.getByRole('searchbox').fill('NO_SEATS');
+    await page.locator('li:first-child > a.result[href*=denials]').waitFor();
     await page.getByRole('searchbox').fill('createClient');
     await page.locator('li:first-child > a.result[href*=createClient]').click();
     await page.getByRole('heading', { level: 1, name: 'createClient' }).waitFor();
