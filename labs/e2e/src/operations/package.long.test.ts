@@ -2,7 +2,7 @@ import { RunningProcess } from '@lic/support/lic-process';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildMsMax } from '../installed/artifacts.ts';
 import { whyNoDebian } from '../installed/debian-system.ts';
-import { page } from './page.ts';
+import { withLicenseFile } from './page.ts';
 import { eventually, Site, shortLease } from './site.ts';
 
 const webhook = `require('node:http')
@@ -44,7 +44,7 @@ describe.skipIf(whyNoDebian !== undefined)(
     });
 
     it('has the true modes of the files, and finds the log', async () => {
-      const rows = [...page.matchAll(/^\| `(\/\S+)` \| (\d{3}) \|/gm)];
+      const rows = [...withLicenseFile.matchAll(/^\| `(\/\S+)` \| (\d{3}) \|/gm)];
       const found = await site.servers[0].sh(`sudo stat -c '%n %a %U' ${rows.map(([, path]) => path).join(' ')}`);
       expect(found).toBe(rows.map(([, path, mode]) => `${path} ${mode} lic\n`).join(''));
       expect(await site.servers[0].run('journal')).toMatch(/^\{"level":/m);

@@ -8,7 +8,8 @@ export const page = [...readdirSync(directory), '../reference/notices.md', '../.
   .map((name) => readFileSync(new URL(name, directory), 'utf8'))
   .join('\n');
 
-const withLicenseFile = readFileSync(new URL('../reference/setup.md', directory), 'utf8');
+/** The text of the page about the set-up with a license file. */
+export const withLicenseFile = readFileSync(new URL('../reference/setup.md', directory), 'utf8');
 
 /** All code blocks of the page, and of the set-up with a license file. Those in lists lose their indentation. */
 export const blocks = [...(page + withLicenseFile).matchAll(/^( *)```(\w*) ?([\w-]*)\n(.*?)^ *```/gms)].map(
