@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -26,12 +27,12 @@ export interface Launch {
 }
 
 /**
- * The archive of a minimal Debian with these options of `mmdebstrap`. It is kept in `node_modules/.cache` under its
- * name.
+ * The archive of a minimal Debian with these options of `mmdebstrap`. It is kept in `node_modules/.cache` until the
+ * options change.
  */
 export async function debianArchive(name: string, options: string): Promise<string> {
   const cache = join(repository, 'node_modules/.cache');
-  const archive = join(cache, `debian-${name}.tar`);
+  const archive = join(cache, `debian-${name}-${createHash('sha256').update(options).digest('hex').slice(0, 12)}.tar`);
   const script = `mmdebstrap --variant=apt ${options} bookworm base.tar
     mkdir -p '${cache}' && mv base.tar '${archive}.draft' && mv '${archive}.draft' '${archive}'`;
   if (!existsSync(archive)) await madeOnce(`debian-${name}`, (directory) => sh(script, directory));
