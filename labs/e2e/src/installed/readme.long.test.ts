@@ -79,5 +79,5 @@ it("the README's commands work as printed", { timeout: buildMsMax }, async ({ sk
 
   await machine[Symbol.asyncDispose]();
   await using restarted = await startMachine(clone);
-  await restarted.terminal(demo).line('The triad runs.');
+  await restarted.terminal(demo).line('The demo runs.');
 });
