@@ -10,7 +10,7 @@ export interface SeedPool {
   close(): void;
 }
 
-/** A run that takes more real time than this counts as hung. Normal runs need less than a hundredth of it. */
+/** A run that takes more real time than this counts as hung. The busiest seeds need a fifth of it. */
 const taskMsMax = 300_000;
 
 /**
