@@ -45,6 +45,7 @@ it('the differential test passes its fixed cases and its first seeds', { timeout
   const seedsThatFoundBugs = [
     318232946, // A client forgets an end that only a denial has recorded.
     12670240, // A malformed setting does not stop a running client whose last file is removed.
+    51702534, // A file that is writable again gives a holder back the seats that it has lost in memory.
   ];
   const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150), ...seedsThatFoundBugs];
   const findings = await search({ teams: clients.map((client) => [client]), ids, directory: directory.path });

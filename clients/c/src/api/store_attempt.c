@@ -86,10 +86,9 @@ static bool is_of_another_process(const struct json *holder, const void *context
 }
 
 /** Other processes renew their seats only in a file's own record. */
-static void add_holders(struct attempt *attempt, const struct local_store *store) {
-  const struct local_store *newest = attempt->memory.shared == NULL ? store : &attempt->memory;
+static void add_holders(struct attempt *attempt, const struct json *newest_holders) {
   struct local_tally *tally = &attempt->seats.tally;
-  local_tally_add_others(tally, json_member(newest->shared, "holders"), is_of_this_process, attempt);
+  local_tally_add_others(tally, newest_holders, is_of_this_process, attempt);
   if (attempt->kind == STORE_IN_MEMORY) return;
   local_tally_add_others(tally, json_member(attempt->store.shared, "holders"), is_of_another_process, attempt);
 }
@@ -101,7 +100,8 @@ static void count_seats(struct attempt *attempt) {
   if (!has_record) attempt->other = stores_first_record(&work->stores);
   if (attempt->kind != STORE_IN_MEMORY) attempt->memory = stores_record_in(&work->stores, STORE_IN_MEMORY);
   const struct local_store *store = has_record ? &attempt->store : &attempt->other;
-  const struct json *holders = json_member(store->shared, "holders");
+  const struct local_store *newest = attempt->memory.shared == NULL ? store : &attempt->memory;
+  const struct json *holders = json_member(newest->shared, "holders");
   const struct identity *identity = &work->client->identity;
   struct local_seats *seats = &attempt->seats;
   client_lock(work->client);
@@ -116,7 +116,7 @@ static void count_seats(struct attempt *attempt) {
       .trial_error = work->trial_error,
   };
   *seats = (struct local_seats){work->client, work->holder, work->source, now, tally};
-  add_holders(attempt, store);
+  add_holders(attempt, holders);
   local_seats_plan(seats, json_member(holders, work->holder->key) != NULL);
   client_unlock(work->client);
 }
