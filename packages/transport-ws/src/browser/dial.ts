@@ -19,6 +19,7 @@ export function dialWebSocket({ address, limits, context, signal }: DialWebSocke
       signal?.removeEventListener('abort', onAbort);
       socket.removeEventListener('open', onOpen);
       socket.removeEventListener('close', onFailure);
+      socket.removeEventListener('error', onFailure);
     };
     const fail = (error: Error): void => {
       settle();
@@ -37,6 +38,8 @@ export function dialWebSocket({ address, limits, context, signal }: DialWebSocke
     signal?.addEventListener('abort', onAbort);
     socket.addEventListener('open', onOpen);
     socket.addEventListener('close', onFailure);
+    // The WebSocket of Node 22 reports a failed dial only as an error.
+    socket.addEventListener('error', onFailure);
   });
 }
 
