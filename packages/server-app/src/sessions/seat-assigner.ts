@@ -3,6 +3,7 @@ import { errorCode, type Timer } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { SignerGuard } from '../cluster/license/signer-guard.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
+import type { ClientLink } from '../edge/clients/client-link.ts';
 import type { Bindings } from './bindings.ts';
 
 export interface SeatAssignerParts
@@ -25,7 +26,8 @@ const retryMs = 100;
  */
 export class SeatAssigner {
   readonly #parts: SeatAssignerParts;
-  readonly #assigning = new Set<string>();
+  /** The assignments in flight by queue entry, each with the connection that its session had when it was proposed. */
+  readonly #assigning = new Map<string, { readonly session: string; readonly link: ClientLink | undefined }>();
   /**
    * For each feature, the number of commands in flight that may add a servable entry to its queue: checkouts that may
    * wait, and resumes of waiting sessions. A later checkout must not overtake them.
@@ -104,9 +106,14 @@ export class SeatAssigner {
     const awaited = this.#isHeadAwaited ? this.#queuesWithAbsentHead() : undefined;
     for (const entry of ledger.assignable((session) => this.#mayServe(session))) {
       if (this.#assigning.has(entry.id) || awaited?.has(ledger.queueNameOf(entry.feature))) continue;
-      this.#assigning.add(entry.id);
+      this.#assigning.set(entry.id, { session: entry.session, link: this.#parts.bindings.get(entry.session)?.link });
       void this.#assign(entry);
     }
+  }
+
+  /** The connection for which a seat is being assigned to this session. It may have ended meanwhile. */
+  linkBeingServed(session: string): ClientLink | undefined {
+    return [...this.#assigning.values()].find((one) => one.session === session)?.link;
   }
 
   #mayServe(session: string): boolean {

@@ -1,4 +1,4 @@
-import type { GrantView, LedgerEvent } from '@lic/core';
+import type { GrantView, LedgerEvent, LedgerReply } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
@@ -7,11 +7,13 @@ import type { Bindings } from './bindings.ts';
 import type { Disconnects } from './disconnects.ts';
 import type { EndingGrants } from './ending-grants.ts';
 import type { HoldTimers } from './hold-timers.ts';
+import type { SeatAssigner } from './seat-assigner.ts';
 import { deniedMessage, wireGrant } from './session-replies.ts';
 
 export interface SessionEventsParts
   extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
   readonly bindings: Bindings;
+  readonly queue: Pick<SeatAssigner, 'linkBeingServed'>;
   readonly holds: HoldTimers;
   readonly endings: EndingGrants;
   readonly shares: AddressShares;
@@ -21,6 +23,8 @@ export interface SessionEventsParts
 /** Follows the ledger's events: keeps the timers and counts of sessions, and sends clients their notifications. */
 export class SessionEvents {
   readonly #parts: SessionEventsParts;
+  /** The ids of the grants that `#takeBack` revokes, until they end. */
+  readonly #takenBack = new Set<string>();
 
   constructor(parts: SessionEventsParts) {
     this.#parts = parts;
@@ -55,12 +59,20 @@ export class SessionEvents {
     }
   }
 
+  /** Whether a reply would hand out a grant that was taken back while the request was in flight. */
+  isOutdated(reply: LedgerReply): boolean {
+    if (this.#takenBack.size === 0 || (reply.kind !== 'granted' && reply.kind !== 'resumed')) return false;
+    const grants = reply.kind === 'resumed' ? reply.grants : [reply.grant];
+    return grants.some(({ id, state }) => state !== 'ending' && this.#takenBack.has(id));
+  }
+
   #grantedFromQueue(grant: GrantView): void {
-    const { holds, disconnects, bindings, signerGuard } = this.#parts;
+    const { holds, disconnects, bindings, queue, signerGuard } = this.#parts;
     holds.changed(grant.session);
     disconnects.granted(grant.session);
     const binding = bindings.get(grant.session);
-    if (binding === undefined ? signerGuard.isSignerNew : !signerGuard.trustsInForce(binding.link)) {
+    const link = binding?.link ?? queue.linkBeingServed(grant.session);
+    if (link === undefined ? signerGuard.isSignerNew : !signerGuard.trustsInForce(link)) {
       this.#takeBack(grant);
       // The client reconnects and resumes.
       binding?.link.close();
@@ -83,10 +95,14 @@ export class SessionEvents {
    */
   #takeBack({ id }: GrantView): void {
     const { propose, logger } = this.#parts;
+    this.#takenBack.add(id);
     // The proposal is deferred, because nothing may be proposed from within `apply`.
     Promise.resolve()
       .then(() => propose({ kind: 'revoke', grants: [id], reason: 'The license has another signer.', as: 'removed' }))
-      .catch((error: unknown) => logger.debug('a grant was not taken back', { grant: id, code: errorCode(error) }));
+      .catch((error: unknown) => {
+        this.#takenBack.delete(id);
+        logger.debug('a grant was not taken back', { grant: id, code: errorCode(error) });
+      });
   }
 
   #ending(grant: GrantView): void {
@@ -96,6 +112,7 @@ export class SessionEvents {
   }
 
   #ended({ grant, reason, note }: Extract<LedgerEvent, { kind: 'ended' }>): void {
+    this.#takenBack.delete(grant.id);
     this.#parts.endings.delete(grant);
     this.#parts.holds.changed(grant.session);
     // The client's own checkin, goodbye or acknowledgement gets a reply.

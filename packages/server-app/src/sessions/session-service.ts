@@ -114,6 +114,7 @@ export class SessionService {
       signerGuard,
       propose,
       bindings,
+      queue: this.#queue,
       holds: this.#holds,
       endings: this.#endings,
       shares: this.#shares,
@@ -141,7 +142,7 @@ export class SessionService {
     const { id, seq, session } = message;
     this.#holds.received(session);
     const reply = (await this.#proposer.proposeRequest(link, message))?.reply;
-    if (reply === undefined) return;
+    if (reply === undefined || this.#withholds(link, id, reply)) return;
     // Another checkout with this key may have been in flight.
     if (message.t === 'checkout' && this.#refusesReusedKey(link, message)) return;
     // The new grant or queue entry may have the session's shortest lease.
@@ -200,7 +201,7 @@ export class SessionService {
     for (const feature of features) this.#queue.entering(feature);
     const result = await this.#proposer.propose(link, id, resumeCommand(message));
     for (const feature of features) this.#queue.entered(feature);
-    if (result === undefined) return;
+    if (result === undefined || this.#withholds(link, id, result.reply)) return;
     if (result.reply.kind === 'resumed') {
       if (!this.#shares.knows(session)) this.#storm.reconnected();
       this.#bind(session, link, result.reply.epoch);
@@ -304,6 +305,13 @@ export class SessionService {
       : (['RESUME', 'The session is not bound to this connection under this epoch: send a resume first.'] as const);
     link.send(errorReply(code, what, { id }));
     return false;
+  }
+
+  /** Has the client repeat a request whose reply is outdated, so that its product gets no seat that ends at once. */
+  #withholds(link: ClientLink, id: number, reply: LedgerReply): boolean {
+    if (!this.#events.isOutdated(reply)) return false;
+    link.send(errorReply('BUSY', 'A grant of this session is being revoked. Repeat the request.', { id }));
+    return true;
   }
 
   #refusesReusedKey(link: ClientLink, message: SessionMessage): boolean {

@@ -218,6 +218,52 @@ describe('a customer who loads a license by a key of their own', async () => {
   });
 });
 
+describe("after a change of the vendor's key, a waiting client that changes its connection", () => {
+  async function start(feature: Feature) {
+    const next = await keyPair(97);
+    const cluster = await Cluster.make({ features: [feature] });
+    for (const server of cluster.servers) server.vendorKey = [vendor.publicKey, next.publicKey];
+    const leader = await cluster.startAll();
+    await reload(cluster, await cluster.signLicense({ id: 'next', features: [feature], signedBy: next }));
+    // At the beginning of a term nobody passes the head of a queue.
+    await cluster.run(1_000);
+    const holder = await cluster.session(leader);
+    const held = await holder.hold();
+    const fromDesk = () => cluster.link(leader, { host: 'desk' });
+    const waiting = new ScriptedSession(await fromDesk());
+    const checkout = waiting.checkoutMessage({ waitMs: 60_000 });
+    waiting.noting(await waiting.link.ask(checkout));
+    const { ledger } = leader.server.inspect();
+    const states = () => ledger.grantsOf(waiting.id).map(({ state }) => state);
+    return { cluster, ledger, holder, held, waiting, checkout, fromDesk, states };
+  }
+
+  it('keeps the seat that is being assigned to it', async () => {
+    const { cluster, ledger, holder, held, waiting, fromDesk, states } = await start(compare);
+    const link = await fromDesk();
+    holder.link.send({ t: 'checkin', ...holder.nextRequest(), grant: held.id });
+    await cluster.until('the free seat', () => ledger.summary().grants === 0);
+    waiting.link.close();
+    expect(await waiting.resume(link)).toMatchObject({ grants: [{ state: 'active' }] });
+    await cluster.run(1_000);
+    expect(states()).toEqual(['active']);
+  });
+
+  it.each(['resume', 'checkout'])('is not handed a shared seat that is being taken back, by a %s', async (type) => {
+    const { cluster, holder, held, waiting, checkout, fromDesk } = await start({ ...compare, sharedBy: ['host'] });
+    waiting.link.close();
+    await cluster.run(100);
+    await holder.checkin(held.id);
+    // One connection carries both requests, so that the neighbour's comes first in the log.
+    const link = await fromDesk();
+    link.send(new ScriptedSession(link).checkoutMessage());
+    const request = type === 'resume' ? waiting.resumeMessage() : checkout;
+    const ask = (attempt: number) => link.ask({ ...request, id: link.nextId(), attempt });
+    expect(await ask(2)).toMatchObject({ t: 'error', retryable: true });
+    expect(await ask(3)).toMatchObject(type === 'resume' ? { grants: [{ state: 'ending' }] } : { code: 'ENDED' });
+  });
+});
+
 it('a server grants nothing to its connected clients under a license that does not name it', async () => {
   const cluster = await Cluster.start({ features: [compare] });
   const session = await cluster.session(cluster.server(1));
