@@ -28,6 +28,17 @@ const longTestsOnNewestNode = [
 /** Tests that depend on etcd's version: its error format and its permissions. */
 const testsOnNewerEtcd = ['packages/consensus-etcd/src/gateway'];
 
+/** Tests of commands on real servers. CI runs them on the newest Node, and the long run also on the machine's. */
+const commandTests = [
+  'apps/server/src/cli/admin/license-changes.ci.test.ts',
+  'apps/server/src/cli/commands-on-triad.ci.test.ts',
+  'apps/server/src/daemon/alerts/alerts.ci.test.ts',
+  'apps/server/src/daemon/http-seats.ci.test.ts',
+  'apps/server/src/site/backup/backup.ci.test.ts',
+  'apps/server/src/site/triad/triad-directory.ci.test.ts',
+  'labs/e2e/src/run-and-agent.ci.test.ts',
+];
+
 /** What shows that a test searches longer, or with other seeds, under LIC_LONG. */
 const searchPattern = /process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'/;
 
@@ -71,7 +82,7 @@ const shippedNode = {
 };
 
 /** The long tests of one project of `vitest.config.ts`. @param {string} name @returns {Run['parts'][string]} */
-const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTests()], { env });
+const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTests(), ...commandTests], { env });
 
 /** @type {Run} */
 export const ciRun = {
