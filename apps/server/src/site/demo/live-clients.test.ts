@@ -21,9 +21,12 @@ it.each([
     `tcp://127.0.0.1:${(silent.address() as AddressInfo).port}`,
   ]);
   const started = clients.start();
-  await once(silent, 'connection');
+  const [socket] = await once(silent, 'connection');
+  const disconnected = new Promise((resolve) => socket.once('close', resolve));
+  const connectedAgain = vi.fn();
+  silent.on('connection', connectedAgain);
 
   await clients.close();
-  await started;
-  await expect.poll(() => vi.getTimerCount()).toBe(0);
+  await Promise.all([started, disconnected]);
+  expect(connectedAgain).not.toHaveBeenCalled();
 });
