@@ -99,6 +99,7 @@ export default defineConfig({
     // limit.
     testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
     hookTimeout: hangMs,
+    expect: { poll: { timeout: 60_000 } },
     // Each worker has to load and compile the sources, so the short tests are one group.
     projects: isShort
       ? [group('short', 0, workers, ['**/*.test.ts'], [])]

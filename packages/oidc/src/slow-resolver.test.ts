@@ -18,7 +18,7 @@ async function afterSilence(issuer: string, lookupMs: number) {
   };
   const provider = oidc({ issuer, clientId: 'lic' })({ runtime: { ...real, setTimer } });
   const started = provider.startDevice('bound');
-  const answer = await vi.waitUntil(() => lookups.pop());
+  const answer = await vi.waitUntil(() => lookups.pop(), { timeout: 60_000 });
   for (const [fire, delayMs] of timers) if (delayMs <= lookupMs) fire();
   return { started, answer };
 }

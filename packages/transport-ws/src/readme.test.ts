@@ -24,7 +24,7 @@ describe('README', () => {
     });
     if (!connection.send('hello')) await connection.drained();
 
-    await vi.waitFor(() => expect(console.log).toHaveBeenCalledTimes(2));
+    await expect.poll(() => console.log).toHaveBeenCalledTimes(2);
     expect(console.log.mock.calls).toEqual([['hello'], ['local', 'closed by this side']]);
     await listener.close();
     // The README's example, line by line.
