@@ -30,8 +30,7 @@ const addressOf = (scheme: Scheme, rank: number): string =>
 
 /** Starts `lic triad` on other ports than the last time. */
 async function start(): Promise<Ready> {
-  const before = basePort;
-  while (basePort === before) basePort = await freeBasePort();
+  basePort = await freeBasePort();
   triad = new LicProcess(
     ...['triad', '--terms', directory.at('terms.json'), '--dir', directory.at('t'), '--base-port', String(basePort)],
     ...['--set', 'failbackAfter=1s', '--json'],

@@ -63,8 +63,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     const hook = '{ url: "http://127.0.0.1:1/", tokenFile: hook.token }';
     await appendFile(first, `alerts: { after: 5m, webhooks: [${hook}] }\nlease: 2h\n`);
     await chmod(first, 0o640);
-    do port = await freeBasePort();
-    while (port === site.port(1));
+    port = await freeBasePort();
     const servers = site.ranks.map(async (rank) => {
       const { publicKey: key } = await readIdentity(site.at(rank, 'identity.key'));
       return { rank, name: `g${rank}`, key, address: `tls://127.0.0.1:${port + 10 * (rank - 1)}` };
