@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect as connectRaw, type Socket } from 'node:net';
 import { type CloseReason, type Connection, type Frame, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { TcpOptions } from './index.ts';
 import { tcp } from './tcp.ts';
 
@@ -42,26 +42,22 @@ function frame(kind: number, payload: string | Uint8Array = ''): Buffer {
   return Buffer.concat([Buffer.from([0, 0, 0, body.length, kind]), body]);
 }
 
-// First: it counts the sockets of this process.
 describe('tcp connection and its process', () => {
-  /** Sockets that keep this process alive. */
+  /** Counts the sockets that keep this process alive. Those of other tests may close during any `await`. */
   const keptAlive = (): number => process.getActiveResourcesInfo().filter((name) => name === 'TCPSocketWrap').length;
 
   it('keeps it alive unless told otherwise, and its timers never do', async () => {
-    const transport = tcp()({ runtime, logger: silentLogger });
+    const setTimer = vi.fn(runtime.setTimer.bind(runtime));
+    const transport = tcp()({ runtime: { ...runtime, setTimer }, logger: silentLogger });
     const accepted: Connection[] = [];
     const listener = await transport.listen('tcp://127.0.0.1:0', { onConnection: (one) => accepted.push(one) });
-    const timers = (): number => process.getActiveResourcesInfo().filter((name) => name === 'Timeout').length;
-    const timersBefore = timers();
-    const before = keptAlive();
     const connection = await transport.dial(listener.address);
     const both = keptAlive();
-    expect(both).toBeGreaterThan(before);
     connection.setKeepAlive(false);
     expect(keptAlive()).toBe(both - 1);
     connection.setKeepAlive(true);
     expect(keptAlive()).toBe(both);
-    expect(timers()).toBe(timersBefore);
+    expect(new Set(setTimer.mock.calls.map(([, , options]) => options?.keepAlive))).toEqual(new Set([false]));
     const gone = new Promise((resolve) => connection.onClose(resolve));
     connection.abort();
     await gone;
