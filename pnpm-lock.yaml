@@ -153,7 +153,7 @@ importers:
         version: link:../../packages/usage
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor
+        version: link:../../packages/vendor-office
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -356,7 +356,7 @@ importers:
         version: link:../../packages/transport-tcp
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor
+        version: link:../../packages/vendor-office
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -426,7 +426,7 @@ importers:
         version: link:../../packages/usage
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor
+        version: link:../../packages/vendor-office
       '@types/oidc-provider':
         specifier: 9.13.1
         version: 9.13.1
@@ -1020,7 +1020,7 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/vendor:
+  packages/vendor-office:
     dependencies:
       '@lic/core':
         specifier: workspace:*

@@ -87,6 +87,7 @@ export default defineConfig({
       ? []
       : join(import.meta.dirname, 'tooling/vitest/global-setup.ts'),
     sequence: { sequencer: SlowFirst },
+    tags: [{ name: 'slow', description: 'Left out of a plain `npm test`. CI runs it once.' }],
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double
     // the time.
     isolate: false,

@@ -50,7 +50,11 @@ describe.each([...directoryOf])('%s', (name, directory) => {
   test('has the same license, engines, version and module type as the root', () => {
     const { version, license, engines } = read('package.json');
     expect(manifest).toMatchObject({ version, license, engines, type: 'module' });
-    expect(name).toBe(`@lic/${basename(directory)}`);
+  });
+
+  test('is named after its directory', () => {
+    // Code hosts and review tools take a directory named `vendor` for third-party code, and skip it.
+    expect(basename(directory)).toBe(name === '@lic/vendor' ? 'vendor-office' : name.replace('@lic/', ''));
   });
 
   test('depends on nothing that the import table forbids', () => {

@@ -23,7 +23,7 @@ export const mayImport = {
   'packages/client': ['packages/interfaces', 'packages/protocol', 'packages/core', 'packages/runtime'],
   'packages/usage': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
-  'packages/vendor': ['packages/interfaces', 'packages/overload', 'packages/core', 'packages/runtime'],
+  'packages/vendor-office': ['packages/interfaces', 'packages/overload', 'packages/core', 'packages/runtime'],
   'packages/server-app': [
     'packages/interfaces',
     'packages/overload',
@@ -64,7 +64,7 @@ export const mayImport = {
     'packages/protocol',
     'packages/testkit',
     'packages/transport-tcp',
-    'packages/vendor',
+    'packages/vendor-office',
   ],
   'labs/e2e': [
     'apps/console',
@@ -84,7 +84,7 @@ export const mayImport = {
     'packages/transport-tcp',
     'packages/transport-ws',
     'packages/usage',
-    'packages/vendor',
+    'packages/vendor-office',
   ],
   'labs/fault-lab': [
     'apps/server',
@@ -159,7 +159,7 @@ export const importOrder = {
   'apps/server/src/jobs': ['seats', ['agent', 'run'], 'slurm'],
   'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], ['demo', 'by-key']],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
-  'packages/vendor/src': [
+  'packages/vendor-office/src': [
     'journal',
     'input',
     'issuing',

@@ -14,6 +14,9 @@ export const packStaged = async (staged, destination) => {
   await succeed('npm', ['pack', '--loglevel=error', '--pack-destination', destination, ...staged]);
 };
 
+/** A package's name without its scope. npm names the tarball after it. @param {string} directory */
+const shortNameOf = (directory) => basename(manifestOf(directory).name);
+
 /** Packs the built packages into a directory, and returns the paths of the tarballs. @param {string} destination */
 export const packAll = (destination) =>
   inTemporaryDirectory(async (stage) => {
@@ -22,7 +25,7 @@ export const packAll = (destination) =>
     for (const directory of directories) await stagePackage(directory, staged(directory));
     await packStaged(directories.map(staged), destination);
     return directories.map((directory) =>
-      join(destination, `lic-${basename(directory)}-${manifestOf(directory).version}.tgz`),
+      join(destination, `lic-${shortNameOf(directory)}-${manifestOf(directory).version}.tgz`),
     );
   });
 
@@ -33,7 +36,7 @@ export const tarballsNeeded = () => {
   return directories.map((directory) => {
     const { name, version } = manifestOf(directory);
     const needed = withDependencies([directory], shippedDependenciesOf).flatMap((other) =>
-      directories.includes(other) ? basename(other) : [],
+      directories.includes(other) ? shortNameOf(other) : [],
     );
     return `  ${name.padEnd(width)}  lic-${needed.length > 1 ? `{${needed.join()}}` : needed.join()}-${version}.tgz`;
   });
