@@ -17,7 +17,7 @@ it.each<Pick<Habits, 'years' | 'products' | 'terms'>>([
 ])('ten years of monthly add-ons for $terms, on a license for $years years', slow, async (habits) => {
   await using directory = await TemporaryDirectory.make();
   const monthly = { ...habits, addOnChance: 1, eventChance: 0.06, refunds: false };
-  await expect(playTenYears(directory.path, 1, { habits: [monthly] })).resolves.toBeUndefined();
+  await expect(playTenYears(directory.path, 1, { habits: [monthly] })).resolves.toHaveLength(2);
 });
 
 const seedsThatFoundBugs = [
@@ -52,7 +52,7 @@ it.each([
   ["a merge supersedes the other copy's license for the same seats", 645617420],
 ])('after a hundred orders, %s', slow, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
-  await expect(playTenYears(directory.path, seed)).resolves.toBeUndefined();
+  await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
 });
 
 it('an undo that brings back an ended holding keeps the version of a later add-on', async () => {

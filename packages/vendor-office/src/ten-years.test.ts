@@ -3,6 +3,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { generatedInput } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { playTenYears } from './testing/ten-years/play.ts';
+import { Tally } from './testing/ten-years/tally.ts';
 
 const fresh = process.env.LIC_LONG === '1' ? { LIC_SEED: String(randomInt(2 ** 31)), LIC_RUNS: '500' } : {};
 const { seed: firstSeed, numRuns } = generatedInput({ ...fresh, ...process.env }, 1);
@@ -11,7 +12,17 @@ it.each(Array.from({ length: numRuns }, (_, at) => firstSeed + at))(
   'over ten years, customers get what was sold and no more (seed %i)',
   async (seed) => {
     await using directory = await TemporaryDirectory.make();
-    await expect(playTenYears(directory.path, seed)).resolves.toBeUndefined();
+    await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
   },
   300_000,
 );
+
+it('a seed gives the same plans, journals and signed files again, also after a fork', { tags: 'slow' }, async () => {
+  await using directory = await TemporaryDirectory.make();
+  const tally = new Tally();
+  const play = (seed: number) => playTenYears(directory.path, seed, { tally, months: 12 });
+  const outcome = await play(18);
+  expect(tally.counts.get('merge')).toBeGreaterThan(0);
+  expect(await play(18)).toEqual(outcome);
+  expect(await play(19)).not.toEqual(outcome);
+});

@@ -1,6 +1,6 @@
 import { ed25519Scheme } from '@lic/core';
 import { expect, it, onTestFinished } from 'vitest';
-import { machine, refusal, SampleOffice } from '../testing/sample-office.ts';
+import { compare, machine, products, refusal, SampleOffice } from '../testing/sample-office.ts';
 
 /** Two copies of an office whose customer has 5 seats. */
 async function twoCopies() {
@@ -38,6 +38,20 @@ it.each([false, true])(
     await expect(ben.issue({ undo: 'acme-0002' })).rejects.toThrow('Several orders have the name');
   },
 );
+
+it.each([
+  ['older', '2026-01-13'],
+  ['newer', '2026-01-11'],
+])('repeats a warning about a later day that only the %s file of a fork had', async (_, otherDay) => {
+  const [ann, ben] = await twoCopies();
+  ann.today = otherDay;
+  await ann.issue({ add: { stock: 1 } });
+  await ben.sell({ ...products, compare: [{ ...compare, version: '13' }] });
+  await ben.issue({ add: { compare: 1 }, for: '2y' }, { confirmed: true });
+  await ben.pull(ann);
+  ben.today = '2026-01-14';
+  expect(await ben.concerns({ merge: true })).toContain('version 12.0 expires after 2027-01-10');
+});
 
 it('finds an order that arrives after the merge, and two merges of one fork', async () => {
   const [ann, ben] = await twoCopies();

@@ -10,7 +10,7 @@ import { maintenanceRenewal } from './model/renewals.ts';
 import type { Sale } from './model/sale.ts';
 import { dateOf, grantsAnything, held, maintenanceEnds, subscriptionEnd } from './model/sold.ts';
 import { Site } from './site.ts';
-import { machineAt, signers, type Vendor } from './vendor.ts';
+import { signers, type Vendor } from './vendor.ts';
 import { anyAddOn, anyFirstSale, anyRenewal, anyUpdate, type Habits } from './wishes.ts';
 
 const serverNames = ['primary', 'secondary-1', 'secondary-2'];
@@ -93,7 +93,7 @@ export class Customer {
   async #begin(): Promise<void> {
     const account = this.#account;
     const { order, sold } = anyFirstSale(account.occasion(), this.#habits);
-    const requests = await Promise.all(serverNames.map(machineAt));
+    const requests = await Promise.all(serverNames.map((name) => this.#vendor.machineAt(name)));
     await account.sell({ order: { ...order, requests }, sold });
     this.#site = new Site(account.files.sent, this.#random.fork('site'));
     this.#site.work();
@@ -137,9 +137,9 @@ export class Customer {
   async #rehost(site: Site): Promise<void> {
     const account = this.#account;
     const replaces = this.#random.pick(serverNames);
-    const taken = await machineAt(serverNames.find((name) => name !== replaces)!.toUpperCase());
+    const taken = await this.#vendor.machineAt(serverNames.find((name) => name !== replaces)!.toUpperCase());
     await assert.rejects(account.issue({ rehost: taken, replaces }), /same address/, 'Two servers got one address');
-    await account.sell({ order: { rehost: await machineAt(replaces) }, sold: account.sold });
+    await account.sell({ order: { rehost: await this.#vendor.machineAt(replaces) }, sold: account.sold });
     this.#load(site, account.files.sent.at(-1)!);
     if (this.#random.chance(0.25)) await this.#rehost(site);
   }

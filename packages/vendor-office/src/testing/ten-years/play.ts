@@ -1,5 +1,6 @@
 import { dayMs, errorMessage } from '@lic/interfaces';
 import { type SeededRandom, seededRandom } from '@lic/testkit';
+import type { ClerkOutcome } from './clerk.ts';
 import { Customer } from './customer.ts';
 import { productNames } from './model/catalog.ts';
 import { SingleSeat } from './single-seat.ts';
@@ -7,14 +8,17 @@ import { Tally } from './tally.ts';
 import { Vendor } from './vendor.ts';
 import type { Habits } from './wishes.ts';
 
-/** Plays ten years of one vendor in a directory. Throws at the first broken rule, with the customer's history. */
+/**
+ * Plays ten years of one vendor in a directory, and returns the outcome of each clerk. Throws at the first broken rule,
+ * with the customer's history.
+ */
 export async function playTenYears(
   path: string,
   seed: number,
-  { habits, tally = new Tally() }: { habits?: readonly Habits[]; tally?: Tally } = {},
-): Promise<void> {
+  { habits, tally = new Tally(), months = 120 }: { habits?: readonly Habits[]; tally?: Tally; months?: number } = {},
+): Promise<ClerkOutcome[]> {
   const random = seededRandom(seed);
-  const vendor = new Vendor(path, tally);
+  const vendor = new Vendor(path, tally, random.fork('vendor'));
   // Ten years of monthly orders take ten times as long as the rest, so only every tenth vendor has such a customer.
   const all = habits ?? [seed % 10 === 0 ? 1 : 0.1, 0.1].map((chance) => randomHabits(random, chance));
   const customers = all.map(
@@ -24,7 +28,7 @@ export async function playTenYears(
   // If orders come on the same day of each month, an add-on begins just as another one ends.
   const daysLateMax = random.pick([0, 25]);
   const secondFromMonth = random.chance(0.25) ? random.between(72, 108) : Infinity;
-  for (let month = 0; month < 120; month++) {
+  for (let month = 0; month < months; month++) {
     vendor.today = Date.UTC(2027, month, 1 + random.between(0, daysLateMax)) / dayMs;
     if (month % 12 === 9) vendor.publish();
     for (const customer of [...customers.slice(0, month < secondFromMonth ? 1 : 2), singleSeat])
@@ -34,6 +38,7 @@ export async function playTenYears(
       });
     vendor.pull();
   }
+  return vendor.clerks.map(({ outcome }) => outcome);
 }
 
 function randomHabits(random: SeededRandom, addOnChance: number): Habits {

@@ -4,24 +4,19 @@ import { join } from 'node:path';
 import { ed25519Scheme, type LicenseSigner } from '@lic/core';
 import { dayMs } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { type SeededRandom, seededRandom } from '@lic/testkit';
 import type { LicenseRequest } from '../../input/request.ts';
 import { Clerk } from './clerk.ts';
 import { productNames, termsOf, versionIn } from './model/catalog.ts';
 import type { Tally } from './tally.ts';
 
-async function newSigner(): Promise<LicenseSigner> {
-  const { publicKey, privateKeyPem } = await ed25519Scheme.generate();
+async function signerOf(seed: string): Promise<LicenseSigner> {
+  const { publicKey, privateKeyPem } = await ed25519Scheme.generate(seededRandom(seed).bytes(32));
   const key = createPrivateKey(privateKeyPem);
   return { publicKey, sign: async (bytes) => sign(null, bytes, key) };
 }
 
-export const signers = await Promise.all([newSigner(), newSigner()]);
-
-/** The request of a new machine. */
-export async function machineAt(host: string): Promise<LicenseRequest> {
-  const { publicKey: key } = await ed25519Scheme.generate();
-  return { licRequest: 1, servers: [{ address: `tls://${host}:7411`, key }] };
-}
+export const signers = await Promise.all([signerOf('first vendor key'), signerOf('second vendor key')]);
 
 /** A vendor with two clerks, a catalog and a calendar. */
 export class Vendor {
@@ -31,11 +26,14 @@ export class Vendor {
   readonly tally: Tally;
   readonly clerks: readonly [Clerk, Clerk];
   readonly #path: string;
+  readonly #keys: SeededRandom;
 
-  constructor(path: string, tally: Tally) {
-    const virtual = { ...runtime, now: () => this.today * dayMs };
+  constructor(path: string, tally: Tally, random: SeededRandom) {
+    const ids = random.fork('ids');
+    const virtual = { ...runtime, now: () => this.today * dayMs, random: (bytes: number) => ids.bytes(bytes) };
     this.clerks = [new Clerk(path, virtual), new Clerk(path, virtual)];
     this.#path = path;
+    this.#keys = random.fork('keys');
     this.tally = tally;
     this.publish();
   }
@@ -43,6 +41,12 @@ export class Vendor {
   /** Whether today's catalog lets a single seat run in any number of processes. */
   get isUncounted(): boolean {
     return this.release >= 8;
+  }
+
+  /** The request of a new machine. Its key is part of an entry's hash, which decides which side of a fork is newer. */
+  async machineAt(host: string): Promise<LicenseRequest> {
+    const { publicKey: key } = await ed25519Scheme.generate(this.#keys.bytes(32));
+    return { licRequest: 1, servers: [{ address: `tls://${host}:7411`, key }] };
   }
 
   /** Writes the next catalog. */
