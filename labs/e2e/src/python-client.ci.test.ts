@@ -37,6 +37,8 @@ describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs pytho
   it('passes its own tests: scenarios, vectors, fake servers and host programs', { timeout: 240_000 }, () => {
     const { status, stderr } = spawnSync('python3', ['-m', 'unittest'], {
       cwd: directory,
+      // Otherwise each run has another order of sets.
+      env: { ...process.env, PYTHONHASHSEED: '1' },
       encoding: 'utf8',
     });
     expect(status, stderr).toBe(0);

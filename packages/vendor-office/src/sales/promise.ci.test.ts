@@ -5,5 +5,12 @@ it('the hosts with a valid file never exceed the machines sold plus the early mo
   timeout: 300_000,
 }, async () => {
   const refusals = ['NO_PLACES', 'MACHINE_RELEASED', 'SALE_ENDED', 'NEEDS_CLERK'];
-  expect(await playHistories(1, 12)).toEqual(new Set(['ok', 'crash', 'all moves used', 'recovered', ...refusals]));
+  const { seen } = await playHistories(Array.from({ length: 12 }, (_, at) => at + 1));
+  expect(seen).toEqual(new Set(['ok', 'crash', 'all moves used', 'recovered', ...refusals]));
+});
+
+it('a seed gives the same answers and the same journal again', async () => {
+  const [first, again, other] = (await playHistories([1, 1, 2])).traces;
+  expect(again).toEqual(first);
+  expect(other).not.toEqual(first);
 });

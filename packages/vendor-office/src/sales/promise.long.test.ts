@@ -8,7 +8,7 @@ const { seed, numRuns } = generatedInput({ LIC_SEED: String(randomInt(2 ** 30)),
 it.each(Array.from({ length: numRuns }, (_, at) => seed + at))(
   'the hosts with a valid file never exceed the machines sold plus the early moves (seed %i)',
   async (one) => {
-    expect(await playHistories(one, 1)).toContain('ok');
+    expect((await playHistories([one])).seen).toContain('ok');
   },
   300_000,
 );

@@ -1,15 +1,14 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { ed25519Scheme } from '@lic/core';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Order } from '../input/order.ts';
 import { Activations } from '../sales/activations.ts';
-import { licensesIn, machine, refusal, SampleOffice, vendorKey } from '../testing/sample-office.ts';
+import { keyPairOf, licensesIn, machine, refusal, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { type ServerBody, serverCalls, withProof } from './messages.ts';
 import { type Registration, registrationsMax, withRegistration } from './registrations.ts';
 import { pullAgeMsMax, ServerDesk } from './server-desk.ts';
 
-const identities = await Promise.all(Array.from({ length: 6 }, () => ed25519Scheme.generate()));
+const identities = await Promise.all(Array.from({ length: 6 }, (_, n) => keyPairOf(`server ${n}`)));
 const triad = [1, 2, 3].map((rank) => `tls://lic${rank}.example.com:7411`);
 const signers = [vendorKey.privateKeyPem];
 

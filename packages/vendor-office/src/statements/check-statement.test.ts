@@ -16,12 +16,9 @@ import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { customerJournal } from '../journal/layout.ts';
 import { Office } from '../office/office.ts';
+import { keyPairOf } from '../testing/sample-office.ts';
 
-const [vendor, server, stranger] = [
-  await ed25519Scheme.generate(),
-  await ed25519Scheme.generate(),
-  await ed25519Scheme.generate(),
-];
+const [vendor, server, stranger] = await Promise.all([keyPairOf('vendor'), keyPairOf('server'), keyPairOf('stranger')]);
 const iso = (time: number | string): string => new Date(time).toISOString();
 const position = (record: number, digit = 'a') => ({ record, hash: String(record).padEnd(64, digit) });
 const seats = (peak: number, feature = 'compare') => [

@@ -18,8 +18,8 @@ export function requestOf(key: string, name: string): ActivateRequest {
 export const featuresIn = ({ license }: Pick<ActivationRecord, 'license'>) => parseLicense(license).features;
 
 /** A served office that has sold a key to `acme`: by default for one desktop, until 2027-01-10. */
-export async function salesOffice(order: Partial<Order> = {}, activation: object = {}) {
-  const sample = await SampleOffice.make();
+export async function salesOffice(order: Partial<Order> = {}, activation: object = {}, seed?: number) {
+  const sample = await SampleOffice.make({ seed });
   await sample.sell(products, { activation });
   const open = (options: Partial<ActivationOptions> = {}) =>
     Activations.open(sample.office, { signers: [vendorKey.privateKeyPem], ...options });

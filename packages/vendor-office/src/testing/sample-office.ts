@@ -10,15 +10,20 @@ import {
   seatTimelines,
   splitLicenses,
 } from '@lic/core';
+import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { seededRandom } from '@lic/testkit';
 import { expect } from 'vitest';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
 import { customerJournal, editionsJournal } from '../journal/layout.ts';
 import { type IssuedFile, type IssueOptions, Office } from '../office/office.ts';
 
-export const vendorKey = await ed25519Scheme.generate();
+/** The same key pair in every run. */
+export const keyPairOf = (name: string) => ed25519Scheme.generate(seededRandom(name).bytes(32));
+
+export const vendorKey = await keyPairOf('vendor');
 
 export const compare = { name: 'compare', version: '12.0' };
 const borrow = { longestSeconds: 604_800, countMax: 5 };
@@ -38,18 +43,29 @@ export const products = {
 
 /** The request of a new machine. */
 export async function machine(number: number, name?: string): Promise<LicenseRequest> {
-  const { publicKey: key } = await ed25519Scheme.generate();
+  return requestOf(number, (await ed25519Scheme.generate()).publicKey, name);
+}
+
+function requestOf(number: number, key: string, name?: string): LicenseRequest {
   const hostId = `host:m${String(number).repeat(16)}`;
   return { licRequest: 1, servers: [{ name, address: `tls://lic${number}.example.com:7411`, key, hostId }] };
 }
 
-export const machines = await Promise.all([machine(1), machine(2), machine(3)]);
+const fixedMachine = async (number: number) => requestOf(number, (await keyPairOf(`lic${number}`)).publicKey);
+
+/** Their keys are fixed, because an entry's hash decides which side of a fork is newer. */
+export const machines = await Promise.all([fixedMachine(1), fixedMachine(2), fixedMachine(3)]);
 
 /** Matches an error by its code and a part of its message. */
 export const refusal = (code: string, text: string) => ({ code, message: expect.stringContaining(text) as string });
 
 export const licensesIn = ({ text }: Pick<IssuedFile, 'text'>): License[] =>
   splitLicenses(text).map((one) => parseLicense(one));
+
+interface SampleOptions {
+  readonly isMigrated?: boolean;
+  readonly seed?: number | undefined;
+}
 
 /** An office with a settable date, and the triad of its customer `acme`. */
 export class SampleOffice implements AsyncDisposable {
@@ -59,13 +75,16 @@ export class SampleOffice implements AsyncDisposable {
   readonly directory: TemporaryDirectory;
   readonly office: Office;
 
-  private constructor(directory: TemporaryDirectory) {
+  private constructor(directory: TemporaryDirectory, random: Runtime['random']) {
     this.directory = directory;
-    this.office = new Office(directory.path, { runtime: { ...runtime, now: () => this.nowMs } });
+    this.office = new Office(directory.path, { runtime: { ...runtime, now: () => this.nowMs, random } });
   }
 
-  static async make({ isMigrated = true } = {}): Promise<SampleOffice> {
-    const sample = new SampleOffice(await TemporaryDirectory.make());
+  /** A seed determines the office's secret, nonces and ids. Without one, each office has its own. */
+  static async make({ isMigrated = true, seed }: SampleOptions = {}): Promise<SampleOffice> {
+    const seeded = seed === undefined ? undefined : seededRandom(seed);
+    const random = (bytes: number) => seeded?.bytes(bytes) ?? runtime.random(bytes);
+    const sample = new SampleOffice(await TemporaryDirectory.make(), random);
     await sample.sell(products);
     if (isMigrated) await sample.office.migrate();
     return sample;

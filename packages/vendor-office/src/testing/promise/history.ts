@@ -38,14 +38,20 @@ interface Token {
 
 type Shop = Awaited<ReturnType<typeof salesOffice>>;
 
-/** Plays a random history of one sale for each seed, and returns the kinds of outcome that have occurred. */
-export async function playHistories(first: number, count: number): Promise<Set<string>> {
+/**
+ * Plays a random history of one sale for each seed. Returns the kinds of outcome that have occurred, and each history's
+ * answers, followed by its journal.
+ */
+export async function playHistories(seeds: readonly number[]): Promise<{ seen: Set<string>; traces: unknown[][] }> {
   const [disk, seen] = [crashingDisk(), new Set<string>()];
-  for (let seed = first; seed < first + count; seed++) {
-    await using shop = await salesOffice(sold);
-    await new History(shop, { disk, seed, seen }).play();
+  const traces: unknown[][] = [];
+  for (const seed of seeds) {
+    await using shop = await salesOffice(sold, {}, seed);
+    const history = new History(shop, { disk, seed, seen });
+    await history.play();
+    traces.push([...history.answers, readFileSync(shop.sample.journalPath(), 'utf8')]);
   }
-  return seen;
+  return { seen, traces };
 }
 
 interface Run {
@@ -56,6 +62,7 @@ interface Run {
 
 /** Does each step in a real office and in the model, and ends with a restore. */
 class History {
+  readonly answers: unknown[] = [];
   readonly #shop: Shop;
   readonly #run: Run;
   readonly #dice: number[];
@@ -149,7 +156,10 @@ class History {
   }
 
   async #order(order: Partial<Order>): Promise<void> {
-    await this.#expect('ok', () => this.#shop.order({ ...order, reference: `order ${this.#step}.` }));
+    await this.#expect(
+      'ok',
+      async () => (await this.#shop.order({ ...order, reference: `order ${this.#step}.` })).entry,
+    );
     this.#backUp();
   }
 
@@ -174,6 +184,7 @@ class History {
     );
     expect(outcome, this.#step).toBe(expected);
     seen.add(outcome);
+    this.answers.push([outcome, result]);
     return result;
   }
 

@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
+import java.security.SecureRandom;
 import java.security.Signature;
+import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -18,16 +20,21 @@ import lic.client.internal.license.VerifyingKey;
 /** An Ed25519 key of a vendor or a server. */
 public final class Signer {
   /** Signs the licenses of all tests. */
-  public static final Signer VENDOR = new Signer();
+  public static final Signer VENDOR = new Signer(1);
 
   /** The server that these licenses name. */
-  public static final Signer SERVER = new Signer();
+  public static final Signer SERVER = new Signer(2);
 
   private final KeyPair pair;
 
-  private Signer() {
+  private Signer(long seed) {
     try {
-      pair = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+      // This generator depends on its seed alone, so damaged copies of a signed text repeat.
+      SecureRandom random = SecureRandom.getInstance("SHA1PRNG");
+      random.setSeed(seed);
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
+      generator.initialize(NamedParameterSpec.ED25519, random);
+      pair = generator.generateKeyPair();
     } catch (GeneralSecurityException cause) {
       throw new AssertionError(cause);
     }
