@@ -38,11 +38,16 @@ const files: Batch = (random, vendors) => {
 const rotation = [histories, sites, files, histories, sites];
 const batches = new Map<number, readonly Case[]>();
 
+/** Generates the cases of the batch with this number. */
+export function generateBatch(number: number): readonly Case[] {
+  const vendors = Array.from({ length: batchSize }, (_, at) => `acme${number * batchSize + at}`);
+  return rotation[number % rotation.length]!(seededRandom(number), vendors);
+}
+
 /** The case of a seed. */
 export function seededCase(seed: number): Case {
   const number = Math.floor(seed / batchSize);
-  const vendors = Array.from({ length: batchSize }, (_, at) => `acme${number * batchSize + at}`);
-  const batch = batches.get(number) ?? rotation[number % rotation.length]!(seededRandom(number), vendors);
+  const batch = batches.get(number) ?? generateBatch(number);
   batches.set(number, batch);
   return batch[seed % batchSize]!;
 }

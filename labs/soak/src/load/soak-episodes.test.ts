@@ -25,3 +25,10 @@ it('ends no process that is watched for leaks, whatever the seed', () => {
 it('lets all clients reconnect between episodes', () => {
   for (const { pauseMs } of first(soakEpisodes(1, clientHosts), 100)) expect(pauseMs).toBeGreaterThanOrEqual(10_000);
 });
+
+it('generates the same episodes from the same seed, and others from another', () => {
+  const play = (seed: number) => first(steadyEpisodes(seed, clientHosts), 40);
+  const outcome = play(1);
+  expect(play(1)).toEqual(outcome);
+  expect(play(2)).not.toEqual(outcome);
+});

@@ -31,10 +31,10 @@ export class RandomRun {
     world.check = () => this.#checkSeats();
   }
 
-  run(): void {
+  run(steps = 150): void {
     const { world } = this;
     world.triad.setLeader(1);
-    for (let step = 0; step < 150; step++) {
+    for (let step = 0; step < steps; step++) {
       world.run(world.random.float() * 400);
       if (world.random.chance(0.35)) this.#fault();
       else this.#act();
@@ -235,5 +235,19 @@ function checkEvents(events: readonly GrantEvent[], isEnded: boolean, context: s
 describe('random runs', () => {
   test.each(Array.from({ length: runs }, (_, at) => firstSeed + at))('seed %i', (seed) => {
     new RandomRun(seed).run();
+  });
+
+  test('send the same messages again with the same seed', () => {
+    const play = (seed: number) => {
+      const run = new RandomRun(seed);
+      run.run(30);
+      return [
+        run.world.triad.ledger.hash(),
+        ...run.world.clients.map(({ sent, clientEvents }) => [sent, clientEvents]),
+      ];
+    };
+    const outcome = play(1);
+    expect(play(1)).toEqual(outcome);
+    expect(play(2)).not.toEqual(outcome);
   });
 });

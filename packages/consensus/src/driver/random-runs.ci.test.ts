@@ -5,7 +5,7 @@ import { type TestServer, TestTriad } from '../testing/test-triad.ts';
 
 const seeds = Number(process.env.RAFT_RUNS ?? 12);
 const first = Number(process.env.RAFT_RUN ?? 1);
-const steps = 80;
+const options = { snapshotEntries: 30, keepEntries: 8 };
 
 /** One run: faults of all kinds between proposals, at most one server down at a time, then no more faults. */
 class Run {
@@ -21,7 +21,7 @@ class Run {
     this.#random = seededRandom(`run/${seed}`);
   }
 
-  async go(): Promise<void> {
+  async go(steps = 80): Promise<void> {
     for (let step = 0; step < steps; step += 1) {
       this.#propose();
       this.#keepMembers();
@@ -169,7 +169,7 @@ describe('servers under random faults', () => {
     `never disagree, lose nothing that was acknowledged, apply nothing twice, and recover (${seeds} runs)`,
     async () => {
       for (let seed = first; seed < first + seeds; seed += 1) {
-        const triad = await TestTriad.start(`run ${seed}`, { snapshotEntries: 30, keepEntries: 8 });
+        const triad = await TestTriad.start(`run ${seed}`, options);
         try {
           await new Run(triad, seed).go();
         } catch (error) {
@@ -179,4 +179,16 @@ describe('servers under random faults', () => {
     },
     60_000 + 10_000 * seeds,
   );
+
+  it('have the same events and commands again with the same seed', async () => {
+    const play = async (seed: number) => {
+      const triad = await TestTriad.start(`run ${seed}`, options);
+      await new Run(triad, seed).go(20);
+      const { world, servers } = triad;
+      return [world.nowMs, world.events, ...servers.map(({ events, machine }) => [events, machine.list])];
+    };
+    const outcome = await play(1);
+    expect(await play(1)).toEqual(outcome);
+    expect(await play(2)).not.toEqual(outcome);
+  });
 });

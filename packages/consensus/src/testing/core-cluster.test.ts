@@ -24,7 +24,7 @@ function faultsOf(random: () => number, count: number): ClusterFaults {
   };
 }
 
-function runSeed(count: number, seed: number): CoreCluster['reached'] {
+function runSeed(count: number, seed: number): CoreCluster {
   const random = seededRandom(`${count}/${seed}`);
   const next = () => random.float();
   const window = next();
@@ -47,7 +47,7 @@ function runSeed(count: number, seed: number): CoreCluster['reached'] {
       expect(core.state.applied).toBeGreaterThanOrEqual(index);
       cluster.invariants.checkMachine(id, core.commands);
     }
-    return cluster.reached;
+    return cluster;
   } catch (error) {
     throw new Error(`seed ${seed} of ${count} cores failed; repeat with RAFT_SEED=${seed} RAFT_SEEDS=1`, {
       cause: error,
@@ -59,7 +59,8 @@ describe.each([3, 5, 1])('%i cores under random faults', (count) => {
   it('keep all safety properties of Raft at every step, and recover', () => {
     const reached: Record<string, number> = {};
     for (let seed = first; seed < first + seeds; seed += 1) {
-      for (const [name, times] of Object.entries(runSeed(count, seed))) reached[name] = (reached[name] ?? 0) + times;
+      for (const [name, times] of Object.entries(runSeed(count, seed).reached))
+        reached[name] = (reached[name] ?? 0) + times;
     }
     // Faults that never occur prove nothing.
     const wanted = count === 1 ? ['reads'] : ['wipes', 'admissions', 'changes', 'restores', 'reads'];
@@ -69,4 +70,11 @@ describe.each([3, 5, 1])('%i cores under random faults', (count) => {
 
 it.each([523_741_799, 525_277_922])('the fixed seed %i of three cores passes', (seed) => {
   runSeed(3, seed);
+});
+
+it('a seed leads the cores to the same states again', { tags: 'slow' }, () => {
+  const play = (seed: number) => runSeed(3, seed).servers.map(({ core }) => [core.state, core.commands]);
+  const outcome = play(1);
+  expect(play(1)).toEqual(outcome);
+  expect(play(2)).not.toEqual(outcome);
 });

@@ -129,6 +129,21 @@ describe('the ledger against its reference model', () => {
     },
   );
 
+  it('passes through the same states again with the same seed', async () => {
+    const play = async (seed: number) => {
+      const trial = new Trial();
+      const hashes: string[] = [];
+      for (const step of fc.sample(stepArbitrary, { seed, numRuns: 40 })) {
+        await trial.step(step);
+        hashes.push(trial.ledger.hash());
+      }
+      return hashes;
+    };
+    const outcome = await play(1);
+    expect(await play(1)).toEqual(outcome);
+    expect(await play(2)).not.toEqual(outcome);
+  });
+
   it('has a generator for every kind of command', () => {
     const both = new LedgerAndModel();
     const kinds = fc.sample(stepArbitrary, { numRuns: 2000, seed: 1 }).map((step) => commandOf(step, both).kind);

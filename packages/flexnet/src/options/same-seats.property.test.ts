@@ -154,3 +154,14 @@ it('generated input: INCLUDE lines never close a feature to somebody who has a s
     generatedInput(process.env, 30),
   );
 });
+
+it('a seed gives the same options, notes and seats again', () => {
+  const play = (seed: number) =>
+    fc.sample(fc.array(option, { maxLength: 4 }), { seed, numRuns: 3 }).map((lines) => {
+      const [lic, flexnet] = [converted(lines), new FlexnetModel(pools, lines, groups)];
+      return [lines, lic.notes, people.map((person) => [lic.checkout(person, 'f'), flexnet.checkout(person, 'f')])];
+    });
+  const outcome = play(1);
+  expect(play(1)).toEqual(outcome);
+  expect(play(2)).not.toEqual(outcome);
+});

@@ -1,3 +1,4 @@
+import { sha256Hex } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { describe, expect, it } from 'vitest';
 import { StoreStress, type StressCounts } from './store-stress.ts';
@@ -18,6 +19,16 @@ async function runSeed(seed: number): Promise<StressCounts> {
 describe('the log under crashes, faults and corruption', () => {
   it('passes the fixed seeds', async () => {
     for (const seed of recordedSeeds) await runSeed(seed);
+  });
+
+  it('leaves the same files again with the same seed', async () => {
+    const play = async (seed: number) => {
+      const stress = new StoreStress(seed);
+      return [await stress.run(), ...[...stress.files].map(([name, bytes]) => [name, sha256Hex(bytes)])];
+    };
+    const outcome = await play(1);
+    expect(await play(1)).toEqual(outcome);
+    expect(await play(2)).not.toEqual(outcome);
   });
 
   if (process.env.LIC_LONG === '1')

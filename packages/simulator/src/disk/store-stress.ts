@@ -44,6 +44,11 @@ export class StoreStress {
     this.#segmentBytes = this.#random.pick([8_192, 12_288, 32_768]);
   }
 
+  /** The bytes of each file on the disk, by its name. */
+  get files(): ReadonlyMap<string, Uint8Array> {
+    return new Map(this.#disk.names().map((name) => [name, this.#disk.read(name)]));
+  }
+
   async run(): Promise<StressCounts> {
     for (let life = 0; life < livesPerRun; life++) {
       this.counts.lives++;

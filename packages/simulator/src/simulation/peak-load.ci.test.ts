@@ -37,6 +37,14 @@ describe('at peak load clients keep their seats, and the leader changes only at 
   });
 });
 
+it('a reconnect storm has the same trace again with the same seed', async () => {
+  const schedule = peakLoad({ clients: 4, each: 1, seconds: 3, faults: [{ ...restart, atMs: 1_000 }] });
+  const play = async (seed: number) => (await new Simulation({ ...schedule, seed }).run()).trace.hash();
+  const outcome = await play(1);
+  expect(await play(1)).toEqual(outcome);
+  expect(await play(2)).not.toEqual(outcome);
+});
+
 /** `each` would multiply the length-dependent cost of a long message, so only the small scenario has that flood. */
 const otherFloods = floodFaultKinds.filter((kind) => kind !== 'floodHuge');
 

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
+import { finalStateOf } from './final-state.test.fixture.ts';
 import {
   answers,
   impersonate,
@@ -38,7 +39,7 @@ class Rivalry {
   }
 }
 
-it.each(seeds)('rivals never all stop, and one grants once they reach each other (seed %d)', async (seed) => {
+async function playFaults(seed: number) {
   const cluster = await Cluster.start({ ...twoSeats, seed });
   const { network, servers, world } = cluster;
   const random = world.random.fork('rivals');
@@ -86,6 +87,17 @@ it.each(seeds)('rivals never all stop, and one grants once they reach each other
   for (const one of servers) for (const other of servers) if (other !== one) await impersonate(cluster, other, one);
   await rivalry.run(1_000);
   expect(await answers(cluster)).toEqual(before);
+  return finalStateOf(cluster);
+}
+
+it.each(seeds)('rivals never all stop, and one grants once they reach each other (seed %d)', async (seed) => {
+  await playFaults(seed);
+});
+
+it('a seed leads rivals to the same state again', async () => {
+  const outcome = await playFaults(1);
+  expect(await playFaults(1)).toEqual(outcome);
+  expect(await playFaults(2)).not.toEqual(outcome);
 });
 
 it.each([1, 2, 3])('three rivals of which each beats the next do not all stop (seed %d)', async (seed) => {

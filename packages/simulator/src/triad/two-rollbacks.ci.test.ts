@@ -1,5 +1,6 @@
 import { seededRandom } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
+import { finalStateOf } from './final-state.test.fixture.ts';
 import { lateMs, orders, play, type Story, storyOf, TwoRollbacks } from './two-rollbacks.test.fixture.ts';
 
 const plain: Story = {
@@ -64,5 +65,16 @@ describe('two servers that are restored from older copies', () => {
   it.each(seeds)('keep the rules in story %d', async (seed) => {
     const story = storyOf(seed, seededRandom(seed));
     await expect(play(story), JSON.stringify(story)).resolves.toMatch(/continued|chosen/);
+  });
+
+  it('end in the same state again with the same seed', async () => {
+    const stateAfter = async (seed: number) => {
+      const story = storyOf(seed, seededRandom(seed));
+      const triad = await TwoRollbacks.start(story);
+      return [await play(story, triad), finalStateOf(triad.cluster)];
+    };
+    const outcome = await stateAfter(1);
+    expect(await stateAfter(1)).toEqual(outcome);
+    expect(await stateAfter(2)).not.toEqual(outcome);
   });
 });

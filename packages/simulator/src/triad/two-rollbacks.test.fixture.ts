@@ -153,8 +153,8 @@ export class TwoRollbacks {
  * Plays a story and checks the rules of M3. Returns whether the triad continued from the good server by itself, or an
  * administrator had to choose.
  */
-export async function play(story: Story): Promise<'continued' | 'chosen'> {
-  const triad = await TwoRollbacks.start(story);
+export async function play(story: Story, started?: TwoRollbacks): Promise<'continued' | 'chosen'> {
+  const triad = started ?? (await TwoRollbacks.start(story));
   const { cluster, good, restored } = triad;
   await triad.work(story.elections.before, story.checkouts.before);
   await triad.borrowBoth();

@@ -9,3 +9,9 @@ it.each(seeds)("all figures equal the clients' own count, with seed %i", { timeo
   expect(differences).toEqual([]);
   expect(compared).toBeGreaterThan(100);
 });
+
+it('a seed gives the same record and the same questions again', async () => {
+  const outcome = await compareCounts(1, 1, 1);
+  expect(await compareCounts(1, 1, 1)).toEqual(outcome);
+  expect(await compareCounts(2, 1, 1)).not.toEqual(outcome);
+});

@@ -41,3 +41,10 @@ it.each(scarceCases)(
     expect(page).toContain(`| ${[workload, reaction, ...scarceScoreOf(trials, 99)].join(' | ')} |`);
   },
 );
+
+it('a seed gives the same pools and the same advice again', () => {
+  const play = (seed: string) => [trial('bursty', seed, 99), scarceTrial(...scarceCases[0]!, seed, 99)];
+  const outcome = play('one');
+  expect(play('one')).toEqual(outcome);
+  expect(play('other')).not.toEqual(outcome);
+});

@@ -83,7 +83,7 @@ describe('forming with two of three', () => {
     expectFormedWithout(hosts, 0);
   });
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])('leads to one triad, whoever crashes when (seed %i)', async (seed) => {
+  async function formAmidCrashes(seed: number): Promise<FormingHosts> {
     const hosts = new FormingHosts(members, `two-${seed}`);
     const random = hosts.world.random.fork('crashes');
     for (const at of [0, 2]) await hosts.start(at);
@@ -98,6 +98,21 @@ describe('forming with two of three', () => {
       if (round === 8) await hosts.start(1);
     }
     await hosts.until(() => hosts.allUpJoined(), 30_000);
+    return hosts;
+  }
+
+  it('has the same crashes and records again with the same seed', async () => {
+    const play = async (seed: number) => {
+      const hosts = await formAmidCrashes(seed);
+      return [hosts.world.nowMs, hosts.world.events, ...everyone.map((at) => hosts.record(at))];
+    };
+    const outcome = await play(1);
+    expect(await play(1)).toEqual(outcome);
+    expect(await play(2)).not.toEqual(outcome);
+  });
+
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])('leads to one triad, whoever crashes when (seed %i)', async (seed) => {
+    const hosts = await formAmidCrashes(seed);
     const instances = everyone.map((at) => hosts.record(at)?.formed?.formation.instance);
     expect(new Set(instances).size).toBe(1);
     // Two servers with a vote are enough for an election.

@@ -296,6 +296,16 @@ describe('crashes while forming', () => {
     return emptied;
   }
 
+  it('repeat with the same seed', { tags: 'slow' }, async () => {
+    const play = async (seed: number) => {
+      const triad = await form(`disk ${seed}`, async (begun) => void (await crashAround(begun, true)));
+      return [triad.world.nowMs, triad.world.events, ...everyone.map((at) => triad.record(at))];
+    };
+    const outcome = await play(1);
+    expect(await play(1)).toEqual(outcome);
+    expect(await play(2)).not.toEqual(outcome);
+  });
+
   it.each(everyone)(
     'lead to one instance, wherever server %i crashes',
     async (at) => {

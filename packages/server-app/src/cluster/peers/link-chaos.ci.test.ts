@@ -42,7 +42,8 @@ function count(server: TestServer, runtime: VirtualRuntime, failures: string[]):
   });
 }
 
-it.each([...Array(8).keys()])('links survive whatever the network and the processes do (seed %i)', async (seed) => {
+/** Injects a fault in each round, and checks the links. Returns what the last processes have seen. */
+async function playChaos(seed: number, rounds: number) {
   const world = createVirtualWorld({ seed });
   const network = createMemoryNetwork({ world, latency: { minMs: 0.1, maxMs: seed % 2 === 0 ? 0.5 : 20 } });
   const random = world.random.fork('chaos');
@@ -64,7 +65,7 @@ it.each([...Array(8).keys()])('links survive whatever the network and the proces
   };
   for (const at of [0, 1, 2]) await start(at);
 
-  for (let round = 0; round < 60; round++) {
+  for (let round = 0; round < rounds; round++) {
     const [one, other] = random.pick([
       ['a', 'b'],
       ['b', 'c'],
@@ -105,4 +106,15 @@ it.each([...Array(8).keys()])('links survive whatever the network and the proces
     expect(server.peers.identityInUse).toBe(false);
     expect(server.openConnections()).toBe(2);
   }
+  return [world.events, ...[...servers.values()].map(({ server }) => [server.events, server.logger.lines])];
+}
+
+it.each([...Array(8).keys()])('links survive whatever the network and the processes do (seed %i)', async (seed) => {
+  await playChaos(seed, 60);
+});
+
+it('a seed gives the same events again', async () => {
+  const outcome = await playChaos(1, 10);
+  expect(await playChaos(1, 10)).toEqual(outcome);
+  expect(await playChaos(2, 10)).not.toEqual(outcome);
 });

@@ -30,19 +30,21 @@ interface Trial {
  * Runs a random site, and asks the library random questions in the middle and at the end: each first with the summaries
  * that earlier questions have left, and then without any.
  *
- * @returns The figures that differ from the clients' own count, and how many were compared.
+ * @returns The figures that differ from the clients' own count, how many were compared, and a trace of the
+ * record's lines and the questions.
  */
-export async function compareCounts(seed: number, questions: number) {
+export async function compareCounts(seed: number, questions: number, runDays = days) {
   const random = seededRandom(seed);
   const site = new SimulatedSite(random.fork('site'));
   const directory = mkdtempSync(join(tmpdir(), 'lic-count-'));
-  const outcome = { differences: [] as string[], compared: 0 };
+  const outcome = { differences: [] as string[], compared: 0, trace: [] as string[] };
   let file = '';
   try {
-    for (const endMs of [startMs + (days / 2) * dayMs, startMs + days * dayMs]) {
+    for (const endMs of [startMs + (runDays / 2) * dayMs, startMs + runDays * dayMs]) {
       site.runUntil(endMs);
       for (const { line, file: next = file } of site.lines.splice(0)) {
         file = next;
+        outcome.trace.push(line);
         appendFileSync(join(directory, file), `${line}\n`);
       }
       const trial = { directory, log: site.log, nowMs: site.nowMs, random };
@@ -53,6 +55,7 @@ export async function compareCounts(seed: number, questions: number) {
             const [expected, library] = await ask();
             const found = expected.differencesTo(library);
             outcome.compared += expected.size;
+            outcome.trace.push(JSON.stringify(question));
             if (found.length > 0)
               outcome.differences.push(`${cache} ${JSON.stringify(question)}:`, ...found.slice(0, 6));
           }
