@@ -36,10 +36,15 @@ const floods = [
 const { NODE_EXTRA_CA_CERTS } = process.env;
 const registryCertificates = NODE_EXTRA_CA_CERTS === undefined ? {} : { NODE_EXTRA_CA_CERTS };
 
-/** `npm run test:ci` and `npm run test:long` select their files themselves: see `tooling/vitest/runs.mjs`. */
-const isShort = process.env.LIC_LONG !== '1' && process.env.LIC_ALL_FILES !== '1';
+/** `npm run test:ci` and `npm run test:long` set these variables: see `tooling/vitest/runs.mjs`. */
+const isLong = process.env.LIC_LONG === '1';
+const isShort = !isLong && process.env.LIC_ALL_FILES !== '1';
 
-const exclude = [...configDefaults.exclude, ...(isShort ? ['**/*.{ci,long}.test.ts'] : [])];
+const exclude = [
+  ...configDefaults.exclude,
+  ...(isShort ? ['**/*.ci.test.ts'] : []),
+  ...(isLong ? [] : ['**/*.long.test.ts']),
+];
 
 /** Hooks of the other tests run compilers, or build the whole repository. */
 const hangMs = isShort ? 120_000 : 360_000;
@@ -87,11 +92,14 @@ export default defineConfig({
       ? []
       : join(import.meta.dirname, 'tooling/vitest/global-setup.ts'),
     sequence: { sequencer: SlowFirst },
-    tags: [{ name: 'slow', description: 'Left out of a plain `npm test`. CI runs it once.' }],
+    tags: [
+      { name: 'slow', description: 'A plain `npm test` leaves it out, because it is slow or needs the build.' },
+      { name: 'guarantee', description: 'It is slow, but stays in `npm test` as the proof of a guarantee.' },
+    ],
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double
     // the time.
     isolate: false,
-    setupFiles: [join(import.meta.dirname, 'tooling/vitest/seeds.ts')],
+    setupFiles: ['seeds.ts', 'cpu-time.ts'].map((name) => join(import.meta.dirname, 'tooling/vitest', name)),
     // Simulations allocate many short-lived objects, and no CPU is free for the collector's threads.
     execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64', '--single-threaded-gc'],
     // All projects and the next run share the transformed sources.

@@ -90,13 +90,13 @@ describe('a product that imports the client and both transports under Node', () 
     return execFileSync(process.execPath, ['--input-type=module', '-e', program], options).trim().split('\n');
   };
 
-  it(`loads at most ${filesMax} files, and neither ws nor the ledger`, () => {
+  it(`loads at most ${filesMax} files, and neither ws nor the ledger`, { tags: 'slow' }, () => {
     const files = loadedBy('ws();');
     expect(files.length).toBeLessThanOrEqual(filesMax);
     expect(files.join()).not.toMatch(/node_modules|\/open-license/);
   });
 
-  it('loads ws and the ledger at their first use', () => {
+  it('loads ws and the ledger at their first use', { tags: 'slow' }, () => {
     const files = loadedBy(`
       const context = { runtime: (await import('../../packages/runtime/dist/node.js')).runtime };
       await ws()(context).dial('ws://127.0.0.1:1', { signal: AbortSignal.abort() }).catch(() => {});

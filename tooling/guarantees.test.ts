@@ -25,12 +25,19 @@ function wrongCitations(pattern: RegExp, isWrong: (found: string) => boolean): r
   });
 }
 
+/** Whether a plain `npm test` runs a test of this file: it has more tests than tags `slow`, and no suite has the tag. */
+function hasQuickTest(link: string): boolean {
+  const text = readFileSync(join(root, 'docs/internals', link), 'utf8');
+  const count = (pattern: RegExp): number => text.match(pattern)?.length ?? 0;
+  return count(/^ *describe\b.*tags: 'slow'/gm) === 0 && count(/^ *(it|test)\b[.(]/gm) > count(/tags: 'slow'/g);
+}
+
 it('every guarantee names a test of `npm test` that proves it', () => {
   expect(rules.size).toBeGreaterThan(9);
   const promises = /^\| Promise .*\n.*\n((?:\|.*\n)+)/m.exec(page)?.[1]?.trim().split('\n') ?? [];
   expect(promises.length).toBeGreaterThan(5);
   const unproved = [...rules, ...promises.map((row) => [row, row] as const)].filter(
-    ([, section]) => !/\]\([^)]+(?<!\.long|\.ci)\.test\.ts\)/.test(section),
+    ([, section]) => !section.match(/(?<=\]\()[^)]+(?<!\.long|\.ci)\.test\.ts(?=\))/g)?.some(hasQuickTest),
   );
   expect(unproved.map(([rule]) => rule)).toEqual([]);
 });

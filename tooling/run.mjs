@@ -37,9 +37,7 @@ const building = async (step) => {
   }
 };
 
-/**
- * Bundles all packages without turbo, whose process for each package would add 20 CPU seconds to a first `npm test`.
- */
+/** Bundles all packages without turbo, whose process for each package would add 20 CPU seconds. */
 const bundle = () => building(async () => (await import('./bundle-packages.mjs')).bundlePackages(packageDirectories()));
 
 /** @param {string} script @param {readonly string[]} args */
@@ -66,10 +64,11 @@ const conformance = async (...args) => {
 const notBuilt = { passed: 0, failed: [{ name: 'the build: its output is above', message: '' }], skipped: [] };
 
 /**
- * A command that builds, runs tests, and prints their outcome.
+ * A command that runs tests, and prints their outcome. It builds the packages first, except for a plain `npm test`.
  *
  * @param {string} name
- * @param {'ciRun' | 'longRun'} [run] Without it, the arguments are passed to vitest, which runs the short tests.
+ * @param {'ciRun' | 'longRun'} [run] Without it, vitest runs the short files that the arguments select, with their
+ * slow tests. Without arguments too, it runs all short files and leaves out their slow tests.
  * @returns {(...args: string[]) => Promise<number>}
  */
 const testing =
@@ -77,8 +76,10 @@ const testing =
   async (...args) => {
     const { runVitest, summary } = await import('./vitest/tests.mjs');
     const runs = await import('./vitest/runs.mjs');
-    const test = () => (run === undefined ? runVitest(args) : runs.runParts(runs[run], args));
-    const outcome = (await bundle()) === 0 ? await test() : notBuilt;
+    const isPlain = run === undefined && args.length === 0;
+    const test = () =>
+      run === undefined ? runVitest(isPlain ? ['--tags-filter=!slow'] : args) : runs.runParts(runs[run], args);
+    const outcome = isPlain || (await bundle()) === 0 ? await test() : notBuilt;
     console.log(`\n${summary(name, outcome)}`);
     // The end of a long log must name all failures.
     if (outcome.failed.length > 1) console.log(`\n${outcome.failed.map((one) => `FAILED ${one.name}`).join('\n')}`);

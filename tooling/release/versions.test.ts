@@ -35,11 +35,15 @@ function declared(where: readonly [string, string], commit: string | undefined):
   return /[\d.]+$/.exec(match)?.[0] ?? 'none';
 }
 
-test.for(versions)('docs/reference/versions.md has the formats of $version', ({ commit, formats }, { skip }) => {
-  if (commit !== undefined) skip(missingCommit(commit) !== '', missingCommit(commit));
-  const inSources = Object.entries(declarations).map(([column, where]) => [column, declared(where, commit)]);
-  expect(formats).toEqual(Object.fromEntries(inSources));
-});
+test.for(versions)(
+  'docs/reference/versions.md has the formats of $version',
+  { tags: 'slow' },
+  ({ commit, formats }, { skip }) => {
+    if (commit !== undefined) skip(missingCommit(commit) !== '', missingCommit(commit));
+    const inSources = Object.entries(declarations).map(([column, where]) => [column, declared(where, commit)]);
+    expect(formats).toEqual(Object.fromEntries(inSources));
+  },
+);
 
 test('the table has the current version, and a commit for every version but the last', () => {
   expect(versions.map(({ version }) => version)).toContain(manifestOf(root).version);

@@ -5,7 +5,7 @@ import { spawnSync } from '@lic/support/children';
 import { expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
 
-test('every failure is counted with its message, and a skip carries its reason', () => {
+test('every failure is counted with its message, and a skip carries its reason, and a test that is left out is no skip', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-outcome-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const file = join(directory, 'outcome.json');
@@ -13,6 +13,7 @@ test('every failure is counted with its message, and a skip carries its reason',
   const fixture = join(root, 'tooling/vitest/fixture');
   const args = [
     'run',
+    '--tags-filter=!slow',
     '--config',
     join(fixture, 'vitest.config.ts'),
     '--reporter',

@@ -33,6 +33,10 @@ const hookFailed = (test: TestCase): boolean => {
   }
 };
 
+/** Vitest shows a test that the run's filter of tags has left out as skipped. */
+const isLeftOut = ({ tags, project, options }: TestCase): boolean =>
+  options.mode === 'skip' && tags.some((tag) => project.globalConfig.tagsFilter?.includes(`!${tag}`));
+
 const messageOf = (errors: readonly SerializedError[]): string =>
   errors
     .flatMap(({ message, diff }) => [message, ...(typeof diff === 'string' ? [diff] : [])])
@@ -58,6 +62,7 @@ export const outcomeOf = (modules: readonly TestModule[], errors: readonly Seria
     for (const test of module.children.allTests()) {
       const result = test.result();
       if (result.state === 'passed') passed += 1;
+      else if (isLeftOut(test)) continue;
       else if (result.state === 'skipped' && !hookFailed(test)) {
         const name = `${module.project.name}: ${test.fullName}`;
         skipped.push({ name, reason: result.note ?? needs.exec(test.fullName)?.[1] ?? '' });

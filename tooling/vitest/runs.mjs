@@ -40,7 +40,8 @@ const commandTests = [
 ];
 
 /** What shows that a test searches longer, or with other seeds, under LIC_LONG. */
-const searchPattern = /process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'/;
+const searchPattern =
+  /process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'|\bselectedReleases\b|\/each-release\.ts'/;
 
 /** The test files that run only with LIC_LONG, or search further with it. */
 export const longTests = () =>
@@ -88,7 +89,7 @@ const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTe
 export const ciRun = {
   env: { LIC_ALL_FILES: '1' },
   parts: {
-    integrations: (env) => runVitest(['.ci.test.ts'], { env }),
+    integrations: (env) => runVitest([], { env }),
     'newer-etcd': (env) =>
       runAgain('etcd 3.5', missingNewerEtcd(), [
         testsOnNewerEtcd,
@@ -108,6 +109,8 @@ export const longRun = {
     'end-to-end': longProject('end-to-end'),
     searches: longProject('unit'),
     floods: longProject('floods'),
+    // CI runs the slow tests only on the newest Node.
+    short: () => runVitest([]),
     'newest-node': (env) => runOnNode(`Node ${newestNodeMajor}`, shippedNode, longTestsOnNewestNode, env),
     'node-22': () => runOnNode('Node 22', node22, []),
     'node-24': () => runOnNode('Node 24', node24, []),

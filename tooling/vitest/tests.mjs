@@ -41,7 +41,9 @@ export const failInvalidSkips = ({ passed, failed, skipped }, { ci, filtered }) 
 export const runVitest = async (args, { node = process.execPath, env = {} } = {}) => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-tests-'));
   const file = join(directory, 'outcome.json');
-  const reporters = ['--reporter=default', '--reporter=./tooling/vitest/outcome-reporter.ts'];
+  const reporters = ['default', './tooling/vitest/time-reporter.ts', './tooling/vitest/outcome-reporter.ts'].map(
+    (reporter) => `--reporter=${reporter}`,
+  );
   try {
     const code = await attach(node, ['node_modules/vitest/vitest.mjs', 'run', ...reporters, ...args], {
       LIC_OUTCOME: file,

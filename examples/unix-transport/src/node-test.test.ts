@@ -18,7 +18,7 @@ function node(...args: string[]): { readonly status: number | null; readonly out
 }
 
 describe('compliance suites under node:test', () => {
-  it('pass where all promises are kept', () => {
+  it('pass where all promises are kept', { tags: 'slow' }, () => {
     const { status, output } = node('--test', '--test-reporter=tap', 'unix.test.mjs');
     expect(output).toContain('keep order when many are sent at once');
     expect(output).toMatch(/^# pass [4-9]\d$/m);
@@ -26,7 +26,7 @@ describe('compliance suites under node:test', () => {
     expect(status).toBe(0);
   });
 
-  it('name the promise that is broken', () => {
+  it('name the promise that is broken', { tags: 'slow' }, () => {
     const script = `
       import { describe, it } from 'node:test';
       import { runtime } from '@lic/runtime';

@@ -6,7 +6,7 @@ import { summary } from './report.ts';
 import { runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
-it('the built JavaScript client passes the quick scenarios against fake servers', async () => {
+it('the built JavaScript client passes the quick scenarios against fake servers', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const clients = [javascriptClient(directory.path)];
   const quick = scenarios.filter((scenario) => scenario.triad === undefined && scenario.isSlow !== true);

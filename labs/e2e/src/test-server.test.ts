@@ -27,7 +27,7 @@ async function start(input: 'pipe' | 'ignore', ...args: readonly string[]) {
   return { child, product, send, exited: once(child, 'exit') };
 }
 
-it('lic test-server carries out each command on its input, and exits at the end of it', async () => {
+it('lic test-server carries out each command on its input, and exits at the end of it', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   await writeFile(directory.at('terms.yaml'), 'vendor: acme\nfeatures:\n  - { name: mesh, vendorData: gold }\n');
   const { child, product, send, exited } = await start('pipe', 'compare=3', '--terms', directory.at('terms.yaml'));
@@ -66,7 +66,7 @@ it('lic test-server carries out each command on its input, and exits at the end 
   expect(await exited).toEqual([0, null]);
 });
 
-it('lic test-server runs as a background job without input, until a signal', async () => {
+it('lic test-server runs as a background job without input, until a signal', { tags: 'slow' }, async () => {
   const { child, product, exited } = await start('ignore', '--terms', inRepository('examples/acme.terms.json'));
   expect(await product.checkout('compare')).toMatchObject({ holds: true });
   await product.close();
@@ -77,6 +77,6 @@ it('lic test-server runs as a background job without input, until a signal', asy
 it.each([
   [[], 'Name the features'],
   [['compare=many'], '"compare=many" is not a feature'],
-])('lic test-server %j says what is wrong', async (args, message) => {
+])('lic test-server %j says what is wrong', { tags: 'slow' }, async (args, message) => {
   expect(await runLic(['test-server', ...args])).toMatchObject({ code: 2, stderr: expect.stringContaining(message) });
 });

@@ -5,7 +5,7 @@ import { expect, it } from 'vitest';
 import { execFileAsync } from './children.ts';
 import { blockCount, freeBasePort, reservationsMax } from './free-ports.ts';
 
-it('returns no port that this process or another one has reserved and not used yet', async () => {
+it('returns no port that this process or another one has reserved and not used yet', { tags: 'slow' }, async () => {
   const own = await Promise.all(Array.from({ length: reservationsMax }, freeBasePort));
   expect(new Set(own).size).toBe(reservationsMax);
 
@@ -19,7 +19,7 @@ it('returns no port that this process or another one has reserved and not used y
   expect(others.filter((port) => own.includes(port))).toEqual([]);
 });
 
-it('skips the ports of a server that has outlived its reservation', async () => {
+it('skips the ports of a server that has outlived its reservation', { tags: 'slow' }, async () => {
   const base = await freeBasePort();
   await using server = createServer().listen(base + 21, '127.0.0.1');
   await once(server, 'listening');

@@ -74,6 +74,7 @@ describe('a client that consumes', () => {
   });
 
   test('uses exactly the reported units, whatever happens to servers and sessions', {
+    tags: 'slow',
     timeout: 120_000,
   }, async () => {
     const step = fc.record({

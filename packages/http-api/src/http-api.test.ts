@@ -125,7 +125,9 @@ it('gives codes to the notices of a server before 0.1.0', async () => {
   expect((await answer('/api/v1/events')).body.toString()).toContain('"code":"NO_QUORUM"');
 });
 
-it('an address that opens streams and never reads stays within its limit, costs one report, and is disconnected', async () => {
+it('an address that opens streams and never reads stays within its limit, costs one report, and is disconnected', {
+  tags: 'slow',
+}, async () => {
   const { world, server, ask, answer } = setUp();
   const streams = Array.from({ length: limits.http.open.perKeyMax }, () => ask('/api/v1/events'));
   for (const stream of streams) stream.isReading = false;

@@ -20,7 +20,7 @@ function observed(map: Either, sequence: readonly Change[]): string {
   return JSON.stringify([results, map.size, first, found, [...map.keys()], [...map.values()], [...map.entries()]]);
 }
 
-it('behaves like a Map after any five changes', () => {
+it('behaves like a Map after any five changes', { tags: 'slow' }, () => {
   const all = sequences(5);
   expect(all.map((one) => observed(new SmallMap(), one))).toEqual(all.map((one) => observed(new Map(), one)));
 });

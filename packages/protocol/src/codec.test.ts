@@ -118,7 +118,7 @@ describe('the codec', () => {
     expect(decodeClientMessage(JSON.stringify({ ...hello, colour: 'red' }))).toEqual(hello);
   });
 
-  test('never throws anything but BAD_MESSAGE', () => {
+  test('never throws anything but BAD_MESSAGE', { tags: 'slow' }, () => {
     const text = fc.oneof(
       fc.string(),
       fc.json(),

@@ -33,7 +33,7 @@ describe('a message that is checked by its kind', () => {
   test.each([
     ['client', clientMessageSchema],
     ['server', serverMessageSchema],
-  ] as const)('of a %s comes to what the whole schema says, right or wrong', (side, schema) => {
+  ] as const)('of a %s comes to what the whole schema says, right or wrong', { tags: 'slow' }, (side, schema) => {
     const check = messageCheck<typeof clientMessageSchema | typeof serverMessageSchema>(schema);
     const messages = lines.flatMap((line) => line[side] ?? []);
     for (const message of messages) expect(check(message)).toStrictEqual({ success: true, data: message });

@@ -12,7 +12,9 @@ function silent() {
   return { heardBytes: 0, isReading: true, ping: vi.fn(), endSilent: vi.fn() } satisfies Watched;
 }
 
-it('uses no more timers for thousands of connections than for a few, and none once they are closed', () => {
+it('uses no more timers for thousands of connections than for a few, and none once they are closed', {
+  tags: 'slow',
+}, () => {
   const watch = new SilenceWatch({ ...limits, runtime });
   const watched = Array.from({ length: 10_000 }, () => watch.add(silent()));
   expect(vi.getTimerCount()).toBeLessThan(100);
@@ -20,7 +22,7 @@ it('uses no more timers for thousands of connections than for a few, and none on
   expect(vi.getTimerCount()).toBe(0);
 });
 
-it('staggers the probes of connections that began together', async () => {
+it('staggers the probes of connections that began together', { tags: 'slow' }, async () => {
   const watch = new SilenceWatch({ ...limits, runtime });
   const connections = Array.from({ length: 1_000 }, silent);
   for (const connection of connections) watch.add(connection);
@@ -34,7 +36,7 @@ it('staggers the probes of connections that began together', async () => {
   expect(probedBefore).toBe(1_000);
 });
 
-it('closes a silent connection on time, whenever it began, and keeps an active one', async () => {
+it('closes a silent connection on time, whenever it began, and keeps an active one', { tags: 'slow' }, async () => {
   const watch = new SilenceWatch({ ...limits, runtime });
   for (let number = 0; number < 100; number++) {
     const [mute, active] = [silent(), silent()];

@@ -27,7 +27,7 @@ function parse(chunks: readonly Buffer[]): { frames: string[]; problem: string |
 }
 
 describe('frame parser', () => {
-  it('generated input: finds the same frames however the stream is cut', () => {
+  it('generated input: finds the same frames however the stream is cut', { tags: 'slow' }, () => {
     const frame = fc.tuple(
       fc.constantFrom(frameKind.text, frameKind.binary),
       fc.oneof(

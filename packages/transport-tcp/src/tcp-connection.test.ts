@@ -116,7 +116,7 @@ describe('tcp connection with a raw socket peer', () => {
       expect(frames).toEqual(['\ufffd']);
     }));
 
-  it('answers a flood of pings with a few pongs', () =>
+  it('answers a flood of pings with a few pongs', { tags: 'slow' }, () =>
     rawPair({}, async ({ raw, connection }) => {
       let answered = 0;
       raw.on('data', (chunk) => {
@@ -129,7 +129,8 @@ describe('tcp connection with a raw socket peer', () => {
       await once(raw, 'end');
       expect(answered).toBeGreaterThan(0);
       expect(answered).toBeLessThan(5 * 200);
-    }));
+    }),
+  );
 
   it('batches the writes of one event-loop iteration', () =>
     rawPair({}, async ({ raw, connection }) => {

@@ -167,7 +167,7 @@ describe('ws listener', () => {
       await once(dumb, 'close');
     }));
 
-  it('ends the oldest connection when incomplete messages have too many fragments', async () => {
+  it('ends the oldest connection when incomplete messages have too many fragments', { tags: 'slow' }, async () => {
     const ends: CloseReason[] = [];
     const onConnection = (connection: Connection): void => {
       connection.onFrame(() => {});

@@ -10,11 +10,11 @@ const { seed: firstSeed, numRuns } = generatedInput({ ...fresh, ...process.env }
 
 it.each(Array.from({ length: numRuns }, (_, at) => firstSeed + at))(
   'over ten years, customers get what was sold and no more (seed %i)',
+  { tags: 'slow', timeout: 300_000 },
   async (seed) => {
     await using directory = await TemporaryDirectory.make();
     await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
   },
-  300_000,
 );
 
 it('a seed gives the same plans, journals and signed files again, also after a fork', { tags: 'slow' }, async () => {

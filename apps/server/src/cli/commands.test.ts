@@ -66,7 +66,9 @@ it('generates an identity once, and prints the same one afterwards', async () =>
   });
 });
 
-it('signs terms in JSON and YAML, and distinguishes valid licenses from changed and foreign ones', async () => {
+it('signs terms in JSON and YAML, and distinguishes valid licenses from changed and foreign ones', {
+  tags: 'slow',
+}, async () => {
   await using directory = await TemporaryDirectory.make();
   await lic('keygen', '-o', directory.at('v'));
   await lic('keygen', '-o', directory.at('rsa'), '--alg', 'RSA-PSS');
@@ -108,7 +110,7 @@ it('names the invalid field of terms', async () => {
   expect(await sign()).toMatchObject({ code: 1, stderr: expect.stringContaining('not YAML') });
 });
 
-it('names the key of a configuration whose file is missing', async () => {
+it('names the key of a configuration whose file is missing', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   await lic('keygen', '-o', directory.at('v'));
   const config = {

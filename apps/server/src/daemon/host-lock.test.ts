@@ -46,7 +46,9 @@ async function machine() {
 }
 
 describe.skipIf(hostId === undefined)('an identity that the license binds to this machine', { timeout }, () => {
-  it('serves once, whatever the ports and data directories, until its process is killed', async () => {
+  it('serves once, whatever the ports and data directories, until its process is killed', {
+    tags: 'guarantee',
+  }, async () => {
     await using site = await machine();
     await using first = new LicProcess('serve', '-c', await site.configure('first'), '--new', '--json');
     await first.line('"ready"');
@@ -58,7 +60,9 @@ describe.skipIf(hostId === undefined)('an identity that the license binds to thi
     await site.start(second);
   });
 
-  it('serves another vendor too, and a license that is not bound; but a bound one is not loaded there', async () => {
+  it('serves another vendor too, and a license that is not bound; but a bound one is not loaded there', {
+    tags: 'slow',
+  }, async () => {
     await using site = await machine();
     await site.start(await site.configure('bound'));
     await site.start(await site.configure('globex', { vendor: 'globex' }));

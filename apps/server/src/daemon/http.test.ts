@@ -67,7 +67,7 @@ beforeAll(async () => {
 });
 afterAll(() => served[Symbol.asyncDispose]());
 
-it('answers as its OpenAPI document says, and the reference has every path', async () => {
+it('answers as its OpenAPI document says, and the reference has every path', { tags: 'slow' }, async () => {
   const { paths } = await read('openapi.json');
   const page = await readFile(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8');
   for (const { shape } of adminRequestSchema.options)
@@ -157,7 +157,7 @@ it('shows no name to other callers, not even through a search', async () => {
   await expect(wire.admin({ verb: 'acts' })).rejects.toMatchObject({ details: { code: 'UNAUTHORIZED' } });
 });
 
-it('lets each role send exactly its verbs, and read exactly its paths', async () => {
+it('lets each role send exactly its verbs, and read exactly its paths', { tags: 'slow' }, async () => {
   const verbs = adminRequestSchema.options
     .map(({ shape }) => shape.verb.value)
     .filter((verb) => !isSignInRequest({ verb }));
@@ -301,7 +301,7 @@ it('with `public: names` everybody sees who holds a seat, and no more', async ()
   expect((await open.ask('usage')).status).toBe(401);
 });
 
-it('rate-limits an address that guesses tokens, but serves its valid tokens', async () => {
+it('rate-limits an address that guesses tokens, but serves its valid tokens', { tags: 'slow' }, async () => {
   await using guessed = await start();
   for (let n = 0; n <= 10; n++) expect((await guessed.ask('me', { token: `guess ${n}` })).status).toBe(401);
   const more = Array.from({ length: 40 }, async (_, n) => {

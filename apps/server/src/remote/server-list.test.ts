@@ -28,7 +28,7 @@ it('defaults to the standard ports on this machine', async () => {
   expect(await addresses({})).toEqual(['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431']);
 });
 
-it('finds the servers of a triad whose license file has several licenses', async () => {
+it('finds the servers of a triad whose license file has several licenses', { tags: 'slow' }, async () => {
   await using temporary = await TemporaryDirectory.make();
   const dir = await triadDirectory(temporary);
   const file = temporary.at('triad', 'license.json');
@@ -61,7 +61,9 @@ it.each(['', '7411', 'http://a:1', 'tcp://a:0', 'tcp://a:7411,', 'tcp://a:99999'
   },
 );
 
-it('reads addresses, tokens and the vendor key from a directory, ignoring the environment', async () => {
+it('reads addresses, tokens and the vendor key from a directory, ignoring the environment', {
+  tags: 'slow',
+}, async () => {
   await using temporary = await TemporaryDirectory.make();
   const dir = await triadDirectory(temporary);
   vi.stubEnv('LIC_SERVERS', 'tcp://elsewhere:7411');

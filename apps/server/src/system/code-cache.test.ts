@@ -6,7 +6,9 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { productVersion } from './product-version.ts';
 
-it('writes a code cache at the first start without flags, and starts with one that V8 rejects', async () => {
+it('writes a code cache at the first start without flags, and starts with one that V8 rejects', {
+  tags: 'slow',
+}, async () => {
   await using directory = await TemporaryDirectory.make();
   for (const path of ['bin', 'dist/command/lic.cjs'])
     cpSync(join(lic, '../..', path), directory.at(path), { recursive: true });

@@ -28,7 +28,7 @@ async function serveAfter(directory: TemporaryDirectory, script: string): Promis
   return new RunningProcess(process.execPath, ...flags, lic, 'serve', '-c', servers[0]!.configPath, '--new', '--json');
 }
 
-it('SIGUSR1 neither opens the debugger of a server nor ends it', async () => {
+it('SIGUSR1 neither opens the debugger of a server nor ends it', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   await using server = await serveAfter(directory, report);
   await server.line('"ready"');
@@ -47,7 +47,7 @@ it.each(['../../bin/lic.js', '../../../../tooling/release/binary-main.cjs'])(
   },
 );
 
-it('closes a debugger that SIGUSR1 has opened while Node was starting', async () => {
+it('closes a debugger that SIGUSR1 has opened while Node was starting', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const early = `${report}\nprocess.kill(process.pid, 'SIGUSR1');\nwhile (inspector.url() === undefined);`;
   await using server = await serveAfter(directory, early);

@@ -24,7 +24,7 @@ describe('a test server, while the test fakes clocks and timers', () => {
     ]);
   });
 
-  it('serves products that need TLS, also after a restart', async () => {
+  it('serves products that need TLS, also after a restart', { tags: 'slow' }, async () => {
     await using server = await startTestServer({ features });
     expect([server.servers, server.webServers]).toEqual([
       [expect.stringMatching(/^tcp:/)],

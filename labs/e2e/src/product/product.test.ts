@@ -38,13 +38,13 @@ describe('a product gives its seat back, and keeps its exit code', () => {
   it.each([
     ['exit', 'webServers', 7],
     ['throw', 'servers', 1],
-  ] as const)('on %s, with %s', async (ending, servers, code) => {
+  ] as const)('on %s, with %s', { tags: 'slow' }, async (ending, servers, code) => {
     await using server = await startTestServer({ features: [feature] });
     expect(await product(server.vendorKey, ...server[servers], ending).ended()).toBe(code);
     await expectFree(server);
   });
 
-  it('when its worker exits', async () => {
+  it('when its worker exits', { tags: 'slow' }, async () => {
     await using server = await startTestServer({ features: [feature] });
     const argv = [server.vendorKey, ...server.servers, 'exit'];
     expect(await once(new Worker(directory.at('product.cjs'), { argv, execArgv: [] }), 'exit')).toEqual([7]);
@@ -52,7 +52,9 @@ describe('a product gives its seat back, and keeps its exit code', () => {
   });
 });
 
-it('a product with tls() writes no session keys, with which a relay could forge answers', async () => {
+it('a product with tls() writes no session keys, with which a relay could forge answers', {
+  tags: 'slow',
+}, async () => {
   await using server = await startTestServer({ features: [feature] });
   const keys = directory.at('session.keys');
   const args = [`--tls-keylog=${keys}`, directory.at('product.cjs'), server.vendorKey, ...server.tlsServers];
@@ -68,7 +70,7 @@ it('lic checkout does not wait for a server that refuses connections', async () 
   expect([code, stdout]).toEqual([1, expect.stringContaining('No license server could be reached. ')]);
 });
 
-it('a trial is signed, inspected, and used by one process at a time', async () => {
+it('a trial is signed, inspected, and used by one process at a time', { tags: 'slow' }, async () => {
   const { hostId } = await hostHere();
   const [terms, file] = [directory.at('terms.json'), directory.at('trial.lic')];
   await writeFile(

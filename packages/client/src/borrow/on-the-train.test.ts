@@ -148,7 +148,7 @@ describe('on a full disk', () => {
     expect([await outcome(borrow()), seats(), store.text]).toEqual(['STORE_FAILED', 0, undefined]);
   });
 
-  test('a return without a server leaves the borrow for checkouts', async () => {
+  test('a return without a server leaves the borrow for checkouts', { tags: 'slow' }, async () => {
     const { borrow, giveBack, store, leave, served, client } = await laptop();
     await borrow();
     store.before = fullDisk;

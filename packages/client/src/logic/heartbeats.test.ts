@@ -44,7 +44,7 @@ test('clients whose heartbeats were answered together send the next ones togethe
   expect(new Set(clients.beat())).toEqual(new Set([15_800, 15_900]));
 });
 
-test('clients that began at the same moment spread out over time', () => {
+test('clients that began at the same moment spread out over time', { tags: 'slow' }, () => {
   const clients = new Clients(
     minute,
     Array.from({ length: 500 }, () => 1_000),

@@ -93,7 +93,7 @@ describe('the stack of a rejection', () => {
     expect(await run(stackOf(onClick()))).toContain('onClick');
   });
 
-  test('is not captured by many slow clients that keep their process busy together', async () => {
+  test('is not captured by many slow clients that keep their process busy together', { tags: 'slow' }, async () => {
     const { options, run } = await servedProduct();
     const clients = Array.from({ length: 2 * stacksPerSecondMax }, () => createClient(options));
     const onClick = (client: Client) => client.checkout('unknown');

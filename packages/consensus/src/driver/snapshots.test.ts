@@ -59,7 +59,9 @@ describe('snapshots', () => {
     expect(await triad.propose(next, 'on')).toBe('201');
   });
 
-  it('are restored during the election, and the leader becomes active only after its own restore', async () => {
+  it('are restored during the election, and the leader becomes active only after its own restore', {
+    tags: 'slow',
+  }, async () => {
     const triad = await TestTriad.start('much to restore', small);
     await proposeMany(triad, await triad.decided(), 200);
     await triad.run(100);

@@ -72,7 +72,7 @@ it('takes them at other times than the other servers', async () => {
   expect(await savedAt(1_000_000, 250, { phase: 1 / 4 })).toEqual([25, 125, 225]);
 });
 
-it('takes a large one only once the log has grown by a quarter of it', async () => {
+it('takes a large one only once the log has grown by a quarter of it', { tags: 'slow' }, async () => {
   expect(await savedAt(1_200_000, 1_000)).toEqual([100, 400, 700, 1_000]);
 });
 

@@ -40,7 +40,7 @@ describe('crashes', () => {
     expect((await machine.makeStore().open()).entries.length).toBe(found);
   });
 
-  it('right after a rename do not leave it unsynced', async () => {
+  it('right after a rename do not leave it unsynced', { tags: 'slow' }, async () => {
     for (let turns = 0; turns < 200; turns += iterationsStep) {
       const machine = new SimulatedMachine();
       const store = machine.makeStore();
@@ -62,7 +62,7 @@ describe('crashes', () => {
     }
   });
 
-  it('may repeat while a log is being opened', async () => {
+  it('may repeat while a log is being opened', { tags: 'guarantee' }, async () => {
     for (let turns = 0; turns < 300; turns += 3) {
       const machine = new SimulatedMachine();
       const store = machine.makeStore();
@@ -79,7 +79,7 @@ describe('crashes', () => {
     }
   });
 
-  it('in the middle of a wipe leave an empty store', async () => {
+  it('in the middle of a wipe leave an empty store', { tags: 'slow' }, async () => {
     for (let turns = 0; turns < 120; turns += 2) {
       const machine = new SimulatedMachine();
       const store = machine.makeStore();
@@ -104,6 +104,7 @@ describe('crashes', () => {
 
   it.each(['log', 'snapshot'] as const)(
     'in the middle of a salvage leave it as damaged, or salvaged (%s)',
+    { tags: 'slow' },
     async (what) => {
       const outcomes = new Set<boolean>();
       for (let turns = 0; turns < 160; turns += iterationsStep) {

@@ -65,6 +65,7 @@ function verdict(contents: StoreContents): 'whole' | 'damage' | 'last batch cut'
 describe('damage', () => {
   it.each(['closed', 'killed'] as const)(
     'is distinguished from a torn tail at every byte of a log whose process was %s',
+    { tags: 'slow' },
     async (end) => {
       const machine = await smallLog(end);
       const bytes = machine.disk.read(segment);
@@ -96,15 +97,19 @@ describe('damage', () => {
     },
   );
 
-  it.each(['closed', 'killed'] as const)('is detected at any truncated file length (%s)', async (end) => {
-    const machine = await smallLog(end);
-    const bytes = machine.disk.read(segment);
-    for (let length = 0; length < bytes.byteLength; length += length < 4_000 || length > 4_900 ? 61 : 3) {
-      const { damage } = await openWith(machine, segment, bytes.slice(0, length));
-      expect(damage?.what, `length ${length}`).toContain('cut off');
-      expect(damage?.offset).toBe(length);
-    }
-  });
+  it.each(['closed', 'killed'] as const)(
+    'is detected at any truncated file length (%s)',
+    { tags: 'slow' },
+    async (end) => {
+      const machine = await smallLog(end);
+      const bytes = machine.disk.read(segment);
+      for (let length = 0; length < bytes.byteLength; length += length < 4_000 || length > 4_900 ? 61 : 3) {
+        const { damage } = await openWith(machine, segment, bytes.slice(0, length));
+        expect(damage?.what, `length ${length}`).toContain('cut off');
+        expect(damage?.offset).toBe(length);
+      }
+    },
+  );
 
   it('is detected for every lost sector', async () => {
     const machine = await smallLog('closed');

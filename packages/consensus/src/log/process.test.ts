@@ -59,7 +59,7 @@ async function kill(writer: Writer, lines: AsyncIterator<string>, after: number)
 }
 
 describe('processes', () => {
-  it('killed while they write leave everything that they acknowledged', async () => {
+  it('killed while they write leave everything that they acknowledged', { tags: 'guarantee' }, async () => {
     const directory = join(dir, 'killed');
     let acknowledged = 0;
     for (let life = 0; life < 8; life++) {

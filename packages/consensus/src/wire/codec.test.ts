@@ -90,7 +90,7 @@ describe('a message', () => {
     },
   );
 
-  it('from generated input is either decoded or refused', () => {
+  it('from generated input is either decoded or refused', { tags: 'slow' }, () => {
     const { seed, numRuns } = generatedInput(process.env, 20_000);
     const random = seededRandom(seed);
     for (let each = 0; each < numRuns; each += 1) {

@@ -57,7 +57,7 @@ describe('public keys', () => {
     expect(publicKeyFromPem(pem)).toBe(ed25519Key);
   });
 
-  it('restricted to RSA-PSS become plain RSA keys if their parameters match ours', async () => {
+  it('restricted to RSA-PSS become plain RSA keys if their parameters match ours', { tags: 'slow' }, async () => {
     const marked = (saltLength?: number) => {
       // A number, whatever the types of Node say.
       const marks = { hashAlgorithm: 'sha256', mgf1HashAlgorithm: 'sha256', saltLength: saltLength as never };

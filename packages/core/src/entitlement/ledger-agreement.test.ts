@@ -87,15 +87,19 @@ it.each([
   ['shared and lingering', sharingStepArbitrary],
   ['suite and token', coveredStepArbitrary],
   ['named', namedStepArbitrary],
-])('covers all that the ledger grants on generated input, with the same values: %s seats', (_, steps) => {
-  let checked = 0;
-  fc.assert(
-    fc.property(fc.array(steps, { maxLength: 120, size: 'max' }), (sequence) => {
-      const ledger = new CheckedLedger();
-      for (const step of sequence) ledger.step(step);
-      checked += ledger.checked;
-    }),
-    generatedInput(process.env, 8),
-  );
-  expect(checked).toBeGreaterThan(10);
-});
+])(
+  'covers all that the ledger grants on generated input, with the same values: %s seats',
+  { tags: 'slow' },
+  (_, steps) => {
+    let checked = 0;
+    fc.assert(
+      fc.property(fc.array(steps, { maxLength: 120, size: 'max' }), (sequence) => {
+        const ledger = new CheckedLedger();
+        for (const step of sequence) ledger.step(step);
+        checked += ledger.checked;
+      }),
+      generatedInput(process.env, 8),
+    );
+    expect(checked).toBeGreaterThan(10);
+  },
+);

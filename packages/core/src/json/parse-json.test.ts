@@ -29,7 +29,7 @@ describe('parseJson', () => {
     );
   });
 
-  it('accepts nothing that JSON.parse refuses, and means the same by it', () => {
+  it('accepts nothing that JSON.parse refuses, and means the same by it', { tags: 'slow' }, () => {
     const valid = '{"a":[1,-0.5e+3,"x\\u00e9\\n",true],"b":{"c":null,"d":[]},"e":12}';
     const edits = fc.array(
       fc.tuple(fc.nat(valid.length), fc.nat(2), fc.constantFrom(...'{}[],:"\\/0123.eE+-tfnu\r\n x')),

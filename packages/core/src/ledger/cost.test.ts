@@ -58,7 +58,7 @@ function visitsOf(state: LedgerState): readonly number[] {
 }
 
 describe('the work of a command', () => {
-  it('does not grow with the number of grants, sessions and queue entries', () => {
+  it('does not grow with the number of grants, sessions and queue entries', { tags: 'guarantee' }, () => {
     const small = visitsOf(populated(100, 10));
     const large = visitsOf(populated(20_000, 3000));
     expect(large).toEqual(small);

@@ -131,7 +131,7 @@ describe('ledger versions before large licenses', () => {
     expect(run(ledger, install(padded(ledgerLimits.licenseCharsMax + 1)))).toMatchObject({ code: 'BAD_COMMAND' });
   });
 
-  it('refuse a license with more features than their code can read', () => {
+  it('refuse a license with more features than their code can read', { tags: 'slow' }, () => {
     const ledger = opened(recoverVersion);
     const many = install(licenseText(named(smallLicenseFeaturesMax + 1)));
     expect(run(ledger, many)).toMatchObject({ kind: 'rejected', code: 'LEDGER_VERSION' });

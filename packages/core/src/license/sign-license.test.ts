@@ -72,7 +72,7 @@ describe('signLicense', () => {
     expect((await refusal(signLicense(wrong))).code).toBe('KEY_INVALID');
   });
 
-  it('signs nothing that would be refused', async () => {
+  it('signs nothing that would be refused', { tags: 'slow' }, async () => {
     const { privateKeyPem } = sampleVendor;
     const servers = options.terms.servers.slice(1);
     const longName = 'x'.repeat(60);

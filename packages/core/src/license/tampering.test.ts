@@ -41,7 +41,7 @@ describe('a license in which a byte was tampered with', () => {
     ['replaced by a line break', () => 0x0a],
     ['replaced by a double quote', () => 0x22],
     ['replaced by zero', () => 0],
-  ])('is refused at every position, %s, unless only white space changed', async (_, change) => {
+  ])('is refused at every position, %s, unless only white space changed', { tags: 'slow' }, async (_, change) => {
     let accepted = 0;
     for (const [i, byte] of bytes.entries()) {
       const changed = change(byte);
@@ -56,7 +56,9 @@ describe('a license in which a byte was tampered with', () => {
     expect(accepted > 0).toBe(change(0x0a) === 0x20 || change(0x20) === 0x0a);
   });
 
-  it('is refused with a byte taken out or put in at every position, unless only white space changed', async () => {
+  it('is refused with a byte taken out or put in at every position, unless only white space changed', {
+    tags: 'slow',
+  }, async () => {
     for (const i of bytes.keys()) {
       const without = Uint8Array.of(...bytes.subarray(0, i), ...bytes.subarray(i + 1));
       const result = await outcome(without);
@@ -85,7 +87,7 @@ describe('a license in which a byte was tampered with', () => {
     );
   });
 
-  it('is refused cut short at every length', async () => {
+  it('is refused cut short at every length', { tags: 'slow' }, async () => {
     for (let length = 0; length < text.trimEnd().length; length += 1) {
       expect(await outcome(text.slice(0, length))).toBe('LICENSE_INVALID');
     }

@@ -71,7 +71,7 @@ function scan(rules: readonly PolicyRule[], feature: string, who: Asker): readon
   return own.filter((one) => isNamed(one) || isOther(one));
 }
 
-it('gives the same verdict as a linear search', () => {
+it('gives the same verdict as a linear search', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.array(rule, { maxLength: 30 }), asker, (drawn, who) => {
       const rules = drawn.map((one, at) => ({ ...one, line: at + 1 }));

@@ -32,7 +32,7 @@ const spliced = (at: number, remove: number, ...added: readonly string[]) => lin
 const line = (record: number): string => lines[record - 1] ?? '';
 
 describe('an unbroken usage record', () => {
-  it('is accepted for anything that a ledger writes', async () => {
+  it('is accepted for anything that a ledger writes', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), async (events) => {
         const random = new RandomRun();
@@ -191,7 +191,9 @@ describe('a usage record that was tampered with', () => {
     expect(records).toBe(finding.line - 1);
   });
 
-  it('is not validated by an old signature that was moved too far from its record to be compared', async () => {
+  it('is not validated by an old signature that was moved too far from its record to be compared', {
+    tags: 'slow',
+  }, async () => {
     const { signed, head, key, signature } = JSON.parse(line(8)) as Extract<UsageLine, { readonly kind: 'signed' }>;
     const forged = new SampleRecord();
     while (forged.lines.length < signed + signedRecordsBehindMax) forged.add({ kind: 'opened' });
@@ -208,7 +210,7 @@ describe('a usage record that was tampered with', () => {
     expect(await check(lines.slice(0, 10))).toMatchObject({ records: 10, signed: { record: 7 }, broken: null });
   });
 
-  it('shows any change of one character up to the newest signature, and where', async () => {
+  it('shows any change of one character up to the newest signature, and where', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(11), fc.nat(), fc.string({ minLength: 1, maxLength: 1 }), async (index, at, by) => {
         const text = lines[index]!;

@@ -42,7 +42,7 @@ const [taken, free] = [
 ];
 
 describe('the usage record', () => {
-  it('is one chain without a gap, whatever happens, and follows from the log alone', async () => {
+  it('is one chain without a gap, whatever happens, and follows from the log alone', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(eventArbitrary, { maxLength: 100, size: 'max' }), fc.nat(), async (events, cut) => {
         const random = new RandomRun();
@@ -169,7 +169,7 @@ describe('denials in the usage record', () => {
     expect(ask()).toEqual([denied]);
   });
 
-  it('are recorded individually up to a limit per address, then aggregated', () => {
+  it('are recorded individually up to a limit per address, then aggregated', { tags: 'slow' }, () => {
     const { fixture, ask } = setUp();
     const { denialsJoinedMs, denialsPerAddressMax } = ledgerLimits;
     let lines = 0;
@@ -183,7 +183,7 @@ describe('denials in the usage record', () => {
     expect(records).toEqual([{ ...others, times: 2 * denialsPerAddressMax - 1 }]);
   });
 
-  it('are bounded over all addresses, too', async () => {
+  it('are bounded over all addresses, too', { tags: 'slow' }, async () => {
     const { fixture, ask } = setUp();
     const { denialsJoinedMax } = ledgerLimits;
     let lines = 0;
@@ -199,7 +199,7 @@ describe('denials in the usage record', () => {
     expect(copy.hash()).toBe(fixture.ledger.hash());
   });
 
-  it('are all recorded individually before ledger version 6', () => {
+  it('are all recorded individually before ledger version 6', { tags: 'slow' }, () => {
     const { ask } = setUp(boundedDenialsVersion - 1);
     ask();
     ask();

@@ -429,7 +429,7 @@ const text = fc
   .array(fc.oneof(fc.array(word, { maxLength: 9 }), sold), { maxLength: 12 })
   .map((lines) => lines.map((words) => words.join(' ')).join('\n'));
 
-it('generated input: never throws, and its terms can be signed once the keys are filled in', () => {
+it('generated input: never throws, and its terms can be signed once the keys are filled in', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(text, (any) => {
       const result = importLicense(any);

@@ -41,7 +41,7 @@ const line = fc.oneof(
 );
 const file = fc.array(line, { maxLength: 25 }).map((lines) => lines.join('\n'));
 
-it('generated input: makes a policy of any options file, and accounts for each of its lines', () => {
+it('generated input: makes a policy of any options file, and accounts for each of its lines', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(file, (text) => {
       const imported = importOptions(text);

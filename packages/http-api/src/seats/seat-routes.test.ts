@@ -25,7 +25,7 @@ it.each([
   },
 );
 
-it('serves renewals, checkins and probes of an address while 600 of its checkouts wait', async () => {
+it('serves renewals, checkins and probes of an address while 600 of its checkouts wait', { tags: 'slow' }, async () => {
   const { checkout, post, answer } = serverWith({ ...queueing(60_000), ...holding });
   for (let n = 0; n < 600; n++) expect((await checkout()).status).toBe(0);
   for (const other of [await post('renew'), await post('checkin'), await answer('/health'), await answer('/metrics')])

@@ -129,7 +129,7 @@ function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly cl
   return found;
 }
 
-it('tells a client no name that it has not claimed, for generated input', () => {
+it('tells a client no name that it has not claimed, for generated input', { tags: 'slow' }, () => {
   const { seed, numRuns } = generatedInput(process.env, 60);
   const unseen = new Set(Object.keys(denialCodes));
   const faults: unknown[] = [];

@@ -13,7 +13,7 @@ describe('a cluster', () => {
     expect((await cluster.status(leader)).pools[0]).toMatchObject({ inUse: 0, free: 3 });
   });
 
-  it('serves a real client, and another server takes over', async () => {
+  it('serves a real client, and another server takes over', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const client = cluster.client();
     const grant = await cluster.during(client.checkout('compare'));

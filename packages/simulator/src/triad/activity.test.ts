@@ -11,7 +11,9 @@ async function grantsAt(cluster: Cluster, server: ClusterServer) {
   return grantPageSchema.parse('result' in answer ? answer.result : answer);
 }
 
-it('every server lists a client as silent after half of its lease, or soon after it has lost its connection', async () => {
+it('every server lists a client as silent after half of its lease, or soon after it has lost its connection', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({ features: [{ ...feature, leaseSeconds: 40 }] });
   const leader = await cluster.leader();
   await cluster.during(cluster.client().checkout('compare'));

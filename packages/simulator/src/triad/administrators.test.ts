@@ -53,7 +53,9 @@ it('a signature is bound to one request, server and connection', async () => {
   expect(await link.ask(await sign())).toMatchObject({ t: 'adminAnswer' });
 });
 
-it("another server's token does not count as a failed attempt, however often lic tries it", async () => {
+it("another server's token does not count as a failed attempt, however often lic tries it", {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start();
   const [first, second] = cluster.servers as readonly [ClusterServer, ClusterServer];
   const link = await cluster.link(first);
@@ -124,7 +126,7 @@ it("an administrator's role applies and ends at all servers at once, and all act
   ]);
 });
 
-it('a role expires on time, even while the log is idle', async () => {
+it('a role expires on time, even while the log is idle', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   const link = await cluster.link(leader);
@@ -142,7 +144,7 @@ describe('an administrative action without a quorum', () => {
     expect(await (await cluster.link(server)).admin(server.adminToken, { verb })).toMatchObject({ t: 'adminAnswer' });
   const done = expect.stringMatching(/Z$/) as string;
 
-  it('is in the usage record once there is one: forming with two servers', async () => {
+  it('is in the usage record once there is one: forming with two servers', { tags: 'slow' }, async () => {
     const cluster = await Cluster.make();
     for (const rank of [2, 3]) await cluster.during(cluster.server(rank).start());
     await cluster.run(2_000);

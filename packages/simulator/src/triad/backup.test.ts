@@ -20,7 +20,9 @@ async function triad() {
   return { cluster, ask, part };
 }
 
-it('a backup has the ledger as of its start, whatever is granted and returned meanwhile', async () => {
+it('a backup has the ledger as of its start, whatever is granted and returned meanwhile', {
+  tags: 'slow',
+}, async () => {
   const { cluster, part } = await triad();
   const client = cluster.client();
   const before = await cluster.during(client.checkout('compare'));
@@ -56,7 +58,7 @@ it('a backup has the ledger version in force only for a reader that says it know
   expect(await versionFor({ ledgerVersionMax: ledgerVersions.max })).toBe(ledgerVersions.max);
 });
 
-it('at most two backups are read at a time, and a stalled one is dropped', async () => {
+it('at most two backups are read at a time, and a stalled one is dropped', { tags: 'slow' }, async () => {
   const { cluster, ask, part } = await triad();
   const [{ next }] = [await part(), await part()];
   expect(await ask()).toMatchObject({ code: 'BUSY' });

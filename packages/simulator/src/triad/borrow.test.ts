@@ -119,7 +119,7 @@ describe('a borrow', () => {
     expect((await cluster.status(next)).pools[0]).toMatchObject({ inUse: 0 });
   });
 
-  it('that a recovery lost is counted again once its token is shown', async () => {
+  it('that a recovery lost is counted again once its token is shown', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const store = borrowStore();
     const client = cluster.client({ user: 'ann', host: 'laptop' });

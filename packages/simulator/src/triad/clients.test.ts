@@ -63,7 +63,7 @@ const step = fc.oneof(
 );
 
 describe('random messages of clients', () => {
-  it('are answered once each; no seat is oversold, and the server keeps running', async () => {
+  it('are answered once each; no seat is oversold, and the server keeps running', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ servers: 1, features });
     const leader = await cluster.leader();
     const observer = await cluster.session(leader);
@@ -122,7 +122,7 @@ describe('a client that goes away', () => {
     expect(leader.server.inspect().ledger.summary()).toMatchObject({ sessions: 0, grants: 0, queued: 0 });
   });
 
-  it('with thousands of grants resumes with all of them in one answer', async () => {
+  it('with thousands of grants resumes with all of them in one answer', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({
       servers: 1,
       features: [{ name: 'compare', version: '12.0', count: 'uncounted', leaseSeconds: 600 }],
@@ -153,7 +153,7 @@ describe('a welcome', () => {
     });
   });
 
-  it('reflects a slower network with profile wan', async () => {
+  it('reflects a slower network with profile wan', { tags: 'slow' }, async () => {
     const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
     const cluster = await Cluster.start({ timing: wan });
     const link = await cluster.link(await cluster.leader(), { hello: false });

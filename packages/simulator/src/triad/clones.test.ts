@@ -33,7 +33,7 @@ describe('a second process with the identity of a server that answers', () => {
     expect(clone.state).toBe('fenced');
   });
 
-  it('takes over once the first has ended, and its stale state does no harm', async () => {
+  it('takes over once the first has ended, and its stale state does no harm', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features, failback: 'sticky' });
     const third = cluster.server(3);
     await cluster.run(2_000);
@@ -76,7 +76,7 @@ async function keep(cluster: Cluster, server: ClusterServer): Promise<void> {
 }
 
 describe('two processes of one server, each linked to another peer', () => {
-  it('both lose their vote, and all servers report it', async () => {
+  it('both lose their vote, and all servers report it', { tags: 'slow' }, async () => {
     const { cluster, first, second, third, clone, session } = await startDoubled();
     for (const server of [third, clone]) {
       expect(server.server.inspect().consensus?.trouble).toContain('IDENTITY_IN_USE');
@@ -91,7 +91,9 @@ describe('two processes of one server, each linked to another peer', () => {
     expect([third.state, clone.state]).toEqual(['fenced', 'fenced']);
   });
 
-  it('the one that an operator names continues, and the other does not participate until it ends', async () => {
+  it('the one that an operator names continues, and the other does not participate until it ends', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, first, second, third, clone } = await startDoubled();
     await keep(cluster, third);
     await cluster.run(1_000);
@@ -106,7 +108,9 @@ describe('two processes of one server, each linked to another peer', () => {
     expect(await (await cluster.session(leader)).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('an older copy that an operator names has no vote under the incarnation that acknowledged more', async () => {
+  it('an older copy that an operator names has no vote under the incarnation that acknowledged more', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, first, third, clone } = await startDoubled();
     /** The server's incarnation in the configuration of the leader. */
     const counted = (): string | undefined =>

@@ -40,7 +40,9 @@ async function start(prepare: (server: ClusterServer) => void = () => {}) {
   return { cluster, directory, ask, inDesign, notices };
 }
 
-it('follows the directory through a failover, commits only changes, and keeps the last good list', async () => {
+it('follows the directory through a failover, commits only changes, and keeps the last good list', {
+  tags: 'slow',
+}, async () => {
   const { cluster, directory, ask, inDesign, notices } = await start();
   const misspelled = await ask({ verb: 'policyApply', text: policy('Desing') });
   expect(misspelled).toMatchObject({ message: expect.stringContaining('line 3: the directory has no group "Desing"') });
@@ -78,7 +80,7 @@ it('follows the directory through a failover, commits only changes, and keeps th
   }
 });
 
-it('loses neither a slow sync nor an edit of the policy that overtakes it', async () => {
+it('loses neither a slow sync nor an edit of the policy that overtakes it', { tags: 'slow' }, async () => {
   const { cluster, directory, ask, inDesign } = await start();
   directory.answerMs = 6_000;
   const first = { verb: 'policyApply', text: policy('Design') } as const;

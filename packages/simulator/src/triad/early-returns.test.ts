@@ -67,7 +67,7 @@ describe('a refused return', () => {
     expect([(await open(cluster, store, 'laptop')).holds, await inUse(cluster)]).toEqual([true, 1]);
   });
 
-  it('that the license forbids interrupts no use, and is refused to operators too', async () => {
+  it('that the license forbids interrupts no use, and is refused to operators too', { tags: 'slow' }, async () => {
     const cluster = await start(never);
     const [client, store] = [cluster.client({ host: 'laptop' }), borrowStore()];
     const { untilMs, earlyReturn } = await cluster.during(client.borrow('compare', { store, for: forMs }));
@@ -89,7 +89,9 @@ describe('a refused return', () => {
     expect([used.holds, await inUse(cluster)]).toEqual([true, 1]);
   });
 
-  it('beyond the limit leaves the borrow usable, also if the first attempt reached no server', async () => {
+  it('beyond the limit leaves the borrow usable, also if the first attempt reached no server', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await start(oneAYear);
     const [client, store] = [cluster.client({ host: 'laptop' }), borrowStore()];
     const borrow = () => cluster.during(client.borrow('compare', { store, for: forMs }));
@@ -108,7 +110,9 @@ describe('a refused return', () => {
     expect([store.text, await inUse(cluster)]).toEqual([text, 1]);
   });
 
-  it('of a borrow whose call was aborted keeps the seat, and the next call gets its token', async () => {
+  it('of a borrow whose call was aborted keeps the seat, and the next call gets its token', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await start(never, 3);
     const [client, store] = [cluster.client({ host: 'laptop' }), borrowStore()];
     const { ledger } = (await cluster.leader()).server.inspect();

@@ -13,7 +13,9 @@ import {
 } from './ended-roles.test.fixture.ts';
 
 describe('a server that restarts without a quorum', () => {
-  it('refuses roles that ended after its snapshot, gives none from later entries, and is recovered by a rightful admin', async () => {
+  it('refuses roles that ended after its snapshot, gives none from later entries, and is recovered by a rightful admin', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, leader, run } = await triadWith(['ann', 'removed', 'replaced', 'lowered', 'shortened']);
     for (const request of [
       { verb: 'adminRemove', name: 'removed' } as const,
@@ -47,7 +49,9 @@ describe('a server that restarts without a quorum', () => {
     expect(await rolesAt(cluster, leader, ['ann', 'temp'])).toEqual({ ann: 'admin', temp: null });
   });
 
-  it('accepts only its admin.token if its log is damaged, since a removal may be unreadable', async () => {
+  it('accepts only its admin.token if its log is damaged, since a removal may be unreadable', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, leader, run } = await triadWith(['ann', 'removed']);
     await run({ verb: 'adminRemove', name: 'removed' });
     for (const server of cluster.servers) server.kill();
@@ -71,7 +75,9 @@ it('the leader checks the role of a forwarded request again', async () => {
   expect(await standby.admin('ann', { verb: 'admins' })).toMatchObject(unauthorized);
 });
 
-it('with a shared log, a server that is cut off refuses a role that its own clock has ended', async () => {
+it('with a shared log, a server that is cut off refuses a role that its own clock has ended', {
+  tags: 'slow',
+}, async () => {
   const { cluster, leader } = await triadWith(['ann', 'temp'], { log: 'shared' });
   cluster.service.cutOff(leader.name);
   await cluster.run(3_000);

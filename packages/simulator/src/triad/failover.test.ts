@@ -43,7 +43,7 @@ async function behindProxy(): Promise<Cluster> {
 }
 
 describe('a killed leader', () => {
-  it('is replaced without a wait and without a split vote', async () => {
+  it('is replaced without a wait and without a split vote', { tags: 'guarantee' }, async () => {
     const cluster = await Cluster.start(lan);
     for (let kill = 0; kill < 20; kill++) {
       await cluster.run(300);
@@ -92,7 +92,7 @@ describe('a healthy leader stays', () => {
     expect(cluster.servers.map(termOf)).toEqual([1, 1, 1]);
   });
 
-  it('if a proxy restarts that carries the links of both followers', async () => {
+  it('if a proxy restarts that carries the links of both followers', { tags: 'slow' }, async () => {
     const cluster = await behindProxy();
     await startProxy(cluster, 'first proxy');
     const leader = await cluster.startAll();

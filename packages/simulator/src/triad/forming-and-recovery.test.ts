@@ -39,7 +39,9 @@ async function busy(cluster: Cluster) {
 }
 
 describe('lic repair', () => {
-  it('resyncs a damaged server in-process: it names file and offset, rejoins as a learner, and votes again', async () => {
+  it('resyncs a damaged server in-process: it names file and offset, rejoins as a learner, and votes again', {
+    tags: 'guarantee',
+  }, async () => {
     const cluster = await Cluster.start();
     const { session, grant } = await busy(cluster);
     const broken = cluster.server(3);
@@ -76,7 +78,7 @@ describe('lic repair', () => {
     expect(await ask(cluster, broken, { verb: 'repair' })).toMatchObject({ code: 'REPAIR_NOT_NEEDED' });
   });
 
-  it('resyncs a rolled-back one under load, with nothing lost and nothing oversold', async () => {
+  it('resyncs a rolled-back one under load, with nothing lost and nothing oversold', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const client = cluster.client();
     const held = await cluster.during(client.checkout('compare'));
@@ -116,7 +118,9 @@ describe('lic repair', () => {
     await cluster.during(client.close());
   });
 
-  it('is not needed by a restarted rolled-back server, which remembers that it has no vote and is readmitted', async () => {
+  it('is not needed by a restarted rolled-back server, which remembers that it has no vote and is readmitted', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     const rolledBack = cluster.server(2);
@@ -136,6 +140,7 @@ describe('lic repair', () => {
 
   it.each([false, true])(
     'is tried again while the disk fails, and answers meanwhile (stopped in between: %s)',
+    { tags: 'slow' },
     async (isStopped) => {
       const cluster = await Cluster.start();
       await busy(cluster);
@@ -158,7 +163,9 @@ describe('lic repair', () => {
     },
   );
 
-  it('is refused if it might destroy the last good copy, and does nothing for a healthy server', async () => {
+  it('is refused if it might destroy the last good copy, and does nothing for a healthy server', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     const broken = cluster.server(3);
@@ -185,7 +192,7 @@ describe('lic repair', () => {
     await cluster.until('the server to count again', () => allCount(cluster), 20_000);
   });
 
-  it('reopens a failed disk in the same process, and loses nothing', async () => {
+  it('reopens a failed disk in the same process, and loses nothing', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const failing = cluster.server(2);
     failing.disk.failNext('STORE_FAILED');
@@ -210,7 +217,9 @@ describe('lic repair', () => {
 });
 
 describe('lic form', () => {
-  it('forms with two of three; checkouts open after one longest hold, and the third is let in when it comes', async () => {
+  it('forms with two of three; checkouts open after one longest hold, and the third is let in when it comes', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.make();
     for (const rank of [2, 3]) await cluster.during(cluster.server(rank).start());
     await cluster.run(2_000);
@@ -242,7 +251,9 @@ describe('lic form', () => {
 });
 
 describe('lic recover', () => {
-  it('continues alone after two lost disks: waits out holds, ends unknown sessions, and readmits the others', async () => {
+  it('continues alone after two lost disks: waits out holds, ends unknown sessions, and readmits the others', {
+    tags: 'guarantee',
+  }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const known = await cluster.session(leader);
@@ -297,27 +308,31 @@ describe('lic recover', () => {
     expect(await ask(cluster, next, { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_NEEDED' });
   });
 
-  it.each([100, 103, 110, 130, 200, 600])('is completed after a crash (%d ms after the command)', async (afterMs) => {
-    const cluster = await Cluster.start();
-    const { session, grant } = await busy(cluster);
-    for (const rank of [1, 2, 3]) cluster.server(rank).kill();
-    for (const rank of [1, 2]) cluster.server(rank).disk.wipe();
-    const survivor = cluster.server(3);
-    await cluster.during(survivor.start());
-    await cluster.run(11_000);
-    expect(await ask(cluster, survivor, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
-    await cluster.run(afterMs);
-    survivor.kill();
-    for (const server of cluster.servers) await cluster.during(server.start());
-    await cluster.run(12_000);
-    if (cluster.leaders().length === 0) {
+  it.each([100, 103, 110, 130, 200, 600])(
+    'is completed after a crash (%d ms after the command)',
+    { tags: 'slow' },
+    async (afterMs) => {
+      const cluster = await Cluster.start();
+      const { session, grant } = await busy(cluster);
+      for (const rank of [1, 2, 3]) cluster.server(rank).kill();
+      for (const rank of [1, 2]) cluster.server(rank).disk.wipe();
+      const survivor = cluster.server(3);
+      await cluster.during(survivor.start());
+      await cluster.run(11_000);
       expect(await ask(cluster, survivor, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
-    }
-    await cluster.until('all to count', () => allCount(cluster), 30_000);
-    expect(ledgerOf(cluster).grant(grant.id)).toBeDefined();
-    expect(ledgerOf(cluster).summary()).toMatchObject({ isOpen: false });
-    expect(session.id).toBeDefined();
-  });
+      await cluster.run(afterMs);
+      survivor.kill();
+      for (const server of cluster.servers) await cluster.during(server.start());
+      await cluster.run(12_000);
+      if (cluster.leaders().length === 0) {
+        expect(await ask(cluster, survivor, { verb: 'recover' })).toMatchObject({ t: 'adminAnswer' });
+      }
+      await cluster.until('all to count', () => allCount(cluster), 30_000);
+      expect(ledgerOf(cluster).grant(grant.id)).toBeDefined();
+      expect(ledgerOf(cluster).summary()).toMatchObject({ isOpen: false });
+      expect(session.id).toBeDefined();
+    },
+  );
 
   it('keeps the intact part of a damaged log, also with a single-server license', async () => {
     const cluster = await Cluster.start({ servers: 1 });
@@ -341,7 +356,7 @@ describe('lic recover', () => {
     expect(await (await cluster.session(leader)).checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('is refused if a quorum exists or is possible', async () => {
+  it('is refused if a quorum exists or is possible', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     expect(await ask(cluster, cluster.server(2), { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_NEEDED' });
@@ -360,7 +375,7 @@ describe('lic recover', () => {
     expect(await ask(empty, empty.server(1), { verb: 'recover' })).toMatchObject({ code: 'RECOVER_NOT_POSSIBLE' });
   });
 
-  it('fences servers that return with the former instance, and they report it', async () => {
+  it('fences servers that return with the former instance, and they report it', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await busy(cluster);
     for (const rank of [1, 2]) cluster.server(rank).kill();

@@ -28,7 +28,7 @@ async function idling(): Promise<Cluster> {
   return cluster;
 }
 
-it("a grant that exceeds the policy's idle limit ends as idle, and one in use does not", async () => {
+it("a grant that exceeds the policy's idle limit ends as idle, and one in use does not", { tags: 'slow' }, async () => {
   const cluster = await idling();
   const client = cluster.client();
   const [idle, busy, silent] = [
@@ -47,7 +47,7 @@ it("a grant that exceeds the policy's idle limit ends as idle, and one in use do
   expect((await cluster.leader()).server.inspect().ledger.grant(idle.id)).toBeUndefined();
 });
 
-it('keeps counting idle time across a change of leader', async () => {
+it('keeps counting idle time across a change of leader', { tags: 'slow' }, async () => {
   const cluster = await idling();
   const grant = await cluster.during(cluster.client().checkout('compare'));
   grant.active();

@@ -4,25 +4,29 @@ import { degradedBy, inSync, isReady, readinessFor, triad, verdict } from './in-
 const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
 
 describe('a slow disk', () => {
-  it.each(['busy', 'idle'])('of a stand-by degrades a triad that is %s, also between two syncs', async (load) => {
-    const cluster = await triad();
-    const slow = cluster.server(3);
-    slow.syncMs = 40_000;
-    if (load === 'busy') await (await cluster.session(cluster.server(1))).hold();
-    expect(await readinessFor(12_000, cluster, slow)).toEqual([true, false]);
-    for (let step = 0; step < 2; step++) {
-      expect(await verdict(cluster)).toEqual(degradedBy(/^DISK_SLOW secondary-2: A write to its disk/));
-      expect(await readinessFor(22_000, cluster, slow)).toEqual([false]);
-    }
-    expect(await isReady(cluster, cluster.server(2))).toBe(true);
+  it.each(['busy', 'idle'])(
+    'of a stand-by degrades a triad that is %s, also between two syncs',
+    { tags: 'slow' },
+    async (load) => {
+      const cluster = await triad();
+      const slow = cluster.server(3);
+      slow.syncMs = 40_000;
+      if (load === 'busy') await (await cluster.session(cluster.server(1))).hold();
+      expect(await readinessFor(12_000, cluster, slow)).toEqual([true, false]);
+      for (let step = 0; step < 2; step++) {
+        expect(await verdict(cluster)).toEqual(degradedBy(/^DISK_SLOW secondary-2: A write to its disk/));
+        expect(await readinessFor(22_000, cluster, slow)).toEqual([false]);
+      }
+      expect(await isReady(cluster, cluster.server(2))).toBe(true);
 
-    slow.syncMs = undefined;
-    await cluster.run(45_000);
-    expect(await verdict(cluster)).toEqual(inSync);
-    expect(await isReady(cluster, slow)).toBe(true);
-  });
+      slow.syncMs = undefined;
+      await cluster.run(45_000);
+      expect(await verdict(cluster)).toEqual(inSync);
+      expect(await isReady(cluster, slow)).toBe(true);
+    },
+  );
 
-  it('leaves a server ready if only one sync is slow', async () => {
+  it('leaves a server ready if only one sync is slow', { tags: 'slow' }, async () => {
     const cluster = await triad();
     const slow = cluster.server(3);
     const session = await cluster.session(cluster.server(1));
@@ -33,13 +37,13 @@ describe('a slow disk', () => {
     expect(await verdict(cluster)).toEqual(inSync);
   });
 
-  it('makes a server unready whose every sync takes 2 s', async () => {
+  it('makes a server unready whose every sync takes 2 s', { tags: 'slow' }, async () => {
     const cluster = await triad();
     cluster.server(3).syncMs = 2_000;
     expect(await readinessFor(20_000, cluster, cluster.server(3))).toEqual([true, false]);
   });
 
-  it('for which the leader gives up control raises a notice that outlasts it', async () => {
+  it('for which the leader gives up control raises a notice that outlasts it', { tags: 'slow' }, async () => {
     const cluster = await triad();
     const first = cluster.server(1);
     const session = await cluster.session(first);
@@ -81,7 +85,7 @@ describe('a broken link between the stand-bys', () => {
     expect(await verdict(cluster)).toEqual(inSync);
   });
 
-  it('is reported, but degrades no triad whose log is shared', async () => {
+  it('is reported, but degrades no triad whose log is shared', { tags: 'slow' }, async () => {
     const cluster = await triad({ log: 'shared' });
     cluster.network.partition(['secondary-1'], ['secondary-2']);
     await cluster.run(25_000);
@@ -90,7 +94,7 @@ describe('a broken link between the stand-bys', () => {
 });
 
 describe('a restarted stand-by', () => {
-  it('is neither ready nor in sync before it may vote', async () => {
+  it('is neither ready nor in sync before it may vote', { tags: 'slow' }, async () => {
     const cluster = await triad();
     const third = cluster.server(3);
     third.kill();
@@ -129,7 +133,9 @@ describe('a server without an answer', () => {
     ]);
   });
 
-  it('is shown as slow while its link lasts, and then with the timeout of its connections', async () => {
+  it('is shown as slow while its link lasts, and then with the timeout of its connections', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await triad();
     cluster.network.partition(['secondary-2'], ['primary', 'secondary-1']);
     expect(await verdict(cluster)).toEqual(degradedBy(/^SERVER_LOST secondary-2: .* connected, but .* within 1.5 s/));

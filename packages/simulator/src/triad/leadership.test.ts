@@ -40,7 +40,7 @@ const lines = (server: ClusterServer, part: string): number =>
   server.logger.lines.filter(({ message }) => message.includes(part)).length;
 
 describe('a drain', () => {
-  it('hands over without a denied checkout, is in the log and lasts until undrain', async () => {
+  it('hands over without a denied checkout, is in the log and lasts until undrain', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     const link = await cluster.link(first);
@@ -69,7 +69,9 @@ describe('a drain', () => {
     expect(lines(second, 'could not be moved')).toBe(0);
   });
 
-  it('skips a server that has not applied the log yet, which would lead without being active', async () => {
+  it('skips a server that has not applied the log yet, which would lead without being active', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     const { ledger } = second.server.inspect();
@@ -88,7 +90,7 @@ describe('a drain', () => {
     await cluster.during(client.close());
   });
 
-  it('leaves a server as leader if no other can win the election', async () => {
+  it('leaves a server as leader if no other can win the election', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     await (await cluster.link(first)).admin(first.adminToken, { verb: 'drain', server: first.name });
@@ -103,7 +105,9 @@ describe('a drain', () => {
 });
 
 describe('a transfer', () => {
-  it('goes where the operator wants, without a denied checkout, and suspends failback until an unplanned change', async () => {
+  it('goes where the operator wants, without a denied checkout, and suspends failback until an unplanned change', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const [first, second, third] = [cluster.server(1), cluster.server(2), cluster.server(3)];
     const outcomes = await workDuring(cluster, async () => {
@@ -149,7 +153,7 @@ describe('a transfer', () => {
 });
 
 describe('failback', () => {
-  it('gives leadership back to the best rank ten seconds after it has caught up', async () => {
+  it('gives leadership back to the best rank ten seconds after it has caught up', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     first.kill();
@@ -162,7 +166,9 @@ describe('failback', () => {
     expect(new Set(outcomes)).toEqual(new Set(['granted']));
   });
 
-  it('waits twice as long after one that was followed by a loss, whoever notices the loss', async () => {
+  it('waits twice as long after one that was followed by a loss, whoever notices the loss', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const first = cluster.server(1);
     const waits: number[] = [];
@@ -176,7 +182,9 @@ describe('failback', () => {
     expect(waits.map((ms) => Math.round(ms / 10_000))).toEqual([1, 2, 4]);
   });
 
-  it('also waits longer if the loss is noticed by another server than the one that failed back', async () => {
+  it('also waits longer if the loss is noticed by another server than the one that failed back', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const first = cluster.server(1);
     first.kill();
@@ -195,7 +203,7 @@ describe('failback', () => {
     expect(waitedMs).toBeGreaterThan(19_000);
   });
 
-  it('does not happen in sticky mode', async () => {
+  it('does not happen in sticky mode', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.leader();
     first.kill();
@@ -245,7 +253,7 @@ describe('SIGTERM', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(3_500);
   });
 
-  it('of an isolated server stops it within one election timeout', async () => {
+  it('of an isolated server stops it within one election timeout', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     const others = names(cluster.servers.filter((server) => server !== first));
@@ -256,7 +264,7 @@ describe('SIGTERM', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(500 + 1_000 + 1_500);
   });
 
-  it('of a stand-by tells its clients who the leader is, without interruption', async () => {
+  it('of a stand-by tells its clients who the leader is, without interruption', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const standby = cluster.server(3);
     const link = await cluster.link(standby);
@@ -286,7 +294,9 @@ describe('a clock alarm', () => {
 });
 
 describe('a leap of all clocks at once', () => {
-  it('raises no alarm and moves no leadership, whenever the servers have last exchanged their clocks', async () => {
+  it('raises no alarm and moves no leadership, whenever the servers have last exchanged their clocks', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.leader();
     for (let leap = 0; leap < 5; leap++) {
@@ -344,7 +354,7 @@ describe('a stand-by with a clock alarm', () => {
     return (await cluster.leader()).rank;
   }
 
-  it('is not elected where the other one can be', async () => {
+  it('is not elected where the other one can be', { tags: 'slow' }, async () => {
     const usual = await nextAfter();
     expect(await nextAfter(usual)).not.toBe(usual);
   });

@@ -41,7 +41,9 @@ describe.each(['own', 'shared'] as const)('with the %s log', (log) => {
   });
 });
 
-it('a leader that has lost control and regained it does not propose the set that it read before', async () => {
+it('a leader that has lost control and regained it does not propose the set that it read before', {
+  tags: 'slow',
+}, async () => {
   const { cluster, ask, sign, inForce } = await start();
   const [first, second] = [cluster.server(1), cluster.server(2)];
   const slow = await sign('slow');
@@ -80,7 +82,7 @@ it('a loss needs a confirmation, which is valid only for the previewed change', 
   expect(await inForce()).toEqual(['less', 'more']);
 });
 
-it('superseded and expired files are not added, and the last license is not removed', async () => {
+it('superseded and expired files are not added, and the last license is not removed', { tags: 'slow' }, async () => {
   const { ask, sign, add, inForce } = await start();
   const [first, second] = [await sign('license-1'), await sign('second', {}, { supersedes: ['license-1'] })];
   await add(second);
@@ -104,7 +106,9 @@ it('superseded and expired files are not added, and the last license is not remo
   expect(await inForce()).toEqual(['other', 'new']);
 });
 
-it('a rehost is added in place of the licenses that it supersedes, one server at a time', async () => {
+it('a rehost is added in place of the licenses that it supersedes, one server at a time', {
+  tags: 'slow',
+}, async () => {
   const { sign, add, inForce } = await start();
   const keys = { 2: (await keyPair(72)).publicKey, 3: (await keyPair(73)).publicKey };
   const supersedes = ['license-1'];
@@ -121,7 +125,9 @@ it('a rehost is added in place of the licenses that it supersedes, one server at
   expect(await inForce()).toEqual(['rehost']);
 });
 
-it('a license of a retired vendor key stays in force beside new ones, and none is added', async () => {
+it('a license of a retired vendor key stays in force beside new ones, and none is added', {
+  tags: 'slow',
+}, async () => {
   const { cluster, ask, sign, add, inForce } = await start();
   const signedBy = await keyPair(99);
   for (const server of cluster.servers) {

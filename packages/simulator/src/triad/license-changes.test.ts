@@ -45,7 +45,9 @@ describe('no rightful grant is refused', () => {
     expect(events).toEqual([]);
   });
 
-  it('under a smaller license: held grants continue through a failover, and one whose answer was lost arrives', async () => {
+  it('under a smaller license: held grants continue through a failover, and one whose answer was lost arrives', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features: [{ ...compare, count: 5 }] });
     const client = cluster.client({ host: 'desk' });
     const held = await cluster.during(client.checkout('compare', { count: 2 }));
@@ -65,20 +67,26 @@ describe('no rightful grant is refused', () => {
   it.each([
     ['two days ahead', 2 * dayMs],
     ['years behind', -3000 * dayMs],
-  ])('with a clock that is %s: a held grant follows a renewal without a gap', async (_, wallOffsetMs) => {
-    const period = { startsAt: inMs(0), expiresAt: inMs(100_000) };
-    const cluster = await Cluster.start({ features: [{ ...compare, ...period }] });
-    const grant = await cluster.during(cluster.client({ clock: { wallOffsetMs } }).checkout('compare'));
-    const events = eventsOf(grant);
-    await reload(
-      cluster,
-      await cluster.signLicense({ id: 'renewal', features: [{ ...compare, expiresAt: '2099-12-31' }] }),
-    );
-    await cluster.run(110_000);
-    expect([grant.holds, events]).toEqual([true, []]);
-  });
+  ])(
+    'with a clock that is %s: a held grant follows a renewal without a gap',
+    { tags: 'slow' },
+    async (_, wallOffsetMs) => {
+      const period = { startsAt: inMs(0), expiresAt: inMs(100_000) };
+      const cluster = await Cluster.start({ features: [{ ...compare, ...period }] });
+      const grant = await cluster.during(cluster.client({ clock: { wallOffsetMs } }).checkout('compare'));
+      const events = eventsOf(grant);
+      await reload(
+        cluster,
+        await cluster.signLicense({ id: 'renewal', features: [{ ...compare, expiresAt: '2099-12-31' }] }),
+      );
+      await cluster.run(110_000);
+      expect([grant.holds, events]).toEqual([true, []]);
+    },
+  );
 
-  it('under a new version: a held grant outlasts a failover and its old license, and still counts', async () => {
+  it('under a new version: a held grant outlasts a failover and its old license, and still counts', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features: [{ ...compare, expiresAt: inMs(20_000) }] });
     const client = cluster.client({ clock: { wallOffsetMs: 2 * dayMs } });
     const grant = await cluster.during(client.checkout('compare'));
@@ -89,7 +97,9 @@ describe('no rightful grant is refused', () => {
     await expect(cluster.during(client.checkout('compare'))).rejects.toMatchObject({ code: 'NO_SEATS' });
   });
 
-  it('with a clock that is two days ahead: a renewal in the last seconds saves a held grant', async () => {
+  it('with a clock that is two days ahead: a renewal in the last seconds saves a held grant', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features: [{ ...compare, expiresAt: inMs(15_000) }] });
     const grant = await cluster.during(cluster.client({ clock: { wallOffsetMs: 2 * dayMs } }).checkout('compare'));
     await cluster.run(13_000 - cluster.world.nowMs);
@@ -140,7 +150,7 @@ describe('a customer who loads a license by a key of their own', async () => {
     return { cluster, selfSigned, real, grants };
   }
 
-  it('gets no seat for connected products, during that second or after it', async () => {
+  it('gets no seat for connected products, during that second or after it', { tags: 'slow' }, async () => {
     const { cluster, selfSigned, real } = await start();
     const clients = Array.from({ length: 5 }, () => cluster.client());
     for (const client of clients) await cluster.during(client.withLicense('compare', () => {}));

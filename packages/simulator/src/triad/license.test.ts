@@ -25,7 +25,7 @@ describe('a reload', () => {
     expect(await reload(cluster, cluster.server(3), license)).toMatchObject({ result: { changed: false } });
   });
 
-  it('is written later to a file that was temporarily inaccessible', async () => {
+  it('is written later to a file that was temporarily inaccessible', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     const before = third.licenseFile;
@@ -38,7 +38,9 @@ describe('a reload', () => {
     await cluster.until('the file to follow', () => third.licenseFile === license);
   });
 
-  it('is written to a file on a full disk after a restart, when the log no longer has the former license', async () => {
+  it('is written to a file on a full disk after a restart, when the log no longer has the former license', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ raft: { snapshotEntries: 3, keepEntries: 0 } });
     const [first, third] = [cluster.server(1), cluster.server(3)];
     const former = await cluster.signLicense({ id: 'license-2' });
@@ -196,7 +198,9 @@ it('a dry run of a reload says what would change and who holds it, and changes n
   expect(hashOf(leader)).toBe(before);
 });
 
-it('says in the status and in the log of each server that a feature expires, and has expired', async () => {
+it('says in the status and in the log of each server that a feature expires, and has expired', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({
     features: [{ name: 'compare', version: '12.0', count: 3, expiresAt: '2026-01-01T00:01:00Z' }],
   });
@@ -255,7 +259,9 @@ describe('a license file', () => {
     expect(third.licenseFile).toBe(last);
   });
 
-  it('is not needed by a server whose log has the license, nor can a broken one stop it', async () => {
+  it('is not needed by a server whose log has the license, nor can a broken one stop it', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ raft: { snapshotEntries: 10, keepEntries: 2 } });
     const second = cluster.server(2);
     second.kill();
@@ -305,7 +311,7 @@ describe('a server that was formed without --new', () => {
     expect(await session.checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('restarts the wait if the leader changes', async () => {
+  it('restarts the wait if the leader changes', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ isNew: false, failback: 'sticky', settings: { leaseMs: 10_000 } });
     await cluster.run(9_000);
     (await cluster.leader()).kill();
@@ -316,7 +322,7 @@ describe('a server that was formed without --new', () => {
   });
 });
 
-it('accepts the newest license file on a server that has not applied the reload yet', async () => {
+it('accepts the newest license file on a server that has not applied the reload yet', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const third = cluster.server(3);
   await cluster.run(500);

@@ -50,7 +50,7 @@ describe('a client whose first checkout is denied', () => {
 });
 
 describe('a request that names an unknown session or borrow', () => {
-  it('is answered as the ledger does, and adds nothing to the log', async () => {
+  it('is answered as the ledger does, and adds nothing to the log', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const session = await cluster.session(leader);

@@ -24,7 +24,7 @@ const noticeIds = async (cluster: Cluster): Promise<readonly string[]> =>
   noticesOf(await cluster.status(await cluster.leader())).map(({ id }) => id);
 
 describe('a server whose certificate a proxy refuses', () => {
-  it('does not take control back, and has a notice, until the proxy trusts it', async () => {
+  it('does not take control back, and has a notice, until the proxy trusts it', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = cluster.server(1);
     first.kill();
@@ -58,7 +58,9 @@ describe('a server whose certificate a proxy refuses', () => {
     expect((await cluster.leader()).rank).toBe(3);
   });
 
-  it('keeps control, takes it from a drained server, and is elected, if the proxy trusts no server', async () => {
+  it('keeps control, takes it from a drained server, and is elected, if the proxy trusts no server', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const [first, second] = [cluster.server(1), cluster.server(2)];
     const { term } = await cluster.status(first);
@@ -71,7 +73,7 @@ describe('a server whose certificate a proxy refuses', () => {
     await cluster.during(cluster.client().checkout('compare'));
   });
 
-  it('ignores refusals that do not repeat', async () => {
+  it('ignores refusals that do not repeat', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     for (const pauseMs of [1_000, 21_000, 1_000, 1_000]) {
       cluster.server(1).proxy.refuseCertificate(proxy);
@@ -81,7 +83,7 @@ describe('a server whose certificate a proxy refuses', () => {
   });
 });
 
-it('a client that a proxy keeps at a stand-by after a failback causes no notice', async () => {
+it('a client that a proxy keeps at a stand-by after a failback causes no notice', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const first = cluster.server(1);
   first.kill();

@@ -98,7 +98,7 @@ describe('a queue', () => {
     expect(holder(leader)).toBe(b.id);
   });
 
-  it('loses an unbound entry when its hold has passed', async () => {
+  it('loses an unbound entry when its hold has passed', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b] = (await sessions(cluster, leader, 2)) as [ScriptedSession, ScriptedSession];

@@ -89,7 +89,9 @@ describe('a client that can reach only a stand-by', () => {
     expect(cluster.world.nowMs - fromMs).toBeLessThan(50);
   });
 
-  it('is shown with its relay in the status of every server, and after minutes with a notice', async () => {
+  it('is shown with its relay in the status of every server, and after minutes with a notice', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const direct = cluster.client();
     await cluster.during(Promise.all([client.checkout('compare'), direct.checkout('compare')]));
@@ -106,7 +108,7 @@ describe('a client that can reach only a stand-by', () => {
     }
   });
 
-  it('causes no notice if it has been idle since the direct route came back', async () => {
+  it('causes no notice if it has been idle since the direct route came back', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     await cluster.during((await cluster.during(client.checkout('compare'))).checkin());
     cluster.network.heal();
@@ -254,7 +256,7 @@ describe('a relayed session', () => {
 });
 
 describe('a relayed client that does not read its answers', () => {
-  it('delays no other client', async () => {
+  it('delays no other client', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({
       features: [{ name: 'compare', version: '12.0', count: 'uncounted', leaseSeconds: 600 }],
     });

@@ -31,7 +31,9 @@ function clientOf(cluster: Cluster, ...ranks: readonly number[]): Client {
 }
 
 describe('of several instances of one license, one grants', () => {
-  it('after one backup was restored on all three servers, and each reports and records the others', async () => {
+  it('after one backup was restored on all three servers, and each reports and records the others', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await restoredThrice(await Cluster.start(twoSeats));
     expect(await answers(cluster)).toEqual({ 1: denied, 2: denied, 3: 'granted' });
 
@@ -75,7 +77,7 @@ describe('the instance that continues', () => {
 });
 
 describe('nothing is stopped or recorded', () => {
-  it('for a stale server without a quorum', async () => {
+  it('for a stale server without a quorum', { tags: 'slow' }, async () => {
     const cluster = await recoveredOnThird();
     await start(cluster, cluster.server(1));
     await cluster.run(3_000);

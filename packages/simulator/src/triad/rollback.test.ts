@@ -54,7 +54,9 @@ async function restartAll(cluster: Cluster): Promise<void> {
 }
 
 describe('older copies of all three data directories', () => {
-  it('are noticed by a client that holds a later seat, until an administrator accepts the loss', async () => {
+  it('are noticed by a client that holds a later seat, until an administrator accepts the loss', {
+    tags: 'guarantee',
+  }, async () => {
     const { cluster, rollBack } = await copied();
     const [client, store] = [cluster.client(), borrowStore()];
     await cluster.during(client.checkout('compare'));
@@ -75,7 +77,9 @@ describe('older copies of all three data directories', () => {
     await cluster.until('checkouts to open', () => leader.server.inspect().ledger.summary().isOpen);
   });
 
-  it('are noticed after the log has grown past the receipt, which is ignored once the loss is accepted', async () => {
+  it('are noticed after the log has grown past the receipt, which is ignored once the loss is accepted', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, rollBack } = await copied();
     const receipt = await receiptOfCheckout(cluster);
     rollBack();
@@ -106,7 +110,7 @@ describe('older copies of all three data directories', () => {
     expect(await noticed(cluster)).toContain('A client has a signed receipt');
   });
 
-  it('are noticed by usage files that were not replaced', async () => {
+  it('are noticed by usage files that were not replaced', { tags: 'slow' }, async () => {
     const { cluster, rollBack } = await copied();
     await receiptOfCheckout(cluster);
     await cluster.run(500);
@@ -124,7 +128,7 @@ describe('older copies of all three data directories', () => {
 });
 
 describe('a triad that has lost nothing', () => {
-  it('reports nothing after a power cut, nor at a server that is behind', async () => {
+  it('reports nothing after a power cut, nor at a server that is behind', { tags: 'slow' }, async () => {
     const { cluster } = await copied();
     const behind = cluster.server(3);
     behind.kill();
@@ -164,7 +168,9 @@ describe('a triad that has lost nothing', () => {
   });
 });
 
-it('a seat of the copies resumes after the recovery, although a failover and further requests followed', async () => {
+it('a seat of the copies resumes after the recovery, although a failover and further requests followed', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({ features });
   const client = cluster.client({ host: 'desk' });
   const [kept, returned] = await cluster.during(Promise.all([client.checkout('compare'), client.checkout('compare')]));

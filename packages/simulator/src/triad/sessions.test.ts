@@ -297,7 +297,7 @@ describe('a feature with reclaim "disconnect"', () => {
 });
 
 describe('license time', () => {
-  it('ends a feature by a tick when it is due, and at no other time', async () => {
+  it('ends a feature by a tick when it is due, and at no other time', { tags: 'guarantee' }, async () => {
     const cluster = await Cluster.start({
       features: [
         { name: 'compare', version: '12.0', count: 3, leaseSeconds: 10, expiresAt: '2026-01-01T00:01:00Z' },

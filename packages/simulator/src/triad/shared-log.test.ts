@@ -106,7 +106,7 @@ describe('servers with a shared log', () => {
     await cluster.during(client.close());
   });
 
-  it('may be five, of which any one is enough', async () => {
+  it('may be five, of which any one is enough', { tags: 'slow' }, async () => {
     const cluster = await start({ servers: 5 });
     const client = cluster.client();
     const grant = await cluster.during(client.checkout('compare'));
@@ -161,7 +161,7 @@ describe('the leader', () => {
     await cluster.during(Promise.all(clients.map((client) => client.close())));
   });
 
-  it('confirms no earlier request after a pause beyond its lease', async () => {
+  it('confirms no earlier request after a pause beyond its lease', { tags: 'slow' }, async () => {
     const cluster = await start();
     const old = await cluster.leader();
     const session = await cluster.session(old);
@@ -182,7 +182,9 @@ describe('the leader', () => {
   });
 });
 
-it('while the service is unreachable, nothing is granted or reclaimed, and status says so', async () => {
+it('while the service is unreachable, nothing is granted or reclaimed, and status says so', {
+  tags: 'slow',
+}, async () => {
   const cluster = await start();
   const client = cluster.client();
   const grant = await cluster.during(client.checkout('compare'));
@@ -211,7 +213,9 @@ it('a server that starts while the service is down is isolated, says why, and st
 });
 
 describe('a license', () => {
-  it('may replace any servers at once: added ones become electable, and removed ones do not', async () => {
+  it('may replace any servers at once: added ones become electable, and removed ones do not', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await start();
     const old = await cluster.leader();
     const [first, ...others] = await nameServers(5);
@@ -276,7 +280,7 @@ describe('a license', () => {
   });
 });
 
-it('two or three servers whose states differ rebuild them from the log', async () => {
+it('two or three servers whose states differ rebuild them from the log', { tags: 'slow' }, async () => {
   const cluster = await start({ servers: 2, features: [{ ...features[0]!, leaseSeconds: 3_600 }] });
   const session = await cluster.session(await cluster.leader());
   const grant = await session.hold();
@@ -307,7 +311,9 @@ describe("an operator's commands", () => {
     expect(await ask({ verb: 'recover', server: other.name })).toMatchObject({ code: 'RECOVER_NOT_POSSIBLE' });
   });
 
-  it('recover: the log may have lost entries, so nothing is granted for one longest hold', async () => {
+  it('recover: the log may have lost entries, so nothing is granted for one longest hold', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await start();
     const leader = await cluster.leader();
     const client = cluster.client();

@@ -43,7 +43,7 @@ async function start(link: ScriptedLink, name: string, secret = name) {
   return { verb: 'signInFinish', key, flow: { ticket: `${ticket} ${name}` } } as const;
 }
 
-it('a sign-in at a stand-by works at once, survives a failover, and ends by itself', async () => {
+it('a sign-in at a stand-by works at once, survives a failover, and ends by itself', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start({ signIn });
   await cluster.run(500);
   const [leader, standby] = [await cluster.leader(), cluster.server(3)];
@@ -70,7 +70,9 @@ it('a token works once, for one key, at one triad', async () => {
   expect(await ask(link, await start(link, 'nils'))).toMatchObject(failed('NO_ROLE'));
 });
 
-it('a server without a quorum refuses the sign-ins that ended after its snapshot, and starts none', async () => {
+it('a server without a quorum refuses the sign-ins that ended after its snapshot, and starts none', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({ signIn: { ...signIn, lifetimeMs: hourMs }, raft: { snapshotEntries: 20 } });
   const leader = await cluster.leader();
   const link = await cluster.link(leader);

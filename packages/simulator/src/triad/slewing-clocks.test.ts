@@ -31,7 +31,9 @@ async function isOversold(drift: number): Promise<boolean> {
   return first.holds && second.holds;
 }
 
-it('a seat is not reassigned while held by a client whose clock is slewed as slow as chrony allows', async () => {
+it('a seat is not reassigned while held by a client whose clock is slewed as slow as chrony allows', {
+  tags: 'slow',
+}, async () => {
   expect(await isOversold(driftDefault)).toBe(false);
   // The clocks of this test diverge by more than a drift bound of 1 % allows.
   expect(await isOversold(0.01)).toBe(true);

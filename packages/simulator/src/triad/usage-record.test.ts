@@ -46,7 +46,7 @@ async function verdictOn(text: string) {
 const raft = { snapshotEntries: 20, keepEntries: 5 };
 
 describe('the usage record of a triad', () => {
-  it('is signed by the leader once something was added, and only then', async () => {
+  it('is signed by the leader once something was added, and only then', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await cluster.leader();
     await work(cluster, 3);
@@ -58,7 +58,9 @@ describe('the usage record of a triad', () => {
     expect(verdict).toMatchObject({ broken: null, signed: { record: count - 1 } });
   });
 
-  it('is fetched from the others by a server whose disk was emptied, the same files byte for byte', async () => {
+  it('is fetched from the others by a server whose disk was emptied, the same files byte for byte', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ raft });
     await cluster.leader();
     await work(cluster, 15);
@@ -74,7 +76,7 @@ describe('the usage record of a triad', () => {
     expect(after).toEqual(await usageFilesOf(cluster.server(1)));
   });
 
-  it('has each grant and its end once, whichever server dies', async () => {
+  it('has each grant and its end once, whichever server dies', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ raft });
     for (let times = 0; times < 2; times++) {
       const leader = await cluster.leader();
@@ -91,7 +93,7 @@ describe('the usage record of a triad', () => {
     expect(of('ended')).toEqual(of('granted'));
   });
 
-  it('continues after a gap that no server can fill, without blocking the leader', async () => {
+  it('continues after a gap that no server can fill, without blocking the leader', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ raft });
     await cluster.leader();
     await work(cluster, 30);
@@ -156,6 +158,7 @@ describe('the usage record of a triad', () => {
 
   it.each(['own', 'shared'] as const)(
     'is signed up to its end for an export and for a backup, through a stand-by and under load (%s log)',
+    { tags: 'guarantee' },
     async (log) => {
       const cluster = await Cluster.start({ log, features: [{ name: 'compare', version: '1.0', count: 10 }] });
       const leader = await cluster.leader();
@@ -215,7 +218,7 @@ const noticesAt = async (cluster: Cluster, server: ClusterServer) =>
   noticesOf(await cluster.status(server)).map(({ code }) => code);
 
 describe('a damaged usage file', () => {
-  it('is copied and reported at the start, and resynced, whichever byte it is', async () => {
+  it('is copied and reported at the start, and resynced, whichever byte it is', { tags: 'guarantee' }, async () => {
     const cluster = await Cluster.start({ raft });
     await work(cluster, 12);
     await cluster.run(2_000);
@@ -256,7 +259,7 @@ describe('a damaged usage file', () => {
     }
   });
 
-  it('on both other servers costs a resynced server the damaged record alone', async () => {
+  it('on both other servers costs a resynced server the damaged record alone', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ raft });
     await work(cluster, 30);
     await cluster.run(2_000);

@@ -52,7 +52,9 @@ it('a vendor key is rotated while seats are held, and servers drop the old one',
   });
 });
 
-it('a server whose configuration lost the key of the license in force keeps running, and reports it', async () => {
+it('a server whose configuration lost the key of the license in force keeps running, and reports it', {
+  tags: 'slow',
+}, async () => {
   const borrow = { longestSeconds: 7_200, countMax: 1 };
   const cluster = await Cluster.start({ features: [{ name: 'compare', version: '12.0', count: 3, borrow }] });
   const store = borrowStore();

@@ -27,7 +27,9 @@ async function upgrade(cluster: Cluster, server: ClusterServer): Promise<void> {
 }
 
 describe('the ledger version', () => {
-  it('is raised once all servers know the next one, upgraded one by one, under load', async () => {
+  it('is raised once all servers know the next one, upgraded one by one, under load', {
+    tags: 'guarantee',
+  }, async () => {
     const cluster = await start();
     const client = cluster.client();
     const pause = cluster.world.runtime('work');
@@ -80,7 +82,7 @@ describe('the ledger version', () => {
     expect(versionAt(cluster.server(1))).toBe(5);
   });
 
-  it('is not raised while one server can not be asked', async () => {
+  it('is not raised while one server can not be asked', { tags: 'slow' }, async () => {
     const cluster = await start();
     for (const rank of [3, 2]) await upgrade(cluster, cluster.server(rank));
     cluster.server(1).kill();
@@ -122,7 +124,7 @@ describe('a server that does not know the ledger version in force', () => {
     await cluster.until('its return', () => third.state === 'standby', 15_000);
   });
 
-  it('does not restore a snapshot of it: neither its own, nor one that it is sent', async () => {
+  it('does not restore a snapshot of it: neither its own, nor one that it is sent', { tags: 'slow' }, async () => {
     const cluster = await start({ raft: { snapshotEntries: 20, keepEntries: 2 } });
     for (const rank of [3, 2, 1]) await upgrade(cluster, cluster.server(rank));
     await cluster.until('the raise', () => cluster.servers.every((server) => versionAt(server) === next.max), 10_000);

@@ -59,7 +59,7 @@ it('outlasts a failing name server, but forgets a name that no longer exists', a
   expect(await answered(failure).catch(lookupFailureOf)).toBe('resolver-failed');
 });
 
-it('forgets the oldest name beyond its limit', async () => {
+it('forgets the oldest name beyond its limit', { tags: 'slow' }, async () => {
   const { answered } = cacheOnResolver();
   for (let name = 0; name <= lookupLimits.names; name++) await answered('127.0.0.1', `${name}.test`);
   await expect(answered(failure, '0.test')).rejects.toMatchObject({ cause: failure });

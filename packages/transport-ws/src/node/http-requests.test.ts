@@ -61,7 +61,7 @@ it('ends a connection that sends thousands of requests at once, and notifies the
   await expect.poll(() => taken.map(({ signal }) => signal.aborted)).toEqual(Array(pipelinedMax).fill(true));
 });
 
-it('parses a few requests per iteration, and loses no byte', async () => {
+it('parses a few requests per iteration, and loses no byte', { tags: 'slow' }, async () => {
   const inIteration = { now: 0, most: 0 };
   // Each request takes 1 ms.
   let nowMs = 0;

@@ -92,7 +92,7 @@ it('has the peak of each step, also before the first record of the day', async (
   expect(await (await readerOf(week)).history(steps)).toMatchObject([{ feature: 'compare', peaks: [1, 1, 3, 2, 1] }]);
 });
 
-it('reports skipped lines, except one that is still being written', async () => {
+it('reports skipped lines, except one that is still being written', { tags: 'slow' }, async () => {
   const crowd = Array.from({ length: summaryRowsMax + 1 }, (_, n) => takes('26 08:00', `user ${n}`, n + 1));
   const { users, cut, skipped } = await (await readerOf(crowd, 'damaged\n{"n":')).summary({ nowMs });
   expect([users.length, cut, skipped]).toEqual([summaryRowsMax, true, 1]);

@@ -69,7 +69,7 @@ async function filesReadBy(query: () => Promise<unknown>): Promise<string[]> {
 const totalMs = (rows: readonly { seatMs: number }[]) => rows.reduce((sum, { seatMs }) => sum + seatMs, 0);
 
 describe('summaries of finished files', () => {
-  it('give the figures of a pass over all records, in any zone and period', async () => {
+  it('give the figures of a pass over all records, in any zone and period', { tags: 'slow' }, async () => {
     const { summary } = await recorded();
     const queries: Partial<SummaryQuery>[] = [
       {},
@@ -90,7 +90,7 @@ describe('summaries of finished files', () => {
     }
   });
 
-  it('leave only the files to read in which a period begins and ends', async () => {
+  it('leave only the files to read in which a period begins and ends', { tags: 'slow' }, async () => {
     const { summary, files, reader, pathOf } = await recorded();
     const week = { from: '2026-10-22', to: '2026-10-28', zone: 'Asia/Kathmandu' };
     expect(await filesReadBy(() => summary(week))).toEqual([files[1], files[8]]);
@@ -100,7 +100,9 @@ describe('summaries of finished files', () => {
     expect(await readdir(pathOf('summaries'))).toContain('2026-10');
   });
 
-  it('are made again if they are deleted or damaged, and kept in memory if they cannot be written', async () => {
+  it('are made again if they are deleted or damaged, and kept in memory if they cannot be written', {
+    tags: 'slow',
+  }, async () => {
     const { summary, whole, pathOf, summaryOf } = await recorded();
     for (const [at, path] of [summaryOf(3), summaryOf(4), pathOf('summaries', '2026-10')].entries()) {
       const bytes = await readFile(path);
@@ -112,7 +114,7 @@ describe('summaries of finished files', () => {
     expect(await summary()).toEqual(whole);
   });
 
-  it('stay valid if a file is compressed, and follow a file that is changed', async () => {
+  it('stay valid if a file is compressed, and follow a file that is changed', { tags: 'slow' }, async () => {
     const { summary, whole, files, summaryOf } = await recorded();
     await writeFile(`${files[2]}.gz`, gzipSync(await readFile(files[2]!)));
     expect(await summary()).toEqual(whole);
@@ -126,7 +128,9 @@ describe('summaries of finished files', () => {
     expect((await stat(summaryOf(6))).ino).toBe(untouched.ino);
   });
 
-  it('notice a broken chain within a file, between files and in the newest file, but not a deleted beginning', async () => {
+  it('notice a broken chain within a file, between files and in the newest file, but not a deleted beginning', {
+    tags: 'slow',
+  }, async () => {
     const { summary, files } = await recorded();
     const isBroken = async () => (await summary({ check: 'chain', to: '2026-10-22' })).isChainBroken;
     await rm(files[0]!);
@@ -145,7 +149,9 @@ describe('summaries of finished files', () => {
     expect(await isBroken()).toBe(false);
   });
 
-  it('count a quarantined file as missing, and hold no grant forever whose end was in it', async () => {
+  it('count a quarantined file as missing, and hold no grant forever whose end was in it', {
+    tags: 'slow',
+  }, async () => {
     const { summary, whole, files, pathOf } = await recorded();
     const aside = pathOf(`aside-0123456789ab-${basename(files[4]!)}`);
     await rename(files[4]!, aside);
@@ -157,7 +163,7 @@ describe('summaries of finished files', () => {
     expect(await summary()).toEqual(whole);
   });
 
-  it('forget the names of deleted files, and keep what was in force after them', async () => {
+  it('forget the names of deleted files, and keep what was in force after them', { tags: 'slow' }, async () => {
     const { summary, files, pathOf, reader } = await recorded();
     const before = await summary({ from: '2026-10-22' });
     await rm(files[0]!);
@@ -167,7 +173,9 @@ describe('summaries of finished files', () => {
     expect(await summary({ from: '2026-10-22' })).toEqual(before);
   });
 
-  it('are made again after an upgrade from 0.4.0, but keep what was in force before the oldest file', async () => {
+  it('are made again after an upgrade from 0.4.0, but keep what was in force before the oldest file', {
+    tags: 'slow',
+  }, async () => {
     const { summary, files, summaryOf } = await recorded();
     await rm(files[0]!);
     const { users, groups, pools } = await summary();
@@ -181,7 +189,9 @@ describe('summaries of finished files', () => {
     expect(await summary()).toMatchObject({ users, groups, pools });
   });
 
-  it('take the license and the policy from the server, and grants from their ends, if the beginning is lost', async () => {
+  it('take the license and the policy from the server, and grants from their ends, if the beginning is lost', {
+    tags: 'slow',
+  }, async () => {
     const { summary, files, pathOf } = await recorded();
     await rm(files[0]!);
     await rm(pathOf('summaries'), { recursive: true });

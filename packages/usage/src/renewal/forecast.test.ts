@@ -21,7 +21,7 @@ it('continues growth, but not that of a few weeks, nor a decline', () => {
 });
 
 // forecast.long.test.ts has the whole test. In these small pools, one seat is a tenth of the cost.
-it('advises counts from half a year that mostly meet the target in the next', () => {
+it('advises counts from half a year that mostly meet the target in the next', { tags: 'slow' }, () => {
   const { met, extra } = scoreOf(
     patterns.map((pattern) => trial(pattern, 'small', 95, 4)),
     95,

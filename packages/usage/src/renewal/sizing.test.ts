@@ -28,7 +28,7 @@ it('keeps the overdraft, and buys nothing for one denial, however often the user
   ]);
 });
 
-it('buys nothing for one busy hour of a month that narrowly misses the target', () => {
+it('buys nothing for one busy hour of a month that narrowly misses the target', { tags: 'slow' }, () => {
   const story = month(20, { name: 'cad', count: 20 });
   for (let user = 0; user < 13; user++) story.deny(9, `late${user}`, 'cad');
   expect(advised(story)).toMatchObject([{ advice: { action: 'keep' }, sizing: { present: { servedPercent: 97.87 } } }]);

@@ -14,7 +14,7 @@ describe('an account that starts 30 to 40 jobs each evening', () => {
     ['give up', {}],
     ['retry', { retry: { everyMs: 1_200_000, forMs: 14_400_000 } }],
     ['queue', { waits: true }],
-  ])('has a request for each host, if its jobs %s', (_, reaction) => {
+  ])('has a request for each host, if its jobs %s', { tags: 'slow' }, (_, reaction) => {
     const requests = jobs().map((job) => ({ ...job, ...reaction }));
     const { sizing } = reportOn(requests, 19, 99);
     expect(sizing?.present.servedPercent).toBeCloseTo(serve(requests, 19), 1);

@@ -3,7 +3,7 @@ import { machine, machines, refusal, SampleOffice } from '../testing/sample-offi
 
 const confirmed = { confirmed: true };
 
-it('takes back an earlier order, keeps later ones, and frees its reference', async () => {
+it('takes back an earlier order, keeps later ones, and frees its reference', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5, stock: 1 });
   const wrong = { add: { studio: 20, stock: 9 }, for: '3m', reference: 'PO-7' };

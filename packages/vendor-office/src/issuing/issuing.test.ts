@@ -48,18 +48,22 @@ describe('a renewal', () => {
     expect(named).toMatchObject([{ startsAt: '2027-01-11' }, { expiresAt: '2027-01-10' }]);
   });
 
-  it.each(['2026-12-01', '2027-01-15'])('with fewer seats of every kind on %s takes nothing away', async (today) => {
-    await using sample = await SampleOffice.make();
-    const each = (quantity: number) => Object.fromEntries(Object.keys(products).map((name) => [name, quantity]));
-    sample.load(await sample.first(each(7)));
-    sample.today = today;
-    for (const order of [{ renew: '1y', products: each(6) }, { add: each(1), for: '5d' }, { add: each(2) }]) {
-      const before = seatTimelines(sample.loaded, sample.nowMs);
-      const file = await sample.issue(order);
-      sample.load(file);
-      expect(timelineLosses(before, seatTimelines(sample.loaded, sample.nowMs))).toEqual([]);
-    }
-  });
+  it.each(['2026-12-01', '2027-01-15'])(
+    'with fewer seats of every kind on %s takes nothing away',
+    { tags: 'slow' },
+    async (today) => {
+      await using sample = await SampleOffice.make();
+      const each = (quantity: number) => Object.fromEntries(Object.keys(products).map((name) => [name, quantity]));
+      sample.load(await sample.first(each(7)));
+      sample.today = today;
+      for (const order of [{ renew: '1y', products: each(6) }, { add: each(1), for: '5d' }, { add: each(2) }]) {
+        const before = seatTimelines(sample.loaded, sample.nowMs);
+        const file = await sample.issue(order);
+        sample.load(file);
+        expect(timelineLosses(before, seatTimelines(sample.loaded, sample.nowMs))).toEqual([]);
+      }
+    },
+  );
 
   it.each([
     ['in the grace period continues the license', '2027-01-20', '2028-01-10', '2028-01-24'],
@@ -312,7 +316,7 @@ it.each([false, true])('a different order with a used reference is refused (reco
   expect(await sample.office.find({ customer: 'acme', reference })).toMatchObject({ text });
 });
 
-it('an order that makes no sense is refused, and nothing is recorded', async () => {
+it('an order that makes no sense is refused, and nothing is recorded', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5 });
   const newcomer = { customer: 'new', requests: machines, products: { studio: 1 }, for: '1y' };

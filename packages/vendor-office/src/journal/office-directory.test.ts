@@ -5,7 +5,9 @@ import { crashingDisk } from '../testing/crashing-disk.ts';
 import { SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { acquireLock, lockAbandonedMs, lockWaitMs } from './lock.ts';
 
-it('a crash at any step, also of the clean-up after it, records all of a change or nothing', async () => {
+it('a crash at any step, also of the clean-up after it, records all of a change or nothing', {
+  tags: 'slow',
+}, async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 1 });
   const disk = crashingDisk();

@@ -40,7 +40,7 @@ it("does not queue a request behind another address's burst", async () => {
   expect(begun.indexOf('192.0.2.2')).toBe(1);
 });
 
-it('remembers a limited number of addresses', async () => {
+it('remembers a limited number of addresses', { tags: 'slow' }, async () => {
   const { ask } = setUp();
   for (let count = 0; count < rate.burst; count++) await ask('192.0.2.1');
   for (let host = 0; host < limits.rates.addressesMax; host++) await ask(`10.0.${host >> 8}.${host & 255}`);

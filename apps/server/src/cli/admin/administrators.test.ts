@@ -75,7 +75,7 @@ describe('lic admin add', () => {
     expect(await isPrintedValid('ben', stdout)).toBe(true);
   });
 
-  it('prints the new secret if it is interrupted while it waits', async () => {
+  it('prints the new secret if it is interrupted while it waits', { tags: 'slow' }, async () => {
     await using relay = await tamperingRelay(server, { adminAnswer: () => command.signal('SIGINT') });
     await using command: LicProcess = new LicProcess('admin', 'add', 'cem', ...at([relay.address]));
     expect(await command.ended()).toBe(1);

@@ -31,7 +31,7 @@ it.each([
   expect(parseTerms(await readTermsFile(directory.at(name)))).toEqual(JSON.parse(json));
 });
 
-it('locates JSON errors, and refuses input that would exhaust memory', async () => {
+it('locates JSON errors, and refuses input that would exhaust memory', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const bomb = ['a: &a [x, x, x, x, x, x, x, x, x]', ...[...'bcdefghi'].map(bombLine)].join('\n');
   for (const [name, text, why] of [

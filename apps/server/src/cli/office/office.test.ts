@@ -10,7 +10,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it('leads a new vendor to a first license, and asks before it takes seats away', async () => {
+it('leads a new vendor to a first license, and asks before it takes seats away', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const at = (name: string): string => directory.at(name);
   vi.stubEnv('LIC_OFFICE', at('office'));
@@ -62,7 +62,7 @@ it('leads a new vendor to a first license, and asks before it takes seats away',
   expect(stdout).toMatch(/after {3}21 seats permanently\n\n5 features are unchanged\.\n.*runs: lic init --license/s);
 });
 
-it("shows a customer, writes the last file again, and overwrites nobody else's", async () => {
+it("shows a customer, writes the last file again, and overwrites nobody else's", { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   vi.stubEnv('LIC_OFFICE', directory.path);
   await lic('office', 'init', '--vendor', 'vendor');
@@ -95,7 +95,7 @@ it("shows a customer, writes the last file again, and overwrites nobody else's",
   expect((await ending('2098-02-30')).code).toBe(2);
 });
 
-it('sells and cancels a single seat, and says which option takes a host id', async () => {
+it('sells and cancels a single seat, and says which option takes a host id', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   vi.stubEnv('LIC_OFFICE', directory.path);
   await lic('office', 'init', '--vendor', 'vendor');

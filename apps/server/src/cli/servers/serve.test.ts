@@ -53,7 +53,7 @@ async function certificateAt(address: string): Promise<string> {
   return fingerprint256;
 }
 
-it('reloads token, certificate and log level on SIGHUP, and keeps running', { timeout }, async () => {
+it('reloads token, certificate and log level on SIGHUP, and keeps running', { tags: 'slow', timeout }, async () => {
   const { directory, configure } = await serverDirectory();
   await using _ = directory;
   await using server = new LicProcess('serve', '-c', directory.at('lic.json'), '--new', '--json');
@@ -91,7 +91,7 @@ it('reloads token, certificate and log level on SIGHUP, and keeps running', { ti
   expect(server.lines.some((line) => line.includes('"stopped"'))).toBe(false);
 });
 
-it('prints the reason for a failed start first and last, and exits with 2', { timeout }, async () => {
+it('prints the reason for a failed start first and last, and exits with 2', { tags: 'slow', timeout }, async () => {
   const { directory, configure } = await serverDirectory();
   await using _ = directory;
   await rm(directory.at('a.lic'));
@@ -110,7 +110,7 @@ it('prints the reason for a failed start first and last, and exits with 2', { ti
   expect(nowhere.lines.join('\n')).toContain('data: got');
 });
 
-it('lic borrow that is interrupted says so, without a stack trace', { timeout }, async () => {
+it('lic borrow that is interrupted says so, without a stack trace', { tags: 'slow', timeout }, async () => {
   await using directory = await TemporaryDirectory.make();
   await mkdir(directory.at('vendor'));
   await lic('keygen', '-o', directory.at('vendor'));

@@ -12,7 +12,10 @@ const features = [
   { name: 'mesher', version: '1.0', count: 1, sharedBy: ['user'] },
 ];
 
-it('books several features across a failover, shows them, and stores no key', { timeout: 60_000 }, async () => {
+it('books several features across a failover, shows them, and stores no key', {
+  tags: 'slow',
+  timeout: 60_000,
+}, async () => {
   await using triad = await InProcessTriad.start(features);
   const { addresses: servers, vendorKey } = triad;
   const options: ClientOptions = { servers, vendorKey, transports: [tcp()], identity: { user: 'ann', host: 'n1' } };

@@ -45,7 +45,7 @@ describe('lic init', () => {
     });
   });
 
-  it('writes nothing with the wrong vendor key, the wrong identity, or a port in use', async () => {
+  it('writes nothing with the wrong vendor key, the wrong identity, or a port in use', { tags: 'slow' }, async () => {
     const { publicKey } = await makeVendorKey(site.folder.at('other'), 'Ed25519');
     const { path } = await loadOrMakeIdentity(site.folder.at('other'));
     expect((await site.init(2, '--vendor-key', publicKey)).stderr).toContain('LICENSE_SIGNATURE');
@@ -57,7 +57,9 @@ describe('lic init', () => {
     expect((await site.init(2, '--no-web')).code).toBe(0);
   });
 
-  it('fills in a sample, overwrites a configuration only if forced, and keeps other keys and the file mode', async () => {
+  it('fills in a sample, overwrites a configuration only if forced, and keeps other keys and the file mode', {
+    tags: 'slow',
+  }, async () => {
     await writeFile(config, '#license: acme.lic\ndata: elsewhere\nlogLevel: warn\n', { mode: 0o600 });
     expect((await site.init(2)).code).toBe(0);
     expect(await site.init(2)).toMatchObject({ code: 2, stderr: expect.stringContaining('--force') });
@@ -66,7 +68,7 @@ describe('lic init', () => {
     expect(await modeOf(config)).toBe(0o600);
   });
 
-  it('overwrites no key and no other license', async () => {
+  it('overwrites no key and no other license', { tags: 'slow' }, async () => {
     expect((await site.init(2, '--force', '-c', site.at(2, 'identity.key'))).stderr).toContain(
       'is not a configuration',
     );
@@ -135,7 +137,7 @@ describe('lic init', () => {
 });
 
 describe('lic serve --check', () => {
-  it('writes nothing, and accepts that the server is running', async () => {
+  it('writes nothing, and accepts that the server is running', { tags: 'slow' }, async () => {
     await site.init(2);
     expect((await check()).code).toBe(0);
     expect(await readdir(site.at(2))).not.toContain('data');

@@ -77,7 +77,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
   });
   afterAll(() => site[Symbol.asyncDispose]());
 
-  it("refuses another key, another vendor's ports, and a name that is not its own", async () => {
+  it("refuses another key, another vendor's ports, and a name that is not its own", { tags: 'slow' }, async () => {
     const refusals = [
       [['--vendor-key', site.vendorKey], 'LICENSE_SIGNATURE'],
       [['--servers', site.addresses.join()], 'belongs to acme'],
@@ -88,7 +88,9 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect(await siteMembers(first, first)).toHaveLength(1);
   });
 
-  it("takes over the site's settings with their files, and says how the other machines get the same ports", async () => {
+  it("takes over the site's settings with their files, and says how the other machines get the same ports", {
+    tags: 'slow',
+  }, async () => {
     const before = await readFile(first, 'utf8');
     expect(await add()).toMatchObject({
       code: 0,

@@ -42,7 +42,7 @@ describe('a checkout', () => {
     client.hold();
   });
 
-  test('beyond the in-flight limit waits for earlier ones', () => {
+  test('beyond the in-flight limit waits for earlier ones', { tags: 'slow' }, () => {
     const world = serving({ features: [{ name: 'compare', count: 'uncounted' }] });
     const client = world.client();
     client.hold();
@@ -54,7 +54,7 @@ describe('a checkout', () => {
     expect(calls.every((call) => client.outcomes.get(call)?.kind === 'granted')).toBe(true);
   });
 
-  test('does not time out while it moves up behind others', () => {
+  test('does not time out while it moves up behind others', { tags: 'slow' }, () => {
     const world = serving({ features: [{ name: 'compare', count: 'uncounted' }], timing: { controlWaitMs: 150 } });
     world.commitMs = 100;
     const client = world.client();

@@ -193,7 +193,7 @@ describe('exactly once', () => {
     world.runUntil(() => client.stateOf(grant) === 'holding');
   });
 
-  test('a server that is slow on every commit is still used', () => {
+  test('a server that is slow on every commit is still used', { tags: 'slow' }, () => {
     const world = serving(seats(50));
     const client = world.client();
     const grant = client.hold();

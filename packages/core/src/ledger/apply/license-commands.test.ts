@@ -62,7 +62,7 @@ describe('install', () => {
     expect(fixture.pool('compare')).toBeUndefined();
   });
 
-  it('ends the grants of a large pool in bounded steps, whatever ends in between', () => {
+  it('ends the grants of a large pool in bounded steps, whatever ends in between', { tags: 'slow' }, () => {
     const fixture = new LedgerFixture([
       { name: 'compare', count: 'uncounted' },
       { name: 'merge', count: 1 },

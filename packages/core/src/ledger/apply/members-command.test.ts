@@ -70,7 +70,7 @@ it('excludes everybody until the list of an excluded group is complete', () => {
   expect(['ann', 'eve'].map((user) => outcomeOf(fixture, user))).toEqual(['granted', 'EXCLUDED']);
 });
 
-it('counts seats and orders the queue as a policy that lists the same members does', () => {
+it('counts seats and orders the queue as a policy that lists the same members does', { tags: 'slow' }, () => {
   const rules = [
     'reserve: [{ group: design, count: 1 }], max: [{ group: design, count: 2 }], priority: [{ group: design, level: 1 }]',
     'exclude: [{ group: design }]',

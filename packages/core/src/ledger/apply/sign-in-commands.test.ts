@@ -76,7 +76,7 @@ describe('a sign-in', () => {
     expect(fixture.reply({ ...helpdesk, right: { key: 'a', role: 'admin' } })).toMatchObject({ code: 'KEY_IN_USE' });
   });
 
-  it('is limited for each person and in all, and so are the remembered tokens', () => {
+  it('is limited for each person and in all, and so are the remembered tokens', { tags: 'slow' }, () => {
     const { signInsPerPersonMax, signInsMax, usedTokensMax } = ledgerLimits;
     const fixture = new LedgerFixture(features);
     for (let n = 0; n <= usedTokensMax; n++) signIn(fixture, `own-${n}`);

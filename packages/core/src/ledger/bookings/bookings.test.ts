@@ -150,7 +150,7 @@ describe('a booking', () => {
     expect(seats(fixture)).toBe('2 in use, 2 booked');
   });
 
-  it('is one of a limited number under its key', () => {
+  it('is one of a limited number under its key', { tags: 'slow' }, () => {
     const { booker } = booked([{ name: 'cad', count: 'uncounted' }]);
     for (let made = 1; made < ledgerLimits.bookingsPerKeyMax; made++) booker.take('cad', book);
     expect(booker.checkout('cad', book)).toMatchObject({ denial: { code: 'TOO_MANY_GRANTS' } });

@@ -13,7 +13,7 @@ describe('a command in the log', () => {
     expect(decodeCommand(encodeCommand(open))).toEqual(open);
   });
 
-  it('keeps its bytes while others are written, small and large ones', () => {
+  it('keeps its bytes while others are written, small and large ones', { tags: 'slow' }, () => {
     const commands = Array.from({ length: 300 }, (_, at) => {
       return { kind: 'settle', at, grants: Array.from({ length: at }, () => `é${at}`) } as const;
     });
@@ -71,7 +71,7 @@ describe('garbage in the log', () => {
     expect(fixture().reply({ kind: 'return', borrow: '' })).toEqual({ kind: 'ok' });
   });
 
-  it('generated input: never throws, whatever the values', () => {
+  it('generated input: never throws, whatever the values', { tags: 'slow' }, () => {
     const kinds = ['open', 'install', 'checkout', 'cancel', 'checkin', 'resume', 'goodbye', 'acknowledge', 'reclaim'];
     const others = [
       'assign',

@@ -39,7 +39,7 @@ function run(state: LedgerState, meanwhile: (step: number) => void): PolicyPrevi
   }
 }
 
-it('examines a few grants per step, all as of the first step', () => {
+it('examines a few grants per step, all as of the first step', { tags: 'slow' }, () => {
   const state = populated();
   let steps = 0;
   const preview = run(state, (step) => {

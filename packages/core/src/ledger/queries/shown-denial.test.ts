@@ -89,7 +89,7 @@ describe('a denial promises more seats', () => {
     expect(promiseOf(fixture)).toBe(startMs + 2 * hourMs + ledgerLimits.borrowMarginMs);
   });
 
-  it('by the first of more borrows than are searched', () => {
+  it('by the first of more borrows than are searched', { tags: 'slow' }, () => {
     const fixture = ledgerWith({ count: knownEndsMax + 1, borrow });
     for (let i = 0; i <= knownEndsMax; i++) fixture.client(`b${i}`).borrow('cad', { untilMs: startMs + hourMs + i });
     expect(promiseOf(fixture)).toBe(startMs + hourMs + ledgerLimits.borrowMarginMs);

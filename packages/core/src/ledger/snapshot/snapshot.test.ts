@@ -51,7 +51,7 @@ function populated(sessions: number, grantsEach: number): LedgerFixture {
 }
 
 describe('a snapshot', () => {
-  it('restores to the same state, and to the same answers from there on', async () => {
+  it('restores to the same state, and to the same answers from there on', { tags: 'guarantee' }, async () => {
     const events = fc.array(eventArbitrary, { maxLength: 120, size: 'max' });
     await fc.assert(
       fc.asyncProperty(events, fc.nat(120), async (all, at) => {
@@ -69,7 +69,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('is of the moment of the call, although commands are applied while it is taken', async () => {
+  it('is of the moment of the call, although commands are applied while it is taken', { tags: 'slow' }, async () => {
     const fixture = populated(3000, 2);
     const frozen = shown(fixture.ledger);
     const snapshot = fixture.ledger.snapshot();
@@ -99,7 +99,7 @@ describe('a snapshot', () => {
     expect(shown(copy)).toEqual(shown(empty()));
   });
 
-  it('comes in chunks of at most 256 KiB, and takes at most 60 bytes per grant', async () => {
+  it('comes in chunks of at most 256 KiB, and takes at most 60 bytes per grant', { tags: 'slow' }, async () => {
     const fixture = populated(2000, 5);
     const chunks = await taken(fixture.ledger);
     const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
@@ -152,7 +152,9 @@ describe('restore', () => {
     expect(shown(target)).toEqual(before);
   };
 
-  it('refuses a snapshot that is cut short at any place, and leaves the state as it was', async () => {
+  it('refuses a snapshot that is cut short at any place, and leaves the state as it was', {
+    tags: 'slow',
+  }, async () => {
     const whole = await damaged((bytes) => bytes);
     for (let length = 0; length < whole.length; length += 13) await refuses(whole.subarray(0, length));
     await refuses(whole.subarray(0, whole.length - 1));
@@ -160,7 +162,7 @@ describe('restore', () => {
     await refuses(Buffer.concat([whole, whole]));
   });
 
-  it('refuses one with a bit wrong in any of its bytes', async () => {
+  it('refuses one with a bit wrong in any of its bytes', { tags: 'slow' }, async () => {
     const whole = await damaged((bytes) => bytes);
     for (let at = 0; at < whole.length; at++) {
       const flipped = Buffer.from(whole);
@@ -171,7 +173,7 @@ describe('restore', () => {
     expect(shown(target)).toEqual(before);
   });
 
-  it('generated input: refuses one with bytes cut out, added or replaced', async () => {
+  it('generated input: refuses one with bytes cut out, added or replaced', { tags: 'slow' }, async () => {
     const whole = Buffer.from(await damaged((bytes) => bytes));
     const edit = fc.tuple(fc.nat(whole.length), fc.nat(12), fc.uint8Array({ maxLength: 12 }));
     const property = fc.asyncProperty(fc.array(edit, { minLength: 1, maxLength: 4 }), async (edits) => {

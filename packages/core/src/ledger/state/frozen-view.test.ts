@@ -21,7 +21,7 @@ function allOf(state: LedgerState): string[] {
 }
 
 describe('a frozen view', () => {
-  it('yields every record as it was, in order, while commands are applied in between', () => {
+  it('yields every record as it was, in order, while commands are applied in between', { tags: 'slow' }, () => {
     const counts = fc.record({ before: fc.nat(80), perRecord: fc.nat(3) });
     fc.assert(
       fc.property(

@@ -37,7 +37,7 @@ function sumOf(records: readonly LedgerRecord[]): string {
 }
 
 describe('the state hash (I9)', () => {
-  it('updated incrementally equals the hash of all records', () => {
+  it('updated incrementally equals the hash of all records', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(fc.array(eventArbitrary, { maxLength: 120, size: 'max' }), (events) => {
         const random = new RandomRun();
@@ -81,7 +81,7 @@ describe('the state hash (I9)', () => {
     expect(sum.hexWith(hash)).toBe('b5c1c78ee84429ea543af0a2f3063ed8');
   });
 
-  it('differs where any field of any record does', () => {
+  it('differs where any field of any record does', { tags: 'slow' }, () => {
     const records = recordsOfAllKinds();
     const sums = new Set([sumOf(records)]);
     let variants = 1;
@@ -97,7 +97,9 @@ describe('the state hash (I9)', () => {
     expect(sums.size).toBe(variants);
   });
 
-  it('differs where time, license, settings, openness, serial, version, drains or the usage record do', () => {
+  it('differs where time, license, settings, openness, serial, version, drains or the usage record do', {
+    tags: 'slow',
+  }, () => {
     const base = stateOf(new RandomRun().fixture.log);
     const hashes = new Set([base.hash()]);
     const changes: readonly ((state: LedgerState) => void)[] = [
@@ -153,7 +155,7 @@ describe('the hash of one record', () => {
     return [hash.lane0, hash.lane1, hash.lane2, hash.lane3].join();
   };
 
-  it('distinguishes records of the same shape, whatever their values', () => {
+  it('distinguishes records of the same shape, whatever their values', { tags: 'slow' }, () => {
     const seen = new Map<string, string>();
     const number = fc.oneof(fc.nat(3), fc.maxSafeNat(), fc.constantFrom(2 ** 32, 2 ** 32 + 1, 2 ** 31));
     const text = fc.oneof(fc.string({ maxLength: 4 }), fc.constantFrom('', '\0', '\0\0', 'a\0'));

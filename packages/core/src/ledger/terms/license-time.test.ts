@@ -69,7 +69,7 @@ describe('the expiry of a feature', () => {
     });
   });
 
-  it('is processed in bounded steps, during which the feature is not granted', () => {
+  it('is processed in bounded steps, during which the feature is not granted', { tags: 'slow' }, () => {
     const holders = ledgerLimits.endsPerCommandMax + 5;
     const fixture = new LedgerFixture([{ name: 'trial', count: 'uncounted', expiresAt: instant(5000) }]);
     for (let i = 0; i < holders; i++) fixture.client(`h${i}`).take('trial');

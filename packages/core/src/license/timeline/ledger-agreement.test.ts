@@ -89,7 +89,7 @@ function granted(fixture: LedgerFixture, { name, version }: { name: string; vers
   return clients.length;
 }
 
-it('has the seats, tokens and units that the ledger grants on each day', () => {
+it('has the seats, tokens and units that the ledger grants on each day', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(licenseSet, ([license = '', ...others]) => {
       const fixture = new LedgerFixture([], { license, others });
@@ -108,7 +108,7 @@ it('has the seats, tokens and units that the ledger grants on each day', () => {
   );
 });
 
-it('finds the first day on which any checkout has fewer seats', () => {
+it('finds the first day on which any checkout has fewer seats', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(licenseSet, licenseSet, (old, changed) => {
       const [before, after] = [timelinesOf(old), timelinesOf(changed)];

@@ -63,7 +63,7 @@ describe('a timeline', () => {
 });
 
 describe('a change of licenses', () => {
-  it('is judged for the largest license', () => {
+  it('is judged for the largest license', { tags: 'slow' }, () => {
     const entries = Array.from({ length: licenseLimits.featuresMax }, (_, at) => ({ name: `f${at}` }));
     expect(losses(entries, entries.slice(1))).toEqual(['"f0" 12.0 has no seats instead of 10 from now on']);
   });

@@ -40,7 +40,7 @@ it('the cursor misses no grant while those of earlier pages end', () => {
   expect(seen).toEqual(['g9', 'g10', 'g3', 'g7', 'b1']);
 });
 
-it('searches 20 000 grants in short steps; public names come without sessions', () => {
+it('searches 20 000 grants in short steps; public names come without sessions', { tags: 'slow' }, () => {
   const grants = Array.from({ length: 20_000 }, (_, n) => grant(`g${n}`));
   const { rows, total, steps } = pageOf(grants, { q: 'DESK  user-g1999', offset: 9, limit: 5 });
   expect([total, ...rows.map(({ user }) => user)]).toEqual([11, 'user-g19998', 'user-g19999']);
@@ -50,7 +50,7 @@ it('searches 20 000 grants in short steps; public names come without sessions', 
 
 const idsOf = ({ rows }: { rows: readonly { id: string }[] }) => rows.map(({ id }) => id);
 
-it('sorts 20 000 grants in short steps, with numbers in names by their value', () => {
+it('sorts 20 000 grants in short steps, with numbers in names by their value', { tags: 'slow' }, () => {
   const grants = Array.from({ length: 20_000 }, (_, n) => grant(`g${(n * 7_919) % 20_000}`));
   const page = pageOf(grants, { sort: '-user', offset: 9_999, limit: 3 });
   expect(idsOf(page)).toEqual(['g10000', 'g9999', 'g9998']);

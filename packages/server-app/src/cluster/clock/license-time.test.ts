@@ -258,7 +258,7 @@ const randomStep = fc.record({
 });
 
 describe('whatever the clocks say', () => {
-  it('stamps never run back after the first applied entry, and follow the applied time (I7)', () => {
+  it('stamps never run back after the first applied entry, and follow the applied time (I7)', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(fc.array(randomStep, { maxLength: 40 }), fc.constantFrom(0, noon), (steps, licenseTimeMs) => {
         const fixture = new ClockFixture({ licenseTimeMs });
@@ -317,7 +317,9 @@ describe('whatever the clocks say', () => {
     );
   });
 
-  it('license time gains at most an hour on elapsed time within ten minutes, unless somebody accepts it', () => {
+  it('license time gains at most an hour on elapsed time within ten minutes, unless somebody accepts it', {
+    tags: 'slow',
+  }, () => {
     fc.assert(
       fc.property(fc.array(randomStep, { maxLength: 40 }), (steps) => {
         const fixture = new ClockFixture({ licenseTimeMs: noon });

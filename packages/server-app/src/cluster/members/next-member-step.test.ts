@@ -191,7 +191,7 @@ describe('from every configuration and every license that a reload allows', () =
     ['D', 'B', 'C'],
   ];
 
-  it('each step is safe in every state of the servers, and leads to a next step', () => {
+  it('each step is safe in every state of the servers, and leads to a next step', { tags: 'slow' }, () => {
     for (const servers of licenses) {
       const seen = new Set<string>();
       const toSee: (readonly ConfiguredMember[])[] = [abc];

@@ -185,7 +185,7 @@ describe('a peer handshake', () => {
     expect(a.logger.lines.some(({ level, fields }) => level === 'warn' && fields?.code === code)).toBe(true);
   });
 
-  it('withstands any bytes', async () => {
+  it('withstands any bytes', { tags: 'slow' }, async () => {
     const { fixture, a } = await alone();
     const random = fixture.world.random.fork('garbage');
     for (let round = 0; round < 300; round++) {

@@ -319,7 +319,7 @@ describe('the loss of a peer', () => {
 });
 
 describe('a peer that comes back', () => {
-  it('is linked at once, however long it was away', async () => {
+  it('is linked at once, however long it was away', { tags: 'slow' }, async () => {
     const triad = new Triad();
     const [a, , c] = await triad.startAll();
     triad.network.killHost('b');

@@ -230,7 +230,7 @@ describe('whatever a client sends', () => {
       .map(([t, fields]) => JSON.stringify({ t, ...fields })),
   );
 
-  it('generated input: is understood or answered with a coded error, and never throws', async () => {
+  it('generated input: is understood or answered with a coded error, and never throws', { tags: 'slow' }, async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(text, { maxLength: 15 }), async (texts) => {
         const connection = await greeted();

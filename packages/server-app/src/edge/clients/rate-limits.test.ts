@@ -91,7 +91,7 @@ it('allows a client with a session more denials than that', async () => {
   expect((test.messages.length * denialWeight) / allowed(sessionRate)).toBeCloseTo(1, 1);
 });
 
-it('does not delay the heartbeats of a client whose address floods', async () => {
+it('does not delay the heartbeats of a client whose address floods', { tags: 'slow' }, async () => {
   const { connection, link } = await withSession();
   for (let opened = 0; opened < 2 * perSecond; opened++) flood(await sayHello(), status);
   for (let sent = 1; sent <= 3 * sessionRate.burst; sent++) {

@@ -141,7 +141,7 @@ describe('a congested link', () => {
   });
 });
 
-it('a client beyond the relay limit is told that the server is busy', () => {
+it('a client beyond the relay limit is told that the server is busy', { tags: 'slow' }, () => {
   for (let id = 1; id <= limits.relays.clientsMax; id++) test.standby.pass(testClient(id), heartbeat);
   const last = testClient(0);
   test.standby.pass(last, present(1));
