@@ -19,6 +19,7 @@ const condaProgram = ({ title, spec, command, name, platform, directory = platfo
   return {
     prefix,
     path,
+    isForLongRun: false,
     /** The reason for skipping the program's tests. Empty if it is installed. */
     missing: () => (existsSync(path) ? '' : `needs ${title}: micromamba ${args.join(' ')}`),
     /** If the installation fails, the tests that need the program fail later. */
@@ -31,12 +32,15 @@ const condaProgram = ({ title, spec, command, name, platform, directory = platfo
   };
 };
 
+/** A program that only `npm run test:long` needs. @type {typeof condaProgram} */
+const forLongRun = (program) => ({ ...condaProgram(program), isForLongRun: true });
+
 /** The long run has the short tests on the versions between the oldest supported Node and the one in releases. */
-export const node22 = condaProgram({ title: 'Node 22', spec: 'nodejs=22.22.3', name: 'node22', command: 'node' });
-export const node24 = condaProgram({ title: 'Node 24', spec: 'nodejs=24.16.0', name: 'node24', command: 'node' });
+export const node22 = forLongRun({ title: 'Node 22', spec: 'nodejs=22.22.3', name: 'node22', command: 'node' });
+export const node24 = forLongRun({ title: 'Node 24', spec: 'nodejs=24.16.0', name: 'node24', command: 'node' });
 
 /** Its HTTP parser stops in another way than that of the Node in releases. */
-export const earlierNode26 = condaProgram({ title: 'Node 26.10', spec: 'nodejs=26.10.0', command: 'node' });
+export const earlierNode26 = forLongRun({ title: 'Node 26.10', spec: 'nodejs=26.10.0', command: 'node' });
 
 /** Node for Windows, with npm: for `lic.exe` and the tests under Wine. Node 26 crashes under Debian 12's Wine. */
 export const windowsNode = condaProgram({
@@ -56,7 +60,7 @@ export const windowsOpenssl = condaProgram({
 });
 
 /** The C client is also built with this OpenSSL, whose internal names could clash with its own. */
-export const staticOpenssl = condaProgram({
+export const staticOpenssl = forLongRun({
   title: 'a static OpenSSL 3.6',
   spec: 'libopenssl-static=3.6.4',
   command: 'libssl.a',
@@ -64,7 +68,7 @@ export const staticOpenssl = condaProgram({
 });
 
 /** For an MPI program that uses the C client. */
-export const mpich = condaProgram({ title: 'MPICH', spec: 'mpich=5.0.2', command: 'mpiexec' });
+export const mpich = forLongRun({ title: 'MPICH', spec: 'mpich=5.0.2', command: 'mpiexec' });
 
 /** They share a JDK, on which the client is also tested. Debian's Checkstyle can't parse Java 17. */
 export const javaLinters = condaProgram({
@@ -94,8 +98,8 @@ export const oldestDotnetSdk = condaProgram({
 export const mono = condaProgram({ title: 'Mono', spec: 'mono=6.12.0.199', command: 'mono' });
 
 /** The Python client's long test runs on its oldest supported version, and on the newest. */
-export const oldestPython = condaProgram({ title: 'Python 3.9', spec: 'python=3.9.23', command: 'python3.9' });
-export const newestPython = condaProgram({ title: 'Python 3.14', spec: 'python=3.14.8', command: 'python3.14' });
+export const oldestPython = forLongRun({ title: 'Python 3.9', spec: 'python=3.9.23', command: 'python3.9' });
+export const newestPython = forLongRun({ title: 'Python 3.14', spec: 'python=3.14.8', command: 'python3.14' });
 
 /** Checks the workflow for GitHub Actions. */
 export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint=1.7.12', command: 'actionlint' });
@@ -104,7 +108,7 @@ export const actionlint = condaProgram({ title: 'actionlint', spec: 'actionlint=
 export const helm = condaProgram({ title: 'Helm', spec: 'kubernetes-helm=4.2.0', command: 'helm' });
 
 /** A cluster for the chart's long test. */
-export const kubernetes = condaProgram({
+export const kubernetes = forLongRun({
   title: 'Kubernetes',
   spec: 'kubernetes-server=1.34.3 kubernetes-node=1.34.3 kubernetes-client=1.34.3 coredns=1.8.4',
   command: 'kubelet',

@@ -1,4 +1,4 @@
-// Runs before anything is installed, so it imports only Node's built-in modules.
+// A script of `install.mjs`. It runs before anything is installed, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 
@@ -69,7 +69,7 @@ const debianPackages = {
 /**
  * Installs the programs that tests need, because CI allows no skips. If an installation fails, its tests fail later.
  */
-export const installDebianPackages = () => {
+const installDebianPackages = () => {
   const wanted = Object.entries(debianPackages)
     .filter(([command]) => spawnSync('which', [command], { stdio: 'ignore' }).status !== 0)
     .map(([, name]) => name);
@@ -99,3 +99,5 @@ export const installDebianPackages = () => {
     console.error(`Installing ${wanted.join(', ')} failed: the tests that need it will be skipped, which fails them.`);
   if (addsPolicy) rmSync(policy);
 };
+
+installDebianPackages();

@@ -1,10 +1,12 @@
-// Installs every program that tests need. CONTRIBUTING.md lists them.
-import { spawnSync } from 'node:child_process';
+// Installs every program that tests need. CONTRIBUTING.md lists them. `--no-long` leaves out those that only
+// `npm run test:long` needs.
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { join } from 'node:path';
 import { bootstrap } from '../bootstrap.mjs';
 import { downloadCSources, missingCSources } from '../release/c-dependencies.mjs';
 import * as condaPrograms from './conda-programs.mjs';
 import { installContainerRuntime } from './container-runtime.mjs';
-import { installDebianPackages } from './debian-packages.mjs';
 import { installNewerEtcd } from './newer-etcd.mjs';
 import { pinnedNode } from './newest-node.mjs';
 import { installNewestSlurm } from './newest-slurm.mjs';
@@ -31,15 +33,23 @@ if (missing.length > 0) {
   process.exit(2);
 }
 
-installDebianPackages();
+const withLong = !process.argv.includes('--no-long');
+
+// dpkg uses one CPU and mostly waits for the disk, so the other downloads run beside it.
+const debian = spawn(process.execPath, [join(import.meta.dirname, 'debian-packages.mjs')], { stdio: 'inherit' });
+const debianInstalled = once(debian, 'exit');
 // pnpm must make node_modules, into which the other programs go.
 bootstrap();
-for (const program of Object.values(condaPrograms)) program.install();
+for (const program of Object.values(condaPrograms)) if (withLong || !program.isForLongRun) program.install();
 pinnedNode.install();
+await debianInstalled;
+
 if (missingCSources() !== '') downloadCSources();
 installNewerEtcd();
-installNewestSlurm();
-installContainerRuntime();
+if (withLong) {
+  installNewestSlurm();
+  installContainerRuntime();
+}
 // This module needs the installed dependencies. `npm run test:long` builds the other platforms.
 const { prebuildOpenssl } = await import('../release/openssl.mjs');
 await prebuildOpenssl(['linux-x64']);

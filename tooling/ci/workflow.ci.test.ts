@@ -12,13 +12,13 @@ test('the workflow calls .ci/run, with the whole git history', () => {
 });
 
 test(".ci/run has the short tests on the machine's Node, and then all tests on the Node of releases", () => {
-  const steps = readFileSync(join(root, '.ci/run'), 'utf8').match(/^npm .*|newest-node\.mjs|^export PATH/gm);
+  const steps = readFileSync(join(root, '.ci/run'), 'utf8').match(/(?<=^step )npm .*|newest-node\.mjs|^export PATH/gm);
   expect(steps).toEqual([
-    'npm run check',
+    // Nothing is built yet, so this also shows that no untagged test needs the build.
     'npm test',
+    'npm run check',
     'newest-node.mjs',
     'export PATH',
-    'npm test',
     'npm run docs',
     'npm run test:ci',
   ]);
