@@ -3,6 +3,7 @@ import { spread } from '@lic/support/quantiles';
 import { ownBuild } from '../build.ts';
 import type { Report } from '../report/report.ts';
 import type { LedgerCost } from './cost.ts';
+import { measurePolicyGrowth } from './policy-growth.ts';
 
 /** The size of the large policy. */
 export const rulesOfPolicy = 10_000;
@@ -26,6 +27,7 @@ export async function measureLedgerCosts(grantCounts: readonly number[], report:
     add('pause to check the policy', 'ms', ruled.previewStopMs);
     add('pause to apply the policy', 'ms', ruled.policyStopMs);
   }
+  measurePolicyGrowth(report);
 }
 
 /** Runs in a fresh process, so that no heap or compiled code is left from another size. */

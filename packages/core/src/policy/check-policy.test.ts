@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LicenseFeature } from '../license/license.ts';
 import { checkPolicy } from './check-policy.ts';
+import type { PolicyRule } from './document.ts';
 import { parsePolicy } from './parse-policy.ts';
 
 /** `compare` has 8 seats in all, 2 of them overdraft; `render` may be borrowed; `view` is uncounted. */
@@ -265,21 +266,28 @@ describe('a valid policy', () => {
     expect(wrong(...lines)).toEqual([]);
   });
 
-  it('is checked in less than quadratic time', () => {
-    /** CPU time, which doesn't depend on what else the machine does. */
-    const costOf = (rules: number): number => {
+  it('is checked without comparing each rule with each other', () => {
+    /** How often the check reads a field of a rule. */
+    const readsOf = (rules: number): number => {
       const lines = Array.from({ length: 0.9 * rules }, (_, i) => `   - { user: u${i}, count: ${(i % 5) + 1} }`);
       const groups = Array.from(
         { length: 0.1 * rules },
         (_, i) => `   - { address: 10.${i % 250}.${Math.floor(i / 250)}.0/24, count: 1 }`,
       );
-      const before = process.cpuUsage();
-      expect(wrong('compare:', '  max:', ...lines, "'*':", '  max:', ...groups)).toHaveLength(0);
-      return process.cpuUsage(before).user;
+      const document = policy('compare:', '  max:', ...lines, "'*':", '  max:', ...groups);
+      let reads = 0;
+      const counting: ProxyHandler<PolicyRule> = {
+        get(rule, field): unknown {
+          reads += 1;
+          return Reflect.get(rule, field);
+        },
+      };
+      const counted = document.rules.map((rule) => new Proxy(rule, counting));
+      expect(checkPolicy({ ...document, rules: counted }, features)).toEqual([]);
+      return reads;
     };
-    const few = Math.min(...[1, 2, 3].map(() => costOf(1_000)));
-    // Ten times the rules would cost a hundred times as much.
-    expect(costOf(10_000)).toBeLessThan(40 * few);
+    // Comparing all pairs of ten times the rules would take a hundred times the reads.
+    expect(readsOf(500)).toBeLessThan(12 * readsOf(50));
   });
 });
 
