@@ -22,8 +22,10 @@ beforeAll(async () => {
   const features = [
     { name: 'build', version: '1.0', count: buildSeats },
     { name: 'single', version: '1.0', count: 1 },
+    // One test waits for the end of this lease.
+    { name: 'brief', version: '1.0', count: 1, leaseSeconds: 5 },
   ];
-  triad = await TriadUnderTest.start(features, ['lease=5s', 'allowShortLeases=true', 'failbackAfter=1s']);
+  triad = await TriadUnderTest.start(features, ['allowShortLeases=true', 'failbackAfter=1s']);
   vi.stubEnv('LIC_SERVERS', triad.addresses('tcp').join(','));
   vi.stubEnv('LIC_VENDOR_KEY', triad.vendorKey);
   vi.stubEnv('LIC_AGENT', '');
@@ -199,7 +201,7 @@ it('serves a hundred jobs through one agent, and never more at a time than there
 it('moves a program to its own seat when its agent is killed or stopped', { timeout }, async () => {
   for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
     await withAgent(async (agent) => {
-      await using run = new LicProcess('run', '--feature', 'single', '--', 'sh', '-c', talkative);
+      await using run = new LicProcess('run', '--feature', 'brief', '--', 'sh', '-c', talkative);
       await pidOf(run);
       const [before] = await held(1);
       const stopped = agent.stop(signal);
@@ -209,7 +211,7 @@ it('moves a program to its own seat when its agent is killed or stopped', { time
       }
       expect(await stopped).toBe(signal === 'SIGTERM' ? 0 : null);
       // A killed agent's seat is taken until its hold has passed.
-      await run.line('has a seat of single again');
+      await run.line('has a seat of brief again');
       const [after] = await held(1);
       expect(after?.id).not.toBe(before?.id);
       expect(await run.stop('SIGTERM')).toBe(3);

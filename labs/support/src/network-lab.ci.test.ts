@@ -7,11 +7,11 @@ const missing = missingForNetworkLab();
 const namespaces = (): string => execFileSync('ip', ['netns', 'list'], { encoding: 'utf8' });
 
 /** Dials a closed port of `to`. A refusal shows that packets arrive. */
-function dial(from: LabHost, to: LabHost): string {
+function dial(from: LabHost, to: LabHost, waitMs = 60_000): string {
   const script = `
     const socket = require('node:net').connect(9, '${to.address}');
     socket.on('error', ({ code }) => { console.log(code); process.exit(); });
-    socket.setTimeout(500, () => { console.log('silence'); process.exit(); });`;
+    socket.setTimeout(${waitMs}, () => { console.log('silence'); process.exit(); });`;
   const [command, ...enter] = from.enter;
   return execFileSync(command as string, [...enter, process.execPath, '-e', script], { encoding: 'utf8' }).trim();
 }
@@ -42,20 +42,21 @@ describe.skipIf(missing !== '')(`a network lab${missing === '' ? '' : ` (${missi
     expect(dial(a, b)).toBe('ECONNREFUSED');
     // A cut of the return path is enough to lose the answer.
     lab.cut('b', 'a');
-    expect(dial(a, b)).toBe('silence');
+    expect(dial(a, b, 500)).toBe('silence');
     expect(dial(a, c)).toBe('ECONNREFUSED');
     lab.heal();
     expect(dial(a, b)).toBe('ECONNREFUSED');
   });
 
-  it('slows a host down, and restores its speed', () => {
+  it('slows a host down, and restores its speed', async () => {
     using lab = new NetworkLab(['a', 'b']);
     const [a, b] = [lab.host('a'), lab.host('b')];
     lab.slow('b');
     // Connecting waits for one delayed packet to b. The return path is not delayed.
     expect(send(a, b)).toBeGreaterThan(150);
     lab.heal();
-    expect(send(a, b)).toBeLessThan(150);
+    // A busy machine may delay any transfer, but a slowed host has no fast one.
+    await expect.poll(() => send(a, b)).toBeLessThan(150);
   });
 
   it('cleans up after itself and after a killed process', () => {

@@ -127,7 +127,9 @@ describe('tls', () => {
     await listener.close();
   });
 
-  it('accepts any certificate if the caller checks it, unless it fails the configured authorities', async () => {
+  it('accepts any certificate if the caller checks it, unless it fails the configured authorities', {
+    tags: 'slow',
+  }, async () => {
     const { listener, next } = await accept();
     const connection = await tcp()(context).dial(listener.address, { takesAnyCertificate: true });
     expect(connection.remote.certificateSha256).toBe((await next).certificateSha256);
@@ -138,7 +140,11 @@ describe('tls', () => {
     await listener.close();
   });
 
-  it('uses a renewed certificate for new connections, at the same address, while open ones stay open', async () => {
+  it('uses a renewed certificate for new connections, at the same address, while open ones stay open', {
+    tags: 'slow',
+  }, async () => {
+    // Generating a key blocks the process, which would delay a handshake in flight.
+    const next = selfSigned();
     const renewable = new RenewableTls(tls);
     const transport = tcp({ tls: renewable })(context);
     const accepted: Connection[] = [];
@@ -146,7 +152,6 @@ describe('tls', () => {
       onConnection: (connection) => accepted.push(connection),
     });
     const first = await transport.dial(listener.address);
-    const next = selfSigned();
     renewable.renew({ dial: { ca: next.cert }, listen: next });
     const second = await transport.dial(listener.address);
     expect(second.remote.certificateSha256).not.toBe(first.remote.certificateSha256);
@@ -169,7 +174,7 @@ describe('tls', () => {
   });
 
   it('accepts plain connections on the same port if allowed, and counts them with the others', async () => {
-    const transport = tcp({ tls, handshakeMsMax: 500 })(context);
+    const transport = tcp({ tls })(context);
     const accepted: Connection[] = [];
     const listener = await transport.listen('tls://127.0.0.1:0', {
       acceptsPlain: true,
@@ -188,13 +193,12 @@ describe('tls', () => {
       expect(accepted.at(-1)?.remote.address.split(':')[0]).toBe(address.split(':')[0]);
       expect(accepted.at(-1)?.certificateSha256 !== undefined).toBe(address === listener.address);
     }
-    // A silent connection takes the last free slot until it is dropped.
+    // A silent connection takes the last free slot.
     const silent = connectTcp(Number(listener.address.split(':').at(-1)), '127.0.0.1').on('error', () => {});
-    const end = once(silent.resume(), 'close');
     await once(silent, 'connect');
     const oneTooMany = connectTcp(Number(listener.address.split(':').at(-1)), '127.0.0.1');
     await expect(once(oneTooMany.resume(), 'end')).rejects.toMatchObject({ code: 'ECONNRESET' });
-    await end;
+    silent.destroy();
     for (const connection of accepted) connection.abort();
     await listener.close();
   });
@@ -208,8 +212,9 @@ describe('tls', () => {
     await listener.close();
   });
 
-  it('drops a handshake that does not end', async () => {
+  it.each([false, true])('drops a handshake that does not end (acceptsPlain: %s)', async (acceptsPlain) => {
     const listener = await tcp({ tls, handshakeMsMax: 50 })(context).listen('tls://127.0.0.1:0', {
+      acceptsPlain,
       onConnection: () => expect.unreachable(),
     });
     const dumb = connectTcp(Number(listener.address.split(':').at(-1)), '127.0.0.1');
@@ -221,6 +226,7 @@ describe('tls', () => {
 
 it.each(['tcp', 'tls'])(
   '%s: many clients that send at once are read over several iterations, and a peer at once',
+  { tags: 'slow' },
   async (scheme) => {
     const received: string[] = [];
     // Each frame takes 1 ms.

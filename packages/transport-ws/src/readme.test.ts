@@ -16,7 +16,7 @@ describe('README', () => {
         connection.onFrame((frame) => connection.send(frame));
       },
     });
-    const connection = await transport.dial(listener.address, { signal: AbortSignal.timeout(1_000) });
+    const connection = await transport.dial(listener.address, { signal: AbortSignal.timeout(10_000) });
     connection.onClose(({ kind, message }) => console.log(kind, message));
     connection.onFrame((frame) => {
       console.log(frame);

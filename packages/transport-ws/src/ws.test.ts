@@ -71,7 +71,9 @@ for (const { name, scheme, wrap } of [
     },
   );
 
-it('wss checks a certificate unless the caller does, and always where authorities are named', async () => {
+it('wss checks a certificate unless the caller does, and always where authorities are named', {
+  tags: 'slow',
+}, async () => {
   const context = { runtime, logger: silentLogger };
   const accepted: Connection[] = [];
   const listener = await ws({ tls })(context).listen('wss://127.0.0.1:0', {
@@ -90,8 +92,8 @@ it('wss checks a certificate unless the caller does, and always where authoritie
 describe('a TLS port that also accepts plain connections', () => {
   const context = { runtime, logger: silentLogger };
 
-  it('speaks WebSocket with both, and drops a request that does not end', async () => {
-    const transport = ws({ tls, handshakeMsMax: 200 })(context);
+  it('speaks WebSocket with both', async () => {
+    const transport = ws({ tls })(context);
     const accepted: Connection[] = [];
     const listener = await transport.listen('wss://127.0.0.1:0', {
       acceptsPlain: true,
@@ -109,6 +111,14 @@ describe('a TLS port that also accepts plain connections', () => {
       expect(accepted.at(-1)?.certificateSha256 !== undefined).toBe(address === listener.address);
       dialled.abort();
     }
+    await listener.close();
+  });
+
+  it('drops a request that does not end', async () => {
+    const listener = await ws({ tls, handshakeMsMax: 200 })(context).listen('wss://127.0.0.1:0', {
+      acceptsPlain: true,
+      onConnection: () => expect.unreachable(),
+    });
     const slow = connectTcp(Number(listener.address.split(':').at(-1)), '127.0.0.1').on('error', () => {});
     slow.write('GET / HTTP/1.1\r\nHost: here\r\n');
     await once(slow.resume(), 'close');
@@ -126,7 +136,7 @@ describe('a TLS port that also accepts plain connections', () => {
   });
 });
 
-it('wss uses a renewed certificate for new connections, while open ones stay open', async () => {
+it('wss uses a renewed certificate for new connections, while open ones stay open', { tags: 'slow' }, async () => {
   const renewable = new RenewableTls(tls);
   const transport = ws({ tls: renewable })({ runtime, logger: silentLogger });
   const listener = await transport.listen('wss://127.0.0.1:0', {

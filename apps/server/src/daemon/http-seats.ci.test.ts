@@ -22,8 +22,9 @@ const features = [
   pool('merge', 1),
   pool('scarce', 1, { leaseSeconds: 10 }),
   pool('plenty', 100),
-  pool('plenty', 100, { version: '13.0' }),
+  pool('plenty', 100, { version: '13.0', leaseSeconds: 60 }),
   pool('ending', 1, {
+    leaseSeconds: 60,
     expiresAt: new Date(Date.now() + 2 * dayMs).toISOString().slice(0, 10),
     borrow: { longestSeconds: 864_000, countMax: 1 },
   }),

@@ -22,11 +22,11 @@ async function open(address: string, origin?: string) {
   const ask = async (message: object): Promise<Answer> => {
     const before = received.length;
     socket.send(JSON.stringify(message));
-    await expect.poll(() => received.length, { timeout: 30_000 }).toBeGreaterThan(before);
+    await expect.poll(() => received.length).toBeGreaterThan(before);
     return received[before] as Answer;
   };
   socket.send(JSON.stringify(hello));
-  await expect.poll(() => received.length, { timeout: 30_000 }).toBeGreaterThan(0);
+  await expect.poll(() => received.length).toBeGreaterThan(0);
   return { first: received[0] as Answer, ask, closed, close: () => socket.close() };
 }
 
@@ -43,6 +43,7 @@ async function serveOn(listen: string, plain: 'accept' | 'refuse') {
 }
 
 it('web pages connect and administer as configured, and programs are not treated as pages', {
+  tags: 'slow',
   timeout: 60_000,
 }, async () => {
   await using running = await serveOn('ws://127.0.0.1:0', 'refuse');
@@ -58,7 +59,7 @@ it('web pages connect and administer as configured, and programs are not treated
     expect([page.first['t'], plain['t']]).toEqual(['welcome', 'statusAnswer']);
     return [status, verb].map(({ t, code }) => code ?? t);
   };
-  await expect.poll(async () => (await server.status()).quorum, { timeout: 30_000 }).toBe(true);
+  await expect.poll(async () => (await server.status()).quorum).toBe(true);
 
   // Without a list every page may connect, and none but the servers' own may administer.
   const refused = ['ORIGIN_REFUSED', 'ORIGIN_REFUSED'];

@@ -3,7 +3,7 @@ import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Scenario } from '../runner/scenario.ts';
 import { listenAsProxy } from '../servers/http-proxy.ts';
-import { borrowFile, compare, features } from './terms.ts';
+import { borrowFile, compare, features, shortLeaseSeconds } from './terms.ts';
 
 const proxyUrl = (address: string, credentials: string): string => address.replace('tls://', `http://${credentials}@`);
 
@@ -34,7 +34,7 @@ export const callScenarios: readonly Scenario[] = [
   {
     name: 'calls: a reclaimed seat is taken again',
     triad: 'shared',
-    features: { solve: { count: 2, leaseSeconds: 2 } },
+    features: { solve: { count: 2, leaseSeconds: shortLeaseSeconds } },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
       const target = { addresses: gates.map(({ address }) => address), vendorKeys: triad.vendorKeys };

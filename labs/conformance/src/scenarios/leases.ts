@@ -4,7 +4,7 @@ import { expectEqual, expectThat, Refusal } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Seat } from '../runner/product.ts';
 import type { Scenario } from '../runner/scenario.ts';
-import { compare, features } from './terms.ts';
+import { compare, features, shortLeaseSeconds } from './terms.ts';
 
 const leaseMs = 2_000;
 /** For clocks that count whole milliseconds, or tick coarsely. */
@@ -106,21 +106,23 @@ export const leaseScenarios: readonly Scenario[] = [
       const server = await player.fake({ features, lie: { leaseMs } });
       const seat = await player.checkout(server, 'compare');
       expectEqual('the idle grants before any activity', (await server.untilHeard('heartbeat')).idle ?? [], []);
+      const firstActiveMs = performance.now();
       await seat.active();
       const idleMs = () => server.all('heartbeat').at(-1)?.idle?.[0]?.ms ?? 0;
       await player.trace.until('a heartbeat that reports an idle second', () => idleMs() >= 1_000);
       const activeMs = performance.now();
       await seat.active();
-      // The first of these may have been sent before the activity.
-      await server.untilHeard('heartbeat', server.all('heartbeat').length + 2);
-      const isReset = idleMs() <= performance.now() - activeMs + toleranceMs;
-      expectThat(isReset, `A heartbeat reports ${idleMs()} ms of idle time, although the product was active since.`);
+      // Any number of heartbeats from before the activity may still arrive. None of them reports more than this.
+      const earlierMsMax = performance.now() - firstActiveMs + toleranceMs;
+      const isReset = () => idleMs() <= performance.now() - activeMs + toleranceMs;
+      await player.trace.until('a heartbeat after the activity', () => isReset() || idleMs() > earlierMsMax);
+      expectThat(isReset(), `A heartbeat reports ${idleMs()} ms of idle time, although the product was active since.`);
     },
   },
   {
     name: 'a lease runs out behind a broken network before the servers give the seat away',
     triad: 'shared',
-    features: { solve: { count: 1, leaseSeconds: 2 } },
+    features: { solve: { count: 1, leaseSeconds: shortLeaseSeconds } },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
       const target = { addresses: gates.map(({ address }) => address), vendorKeys: triad.vendorKeys };

@@ -1,5 +1,6 @@
 import { expectEqual, expectError, expectFields } from '../runner/expectations.ts';
 import type { TriadScenario } from '../runner/scenario.ts';
+import { shortLeaseSeconds } from './terms.ts';
 
 /** What products do every day, on real servers. */
 export const seatScenarios: readonly TriadScenario[] = [
@@ -143,7 +144,7 @@ export const seatScenarios: readonly TriadScenario[] = [
   {
     name: 'an idle seat ends, unless its product never reports activity',
     triad: 'shared',
-    features: { solve: { count: 2, leaseSeconds: 6, policy: { idle: '1s' } } },
+    features: { solve: { count: 2, leaseSeconds: shortLeaseSeconds, policy: { idle: '1s' } } },
     async play(player, { triad, feature }) {
       const product = await player.open(triad);
       const [batch, editor] = [await product.checkout(feature('solve')), await product.checkout(feature('solve'))];

@@ -39,3 +39,6 @@ interface BorrowChanges {
   readonly edit?: (token: string) => string;
   readonly [fieldOfToken: string]: unknown;
 }
+
+/** For a lease on real servers whose end or heartbeats a scenario waits for. A slow client can still renew it in time. */
+export const shortLeaseSeconds = 8;

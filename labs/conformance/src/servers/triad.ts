@@ -194,10 +194,12 @@ export class Triad implements AsyncDisposable {
 }
 
 async function setUp(kind: TriadKind, otherKeys: readonly string[]): Promise<Partial<ServersOptions>> {
-  const settings = { failback: 'sticky' };
-  // On a busy machine the margin keeps a seat with a short lease, and the profile keeps the leader.
+  // Scenarios with their own servers freeze the leader, and wait for the election timeout.
+  const settings = { failback: 'sticky', profile: 'lan' };
+  // On a busy machine the margin keeps a seat with a short lease, and the profile keeps the leader. It also keeps
+  // clients from repeating a request before a second has passed.
   if (kind === 'shared')
-    return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '10s', profile: 'wan' } };
+    return { scheme: 'wss', hiddenScheme: 'tls', settings: { ...settings, margin: '4s', profile: 'wan' } };
   if (kind === 'exclusive')
     return { scheme: 'tls', settings: { ...settings, vendorKey: ['../vendor/vendor.pub', ...otherKeys] } };
   const { lic } = await builtRelease(kind.commit);

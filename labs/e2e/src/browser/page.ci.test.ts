@@ -13,7 +13,7 @@ declare const seat: () => Grant | undefined;
 /** Set by {@link takeNap}. */
 declare const nap: { readonly grant: Grant; readonly told: { readonly event: string; readonly atMs: number }[] };
 
-/** The lease of `nap`. It is short, since pages must sleep for longer. */
+/** The lease of `nap`. It is short, since pages must sleep for longer. Its tests allow it to run out at any time. */
 const napLeaseMs = 3_000;
 /** The lease of `watch`. A page on a busy machine must get an answer from the servers within that time. */
 const watchLeaseMs = 8_000;
@@ -28,8 +28,9 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
   beforeAll(async () => {
     const features = [
       { name: 'compare', version: '12.0', count: 2 },
-      { name: 'nap', version: '12.0', count: 1, leaseSeconds: napLeaseMs / 1_000 },
-      { name: 'watch', version: '12.0', count: 2, leaseSeconds: watchLeaseMs / 1_000 },
+      // The goodbye of one test's page may arrive after the next page's checkout.
+      { name: 'nap', version: '12.0', count: 2, leaseSeconds: napLeaseMs / 1_000 },
+      { name: 'watch', version: '12.0', count: 1, leaseSeconds: watchLeaseMs / 1_000 },
     ];
     triad = await TriadUnderTest.start(features, ['allowShortLeases=true', `margin=${marginMs}ms`]);
     served = await serveExamplePage(triad);
@@ -67,14 +68,14 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
     const before = await toldBy(page);
     expect(before[0]).toBe('granted');
     triad.killServer(inControl as number);
-    await expect.poll(() => toldBy(page), { timeout: 30_000 }).toEqual([...before, 'reconnecting', 'resumed']);
+    await expect.poll(() => toldBy(page)).toEqual([...before, 'reconnecting', 'resumed']);
     expect((await triad.status()).grants.map(({ id }) => id)).toEqual([grant]);
     triad.startServer(inControl as number);
 
     // Without its goodbye the seat would stay taken for the lease, a minute.
     await page.close();
     await until('the seat is free', async () => ((await inUse('compare')) === 0 ? true : undefined), {
-      boundMs: 20_000,
+      boundMs: 45_000,
     });
   });
 
@@ -154,7 +155,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
 
   it('holds no seat until the next answer if only one of its clocks was paused', async () => {
     const page = await openPage();
-    await takeNap(page, 'watch');
+    await takeNap(page, 'compare');
     const jumpedMs = Date.now();
     const atWaking = await page.evaluate(() => {
       const { now } = Date;

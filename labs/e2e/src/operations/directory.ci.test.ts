@@ -3,7 +3,6 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Client } from '@lic/client';
 import { readBackup } from '@lic/server/src/site/backup/read-backup.ts';
-import { quantile } from '@lic/support/quantiles';
 import { runLic } from '@lic/support/run-lic';
 import { type Slapd, slapdBase, startSlapd, whyNoSlapd } from '@lic/support/slapd';
 import { sleep, until } from '@lic/support/waiting';
@@ -22,22 +21,18 @@ const everybody = Array.from({ length: 50_000 }, (_, at) => `user${at}`);
 const change = (rdn: string, how: string, value: string) =>
   `dn: ${rdn},${slapdBase}\nchangetype: modify\n${how}: ${value.split(':')[0]}\n${value}\n`;
 
-/** The latencies of checkouts in ms, one after the other, until `work` has settled. */
-async function latenciesDuring(client: Client, work: Promise<unknown>): Promise<number[]> {
+/** Takes and returns a seat again and again, until `work` has settled. Throws if a checkout fails. */
+async function checkOutDuring(client: Client, work: Promise<unknown>): Promise<void> {
   let isOver = false;
   const ended = work.finally(() => (isOver = true));
-  const latencies: number[] = [];
-  const measure = async () => {
+  const checkOut = async () => {
     while (!isOver) {
-      const startMs = performance.now();
-      const grant = await client.checkout('viewer');
-      latencies.push(performance.now() - startMs);
-      await grant.checkin();
+      await (await client.checkout('viewer')).checkin();
+      // The pause leaves CPU time for the work.
       await sleep(5);
     }
   };
-  await Promise.all([measure(), ended]);
-  return latencies;
+  await Promise.all([checkOut(), ended]);
 }
 
 describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
@@ -158,20 +153,11 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
 
   it('takes 50 000 members while checkouts go on, and keeps them in a backup', async () => {
     const client = site.client('user49999');
-    await latenciesDuring(client, sleep(1_000));
-    const without = await latenciesDuring(client, sleep(2_000));
     const groups = 'groups:\n  all: { directory: everybody }\n';
     const applied = apply(`${policy.replace('groups:\n', groups)}  viewer:\n    max: [{ group: all, count: 1 }]\n`);
-    const phases = {
-      'the first sync': await latenciesDuring(client, applied),
-      'a later sync': await latenciesDuring(client, lic('directory sync')),
-      'no sync': await latenciesDuring(client, sleep(2_000)),
-    };
+    await checkOutDuring(client, applied);
+    await checkOutDuring(client, lic('directory sync'));
     expect((await applied).stdout).toContain('with 50000 members');
-    for (const [phase, latencies] of Object.entries(phases)) {
-      const ratio = (share: number) => (quantile(latencies, share) / quantile(without, share)).toFixed(1);
-      process.stdout.write(`Checkouts with 50 000 members and ${phase}: median ×${ratio(0.5)}, p99 ×${ratio(0.99)}\n`);
-    }
     await site.triad.agreed();
     const { rows } = await site.admin({ verb: 'groups', name: 'all' });
     expect(rows).toMatchObject([{ membersLeftOut: 48_000 }]);

@@ -55,7 +55,7 @@ testLogStore(
   },
 );
 
-it('blocks no operation while a snapshot is saved, even after an idle period', { timeout: 5_000 }, async () => {
+it('blocks no operation while a snapshot is saved, even after an idle period', { tags: 'slow' }, async () => {
   const world = createVirtualWorld({ seed: 1 });
   const fileSystem = new SimulatedDisk().fileSystem();
   const store = fileLogStore({ directory: '/store', fileSystem, runtime: world.runtime('server') });

@@ -136,7 +136,7 @@ it('reads only the journals that have changed', async () => {
     await sample.office.directory.journal({ customers: [], mentioning: ['unknown'] });
     return read.mock.calls.map(([path]) => String(path)).filter((path) => /journals\W\w\w\W/.test(path));
   };
-  await expect.poll(readBySearch, { timeout: 10_000 }).toEqual([]);
+  await expect.poll(readBySearch).toEqual([]);
   await sample.issue({ add: { studio: 1 } });
   expect(await readBySearch()).toEqual([sample.journalPath()]);
 });
