@@ -50,11 +50,12 @@ it('carries a triad and its client, from one server in control to the next', asy
       servers: names.map((name, other) => ({ name, addresses: [addresses[other] ?? ''] })),
       isNew: true,
       adminToken: 'of no use here',
-      timing: { roundMs: 50, electionTimeoutMinMs: 250, electionTimeoutMaxMs: 500 },
+      // With long election timeouts a leader survives a busy machine. A handover does not wait for them.
+      timing: { roundMs: 50, electionTimeoutMinMs: 5_000, electionTimeoutMaxMs: 6_000 },
       settings: { leaseMs: 60_000, drift: 0.01, marginMs: 1_000, borrowMarginMs: 600_000, allowShortLeases: false },
     }),
   );
-  onTestFinished(async () => void (await Promise.all(servers.map((server) => server.stop()))));
+  onTestFinished(async () => void (await Promise.all(servers.map((server) => server.stop({ handover: false })))));
   await Promise.all(servers.map((server) => server.start()));
 
   await using client = createClient({

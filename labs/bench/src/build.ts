@@ -70,11 +70,11 @@ export interface TriadOptions {
   readonly settings?: readonly string[];
 }
 
-/** Starts three servers of a build. Failback is off, so that it can't disturb a measurement. */
+/** Starts three servers of a build, with the default timing. Failback is off, so that it can't disturb a measurement. */
 export function startTriad(
   build = ownBuild,
   { features, scheme, env, settings = [] }: TriadOptions = {},
 ): Promise<TriadUnderTest> {
   const seats = features ?? [{ name: 'compare', version: '12.0', count: 1_000 }];
-  return TriadUnderTest.start(seats, ['failback=sticky', ...settings], scheme, env, build.command);
+  return TriadUnderTest.start(seats, ['failback=sticky', 'profile=lan', ...settings], scheme, env, build.command);
 }

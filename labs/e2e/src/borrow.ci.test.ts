@@ -70,8 +70,7 @@ it('borrows as the manual shows, and through the loss of the leader', { timeout:
     await using open = await openBorrow({ store, vendorKey: triad.vendorKey, host: hostname() });
     expect(open).toMatchObject({ holds: true, borrow: { feature: 'compare', count: 2 } });
   }
-  triad.startServer(1);
-  triad.startServer(2);
+  for (const { rank } of triad.servers) triad.startServer(rank);
   await until('the quorum is back', async () => ((await triad.status()).quorum ? true : undefined));
   const unknown = await run(`return b999 --dir triad`);
   expect([unknown.code, unknown.stderr]).toEqual([1, expect.stringContaining('No such borrow: b999')]);

@@ -4,6 +4,7 @@ import type { StatusReport } from '@lic/protocol';
 import { lic } from '@lic/server/src/testing/printed.ts';
 import { freeBasePort } from '@lic/support/free-ports';
 import { isAlive, LicProcess } from '@lic/support/lic-process';
+import { patientOptions } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { Scheme } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
@@ -33,7 +34,7 @@ async function start(): Promise<Ready> {
   basePort = await freeBasePort();
   triad = new LicProcess(
     ...['triad', '--terms', directory.at('terms.json'), '--dir', directory.at('t'), '--base-port', String(basePort)],
-    ...['--set', 'failbackAfter=1s', '--json'],
+    ...[...patientOptions, '--set', 'failbackAfter=1s', '--json'],
   );
   const ready = JSON.parse(await triad.line('"ready"')) as Ready;
   pids = ready.servers.map(({ pid }) => pid);

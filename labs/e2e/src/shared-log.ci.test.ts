@@ -63,6 +63,8 @@ describe.skipIf(missing !== undefined)(title, () => {
         `consensus={kind: etcd, endpoints: [${cluster.endpoints.join(', ')}]}`,
         'allowShortLeases=true',
         'failback=sticky',
+        // A paused leader is replaced after an election timeout.
+        'profile=lan',
         'snapshotEntries=50',
       ],
     );

@@ -28,6 +28,7 @@ function makeClients(triad: TriadUnderTest): readonly Client[] {
 }
 
 it('holds 200 seats through kill -9, the loss of two servers and a full restart, and exits with its parent', {
+  tags: 'guarantee',
   timeout: 240_000,
 }, async () => {
   await using triad = await TriadUnderTest.start(
@@ -35,7 +36,8 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
       { name: 'compare', version: '12.0', count: held + spare },
       { name: 'merge', version: '12.0', count: clientCount },
     ],
-    ['failbackAfter=1s', 'lease=30s'],
+    // The leader that is left alone steps down after an election timeout.
+    ['failbackAfter=1s', 'lease=30s', 'profile=lan'],
   );
   const inControl = (rank: number) =>
     until(`rank ${rank} is in control`, async () => ((await triad.status()).inControl === rank ? true : undefined));

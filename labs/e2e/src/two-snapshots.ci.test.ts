@@ -10,7 +10,8 @@ const good = 'secondary-2';
 const restored = ['primary', 'secondary-1'];
 
 it('the third server is continued from if it starts first, and keeps its data if it comes late', async () => {
-  await using triad = await TriadUnderTest.startServers({ features });
+  // Servers whose logs differ need election timeouts to find their leader.
+  await using triad = await TriadUnderTest.startServers({ features, settings: { profile: 'lan' } });
   const lic = (...args: string[]) =>
     runLic([...args, '--dir', triad.triadPath], { LIC_BORROWS: join(triad.directory, 'borrows'), NO_COLOR: '1' });
   const killAll = () => Promise.all(serverNames.map((name) => triad.stopServer(name, 'SIGKILL')));

@@ -49,7 +49,8 @@ export async function inLab<Found>(parts: LabParts, scenario: (lab: Lab) => Prom
   const { path: directory } = temporary;
   const { lic, node } = (await parts.programs?.(directory)) ?? {};
   await using etcd = parts.engine === 'etcd' ? await startLocalCluster({ runtime }) : undefined;
-  const settings = { ...parts.settings, consensus: etcd && { kind: 'etcd', endpoints: etcd.endpoints } };
+  const consensus = etcd && { kind: 'etcd', endpoints: etcd.endpoints };
+  const settings = { profile: 'lan', ...parts.settings, consensus };
   const commandOf = () => lic;
   await using triad = await TriadUnderTest.startServers({ lab, dataOf, commandOf, features, scheme, settings });
   await using clientHosts = new ClientHosts({

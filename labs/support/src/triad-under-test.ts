@@ -10,6 +10,7 @@ import { exitCodeOf, fromChild, programMsMax } from './children.ts';
 import { freeBasePort } from './free-ports.ts';
 import { isAlive, lic, licCommand, RunningProcess } from './lic-process.ts';
 import type { NetworkLab } from './network-lab.ts';
+import { patientOptions, patientProfile } from './patient-profile.ts';
 import { runLic } from './run-lic.ts';
 import { writeTriadLicense } from './triad-license.ts';
 import { triadStatus } from './triad-status.ts';
@@ -67,7 +68,10 @@ async function optionsWithoutTls(command: string): Promise<readonly string[]> {
   return isKnown ? ['--no-tls'] : [];
 }
 
-/** Three real servers on real disks, which can be killed, paused and restarted one by one. */
+/**
+ * Three real servers on real disks, which can be killed, paused and restarted one by one. They have the
+ * {@link patientProfile} unless their settings name another.
+ */
 export class TriadUnderTest implements AsyncDisposable {
   readonly directory: string;
   readonly basePort: number;
@@ -189,6 +193,7 @@ export class TriadUnderTest implements AsyncDisposable {
       '--json',
       '--exit-with-parent',
       ...(this.#settings.includes('--tls') ? [] : await optionsWithoutTls(this.lic)),
+      ...patientOptions,
       ...this.#settings,
     ];
     const env = { ...process.env, ...this.#env };
@@ -365,10 +370,11 @@ export class TriadUnderTest implements AsyncDisposable {
     const servers = serverNames.map((name, at) => ({ rank: at + 1, name, address: this.#addressOf(scheme, at + 1) }));
     this.vendorKey = await writeTriadLicense(this.triadPath, servers, features);
     const files = { license: 'license.json', vendorKey: '../vendor/vendor.pub', identity: 'identity.key' };
+    const defaults = { allowShortLeases: true, logLevel: 'warn', profile: patientProfile };
     for (const { rank, name, address } of servers) {
       const config = join(this.triadPath, name, 'config.yaml');
       const listen = hiddenScheme === undefined ? [address] : [address, this.#addressOf(hiddenScheme, rank)];
-      const keys = { ...files, data: this.dataOf(name), listen, allowShortLeases: true, logLevel: 'warn', ...settings };
+      const keys = { ...files, data: this.dataOf(name), listen, ...defaults, ...settings };
       await writeFile(config, JSON.stringify(keys));
       this.servers = [...this.servers, { rank, name, pid: Number.NaN, addresses: listen, config }];
     }

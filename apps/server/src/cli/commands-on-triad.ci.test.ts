@@ -3,6 +3,7 @@ import { licenseLimits } from '@lic/core';
 import type { StatusReport } from '@lic/protocol';
 import { consoleSteps, patternOf } from '@lic/support/console-blocks';
 import { LicProcess } from '@lic/support/lic-process';
+import { patientProfile } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -43,6 +44,7 @@ beforeAll(async () => {
     identity: 's/identity.key',
     data: 'data',
     listen: ['tcp://127.0.0.1:0'],
+    profile: patientProfile,
   };
   await writeFile(directory.at('lic.yaml'), JSON.stringify(config));
   server = new LicProcess('serve', '-c', directory.at('lic.yaml'), '--new', '--json');

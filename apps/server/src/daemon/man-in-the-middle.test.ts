@@ -22,9 +22,10 @@ class Fixture implements AsyncDisposable {
   }
 }
 
-const soon = { timeout: 30_000, interval: 50 };
+const soon = { timeout: 60_000, interval: 50 };
 
 it('a man in the middle who opens TLS and relays everything is caught by clients and by servers', {
+  tags: 'slow',
   timeout: 120_000,
 }, async () => {
   await using directory = await TemporaryDirectory.make();
@@ -35,8 +36,9 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
 
   // Three servers with self-signed certificates, each behind a proxy.
   const servers = names.map((name, at) => ({ name, addresses: [men[at]?.address ?? ''] }));
+  // A leader that is cut off steps down after an election timeout.
   const triad = fixture.keep(
-    await InProcessTriad.configured(features, { listen: ['tls://127.0.0.1:0'], lease: '10m', servers }),
+    await InProcessTriad.configured(features, { listen: ['tls://127.0.0.1:0'], lease: '10m', profile: 'lan', servers }),
   );
   const running = await Promise.all(names.map((name) => triad.start(name)));
   for (const [at, man] of men.entries()) man.port = Number(running[at]?.addresses[0]?.split(':').at(-1));
@@ -58,7 +60,7 @@ it('a man in the middle who opens TLS and relays everything is caught by clients
   await expect(newClient().checkout('compare')).rejects.toMatchObject({ code: 'SERVER_NOT_TRUSTED' });
   const [first = ''] = addresses;
   for (const trust of [{ vendorKey }, { insecure: true }] as const)
-    await expect(connectTo(first, { ...trust, transports })).rejects.toThrow(
+    await expect(connectTo(first, { ...trust, transports, connectTimeoutMs: soon.timeout })).rejects.toThrow(
       /shows the certificate .*may be intercepted/,
     );
   await vi.waitFor(async () => {

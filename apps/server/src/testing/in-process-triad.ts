@@ -5,6 +5,7 @@ import { type StatusReport, statusReportSchema } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import type { Server } from '@lic/server-app';
 import { freeBasePort } from '@lic/support/free-ports';
+import { patientProfile } from '@lic/support/patient-profile';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { tcp } from '@lic/transport-tcp';
@@ -80,7 +81,7 @@ export class InProcessTriad implements AsyncDisposable {
     return triad;
   }
 
-  /** Configures the servers as `lic triad` does, but starts none. */
+  /** Configures the servers as `lic triad` does, by default with the {@link patientProfile}, but starts none. */
   static async configured(
     features: readonly object[],
     overrides: Partial<ServerConfigFile> = {},
@@ -94,7 +95,7 @@ export class InProcessTriad implements AsyncDisposable {
       terms: await triad.#writeTerms(features, servers),
       tls,
       basePort: triad.#basePort,
-      overrides: { failback: 'sticky', ...(origin && { servers: only }), ...overrides },
+      overrides: { failback: 'sticky', profile: patientProfile, ...(origin && { servers: only }), ...overrides },
     });
     return triad;
   }

@@ -13,7 +13,8 @@ const feature = 'compare';
 
 /** Measures new clients that all ask for their first seat at the same moment. */
 async function measureColdStart({ scheme, clients }: PeakLoad, modules: ClientModules, report: Report): Promise<void> {
-  await using triad = await TriadUnderTest.start([{ name: feature, version: '12.0', count: clients }], [], scheme);
+  const seats = { name: feature, version: '12.0', count: clients };
+  await using triad = await TriadUnderTest.start([seats], ['profile=lan'], scheme);
   await triad.healthyLeader();
   const before = await countElections(triad);
   using fleet = new Fleet(clients);

@@ -29,7 +29,8 @@ export interface Recovery {
 
 /** Starts a fresh triad, gives each client a seat, and kills the leader. */
 export async function fillAndKill({ scheme, clients }: PeakLoad, modules: ClientModules): Promise<Recovery> {
-  await using triad = await TriadUnderTest.start([{ name: feature, version: '12.0', count: clients }], [], scheme);
+  const seats = { name: feature, version: '12.0', count: clients };
+  await using triad = await TriadUnderTest.start([seats], ['profile=lan'], scheme);
   const first = await triad.healthyLeader();
   using fleet = new Fleet(clients);
   const { vendorKey } = triad;

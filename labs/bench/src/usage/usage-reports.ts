@@ -64,7 +64,7 @@ async function elapsedMs(work: () => Promise<unknown>): Promise<number> {
 /** Measures reports on a generated site: their time with and without summaries, memory, and the delay of checkouts. */
 export async function measureUsageReports(plan: UsagePlan, report: Report): Promise<void> {
   const startedMs = performance.now();
-  await using triad = await TriadUnderTest.startDemo(plan.site);
+  await using triad = await TriadUnderTest.startDemo(plan.site, ['profile=lan']);
   const seconds = (performance.now() - startedMs) / 1_000;
   report.note(
     `usage          ${shownNumber(triad.records)} records, generated and started in ${shownNumber(seconds)} s`,

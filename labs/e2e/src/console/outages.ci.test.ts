@@ -6,7 +6,12 @@ import { Site } from './site.ts';
 describe.skipIf(needsChromium !== '')(`the console of servers with TLS${needsChromium}`, () => {
   let site: Site;
   beforeAll(async () => {
-    site = await Site.start([{ name: 'compare', version: '12.0', count: 2 }], ['failback=sticky'], 'wss');
+    // A paused leader is replaced after an election timeout.
+    site = await Site.start(
+      [{ name: 'compare', version: '12.0', count: 2 }],
+      ['failback=sticky', 'profile=lan'],
+      'wss',
+    );
   });
   afterAll(() => site?.[Symbol.asyncDispose]());
 

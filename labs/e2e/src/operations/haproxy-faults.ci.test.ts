@@ -68,6 +68,7 @@ describe.skipIf(!hasProxies)('behind HAProxy (needs haproxy)', { timeout: 180_00
     await using triad = await TriadUnderTest.startWithTls(features, [
       'trustedProxies=["127.0.0.1"]',
       'failback=sticky',
+      'profile=lan',
     ]);
     await using directory = await TemporaryDirectory.make();
     await writeCertificates(

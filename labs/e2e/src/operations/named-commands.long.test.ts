@@ -99,7 +99,7 @@ it('keeps one of two processes with one identity', { timeout }, async ({ skip })
   const missing = missingForNetworkLab();
   skip(missing !== '', missing);
   using lab = new NetworkLab([...serverNames, 'clone']);
-  await using triad = await TriadUnderTest.startServers({ features, settings, lab });
+  await using triad = await TriadUnderTest.startServers({ features, settings: { ...settings, profile: 'lan' }, lab });
   const [first, second, third] = serverNames;
   const [original, copy] = [join(triad.triadPath, third), join(triad.triadPath, 'clone')];
   await triad.stopServer(third);

@@ -11,7 +11,8 @@ const timeout = 120_000;
 it('a stand-by with slow syncs is not in sync and not ready, until its disk is fast', { timeout }, async ({ skip }) => {
   skip(spawnSync('strace', ['-o', '/dev/null', 'true']).status !== 0, 'needs strace');
   const features = [{ name: 'compare', version: '1.0', count: 5 }];
-  const settings = { failback: 'sticky' };
+  // A disk counts as slow after an election timeout.
+  const settings = { failback: 'sticky', profile: 'lan' };
   await using triad = await TriadUnderTest.startServers({ features, settings, hiddenScheme: 'ws' });
   const run = (...args: readonly string[]) => lic(...args, '--dir', triad.triadPath);
   const leader = await triad.healthyLeader();

@@ -1,7 +1,9 @@
 // lic.exe and the client on Node for Windows, under Wine. The tests share one triad, and the last one stops it.
+
 import { appendFile, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { freeBasePort } from '@lic/support/free-ports';
+import { patientOptions } from '@lic/support/patient-profile';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -60,7 +62,7 @@ beforeAll(async () => {
   await wine.boot();
   const binary = ['npm', 'run', 'binary', '--', '--windows', directory.path];
   await outputOf(['env', `WINEPREFIX=${directory.path}`, ...binary], inRepository('.'));
-  const settings = ['--set', 'failback=sticky', '--base-port', String(await freeBasePort())];
+  const settings = [...patientOptions, '--set', 'failback=sticky', '--base-port', String(await freeBasePort())];
   triad = start('triad', '--dir', 'triad', '--json', ...settings);
   const ready = JSON.parse(await triad.line('"ready"')) as { servers: ReadyServer[]; vendorKey: string };
   servers = ready.servers;

@@ -32,6 +32,7 @@ describe.skipIf(missing !== '')(`a server on a failing machine${missing === '' ?
     disks = new LabDisks();
     triad = await TriadUnderTest.startServers({
       features: [{ name: 'compare', version: '12.0', count: 5 }],
+      settings: { profile: 'lan' },
       dataOf: (name) => disks.dataOf(name),
     });
     const trust = { vendorKey: triad.vendorKey, transports: [tcp()] };

@@ -23,7 +23,7 @@ type OnMeasured = (measured: Point | CommandBytes) => void;
 
 const version = '12.0';
 const seats = { name: 'compare', version, count: 1_000 };
-const settings = ['failback=sticky'];
+const settings = ['failback=sticky', 'profile=lan'];
 /** How long a server is observed while it only answers heartbeats, ms. Longer than their interval. */
 const idleMs = 20_000;
 const licensedMsMax = 120_000;

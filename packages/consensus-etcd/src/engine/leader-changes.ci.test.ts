@@ -2,6 +2,7 @@ import { runtime } from '@lic/runtime';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type LocalCluster, startLocalCluster } from '../local-cluster/local-cluster.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';
+import { patientTiming } from '../testing/test-context.ts';
 import { TestServers } from '../testing/test-servers.ts';
 
 describeEtcd('servers on one etcd cluster', () => {
@@ -11,7 +12,7 @@ describeEtcd('servers on one etcd cluster', () => {
   });
   afterAll(() => cluster.stop());
   const servers = (namespace: string, limits = {}) =>
-    new TestServers({ endpoints: cluster.endpoints, namespace, limits });
+    new TestServers({ endpoints: cluster.endpoints, namespace, limits }, patientTiming);
 
   it('replace a stopped leader at once, long before its lease ends', async () => {
     await using triad = await servers('goes', { leaseSeconds: 60 }).start('a', 'b', 'c');

@@ -10,6 +10,7 @@ import { type LocalCluster, startLocalCluster } from '../local-cluster/local-clu
 import { LogFeed } from '../log/log-feed.ts';
 import { settingsOf } from '../options.ts';
 import { describeEtcd } from '../testing/describe-etcd.ts';
+import { patientTiming } from '../testing/test-context.ts';
 import { TestServers } from '../testing/test-servers.ts';
 import { TermWriter } from './term-writer.ts';
 
@@ -22,7 +23,7 @@ describeEtcd('a writer whose term is over', () => {
 
   it('writes nothing and confirms nothing, although it knows the whole log and believes in its term', async () => {
     const options = { endpoints: cluster.endpoints, namespace: 'fence' };
-    await using triad = await new TestServers(options).start('a');
+    await using triad = await new TestServers(options, patientTiming).start('a');
     await triad.propose('one');
     const { term } = (await triad.decided()).consensus.status();
 

@@ -1,4 +1,10 @@
-import { type Consensus, type ConsensusContext, isLicError, sharedIncarnation } from '@lic/interfaces';
+import {
+  type Consensus,
+  type ConsensusContext,
+  type ConsensusTiming,
+  isLicError,
+  sharedIncarnation,
+} from '@lic/interfaces';
 import { MemoryPeerHub } from '@lic/replication';
 import { runtime } from '@lic/runtime';
 import { sleep, until } from '@lic/support/waiting';
@@ -19,10 +25,12 @@ export interface TestServer {
 export class TestServers implements AsyncDisposable {
   readonly hub = new MemoryPeerHub({ schedule: (deliver) => void setImmediate(deliver) });
   readonly #options: EtcdOptions;
+  readonly #timing: ConsensusTiming;
   #servers: TestServer[] = [];
 
-  constructor(options: EtcdOptions) {
+  constructor(options: EtcdOptions, timing: ConsensusTiming = testTiming) {
     this.#options = options;
+    this.#timing = timing;
   }
 
   /** The running servers. */
@@ -41,7 +49,7 @@ export class TestServers implements AsyncDisposable {
           instance: 'test',
           members: ['a', 'b', 'c'].map((each) => ({ id: each, incarnation: sharedIncarnation })),
         },
-        timing: testTiming,
+        timing: this.#timing,
         rankOf: (member) => member.charCodeAt(0),
       };
       const consensus = etcd(this.#options).create<string>(context);

@@ -3,11 +3,14 @@ import { expect, it } from 'vitest';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
 import { lic } from '../../testing/printed.ts';
 
-it('a stand-by signs a statement, but no server does so for edited files or without a quorum', async () => {
+it('a stand-by signs a statement, but no server does so for edited files or without a quorum', {
+  tags: 'slow',
+  timeout: 60_000,
+}, async () => {
   await using triad = await InProcessTriad.start([{ name: 'compare', version: '12.0', count: 2, overdraft: 1 }]);
   await using client = triad.client('ana');
   await client.checkout('compare', { count: 3 });
-  const { licenseTime, servers } = await triad.status();
+  const { inControl, licenseTime, servers } = await triad.status();
   const month = licenseTime?.slice(0, 7) ?? '';
   const out = triad.folder.at('statement.json');
   const standBy = servers.find(({ state }) => state !== 'in-control')?.rank ?? 0;
@@ -33,9 +36,11 @@ it('a stand-by signs a statement, but no server does so for edited files or with
   expect(JSON.parse(fromAny.stdout).statement).toMatchObject({ incomplete: ['MONTH_NOT_OVER'], seats: [{ peak: 3 }] });
 
   await client.close();
-  for (const rank of triad.ranks) if (rank !== standBy) await triad.stop(rank);
+  // If the leader stopped first, the stand-by could take over, and would step down only after an election timeout.
+  for (const rank of triad.ranks) if (rank !== standBy && rank !== inControl) await triad.stop(rank);
+  await triad.stop(inControl!);
   expect((await askStandBy()).stderr).toContain('NO_QUORUM');
-}, 60_000);
+});
 
 it.each([[[]], [['--month', '2026-13']], [['--month', '../x']]])('lic statement %j needs a month', async (args) => {
   expect(await lic('statement', ...args)).toMatchObject({ code: 2, stderr: expect.stringContaining('2026-11') });
