@@ -1,8 +1,9 @@
 import { join } from 'node:path';
+import { selectedReleases } from '@lic/support/releases';
 import { expect, test } from 'vitest';
 import { root } from '../process.mjs';
 import { inTemporaryDirectory, write, writeJson } from '../release/files.mjs';
-import { missingCommit, versions } from '../release/versions.mjs';
+import { missingCommit } from '../release/versions.mjs';
 import { breakingChanges, checkOut } from './entry-points.ts';
 
 /** Differences that stay, each with the reason. */
@@ -25,14 +26,15 @@ const accepted: Record<string, readonly string[]> = {
   ],
 };
 
-const released = versions.flatMap(({ version, commit }) => (commit === undefined ? [] : { version, commit }));
-
-test.for(released)('a program written against $version still compiles', async ({ version, commit }, { skip }) => {
-  skip(missingCommit(commit) !== '', missingCommit(commit));
-  await inTemporaryDirectory(async (directory) => {
-    expect(breakingChanges(checkOut(commit, directory), root)).toEqual(accepted[version] ?? []);
-  });
-});
+test.for(selectedReleases)(
+  'a program written against $version still compiles',
+  async ({ version, commit }, { skip }) => {
+    skip(missingCommit(commit) !== '', missingCommit(commit));
+    await inTemporaryDirectory(async (directory) => {
+      expect(breakingChanges(checkOut(commit, directory), root)).toEqual(accepted[version] ?? []);
+    });
+  },
+);
 
 test('the comparison finds the options that 0.1.0 made required in @lic/sockets/node', async ({ skip }) => {
   skip(missingCommit('2bdd233') !== '', missingCommit('2bdd233'));

@@ -14,4 +14,13 @@ export const releases: readonly Release[] = [
   { version: '0.2.0', commit: 'd762ab83a8402ec9ac18f9a5fd509a112e5b8bde', ledgerVersion: 10 },
   { version: '0.3.0', commit: 'c198c2b83ba42713a662ad62870d7d703f06ce78', ledgerVersion: 11 },
   { version: '0.4.0', commit: '06ec0d3d5c892dca4c92d00bedfd953b150f5f4c', ledgerVersion: 12 },
+  { version: '0.5.0', commit: 'bb03db6fa2a3a5c4d154082b2cc0f16a478519b2', ledgerVersion: 12 },
 ];
+
+/**
+ * The releases that this run builds, or starts servers for. Each one costs a build and a set of runs, so CI has the
+ * oldest and the two newest, and `npm run test:long` has all.
+ */
+export const selectedReleases: readonly Release[] = releases.filter(
+  (_, index) => process.env.LIC_LONG === '1' || index === 0 || index >= releases.length - 2,
+);

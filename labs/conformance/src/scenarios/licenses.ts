@@ -1,4 +1,4 @@
-import { releases } from '@lic/support/releases';
+import { selectedReleases } from '@lic/support/releases';
 import { expectError, expectFields } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Site, TriadScenario } from '../runner/scenario.ts';
@@ -18,7 +18,7 @@ async function addOn(player: Player, { triad, feature, features, together }: Sit
   await seat.expectKept();
 }
 
-const onReleases = releases.map(
+const onReleases = selectedReleases.map(
   (release): TriadScenario => ({
     name: `released servers of ${release.version}: checkout, consume, borrow, add-on and kill`,
     triad: release,

@@ -1,6 +1,6 @@
 import { whyNotBuilt } from '@lic/support/build-release';
-import { beforeAll, describe } from 'vitest';
-import { nameOf, type Release, releases, type Version, versionOf } from './releases.ts';
+import { beforeAll, describe, it } from 'vitest';
+import { between, nameOf, type Release, releases, selectedReleases, type Version, versionOf } from './releases.ts';
 
 /** The first build of a release fetches packages. */
 const buildMsMax = 180_000;
@@ -15,36 +15,44 @@ export function describeEachRelease(define: DefineTests): void {
 
 /** Defines tests of what version 0.2.0 has changed, such as the loading of licenses and the rotation of keys. */
 export function describeEarlyReleases(define: DefineTests): void {
-  describeReleases(releases.slice(0, 2), define);
+  describeReleases(between('0.0.0', '0.1.0'), define);
 }
 
 /** Defines tests of the features that only version 0.0.0 lacks, such as signed administrative requests. */
 export function describeFirstRelease(define: DefineTests): void {
-  describeReleases(releases.slice(0, 1), define);
+  describeReleases(between('0.0.0', '0.0.0'), define);
 }
 
 /** Defines tests of the releases whose clients accept only a license with exactly the granted version. */
 export function describeExactVersionReleases(define: DefineTests): void {
-  describeReleases(releases.slice(2, 4), define);
+  describeReleases(between('0.2.0', '0.3.0'), define);
 }
 
-/** Defines tests of 0.3.0, whose office superseded all earlier licenses in each file. */
-export function describeSupersedingOffice(define: DefineTests): void {
-  describeReleases(releases.slice(3, 4), define);
+/** Defines tests of the releases that share a license store with today's client. */
+export function describeStoreSharingReleases(define: DefineTests): void {
+  describeReleases(between('0.3.0'), define);
+}
+
+/** Defines tests of the releases whose office counts the processes of a trial or a single seat. */
+export function describeCountingOffices(define: DefineTests): void {
+  describeReleases(between('0.3.0', '0.4.0'), define);
 }
 
 /** Defines tests of the releases whose office has one journal for all customers. */
 export function describeSingleJournalOffices(define: DefineTests): void {
-  describeReleases(releases.slice(2, 5), define);
+  describeReleases(between('0.2.0', '0.4.0'), define);
 }
 
 /** Defines tests of 0.4.0, whose office has one edition for each product, and one maintenance for each feature. */
 export function describeUniformOffice(define: DefineTests): void {
-  describeReleases(releases.slice(4, 5), define);
+  describeReleases(between('0.4.0', '0.4.0'), define);
 }
 
-/** Each release is built before the first of its tests. */
-function describeReleases(chosen: readonly Release[], define: DefineTests): void {
+/** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
+function describeReleases(subjects: readonly Release[], define: DefineTests): void {
+  const chosen = subjects.filter((release) => selectedReleases.includes(release));
+  if (chosen.length === 0)
+    it(subjects.map(nameOf).join(', '), ({ skip }) => skip('only npm run test:long builds these releases'));
   for (const release of chosen) {
     const missing = whyNotBuilt(release.commit);
     const title = missing === undefined ? nameOf(release) : `${nameOf(release)} (${missing})`;

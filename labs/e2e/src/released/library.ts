@@ -7,4 +7,4 @@ export { ws } from '@lic/transport-ws';
 
 // A release that lacks one of these names still builds, and exports undefined.
 export const { createClient, openBorrow, openLicense } = client;
-export const { fileBorrowStore, fileLicenseStore } = clientForNode;
+export const { createClient: createNodeClient, fileBorrowStore, fileLicenseStore, thisMachine } = clientForNode;

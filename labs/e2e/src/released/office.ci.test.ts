@@ -4,10 +4,10 @@ import { lic } from '@lic/server/src/testing/printed.ts';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { describeSupersedingOffice } from './each-release.ts';
+import { describeCountingOffices } from './each-release.ts';
 
-describeSupersedingOffice((released) => {
-  it("accepts the files of today's office, which takes over where its own had run out of ids", async () => {
+describeCountingOffices((released, { version }) => {
+  it("accepts the files of today's office, which takes over from its own, even if that has run out of ids", async () => {
     await using directory = await TemporaryDirectory.make();
     const at = (name: string): string => directory.at(name);
     const old = (...args: string[]) => runLic(args, {}, '', released().lic);
@@ -37,14 +37,17 @@ describeSupersedingOffice((released) => {
       '3y',
     );
     const addOn = (months: number) => ['--add', 'studio=2', '--for', `${months}m`];
-    for (let months = 1; months < 14; months++) await old(...issue('acme'), ...addOn(months));
-    expect((await old(...issue('acme'), ...addOn(14))).stderr).toContain('supersedes at most 100');
+    // Only 0.3.0 runs out of ids, because each of its files supersedes all earlier licenses.
+    const runsOut = version === '0.3.0';
+    const ownAddOns = runsOut ? 13 : 1;
+    for (let months = 1; months <= ownAddOns; months++) await old(...issue('acme'), ...addOn(months));
+    if (runsOut) expect((await old(...issue('acme'), ...addOn(14))).stderr).toContain('supersedes at most 100');
 
     for (const order of [['--rehost', at('second.json')], ['--renew', '1y'], addOn(14)])
       expect(await lic(...issue('acme'), ...order)).toMatchObject({ code: 0 });
     expect(await old('inspect', at('out.lic'), '--key', at('vendor.pub'))).toMatchObject({
       code: 0,
-      stdout: expect.stringContaining('33 seats until') as string,
+      stdout: expect.stringContaining(`${5 + 2 * (ownAddOns + 1)} seats until`) as string,
     });
 
     const { openLicense, fileLicenseStore } = released().library;

@@ -1,12 +1,18 @@
 import { builtRelease } from '@lic/support/build-release';
 import { lic } from '@lic/support/lic-process';
-import { type Release, releases } from '@lic/support/releases';
+import { type Release, releases, selectedReleases } from '@lic/support/releases';
 import * as libraryOfToday from './library.ts';
 
-export { type Release, releases };
+export { type Release, releases, selectedReleases };
 
 /** The name of a release in tests and samples. */
 export const nameOf = ({ commit }: Release): string => commit.slice(0, 7);
+
+/** The releases from `first` through `last`, by default through the newest. */
+export function between(first: string, last?: string): readonly Release[] {
+  const versions = releases.map(({ version }) => version);
+  return releases.slice(versions.indexOf(first), last === undefined ? undefined : versions.indexOf(last) + 1);
+}
 
 /** Command, servers and client of one version. */
 export interface Version {

@@ -1,4 +1,4 @@
-import { cp, readFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -14,9 +14,15 @@ export async function readSample(
   return { status: JSON.parse(await read('status.json')), vendorKey: (await read('triad/vendor/vendor.pub')).trim() };
 }
 
-/** A copy that a test may change. */
+/** Git would obey a sample's own `.gitignore` and `.gitattributes`, so they are stored with this ending. */
+export const gitFileEnding = '.stored';
+
+/** A copy that a test may change. Git's files have their names again. */
 export async function copyOf(sample: string): Promise<TemporaryDirectory> {
   const directory = await TemporaryDirectory.make();
   await cp(sample, directory.path, { recursive: true });
+  for (const name of await readdir(directory.path, { recursive: true }))
+    if (name.endsWith(gitFileEnding))
+      await rename(directory.at(name), directory.at(name.slice(0, -gitFileEnding.length)));
   return directory;
 }

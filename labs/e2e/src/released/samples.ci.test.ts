@@ -8,10 +8,10 @@ import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
 import { describe, expect, it } from 'vitest';
 import { unpackLogs } from './packed-logs.ts';
-import { nameOf, releases } from './releases.ts';
+import { nameOf, selectedReleases } from './releases.ts';
 import { copyOf, readSample, sampleOf } from './sample.ts';
 
-describe.each(releases)('what $version has stored', async (release) => {
+describe.each(selectedReleases)('what $version has stored', async (release) => {
   const sample = sampleOf(nameOf(release));
   const { status, vendorKey } = await readSample(sample);
 

@@ -27,9 +27,10 @@ import { serverNames } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { unpackLogs } from './packed-logs.ts';
-import { nameOf, releases, versionOf } from './releases.ts';
+import { between, nameOf, releases, versionOf } from './releases.ts';
 import { copyOf, readSample, sampleOf } from './sample.ts';
 import { writeOffice } from './write-office.ts';
+import { writeSales } from './write-sales.ts';
 
 /** Writing a sample builds its release first. */
 const writingMsMax = 600_000;
@@ -45,6 +46,9 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
     const sample = sampleOf(release.name);
     const office = join(sample, 'office');
     const hasOffice = release.ledgerVersion >= 10;
+    const sales = join(sample, 'sales');
+    // Version 0.5.0 has kept the ledger version.
+    const isFrom050 = between('0.5.0').some(({ commit }) => commit === release.commit);
     /** The last output of the release's own `lic status`. */
     let status: StatusReport;
     let vendorKey: string;
@@ -55,6 +59,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         const { writeSample } = await import('./write-sample.ts');
         if (!existsSync(sample)) await writeSample(await versionOf(release), sample);
         if (hasOffice && !existsSync(office)) await writeOffice(await versionOf(release), office);
+        if (isFrom050 && !existsSync(sales)) await writeSales(await versionOf(release), sales);
       }
       ({ status, vendorKey } = await readSample(sample));
     }, writingMsMax);
@@ -75,32 +80,37 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       }
     };
 
-    it.each(serverNames)('replays to the same state from the log and the snapshots of %s', async (server) => {
-      await using directory = await TemporaryDirectory.make();
-      await cp(join(sample, 'triad', server), directory.path, { recursive: true });
-      await unpackLogs(directory.path);
-      const store = fileLogStore({ directory: directory.at('data/log') });
-      const { entries, damage } = await store.open();
-      expect(damage).toBeUndefined();
-      const [whole, restored] = [newLedger(), newLedger()];
-      await apply(whole, entries, 0);
-      const snapshot = await store.readSnapshot();
-      await restored.restore(snapshot!.chunks);
-      await apply(restored, entries, snapshot!.meta.index);
-      await store.close();
-      expect([whole.hash(), restored.hash()]).toEqual([status.stateHash, status.stateHash]);
-      expect(whole.summary()).toMatchObject({ ledgerVersion: release.ledgerVersion, sessions: status.sessions });
-      expect([...whole.grants()].map(({ id }) => id)).toEqual(status.grants.map(({ id }) => id));
+    it.each(serverNames)(
+      'replays to the same state from the log and the snapshots of %s',
+      { tags: 'guarantee' },
+      async (server) => {
+        await using directory = await TemporaryDirectory.make();
+        await cp(join(sample, 'triad', server), directory.path, { recursive: true });
+        await unpackLogs(directory.path);
+        const store = fileLogStore({ directory: directory.at('data/log') });
+        const { entries, damage, history, commitIndex } = await store.open();
+        expect(damage).toBeUndefined();
+        expect([history !== undefined, commitIndex !== undefined]).toEqual([isFrom050, isFrom050]);
+        const [whole, restored] = [newLedger(), newLedger()];
+        await apply(whole, entries, 0);
+        const snapshot = await store.readSnapshot();
+        await restored.restore(snapshot!.chunks);
+        await apply(restored, entries, snapshot!.meta.index);
+        await store.close();
+        expect([whole.hash(), restored.hash()]).toEqual([status.stateHash, status.stateHash]);
+        expect(whole.summary()).toMatchObject({ ledgerVersion: release.ledgerVersion, sessions: status.sessions });
+        expect([...whole.grants()].map(({ id }) => id)).toEqual(status.grants.map(({ id }) => id));
 
-      const lines: UsageLine[] = [];
-      const visit = (line: UsageLine | undefined): void => {
-        if (line !== undefined) lines.push(line);
-      };
-      const verdict = await checkUsage(linesOfPaths([directory.at('data')]), { vendorKey, visit });
-      expect(verdict).toMatchObject({ broken: null, first: { record: 1 }, signed: expect.anything() });
-      const { records, hash } = whole.usage();
-      expect(lines[records - 1]).toMatchObject({ n: records, hash });
-    });
+        const lines: UsageLine[] = [];
+        const visit = (line: UsageLine | undefined): void => {
+          if (line !== undefined) lines.push(line);
+        };
+        const verdict = await checkUsage(linesOfPaths([directory.at('data')]), { vendorKey, visit });
+        expect(verdict).toMatchObject({ broken: null, first: { record: 1 }, signed: expect.anything() });
+        const { records, hash } = whole.usage();
+        expect(lines[records - 1]).toMatchObject({ n: records, hash });
+      },
+    );
 
     it('is read as the configuration and identity of a server', async () => {
       const config = await readServerConfig(join(sample, 'triad/primary/config.yaml'));
@@ -258,7 +268,8 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       };
       const officeKey = (await readFile(directory.at('vendor.pub'), 'utf8')).trim();
       expect(await renewed('maintained')).toMatchObject({ name: 'compare', count: 10, supportedUntil: '2099-12-31' });
-      expect(await renewed('single')).toMatchObject({ name: 'compare', count: 1, expiresAt: '2099-12-31' });
+      const count = isFrom050 ? 'uncounted' : 1;
+      expect(await renewed('single')).toMatchObject({ name: 'compare', count, expiresAt: '2099-12-31' });
     });
   },
 );

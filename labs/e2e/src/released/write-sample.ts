@@ -180,8 +180,8 @@ export async function writeSample({ name, lic, library }: Version, directory: st
   await triad.cutPower();
   giveUp.abort();
   await waiting;
-  // Servers never read their own logs, and the directory's .gitignore would keep the sample out of git.
-  const filter = (path: string): boolean => !/\.(?:log|gitignore)$/.test(path);
+  // Servers never read their own logs, a spare segment has only zeros, and .gitignore would keep the sample out of git.
+  const filter = (path: string): boolean => !/\.(?:log|tmp|gitignore)$/.test(path);
   await cp(triad.triadPath, join(directory, 'triad'), { recursive: true, filter });
   await packLogs(directory);
 }

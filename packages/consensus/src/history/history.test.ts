@@ -56,7 +56,7 @@ describe('from generated input', () => {
     }
   });
 
-  it('a report is either decoded or refused', () => {
+  it('a report is either decoded or refused', { tags: 'slow' }, () => {
     const random = seededRandom(seed);
     for (let run = 0; run < 10 * numRuns; run++) {
       const frame = Buffer.from(encodeReport(report));
@@ -88,6 +88,11 @@ it('a report and a stored history are read as they were written', () => {
   expect(decodeReport(encodeReport(report))).toEqual(report);
   expect(decodeHistory(encodeHistory(report.history))).toEqual(report.history);
   expect(decodeHistory(Uint8Array.of(3))).toEqual([]);
+});
+
+it('a history that 0.5.0 has stored is read', () => {
+  const stored = Buffer.from('010101011065626262343339373164306363656231', 'hex');
+  expect(decodeHistory(stored)).toEqual([{ index: 1, term: 1, leaderRun: 'ebbb43971d0cceb1' }]);
 });
 
 it('a stored history counts only if it leads to the log, as after a downgrade it may not', () => {
