@@ -96,6 +96,13 @@ export default {
       to: { dependencyTypes: ['local'], pathNot: '^labs/$1/' },
     },
     {
+      name: 'examples-import-public-entries',
+      comment: 'Users copy the examples, and `@lic/NAME/internal` may change in any version.',
+      severity: 'error',
+      from: { path: '^examples/', pathNot: testFile },
+      to: { path: '^packages/[^/]+/src/internal[.]ts$' },
+    },
+    {
       name: 'contracts-import-nothing',
       comment: 'The contracts import no workspace package, third-party package or built-in module.',
       severity: 'error',

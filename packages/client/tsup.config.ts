@@ -12,6 +12,7 @@ export default {
     entry: {
       index: 'src/index.ts',
       node: 'src/node.ts',
+      internal: 'src/internal.ts',
       // Only Node loads the ledger lazily: a page's bundler would write further files for it.
       'standalone/lazy-open-license': 'src/standalone/lazy-open-license.ts',
       'standalone/open-license': 'src/standalone/open-license.ts',

@@ -3,6 +3,7 @@ import { preset } from '../../tooling/tsup.ts';
 export default preset({
   entry: [
     'src/index.ts',
+    'src/internal.ts',
     'src/crypto/node.ts',
     'src/crypto/web.ts',
     'src/policy/policy-text.ts',

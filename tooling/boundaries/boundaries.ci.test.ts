@@ -48,6 +48,12 @@ const files: Record<string, readonly [source: string, ...rules: string[]]> = {
   'packages/newcomer/src/index.ts': ["import '../../interfaces/src/index.ts';", 'in-the-table'],
   'packages/simulator/src/main.ts': ["import '../../consensus/src/index.ts';"],
   'labs/support/src/status.ts': ["import '../../../packages/core/src/index.ts';", 'labs-import-by-name'],
+  'packages/interfaces/src/internal.ts': ['export {};'],
+  'packages/core/src/shares.ts': ["import '../../interfaces/src/internal.ts';"],
+  'examples/unix-transport/src/index.ts': [
+    "import '../../../packages/interfaces/src/internal.ts';",
+    'examples-import-public-entries',
+  ],
   'apps/server/src/main.ts': ["import '../../../packages/simulator/src/main.ts';", 'server-imports'],
 };
 
@@ -63,7 +69,16 @@ test('an import that the table does not allow is an error', () => {
   }
 
   const depcruise = join(root, 'node_modules/.bin/depcruise');
-  const args = ['--config', join(root, '.dependency-cruiser.mjs'), '--output-type', 'json', 'packages', 'apps', 'labs'];
+  const args = [
+    '--config',
+    join(root, '.dependency-cruiser.mjs'),
+    '--output-type',
+    'json',
+    'packages',
+    'apps',
+    'labs',
+    'examples',
+  ];
   const run = spawnSync(depcruise, args, { cwd: directory, encoding: 'utf8' });
 
   const found: Record<string, string[]> = {};

@@ -39,17 +39,21 @@ export const narrowIndex = (root: string): Plugin => ({
 });
 
 /**
- * Lets the modules that `@lic/client/node` loads on demand import that whole entry. esbuild writes a chunk for each set
- * of entries that reaches a module, so each of them would otherwise split the code that every product loads.
+ * Lets `@lic/client/internal`, and the modules that `@lic/client/node` loads on demand, import that whole entry. esbuild
+ * writes a chunk for each set of entries that reaches a module, so each of them would otherwise split the code that
+ * every product loads.
  */
 export const fewChunks: Plugin = {
   name: 'few chunks',
   setup(build) {
-    const filter =
+    const onDemand =
       /node[\\/](sources[\\/](source-order|(local|check)-licenses|install)|activation[\\/](activations|post))\.ts$/;
-    build.onLoad({ filter }, ({ path }) => ({
-      contents: `${readFileSync(path, 'utf8')}export {} from '../../node.ts';`,
-      loader: 'ts',
-    }));
+    const importing = (filter: RegExp, entry: string): void =>
+      build.onLoad({ filter }, ({ path }) => ({
+        contents: `${readFileSync(path, 'utf8')}export {} from '${entry}';`,
+        loader: 'ts',
+      }));
+    importing(onDemand, '../../node.ts');
+    importing(/client[\\/]src[\\/]internal\.ts$/, './node.ts');
   },
 };

@@ -64,7 +64,9 @@ const publishedManifest = (directory) => {
  */
 export const shippedDependenciesOf = (directory) => {
   if (directory !== serverDirectory) return dependenciesOf(directory);
-  const imported = reachedFrom([join(directory, 'src/test-server/index.ts')]).flatMap(importsOf);
+  const imported = reachedFrom([join(directory, 'src/test-server/index.ts')])
+    .flatMap(importsOf)
+    .map((name) => name.replace(/\/internal$/, ''));
   return dependenciesOf(directory).filter((other) => imported.includes(manifestOf(other).name));
 };
 

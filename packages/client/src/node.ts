@@ -10,8 +10,8 @@
 export { serversVariable } from '@lic/protocol';
 export { type ActivateLicenseOptions, activateLicense } from './node/activation/activate-license.ts';
 export type { Activation, ActivationCalls } from './node/activation/activation.ts';
-export { postToVendor } from './node/activation/post-to-vendor.ts';
-export { checkedVendorUrl, type VendorProxy, type VendorRequest } from './node/activation/vendor-request.ts';
+export type { VendorProxy, VendorRequest } from './node/activation/vendor-request.ts';
+export * from './node/deprecated.ts';
 export { fileBorrowStore, fileLicenseStore } from './node/file-stores.ts';
 export { hostHere } from './node/host-facts.ts';
 export { parseServers } from './node/parse-servers.ts';

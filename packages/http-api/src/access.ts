@@ -1,14 +1,14 @@
 import { type HttpExchange, LicError } from '@lic/interfaces';
+import { isLoopback } from '@lic/interfaces/internal';
 import { type AdminRequest, maySend, roleFor } from '@lic/protocol';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 
-const loopback = /^(::1$|127\.)/;
 /** Hosts that nobody can point at this server through a name of their own (DNS rebinding). */
 const fixedHost = /^(localhost|[\d.]+|\[[\da-f:.]+\])(:\d+)?$/;
 
 /** Whether nobody in the network can read a token of this request. A proxy's client is never on this machine. */
 export const maySendToken = ({ isConfidential, isEncrypted, address }: HttpExchange): boolean =>
-  isConfidential ?? (isEncrypted || loopback.test(address));
+  isConfidential ?? (isEncrypted || isLoopback(address));
 
 /**
  * Where the servers of the triad answer HTTP. A browser does not let a page with TLS call servers without it. A page

@@ -2,6 +2,7 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { SecureContext } from 'node:tls';
 import { errorMessage, LicError, type NameCache, type Resolver, type Runtime, setServerTimer } from '@lic/interfaces';
+import { isLoopbackUrl } from '@lic/interfaces/internal';
 
 /** Limits of one request to the provider. */
 export const providerLimits = {
@@ -25,7 +26,7 @@ export type ProviderFetch = (url: string, request: ProviderRequest) => Promise<R
 /** Whether nobody in the network can read or change the requests to a URL. */
 export function isConfidential(url: string): boolean {
   const { protocol, hostname } = new URL(url);
-  return protocol === 'https:' || (protocol === 'http:' && /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname));
+  return protocol === 'https:' || (protocol === 'http:' && isLoopbackUrl({ hostname }));
 }
 
 /** Node's own `fetch` can't trust a further CA, and has no limit for answers. */

@@ -16,6 +16,7 @@ export {
 } from './customers/customer-list.ts';
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
+export * from './deprecated.ts';
 export type { Order } from './input/order.ts';
 export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, requestBytesMax } from './input/request.ts';
 export type { Concern } from './issuing/concern.ts';
@@ -41,9 +42,7 @@ export {
 } from './sales/messages.ts';
 export type { Sale } from './sales/sale.ts';
 export { type RecordedSale, Sales } from './sales/sales.ts';
-export { secretName } from './sales/secret.ts';
-export { type ServerAnswer, type ServerBody, type ServerCall, serverCalls, withProof } from './servers/messages.ts';
-export { whyNotUnattended } from './servers/unattended-change.ts';
+export { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from './servers/messages.ts';
 export { type IssueOrder, Shop } from './shop/shop.ts';
 export type { WaitingOrder } from './shop/shop-files.ts';
 export type { ShopAnswer, ShopOrder } from './shop/shop-order.ts';

@@ -14,6 +14,7 @@ import type {
   UserPage,
 } from '@lic/http-api';
 import { LicError } from '@lic/interfaces';
+import { isLoopbackUrl } from '@lic/interfaces/internal';
 import type { ControlRequest, SignInRequest } from '@lic/protocol';
 import type { Estimate, Site, UsageCurve } from '@lic/protocol/api';
 import { createParser, type EventSourceMessage } from 'eventsource-parser';
@@ -57,8 +58,8 @@ export function queryText(query: Query): string {
 
 /** Whether the connection to this address is confidential: it has TLS, or stays on this machine. */
 export function isPrivate(address: string): boolean {
-  const { protocol, hostname } = new URL(address);
-  return protocol === 'https:' || /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
+  const url = new URL(address);
+  return url.protocol === 'https:' || isLoopbackUrl(url);
 }
 
 /** The HTTP API of one server. Requests fail with the server's `LicError`, or with `NO_ANSWER`. */

@@ -20,10 +20,6 @@ export function isDialable(address: string): boolean {
   return isBindable(address) && !/:0+$/.test(address);
 }
 
-export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || /^127(?:\.\d+){3}$/.test(host);
-}
-
 /** The port of an address that can be bound. */
 export function portIn(address: string): number {
   return Number(address.slice(address.lastIndexOf(':') + 1));

@@ -1,5 +1,5 @@
+import { isLoopbackUrl } from '@lic/interfaces/internal';
 import * as z from 'zod';
-import { isLoopback } from './address.ts';
 import { durationSchema } from './duration.ts';
 
 /** A role that the provider takes away lasts until the sign-in ends: at most a week. */
@@ -11,8 +11,7 @@ function isPlainUrl(text: string, isAllowed: (url: URL) => boolean): boolean {
   return url.username + url.password + url.search + url.hash === '' && isAllowed(url);
 }
 
-const isLocal = ({ protocol, hostname }: URL): boolean =>
-  protocol === 'http:' && isLoopback(hostname.replace(/^\[(.*)\]$/, '$1'));
+const isLocal = (url: URL): boolean => url.protocol === 'http:' && isLoopbackUrl(url);
 
 /** Whether `lic login` may listen for a redirect to this URL. */
 export const isLoginRedirect = (text: string): boolean => isPlainUrl(text, isLocal);

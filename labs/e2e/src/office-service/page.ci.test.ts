@@ -4,7 +4,7 @@ import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { AxeBuilder } from '@axe-core/playwright';
 import { ed25519Scheme, parseLicense } from '@lic/core';
-import { withProof } from '@lic/vendor';
+import { withProof } from '@lic/vendor/internal';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';

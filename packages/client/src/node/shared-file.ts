@@ -9,10 +9,11 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { type FileHandle, open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { encodeBase64url } from '@lic/core';
 import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { moveFile, syncDirectory } from '@lic/runtime/internal';
 import { thisMachine } from './this-machine.ts';
 
 /** An empty draft (temporary file) that blocks other writers for this long is removed, ms. */
@@ -126,11 +127,11 @@ export class SharedFile {
       // Some file systems have no modes.
       await file.chmod(this.#access.mode).catch(() => {});
       const startedMs = this.#runtime.monotonic();
-      await syncAndClose(file);
+      await file.sync().finally(() => file.close());
       const syncMs = this.#runtime.monotonic() - startedMs;
       this.#patienceMs = Math.min(patienceMs.max, Math.max(patienceMs.min, 3 * syncMs));
       // The same draft is tried again, since a virus scanner would open each new one.
-      return (await this.#retry(() => rename(draft, this.#path)).then(() => true, ignoreMissing)) ?? false;
+      return (await moveFile(draft, this.#path, this.#runtime).then(() => true, ignoreMissing)) ?? false;
     } finally {
       await file.close();
       // A draft that stays only delays the next writer, which removes it.
@@ -173,15 +174,6 @@ export class SharedFile {
     }
     return hasOtherWriter;
   }
-}
-
-/** Syncs a directory, which makes a rename in it durable. Windows neither needs nor supports that. */
-async function syncDirectory(directory: string): Promise<void> {
-  if (process.platform !== 'win32') await syncAndClose(await open(directory, 'r'));
-}
-
-function syncAndClose(file: FileHandle): Promise<void> {
-  return file.sync().finally(() => file.close());
 }
 
 function ignoreMissing(error: unknown): undefined {

@@ -6,9 +6,11 @@ function machine(platform: string, started: Readonly<Record<number, string>>): P
   return {
     platform,
     pid: 7,
-    readText: () => Promise.resolve(undefined),
+    readText: () => undefined,
     run: (_program, args) => Promise.resolve(started[Number(/\d+/.exec(args.at(-1) ?? '')?.[0])]),
-    isThere: (pid) => pid in started,
+    kill(pid) {
+      if (!(pid in started)) throw Object.assign(new Error('ESRCH'), { code: 'ESRCH' });
+    },
   };
 }
 
@@ -23,7 +25,10 @@ describe('this process', () => {
 
   it('has no partial identity if the system can not be queried: others would take it for dead', async () => {
     const error = Object.assign(new Error('EMFILE'), { code: 'EMFILE' });
-    const busy = { ...machine('linux', { 7: '' }), readText: () => Promise.reject(error) };
+    const readText = (): never => {
+      throw error;
+    };
+    const busy = { ...machine('linux', { 7: '' }), readText };
     await expect(currentProcess(busy)).rejects.toBe(error);
   });
 });

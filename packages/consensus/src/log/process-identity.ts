@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { errorCode } from '@lic/interfaces';
+import { type ProcessCalls, runningProcess } from '@lic/interfaces/internal';
 
 /** Identifies a process, so that a leftover lock can be told from a live one. */
 export interface ProcessIdentity {
@@ -13,14 +14,11 @@ export interface ProcessIdentity {
 }
 
 /** Access to the system's information about processes. */
-export interface ProcessTable {
+export interface ProcessTable extends ProcessCalls {
   readonly platform: string;
   readonly pid: number;
-  /** Reads a text file. Returns undefined if it does not exist, and throws all other errors. */
-  readText(path: string): Promise<string | undefined>;
   /** Output of a program; undefined if it does not exist or fails. */
   run(program: string, args: readonly string[]): Promise<string | undefined>;
-  isThere(pid: number): boolean;
 }
 
 /**
@@ -29,32 +27,24 @@ export interface ProcessTable {
  */
 export async function currentProcess(table: ProcessTable = processTable): Promise<ProcessIdentity> {
   const { pid } = table;
-  const bootId = (await table.readText('/proc/sys/kernel/random/boot_id'))?.trim() ?? '0';
-  const hasProc = (await procStart(table, pid)) !== undefined;
-  const startOf = hasProc ? procStart : toolStart;
-  const startedAt = (await startOf(table, pid)) ?? '0';
+  const bootId = table.readText('/proc/sys/kernel/random/boot_id')?.trim() ?? '0';
+  const startTicks = runningProcess(pid, table)?.startTicks;
+  const startedAt = startTicks ?? (await toolStart(table, pid)) ?? '0';
   return {
     pid,
     startedAt,
     bootId,
     async isAlive(other) {
       if (other.bootId !== bootId) return false;
-      if (hasProc) return (await procStart(table, other.pid)) === other.startedAt;
-      if (!table.isThere(other.pid)) return false;
+      const running = runningProcess(other.pid, table);
+      if (running === undefined) return false;
+      if (startTicks !== undefined) return running.startTicks === other.startedAt;
       // After a reboot, another program may have the same process id. If its start time is unknown, it counts as the
       // owner.
       const found = other.startedAt === '0' ? undefined : await toolStart(table, other.pid);
       return found === undefined || found === other.startedAt;
     },
   };
-}
-
-/** When a live process started; undefined for a dead one, also if it is a zombie. */
-async function procStart(table: ProcessTable, pid: number): Promise<string | undefined> {
-  const stat = await table.readText(`/proc/${pid}/stat`);
-  // The name in parentheses may contain anything. State and the rest follow the last parenthesis.
-  const fields = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields === undefined || fields[0] === 'Z' || fields[0] === 'X' ? undefined : fields[19];
 }
 
 /** When a process started, according to a system tool; undefined if no tool reports it. */
@@ -77,9 +67,9 @@ const answerMsMax = 10_000;
 const processTable: ProcessTable = {
   platform: process.platform,
   pid: process.pid,
-  async readText(path) {
+  readText(path) {
     try {
-      return await readFile(path, 'utf8');
+      return readFileSync(path, 'utf8');
     } catch (error) {
       // `ESRCH`: the process ended while its file was read.
       if (['ENOENT', 'ENOTDIR', 'ESRCH'].includes(errorCode(error))) return undefined;
@@ -92,12 +82,5 @@ const processTable: ProcessTable = {
       execFile(program, [...args], options, (error, printed) => resolve(error === null ? printed : undefined));
     });
   },
-  isThere(pid) {
-    try {
-      process.kill(pid, 0);
-      return true;
-    } catch (error) {
-      return errorCode(error) === 'EPERM';
-    }
-  },
+  kill: (pid, signal) => process.kill(pid, signal),
 };

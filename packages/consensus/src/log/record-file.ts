@@ -1,7 +1,8 @@
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { errorCode, type StoreDamage } from '@lic/interfaces';
-import { type FileSystem, isUnreadable, readFully, removeIfThere, writeFully } from './file-system.ts';
+import { replaceAtomically } from '@lic/interfaces/internal';
+import { type FileSystem, isUnreadable, readFully, writeFully } from './file-system.ts';
 import { storeVersion } from './store-errors.ts';
 
 /** The small records beside the log: the server's own metadata, and the history of the compacted entries. */
@@ -63,7 +64,6 @@ export async function writeRecordFile(
   directory: string,
   { kind, record }: { readonly kind: RecordKind; readonly record: Uint8Array },
 ): Promise<void> {
-  const [name, temporaryName] = [`${kind}.rec`, `${kind}.tmp`];
   const bytes = new Uint8Array(headerBytes + record.byteLength);
   const view = new DataView(bytes.buffer);
   bytes.set(magic);
@@ -71,15 +71,6 @@ export async function writeRecordFile(
   view.setUint32(16, record.byteLength, true);
   bytes.set(record, headerBytes);
   view.setUint32(12, crc32(bytes.subarray(16)), true);
-  // A file whose sync failed is not used again.
-  await removeIfThere(fileSystem, join(directory, temporaryName));
-  const file = await fileSystem.open(join(directory, temporaryName), 'create');
-  try {
-    await writeFully(file, bytes, bytes.byteLength, 0);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await fileSystem.rename(join(directory, temporaryName), join(directory, name));
-  await fileSystem.syncFolder(directory);
+  const names = { directory, path: join(directory, `${kind}.rec`), draft: join(directory, `${kind}.tmp`) };
+  await replaceAtomically(fileSystem, names, (file) => writeFully(file, bytes, bytes.byteLength, 0));
 }

@@ -2,7 +2,8 @@ import { createHash, type Hash } from 'node:crypto';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
 import type { SnapshotMeta } from '@lic/interfaces';
-import { type FileSystem, isUnreadable, type OpenFile, readFully, removeIfThere, writeFully } from './file-system.ts';
+import { replaceAtomically } from '@lic/interfaces/internal';
+import { type FileSystem, isUnreadable, type OpenFile, readFully, writeFully } from './file-system.ts';
 import { getInteger, putInteger } from './record-format.ts';
 import { DiskError, storeVersion } from './store-errors.ts';
 
@@ -59,11 +60,9 @@ export async function writeSnapshotFile(
   const { index, term } = meta;
   const [indexText, termText] = [index, term].map((value) => String(value).padStart(16, '0'));
   const name = `snapshot-${indexText}-${termText}.snap`;
-  const temporary = join(directory, temporaryName);
-  await removeIfThere(fileSystem, temporary);
-  const file = await fileSystem.open(temporary, 'create');
-  let isComplete = false;
-  try {
+  const path = join(directory, name);
+  const draft = join(directory, temporaryName);
+  await replaceAtomically(fileSystem, { path, draft, directory: undefined }, async (file) => {
     const hash = createHash('sha256');
     let offset = 0;
     let syncedTo = 0;
@@ -83,14 +82,7 @@ export async function writeSnapshotFile(
     hash.update(trailer.subarray(0, 8));
     trailer.set(hash.digest(), 8);
     await writeFully(file, trailer, trailerBytes, offset);
-    await file.sync();
-    isComplete = true;
-  } finally {
-    await file.close();
-    if (!isComplete) await fileSystem.remove(temporary).catch(() => {});
-  }
-  const path = join(directory, name);
-  await fileSystem.rename(temporary, path);
+  });
   try {
     await fileSystem.syncFolder(directory);
   } catch (error) {

@@ -1,4 +1,5 @@
 import { errorCode, type FileSystem } from '@lic/interfaces';
+import { replaceAtomically } from '@lic/interfaces/internal';
 import { writeAll } from './record-file.ts';
 
 /** Reads a file whole; undefined if it is missing. */
@@ -27,15 +28,9 @@ export async function replaceSmallFile(
   directory: string,
   { name, text }: { readonly name: string; readonly text: string },
 ): Promise<void> {
-  const unfinished = `${directory}/${name}.tmp`;
+  const path = `${directory}/${name}`;
   await fileSystem.makeFolder(directory);
-  const file = await fileSystem.open(unfinished, 'replace');
-  try {
-    await writeAll(file, new TextEncoder().encode(text), 0);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await fileSystem.rename(unfinished, `${directory}/${name}`);
-  await fileSystem.syncFolder(directory);
+  await replaceAtomically(fileSystem, { directory, path, draft: `${path}.tmp`, reusesDraft: true }, (file) =>
+    writeAll(file, new TextEncoder().encode(text), 0),
+  );
 }

@@ -1,6 +1,7 @@
-import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { mkdir, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { errorCode, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { errorCode, type Runtime } from '@lic/interfaces';
+import { moveFile, replaceFileWith, syncDirectory } from '@lic/runtime/internal';
 import { workName } from './layout.ts';
 
 /** An error handler that returns `value` for a missing file, and throws any other error. */
@@ -12,8 +13,8 @@ export function ifMissing<Value>(value: Value): (error: unknown) => Value {
 }
 
 /** Writes a file whose contents and name survive a power cut. */
-export async function writeDurably(path: string, contents: string | Uint8Array, mode?: number): Promise<void> {
-  const file = await open(path, 'w', mode);
+export async function writeDurably(path: string, contents: string | Uint8Array): Promise<void> {
+  const file = await open(path, 'w');
   try {
     await file.writeFile(contents);
     await file.sync();
@@ -25,9 +26,8 @@ export async function writeDurably(path: string, contents: string | Uint8Array, 
 
 /** Replaces a file atomically, and creates its directory if that is missing. */
 export async function moveDurably(from: string, to: string, runtime: Runtime): Promise<void> {
-  const created = await mkdir(dirname(to), { recursive: true });
-  if (created !== undefined) await syncDirectory(dirname(created));
-  await retryWhileBusy(to, () => rename(from, to), { runtime, platform: process.platform });
+  await makeDirectoryOf(to);
+  await moveFile(from, to, runtime);
   await syncDirectory(dirname(to));
 }
 
@@ -36,19 +36,14 @@ export async function replaceDurably(
   { path, runtime }: { readonly path: string; readonly runtime: Runtime },
   { file, text, mode }: { readonly file: string; readonly text: string; readonly mode?: number },
 ): Promise<void> {
-  const draft = join(path, workName, 'draft');
-  await rm(draft, { force: true });
-  await writeDurably(draft, `${text}\n`, mode);
-  await moveDurably(draft, join(path, file), runtime);
+  const target = join(path, file);
+  await makeDirectoryOf(target);
+  await replaceFileWith(target, { runtime, mode, draft: join(path, workName, 'draft') }, (draft) =>
+    draft.writeFile(`${text}\n`),
+  );
 }
 
-/** Makes a directory's entries durable. Windows can't open a directory, and needs no such sync. */
-export async function syncDirectory(path: string): Promise<void> {
-  if (process.platform === 'win32') return;
-  const directory = await open(path, 'r');
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
+async function makeDirectoryOf(path: string): Promise<void> {
+  const created = await mkdir(dirname(path), { recursive: true });
+  if (created !== undefined) await syncDirectory(dirname(created));
 }

@@ -3,7 +3,8 @@ import { mkdir, readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
-import { errorCode, LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
+import { type ProcessCalls, runningProcess } from '@lic/interfaces/internal';
 
 /** How long a command waits for others to finish. */
 export const lockWaitMs = 60_000;
@@ -70,25 +71,31 @@ async function otherHolder(directory: string, own: string): Promise<string | und
   return undefined;
 }
 
+const system: ProcessCalls = {
+  readText(path) {
+    try {
+      return readFileSync(path, 'utf8');
+    } catch {
+      // Clerks are different users, and `/proc` may hide their processes from each other.
+      return undefined;
+    }
+  },
+  kill: (pid, signal) => process.kill(pid, signal),
+};
+
 /**
  * Returns a stamp that tells a process from a later one with its id, even after a reboot. Only Linux says when a
- * process has started.
+ * process has started. Undefined if the process has ended.
  */
-export function birthOf(pid: number): string {
-  try {
-    const startTicks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ').at(-1)?.split(' ')[19];
-    return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').slice(0, 8)}-${startTicks}`;
-  } catch {
-    return unknownBirth;
-  }
+export function birthOf(pid: number): string | undefined {
+  const running = runningProcess(pid, system);
+  if (running === undefined) return undefined;
+  const bootId = system.readText('/proc/sys/kernel/random/boot_id')?.slice(0, 8);
+  return bootId === undefined || running.startTicks === undefined ? unknownBirth : `${bootId}-${running.startTicks}`;
 }
 
 /** Whether the process with this id and {@link birthOf} still runs. */
 export function isRunning(pid: number, birth = unknownBirth): boolean {
-  if (birth !== unknownBirth && ![birth, unknownBirth].includes(birthOf(pid))) return false;
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return errorCode(error) === 'EPERM';
-  }
+  const found = birthOf(pid);
+  return found !== undefined && (found === birth || [found, birth].includes(unknownBirth));
 }

@@ -2,8 +2,9 @@ import { mkdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { endpointOf } from '@lic/core';
 import { LicError } from '@lic/interfaces';
+import { replaceFileWith } from '@lic/runtime/internal';
 import * as z from 'zod';
-import { ifMissing, moveDurably, writeDurably } from '../journal/durable-files.ts';
+import { ifMissing } from '../journal/durable-files.ts';
 import { workName } from '../journal/layout.ts';
 import type { OfficeDirectory } from '../journal/office-directory.ts';
 
@@ -83,8 +84,8 @@ export class RegistrationFile {
   async write(all: readonly Registration[]): Promise<void> {
     await mkdir(dirname(this.#path), { recursive: true });
     // The schema drops the license key and the proof.
-    await writeDurably(`${this.#path}.new`, JSON.stringify(z.array(registrationSchema).parse(all)));
-    await moveDurably(`${this.#path}.new`, this.#path, this.#directory.runtime);
+    const text = JSON.stringify(z.array(registrationSchema).parse(all));
+    await replaceFileWith(this.#path, { runtime: this.#directory.runtime }, (file) => file.writeFile(text));
   }
 
   remove(): Promise<void> {

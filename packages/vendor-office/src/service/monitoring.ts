@@ -1,4 +1,6 @@
-import { type HttpExchange, LicError } from '@lic/interfaces';
+import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
+import { type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
+import { inSlices } from '@lic/overload';
 import * as z from 'zod';
 import type { Office } from '../office/office.ts';
 import type { Shop } from '../shop/shop.ts';
@@ -6,27 +8,34 @@ import type { Route } from './routes.ts';
 
 /** Counts the answers and their time. The labels come from fixed lists, so a caller can't add series. */
 export class RequestMetrics {
-  readonly #byLabels = new Map<string, { count: number; seconds: number }>();
+  readonly #runtime: Runtime;
+  readonly #byLabels = new Map<string, { labels: readonly string[]; count: number; seconds: number }>();
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
 
   add(path: string, code: string, durationMs: number): void {
-    const labels = `{path="${path}",code="${code}"}`;
-    const { count = 0, seconds = 0 } = this.#byLabels.get(labels) ?? {};
-    this.#byLabels.set(labels, { count: count + 1, seconds: seconds + durationMs / 1_000 });
+    const key = `${path} ${code}`;
+    const { count = 0, seconds = 0 } = this.#byLabels.get(key) ?? {};
+    this.#byLabels.set(key, { labels: [path, code], count: count + 1, seconds: seconds + durationMs / 1_000 });
   }
 
-  /** The counts in Prometheus's text format. */
-  text(): string {
-    const samples = (field: 'count' | 'seconds') => [...this.#byLabels].map(([key, sums]) => `${key} ${sums[field]}`);
-    return (
-      family('lic_office_requests_total', 'Answers, by path and error code.', samples('count')) +
-      family('lic_office_request_seconds_total', 'The time until those answers.', samples('seconds'))
-    );
+  /** The counts and the number of waiting orders, in Prometheus's text format. */
+  text(waitingOrders: number): Promise<string> {
+    const sums = (name: string, help: string, field: 'count' | 'seconds'): Family<void> => ({
+      name,
+      help,
+      labels: ['path', 'code'],
+      samples: () => [...this.#byLabels.values()].map((series) => [series[field], ...series.labels]),
+    });
+    const families = [
+      sums('lic_office_requests_total', 'Answers, by path and error code.', 'count'),
+      sums('lic_office_request_seconds_total', 'The time until those answers.', 'seconds'),
+      single('lic_office_waiting_orders', 'Orders that wait for a clerk.', () => waitingOrders),
+    ];
+    return inSlices(this.#runtime, writeFamilies(families, undefined));
   }
-}
-
-function family(name: string, help: string, samples: readonly string[]): string {
-  const head = `# HELP ${name} ${help}\n# TYPE ${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}\n`;
-  return head + samples.map((sample) => `${name}${sample}\n`).join('');
 }
 
 /** The route `/health`. It fails if the catalog can't be read, because every activation needs it. */
@@ -44,7 +53,7 @@ export function healthRoute(office: Office): Route {
 export function metricsRoute(requests: RequestMetrics, shop: Shop, readers?: { has(address: string): boolean }): Route {
   const mayRead = ({ address, isConfidential }: HttpExchange): boolean => {
     const isForwarded = isConfidential !== undefined;
-    return readers?.has(address) ?? (!isForwarded && /^(?:::1$|127\.)/.test(address));
+    return readers?.has(address) ?? (!isForwarded && isLoopback(address));
   };
   return {
     method: 'get',
@@ -52,8 +61,7 @@ export function metricsRoute(requests: RequestMetrics, shop: Shop, readers?: { h
     summary: 'Read the metrics for Prometheus',
     async respond(exchange) {
       if (!mayRead(exchange)) throw new LicError('FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
-      const samples = [` ${await shop.countWaiting()}`];
-      const text = requests.text() + family('lic_office_waiting_orders', 'Orders that wait for a clerk.', samples);
+      const text = await requests.text(await shop.countWaiting());
       return new Response(text, { headers: { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' } });
     },
   };

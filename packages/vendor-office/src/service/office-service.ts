@@ -60,7 +60,7 @@ export class OfficeService implements AsyncDisposable {
   readonly #logger: Logger;
   readonly #admission: Admission;
   readonly #app = new Hono<{ Bindings: Call }>();
-  readonly #metrics = new RequestMetrics();
+  readonly #metrics: RequestMetrics;
   readonly #inFlight = new Map<HttpExchange, Promise<void>>();
   #closed: Promise<void> | undefined;
 
@@ -69,6 +69,7 @@ export class OfficeService implements AsyncDisposable {
     this.#activations = activations;
     this.#logger = options.logger ?? silentLogger;
     this.#admission = new Admission(office.directory.runtime);
+    this.#metrics = new RequestMetrics(office.directory.runtime);
     const desk = new ServerDesk(activations);
     const shop = new Shop(office, (order, confirmation) => activations.order(order, confirmation));
     const routes = [

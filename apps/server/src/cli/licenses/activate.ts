@@ -1,4 +1,5 @@
-import { activateLicense, postToVendor, type VendorProxy } from '@lic/client/node';
+import { postToVendor } from '@lic/client/internal';
+import { activateLicense, type VendorProxy } from '@lic/client/node';
 import { endText } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { Office, type Order, Sales, secretName } from '@lic/vendor';
+import { Office, type Order, Sales } from '@lic/vendor';
+import { secretName } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { carryOut, type IssueOptions } from './issue.ts';

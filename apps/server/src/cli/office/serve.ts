@@ -1,12 +1,13 @@
 import { createSecureContext } from 'node:tls';
 import { type LicenseSigner, parseAddressRanges } from '@lic/core';
 import { errorMessage, type Logger } from '@lic/interfaces';
+import { isLoopback } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { ws } from '@lic/transport-ws';
 import { Office } from '@lic/vendor';
 import { OfficeService } from '@lic/vendor/service';
-import { hostIn, isBindable, isLoopback } from '../../config/address.ts';
+import { hostIn, isBindable } from '../../config/address.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
 import { readPem } from '../../files/read-file.ts';

@@ -1,7 +1,6 @@
-import { type FileHandle, open, rm } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
 import { errorMessage } from '@lic/interfaces';
-import { moveFile } from '../../files/move-file.ts';
+import { runtime } from '@lic/runtime';
+import { replaceFileWith } from '@lic/runtime/internal';
 import { writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -19,22 +18,22 @@ export async function writeWhole<Value>(
   work: (write: (text: string) => Promise<void>) => Promise<Value>,
 ): Promise<Value> {
   if (path === undefined) return work(async (text) => writeOut(text));
-  const temporary = join(dirname(path), `.${basename(path)}.new`);
   const failed = (error: unknown): never => {
     throw usageError(`${path} can't be written: ${errorMessage(error)}`);
   };
-  // A temporary file left by a crash may have another mode.
-  await rm(temporary, { force: true }).catch(failed);
-  const file: FileHandle = await open(temporary, 'wx', fileMode).catch(failed);
-  try {
-    const value = await work(async (text) => file.appendFile(text).catch(failed));
-    await file.close();
-    await moveFile(temporary, path).catch(failed);
-    return value;
-  } finally {
-    await file.close().catch(() => {});
-    await rm(temporary, { force: true });
-  }
+  let hasWorkFailed = false;
+  // The user may be allowed to write into the directory, but not to read it.
+  return replaceFileWith(path, { runtime, mode: fileMode, syncsDirectory: false }, async (file) => {
+    try {
+      return await work((text) => file.appendFile(text).catch(failed));
+    } catch (error) {
+      hasWorkFailed = true;
+      throw error;
+    }
+  }).catch((error: unknown) => {
+    if (hasWorkFailed) throw error;
+    return failed(error);
+  });
 }
 
 /** Writes the pages of a CSV table. Only a file keeps the byte order mark, which Excel needs to recognise UTF-8. */

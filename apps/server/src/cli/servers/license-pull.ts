@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { withProof } from '@lic/vendor';
+import { withProof } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { loadUnattended } from '../../site/by-key/load-unattended.ts';
 import { firstConfigIn, type LocalServer, localServers, type SetupRecord } from '../../site/by-key/local-site.ts';

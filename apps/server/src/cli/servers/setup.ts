@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { checkedVendorUrl } from '@lic/client/node';
+import { checkedVendorUrl } from '@lic/client/internal';
 import { sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';

@@ -2,10 +2,11 @@ import type { ServerConnection } from '@lic/client';
 import { parseBySchema, splitLicenses } from '@lic/core';
 import type { LmstatFacts } from '@lic/flexnet/lmstat';
 import { isLicError } from '@lic/interfaces';
+import { isLoopback } from '@lic/interfaces/internal';
 import { queryLimits, type StatusReport } from '@lic/protocol';
 import { grantPageSchema, type QueuePage, queuePageSchema } from '@lic/protocol/api';
 import * as z from 'zod';
-import { hostIn, isLoopback, portIn } from '../../config/address.ts';
+import { hostIn, portIn } from '../../config/address.ts';
 import { printError } from '../../output/print.ts';
 import {
   askStatus,

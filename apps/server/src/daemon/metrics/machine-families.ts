@@ -1,8 +1,8 @@
 import { readdir, readFile, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getHeapStatistics } from 'node:v8';
+import { type Family, single } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
-import { type Family, single } from './family.ts';
 
 /** `lic serve` loads this module as it starts. */
 const startSeconds = Math.floor(runtime.now() / 1000);

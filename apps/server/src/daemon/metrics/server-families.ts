@@ -1,8 +1,8 @@
 import type { PoolView } from '@lic/core';
+import { type Family, type Sample, single } from '@lic/interfaces/internal';
 import { serverStateSchema } from '@lic/protocol';
 import type { ServerReadings } from '@lic/server-app';
 import { productVersion } from '../../system/product-version.ts';
-import { type Family, type Sample, single } from './family.ts';
 
 type PoolValue = (pool: PoolView, readings: ServerReadings) => number | undefined;
 

@@ -1,10 +1,10 @@
 import { createLedger, type PoolView } from '@lic/core';
+import { writeFamilies } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import type { ServerReadings } from '@lic/server-app';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it, vi } from 'vitest';
 import { expectGenerated } from '../../testing/generated-part.ts';
-import { writeFamilies } from './family.ts';
 import { denialSeriesMax, requestFamilies } from './request-counts.ts';
 import { serverFamilies } from './server-families.ts';
 import { ServerMetrics } from './server-metrics.ts';

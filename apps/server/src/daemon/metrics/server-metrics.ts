@@ -1,6 +1,6 @@
 import type { Runtime } from '@lic/interfaces';
+import { writeFamilies } from '@lic/interfaces/internal';
 import { inSlices, type ServerMeter, type ServerReadings, SharedWork } from '@lic/server-app';
-import { writeFamilies } from './family.ts';
 import { machineFamilies, readMachine } from './machine-families.ts';
 import { RequestCounts, requestFamilies } from './request-counts.ts';
 import { serverFamilies } from './server-families.ts';

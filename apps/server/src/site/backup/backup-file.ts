@@ -1,14 +1,14 @@
-import { createReadStream, createWriteStream } from 'node:fs';
-import { rm, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGunzip, createGzip } from 'node:zlib';
-import { nodeFileSystem } from '@lic/consensus';
 import { parseBySchema, type UsageLines } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type BackupHead, backupHeadSchema } from '@lic/protocol/api';
+import { runtime } from '@lic/runtime';
+import { replaceFileWith } from '@lic/runtime/internal';
 import * as z from 'zod';
-import { moveFile } from '../../files/move-file.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 // A backup is a gzip file of JSON lines: a header, the ledger's snapshot in chunks, and the lines of the usage record.
@@ -44,14 +44,11 @@ export async function writeBackup<Verified>(
     for await (const lines of pages) if (lines.length > 0) yield `${lines.join('\n')}\n`;
   }
   try {
-    await rm(draft, { force: true });
-    await pipeline(texts(), createGzip(), createWriteStream(draft, { flags: 'wx', mode: 0o600, flush: true }));
-    const verified = await verify(draft);
-    await moveFile(draft, path);
-    await nodeFileSystem().syncFolder(dirname(path));
-    return verified;
+    return await replaceFileWith(path, { runtime, draft, mode: 0o600 }, async (file) => {
+      await pipeline(texts(), createGzip(), (packed: AsyncIterable<Uint8Array>) => writeFile(file, packed));
+      return verify(draft);
+    });
   } catch (error) {
-    await rm(draft, { force: true }).catch(() => {});
     if (isLicError(error)) throw error;
     const why = errorCode(error) === 'ENOENT' ? 'its directory does not exist.' : errorMessage(error);
     throw new LicError(errorCode(error), `${path} can't be written: ${why}`, { cause: error });

@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import { joinLicenses, verifyLicenses } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { whyNotUnattended } from '@lic/vendor';
+import { whyNotUnattended } from '@lic/vendor/internal';
 import { changeBy, pulledPath } from '../../daemon/pulled-license.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';

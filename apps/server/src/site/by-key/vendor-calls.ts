@@ -1,4 +1,4 @@
-import { postToVendor } from '@lic/client/node';
+import { postToVendor } from '@lic/client/internal';
 import { LicError } from '@lic/interfaces';
 import { httpProxy } from '@lic/transport-tcp';
 import { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from '@lic/vendor';

@@ -1,7 +1,8 @@
 import { isIPv6 } from 'node:net';
 import { hostname } from 'node:os';
 import { type LicenseServer, licenseServerSchema } from '@lic/core';
-import { hostIn, isDialable, isLoopback, portIn } from '../../config/address.ts';
+import { isLoopback } from '@lic/interfaces/internal';
+import { hostIn, isDialable, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 /** An entry of `servers` in a configuration. */

@@ -4,9 +4,10 @@ import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { connect, isIP, type Socket } from 'node:net';
 import tls from 'node:tls';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
-import { checkedVendorUrl, isLoopback, unavailable, type VendorRequest } from './vendor-request.ts';
+import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
 
 const requestMsMax = 30_000;
 
@@ -95,7 +96,7 @@ async function open(url: URL, { proxy, runtime, signal, keepAlive }: Exchange): 
     if (event !== undefined) await once(socket, event, { signal });
     return socket;
   };
-  const socket = await (proxy === undefined || isLoopback(url)
+  const socket = await (proxy === undefined || isLoopbackUrl(url)
     ? // By default Node gives an address up after 250 ms, which is less than a round trip to another continent.
       opened(connect({ host, port, autoSelectFamilyAttemptTimeout: 2000 }), 'connect')
     : opened((await proxy({ address: { scheme: 'https', host, port }, runtime, signal })) as Socket));

@@ -1,4 +1,5 @@
 import { LicError, type Runtime } from '@lic/interfaces';
+import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { invalid } from '../../options/arguments.ts';
 
 /** The result of a transport's `httpProxy(url)`: it opens a socket that leads to an address. */
@@ -31,8 +32,6 @@ export interface VendorRequest {
   readonly runtime?: Runtime | undefined;
 }
 
-export const isLoopback = ({ hostname }: URL): boolean => /^(localhost|127(\.\d+){3}|\[::1\])$/.test(hostname);
-
 /**
  * Validates the URL of a vendor's service, and returns it without trailing slashes.
  *
@@ -43,7 +42,7 @@ export function checkedVendorUrl(text: string): string {
   // `URL` would repair white space, backslashes and missing slashes, which the other languages refuse.
   const isPlain = typeof text === 'string' && /^https?:\/\/[^\s\\?#@/]+(\/[^\s\\?#]*)?$/i.test(text);
   const url = isPlain && URL.canParse(text) ? new URL(text) : undefined;
-  if (url && url.port !== '0' && (url.protocol === 'https:' || isLoopback(url))) return url.href.replace(/\/+$/, '');
+  if (url && url.port !== '0' && (url.protocol === 'https:' || isLoopbackUrl(url))) return url.href.replace(/\/+$/, '');
   throw invalid(
     'activation',
     "The URL of the vendor's service must begin with https://, and have no credentials, query or fragment. Only localhost, 127.0.0.0/8 and [::1] may use http://.",

@@ -1,10 +1,10 @@
 import { LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { isLoopback } from '@lic/interfaces/internal';
 import { limits, TokenBucket } from '@lic/overload';
 import { type Notice, notice } from '@lic/protocol';
 
 const { freeMax, answers, delayedMax, forgottenMs } = limits.failedAttempts;
 
-const loopback = /^(::1$|127\.)/;
 /** Blocking a loopback address would lock out all clients of a proxy. */
 const localAdvice =
   'Correct the secret that is used on that machine. If a proxy runs there, list it in `trustedProxies` to see the addresses of its clients.';
@@ -104,9 +104,7 @@ export class FailedAttempts {
       const count = this.#of(address)?.count ?? 0;
       if (count <= freeMax) return [];
       const text = `${count} requests from ${address} had a wrong key or token.`;
-      return [
-        notice('WRONG_SECRETS', text, { about: address, ...(loopback.test(address) && { advice: localAdvice }) }),
-      ];
+      return [notice('WRONG_SECRETS', text, { about: address, ...(isLoopback(address) && { advice: localAdvice }) })];
     });
   }
 

@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { HttpExchange } from '@lic/interfaces';
+import { isLoopback } from '@lic/interfaces/internal';
 import { forwardedFor, type TrustedProxies } from './forwarded-for.ts';
 import { canonicalIp } from './ip-address.ts';
 import type { ForwardedClient } from './proxy-header.ts';
@@ -16,7 +17,6 @@ type Request = Pick<IncomingMessage, 'socket' | 'headers'>;
 
 /** The headers that mark a request as forwarded. The values of the last two are not read. */
 const forwardingHeaders = ['x-forwarded-for', 'x-forwarded-proto', 'x-forwarded-host', 'x-real-ip', 'forwarded'];
-const loopback = /^(::1$|127\.)/;
 
 /** Identifies a TCP connection of a server, and the TLS socket over it. */
 const nameOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
@@ -103,7 +103,7 @@ export class ProxiedClients {
         .map((entry) => entry.trim());
     const isEncrypted = entriesOf('x-forwarded-proto').every((scheme) => /^(https|wss)$/i.test(scheme));
     // A loopback address in a PROXY header is on the machine of the proxy, which may be another one.
-    const isProxyHere = !isForwarded && loopback.test(address);
+    const isProxyHere = !isForwarded && isLoopback(address);
     return {
       address: forwardedFor(String(headers['x-forwarded-for'] ?? ''), this.#trusted) ?? address,
       isEncrypted,

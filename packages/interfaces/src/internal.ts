@@ -1,0 +1,6 @@
+// Code that only lic's own packages use. It may change in any version.
+export { type DraftFileSystem, replaceAtomically } from './atomic-replacement.ts';
+export { isLoopback, isLoopbackUrl } from './loopback.ts';
+export { type Family, type Sample, single, writeFamilies } from './prometheus/family.ts';
+export { Histogram } from './prometheus/histogram.ts';
+export { type ProcessCalls, runningProcess } from './running-process.ts';

@@ -1,0 +1,51 @@
+import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { sha256Hex } from '@lic/core';
+import { runtime } from '@lic/runtime';
+import { unreapedProcess } from '@lic/support/zombie';
+import { describe, expect, it } from 'vitest';
+import { acquireLock, lockWaitMs } from '../journal/lock.ts';
+import { SampleOffice } from '../testing/sample-office.ts';
+import { lockService } from './service-lock.ts';
+
+/** The stamp of a process, as releases write it into their locks. */
+function releasedBirthOf(pid: number): string {
+  const startTicks = readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[21];
+  return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').slice(0, 8)}-${startTicks}`;
+}
+
+describe.skipIf(process.platform !== 'linux')('a process that was killed but not reaped (needs Linux)', () => {
+  it('lets the service start again', async () => {
+    await using sample = await SampleOffice.make();
+    await using service = await unreapedProcess();
+    const { directory } = sample.office;
+    const path = sample.directory.at('.lic/service.pid');
+    const textOf = (pid: number): string =>
+      `${pid}\n${releasedBirthOf(pid)}\n${statSync(directory.path, { bigint: true }).ino}\n`;
+    await directory.exclusively(async () => writeFileSync(path, textOf(service.pid)));
+    await expect(lockService(directory)).rejects.toThrow(`Process ${service.pid} serves this office already`);
+    await service.kill();
+    await lockService(directory);
+    expect(readFileSync(path, 'utf8')).toBe(textOf(process.pid));
+  });
+
+  it.for([
+    ['on this host loses its lock', hostname(), 'acquired'],
+    ['with the id of a process on another host leaves that lock alone', 'elsewhere', 'OFFICE_BUSY'],
+  ] as const)('%s', async ([, host, expected]) => {
+    await using sample = await SampleOffice.make();
+    await using clerk = await unreapedProcess();
+    const locks = sample.directory.at('locks');
+    mkdirSync(locks);
+    writeFileSync(`${locks}/${sha256Hex(host).slice(0, 12)}.${clerk.pid}.00.${releasedBirthOf(clerk.pid)}`, '');
+    let monotonicMs = 0;
+    const attempt = (): Promise<string> =>
+      acquireLock(locks, { ...runtime, monotonic: () => (monotonicMs += lockWaitMs) }).then(
+        () => 'acquired',
+        ({ code }) => code,
+      );
+    expect(await attempt()).toBe('OFFICE_BUSY');
+    await clerk.kill();
+    expect(await attempt()).toBe(expected);
+  });
+});
