@@ -8,7 +8,7 @@ import { writeJson } from '../release/files.mjs';
 import { BreakingChanges } from './breaking-changes.ts';
 
 /** The directories of a checkout's published packages. */
-const publishedIn = (tree: string): string[] =>
+export const publishedIn = (tree: string): string[] =>
   [join(tree, 'packages'), join(tree, 'apps')]
     .flatMap((parent) => (existsSync(parent) ? readdirSync(parent).map((name) => join(parent, name)) : []))
     .filter((directory) => existsSync(join(directory, 'package.json')) && manifestOf(directory).private !== true);
@@ -20,12 +20,15 @@ function sourceOf(target: Target, platform: string): string | undefined {
   return match && sourceOf(match[1], platform);
 }
 
-/** The source file of each entry point of a checkout, by a name such as `@lic/sockets/node (node)`. */
-function entryPointsOf(tree: string): ReadonlyMap<string, string> {
+/**
+ * The source file of each public entry point of a checkout, by a name such as `@lic/sockets/node (node)`.
+ * `@lic/NAME/internal` is not public.
+ */
+export function entryPointsOf(tree: string): ReadonlyMap<string, string> {
   const entries = new Map<string, string>();
   for (const directory of publishedIn(tree)) {
     const { name, exports = {} } = manifestOf(directory);
-    for (const [subpath, target] of Object.entries(exports))
+    for (const [subpath, target] of Object.entries(exports).filter(([path]) => path !== './internal'))
       for (const platform of ['node', 'browser']) {
         const source = sourceOf(target, platform);
         if (source !== undefined) entries.set(`${name}${subpath.slice(1)} (${platform})`, join(directory, source));
