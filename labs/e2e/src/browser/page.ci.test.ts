@@ -30,7 +30,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
       { name: 'compare', version: '12.0', count: 2 },
       // The goodbye of one test's page may arrive after the next page's checkout.
       { name: 'nap', version: '12.0', count: 2, leaseSeconds: napLeaseMs / 1_000 },
-      { name: 'watch', version: '12.0', count: 1, leaseSeconds: watchLeaseMs / 1_000 },
+      { name: 'watch', version: '12.0', count: 2, leaseSeconds: watchLeaseMs / 1_000 },
     ];
     triad = await TriadUnderTest.start(features, ['allowShortLeases=true', `margin=${marginMs}ms`]);
     served = await serveExamplePage(triad);
@@ -155,7 +155,7 @@ describe.skipIf(needsChromium !== '')(`a page in Chromium${needsChromium}`, () =
 
   it('holds no seat until the next answer if only one of its clocks was paused', async () => {
     const page = await openPage();
-    await takeNap(page, 'compare');
+    await takeNap(page, 'watch');
     const jumpedMs = Date.now();
     const atWaking = await page.evaluate(() => {
       const { now } = Date;
