@@ -7,6 +7,8 @@
  *
  * @packageDocumentation
  */
+import * as internal from './internal.ts';
+
 export {
   type Customer,
   type CustomerFilter,
@@ -16,7 +18,6 @@ export {
 } from './customers/customer-list.ts';
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
-export * from './deprecated.ts';
 export type { Order } from './input/order.ts';
 export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, requestBytesMax } from './input/request.ts';
 export type { Concern } from './issuing/concern.ts';
@@ -48,3 +49,24 @@ export type { WaitingOrder } from './shop/shop-files.ts';
 export type { ShopAnswer, ShopOrder } from './shop/shop-order.ts';
 export type { CheckedStatement } from './statements/file-statement.ts';
 export type { Finding } from './statements/finding.ts';
+
+/**
+ * The name of the file in an office from which its license keys are derived.
+ *
+ * @deprecated Only the `lic` command needs it.
+ */
+export const secretName: typeof internal.secretName = internal.secretName;
+
+/**
+ * Signs a server's request to the vendor's service with the server's identity.
+ *
+ * @deprecated Only the `lic` command needs it.
+ */
+export const withProof: typeof internal.withProof = internal.withProof;
+
+/**
+ * Says why a server may not load a new license without an administrator. Undefined if it may.
+ *
+ * @deprecated Only the `lic` command needs it.
+ */
+export const whyNotUnattended: typeof internal.whyNotUnattended = internal.whyNotUnattended;
