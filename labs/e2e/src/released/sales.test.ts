@@ -135,7 +135,9 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     expect(pending).toMatchObject({ isIssued: false, servers: { length: 3 } });
   });
 
-  it('starts the server of lic setup, which knows its key and its administrator, and pulls an add-on', async () => {
+  it('starts the server of lic setup, which knows its key and its administrator, and pulls an add-on', {
+    tags: 'guarantee',
+  }, async () => {
     await unpackLogs(copy.at('server'));
     // Another test may have the stored port.
     const [path, address] = [copy.at('server/config.yaml'), `tls://127.0.0.1:${await freeBasePort()}`];
