@@ -13,7 +13,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 // The tests share one triad and run in order, because starting three processes is slow.
 
 const names = ['primary', 'secondary-1', 'secondary-2'];
-const timeout = 60_000;
 
 let directory: TemporaryDirectory;
 let triad: LicProcess;
@@ -59,12 +58,12 @@ beforeAll(async () => {
     const { inControl: rank, degraded } = await status();
     return rank === 1 && !degraded ? true : undefined;
   });
-}, timeout);
+});
 
 afterAll(async () => {
   await triad.stop('SIGINT');
   await directory[Symbol.asyncDispose]();
-}, timeout);
+});
 
 const here = () => ['--dir', directory.at('t')];
 const tokenOf = (name: string): string => directory.at('t', name, 'data', 'admin.token');
@@ -96,7 +95,7 @@ async function flipBit(directory: string): Promise<{ readonly file: string; read
 const inControl = (rank: number) =>
   until(`rank ${rank} is in control`, async () => ((await status()).inControl === rank ? true : undefined));
 
-it('reports the leader and the holders, with names for administrators only', { timeout }, async () => {
+it('reports the leader and the holders, with names for administrators only', async () => {
   await using holder = holding();
   const granted = JSON.parse(await holder.line('"granted"')) as { grant: { id: string } };
   expect(granted).toMatchObject({ granted: true, grant: { feature: 'compare', version: '12.0', count: 1 } });
@@ -121,7 +120,7 @@ it('reports the leader and the holders, with names for administrators only', { t
   expect(holder.lines.slice(1)).toEqual(['{"event":"ended","code":"checkedIn"}']);
 });
 
-it('denies with details, waits in the queue, and checks in on a signal', { timeout }, async () => {
+it('denies with details, waits in the queue, and checks in on a signal', async () => {
   await using holder = holding('--count', '2');
   await holder.line('"granted":true');
   const denied = await json('checkout', 'compare');
@@ -159,7 +158,7 @@ it('denies with details, waits in the queue, and checks in on a signal', { timeo
   expect((await status()).grants).toEqual([]);
 });
 
-it('moves leadership by transfer and drain, through any server that accepts the token', { timeout }, async () => {
+it('moves leadership by transfer and drain, through any server that accepts the token', async () => {
   await using holder = holding();
   await holder.line('"granted":true');
   const moved = await json('transfer', 'secondary-1');
@@ -180,7 +179,7 @@ it('moves leadership by transfer and drain, through any server that accepts the 
   expect(await holder.stop('SIGINT')).toBe(0);
 });
 
-it('reloads a license with more seats, and none that the vendor has not signed', { timeout }, async () => {
+it('reloads a license with more seats, and none that the vendor has not signed', async () => {
   const {
     lic: _,
     id: __,
@@ -234,7 +233,7 @@ it('reloads a license with more seats, and none that the vendor has not signed',
   expect(await json('reload', directory.at('more.lic'))).toMatchObject({ code: 0, answer: { changed: true } });
 });
 
-it('notifies a holder that its grant was revoked, and exits with 1', { timeout }, async () => {
+it('notifies a holder that its grant was revoked, and exits with 1', async () => {
   await using holder = holding();
   const { grant } = JSON.parse(await holder.line('"granted":true')) as { grant: { id: string } };
   expect((await lic('revoke', grant.id, '--reason', 'maintenance', ...here())).code).toBe(0);
@@ -244,7 +243,7 @@ it('notifies a holder that its grant was revoked, and exits with 1', { timeout }
   expect(again).toMatchObject({ code: 1, answer: { code: 'ADMIN_FAILED', details: { reason: 'UNKNOWN_GRANT' } } });
 });
 
-it('checks out several features atomically, and fewer seats if not all are free', { timeout }, async () => {
+it('checks out several features atomically, and fewer seats if not all are free', async () => {
   await using both = new LicProcess('checkout', 'compare', 'merge', '--json', ...here());
   const { grant, grants } = JSON.parse(await both.line('"granted":true')) as { grant: object; grants: object[] };
   expect(grants).toMatchObject([{ feature: 'compare' }, { feature: 'merge' }]);
@@ -264,7 +263,7 @@ it('checks out several features atomically, and fewer seats if not all are free'
   expect((await status()).pools).toMatchObject([{ inUse: 0 }, { inUse: 0 }]);
 });
 
-it('removes a dead holder, by its session', { timeout }, async () => {
+it('removes a dead holder, by its session', async () => {
   await using holder = holding();
   await holder.line('"granted":true');
   const [{ session } = { session: undefined }] = (await status()).grants;
@@ -284,7 +283,7 @@ it('removes a dead holder, by its session', { timeout }, async () => {
   expect((await lic('remove', ...here())).code).toBe(2);
 });
 
-it('shows license time and clocks, and accepts a leap', { timeout }, async () => {
+it('shows license time and clocks, and accepts a leap', async () => {
   const shown = await lic('time', ...here());
   expect(shown.code).toBe(0);
   for (const name of names) expect(shown.stdout).toContain(name);
@@ -292,9 +291,7 @@ it('shows license time and clocks, and accepts a leap', { timeout }, async () =>
   expect(await json('time', 'accept')).toMatchObject({ code: 0, answer: { ok: true, leapMs: null } });
 });
 
-it('does not restart a killed server but prints the command for that, and refuses a second triad', {
-  timeout,
-}, async () => {
+it('does not restart a killed server but prints the command for that, and refuses a second triad', async () => {
   await inControl(1);
   await using holder = holding();
   await holder.line('"granted":true');
@@ -315,7 +312,7 @@ it('does not restart a killed server but prints the command for that, and refuse
   expect(await primary.stop('SIGTERM'), 'SIGTERM hands control over first').toBe(0);
 });
 
-it('resyncs a server with a damaged log after lic repair, without a new process', { timeout }, async () => {
+it('resyncs a server with a damaged log after lic repair, without a new process', async () => {
   const { file, offset } = await flipBit(directory.at('t', 'primary', 'data', 'log'));
   await using primary = new LicProcess('serve', '-c', directory.at('t', 'primary', 'config.yaml'), '--json');
   await primary.line('"ready"');
@@ -339,7 +336,7 @@ it('resyncs a server with a damaged log after lic repair, without a new process'
   expect(await primary.stop('SIGTERM')).toBe(0);
 });
 
-it('stops its servers when it is killed, and restarts from their disks at other ports', { timeout }, async () => {
+it('stops its servers when it is killed, and restarts from their disks at other ports', async () => {
   await using holder = holding();
   const { grant } = JSON.parse(await holder.line('"granted":true')) as { grant: { id: string } };
   // A crashed client: its seat stays taken until its hold has passed.
@@ -360,7 +357,7 @@ it('stops its servers when it is killed, and restarts from their disks at other 
   ).toBe(true);
 });
 
-it('stops stand-bys first on Ctrl-C, and exits with 0', { timeout }, async () => {
+it('stops stand-bys first on Ctrl-C, and exits with 0', async () => {
   // Even if a failback is due, leadership does not move any more.
   await inControl(1);
   expect(await triad.stop('SIGINT')).toBe(0);

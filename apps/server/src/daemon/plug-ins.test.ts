@@ -21,7 +21,7 @@ describe.each(plugIns)('a triad on $engine over $scheme at $host', ({ engine, sc
   const title = 'forms, grants, survives the loss of the leader, and reports it';
   it.skipIf(missing !== undefined)(
     missing === undefined ? title : `${title} (${missing})`,
-    { tags: 'guarantee', timeout: 60_000 },
+    { tags: 'guarantee' },
     async () => {
       await using cluster = engine === 'etcd' ? await startLocalCluster({ runtime, members: 1 }) : undefined;
       const overrides = cluster && { consensus: { kind: 'etcd' as const, endpoints: [...cluster.endpoints] } };

@@ -44,7 +44,6 @@ async function serveOn(listen: string, plain: 'accept' | 'refuse') {
 
 it('web pages connect and administer as configured, and programs are not treated as pages', {
   tags: 'slow',
-  timeout: 60_000,
 }, async () => {
   await using running = await serveOn('ws://127.0.0.1:0', 'refuse');
   const { server, live, address } = running;
@@ -87,9 +86,7 @@ it('web pages connect and administer as configured, and programs are not treated
   await other.closed;
 });
 
-it("a page loaded without TLS gets plain addresses first, since browsers reject the servers' certificates", {
-  timeout: 60_000,
-}, async () => {
+it("a page loaded without TLS gets plain addresses first, since browsers reject the servers' certificates", async () => {
   await using running = await serveOn('wss://127.0.0.1:0', 'accept');
   const told = async (origin?: string) => {
     const { first, close, closed } = await open(running.address.replace('wss:', 'ws:'), origin);

@@ -33,7 +33,7 @@ it.for([
   ['a named pipe', 'mkfifo ~/log; exec 3<>~/log; export LIC_LOG=~/log'],
   ['a pipe as standard error', 'mkfifo ~/log; exec 2<>~/log; export LIC_LOG=stderr'],
   ['a socket as standard error', 'export LIC_LOG=stderr'],
-] as const)('LIC_LOG blocks no call and no exit if %s stalls', { timeout: 60_000 }, async ([, setUp]) => {
+] as const)('LIC_LOG blocks no call and no exit if %s stalls', async ([, setUp]) => {
   const code = `
     for (let line = 0; line < 500; line++) {
       await client.checkout('x'.repeat(3000)).catch(() => {});
@@ -46,12 +46,9 @@ it.for([
 it.for([
   ['stays full', '{ ...file, remove: () => file.remove().then(fill) }'],
   ['has no hard links', '{ ...file, backUp: undefined }'],
-])(
-  'a refused return leaves the borrow usable on a full disk that %s',
-  { timeout: 60_000 },
-  async ([, store], { skip }) => {
-    skip(spawnSync('unshare', ['--mount', 'true']).status !== 0, 'it needs a mount namespace');
-    const code = `
+])('a refused return leaves the borrow usable on a full disk that %s', async ([, store], { skip }) => {
+  skip(spawnSync('unshare', ['--mount', 'true']).status !== 0, 'it needs a mount namespace');
+  const code = `
     process.chdir(process.env.HOME);
     const fill = () => fs.promises.appendFile('filler', Buffer.alloc(1 << 20)).catch(() => {});
     const file = fileBorrowStore('borrow');
@@ -62,7 +59,6 @@ it.for([
     await fill();
     const { code } = await client.returnBorrow(store).catch((error) => error);
     console.log(code, (await openBorrow({ store, vendorKey, host: 'desk' })).holds, ...fs.readdirSync('.'));`;
-    const output = await outputOf(code, 'mount -t tmpfs -o size=64k none ~', ['unshare', '--mount']);
-    expect(output).toBe('BORROW_NOT_RETURNABLE true borrow filler');
-  },
-);
+  const output = await outputOf(code, 'mount -t tmpfs -o size=64k none ~', ['unshare', '--mount']);
+  expect(output).toBe('BORROW_NOT_RETURNABLE true borrow filler');
+});

@@ -66,7 +66,7 @@ it('a command finds what lic install has saved', async () => {
   expect(await lic('consume', 'cad', '--vendor', 'acme', '--local-licenses', ...key)).toMatchObject({ code: 0 });
 });
 
-it('root installs for all users whatever the umask, or learns why not', { timeout: 60_000 }, async ({ skip }) => {
+it('root installs for all users whatever the umask, or learns why not', async ({ skip }) => {
   skip(spawnSync('unshare', ['--mount', 'true']).status !== 0, 'it needs a mount namespace');
   const { write } = await desktop();
   const script = `mount -t tmpfs -o ro none /etc; umask 077; "$@" || mount -o remount,rw /etc; "$@"

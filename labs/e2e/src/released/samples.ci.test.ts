@@ -15,7 +15,7 @@ describe.each(selectedReleases)('what $version has stored', async (release) => {
   const sample = sampleOf(nameOf(release));
   const { status, vendorKey } = await readSample(sample);
 
-  it('starts three current servers', { timeout: 60_000 }, async () => {
+  it('starts three current servers', async () => {
     const directory = await copyOf(sample);
     await unpackLogs(directory.path);
     await using triad = await TriadUnderTest.reopen(directory.path, 'tls');
@@ -27,9 +27,7 @@ describe.each(selectedReleases)('what $version has stored', async (release) => {
   // Version 0.0.0 has no backups.
   if (release.ledgerVersion < 8) return;
 
-  it('is restored from its backup, with licenses, policy, administrators and usage record', {
-    timeout: 60_000,
-  }, async () => {
+  it('is restored from its backup, with licenses, policy, administrators and usage record', async () => {
     const directory = await copyOf(sample);
     for (const server of serverNames) await rm(directory.at('triad', server, 'data'), { recursive: true });
     // A restore asks the configured servers, so they get ports that no other test uses.

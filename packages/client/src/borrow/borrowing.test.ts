@@ -251,7 +251,7 @@ describe('a client that borrows', () => {
     expect(served.triad.received.get('present')).toBe(1);
   });
 
-  test('never takes a second seat, whatever crashes meanwhile', { tags: 'slow', timeout: 60_000 }, async () => {
+  test('never takes a second seat, whatever crashes meanwhile', { tags: 'slow' }, async () => {
     const step = fc.record({
       what: fc.constantFrom('borrow' as const, 'other' as const, 'return' as const),
       /** The process dies at the nth change of its store. */
@@ -363,7 +363,7 @@ describe('a borrow file', () => {
     expect(fileBorrowStore(join(directory, 'deep', '..', 'compare.borrow'))).toBe(fileBorrowStore(path));
   });
 
-  test('stays intact when several processes write it at once', { tags: 'slow', timeout: 60_000 }, async () => {
+  test('stays intact when several processes write it at once', { tags: 'slow' }, async () => {
     const path = join(directory, 'shared', 'compare.borrow');
     const url = JSON.stringify(new URL('../node.ts', import.meta.url).href);
     const texts = ['long '.repeat(5_000), 'short '.repeat(1_000)];

@@ -56,7 +56,7 @@ function runSeed(count: number, seed: number): CoreCluster {
 }
 
 describe.each([3, 5, 1])('%i cores under random faults', (count) => {
-  it('keep all safety properties of Raft at every step, and recover', () => {
+  it('keep all safety properties of Raft at every step, and recover', { tags: 'slow', timeout: 3_600_000 }, () => {
     const reached: Record<string, number> = {};
     for (let seed = first; seed < first + seeds; seed += 1) {
       for (const [name, times] of Object.entries(runSeed(count, seed).reached))
@@ -65,7 +65,7 @@ describe.each([3, 5, 1])('%i cores under random faults', (count) => {
     // Faults that never occur prove nothing.
     const wanted = count === 1 ? ['reads'] : ['wipes', 'admissions', 'changes', 'restores', 'reads'];
     if (seeds >= 20) expect(wanted.filter((name) => reached[name] === 0)).toEqual([]);
-  }, 3_600_000);
+  });
 });
 
 it.each([523_741_799, 525_277_922])('the fixed seed %i of three cores passes', (seed) => {

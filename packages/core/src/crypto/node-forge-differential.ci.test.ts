@@ -1,13 +1,10 @@
 import { generateKeyPairSync } from 'node:crypto';
 import fc from 'fast-check';
 import forge from 'node-forge';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import * as node from './node.ts';
 import { publicKeyFromPem, publicKeyToDer } from './public-key.ts';
 import * as web from './web.ts';
-
-// node-forge is slow, especially on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 // node-forge is written in JavaScript from the specifications, so it shares no code with OpenSSL or with Web Crypto.
 

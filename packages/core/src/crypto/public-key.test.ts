@@ -1,15 +1,12 @@
 import { createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto';
 import { isLicError } from '@lic/interfaces';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { encodeBase64url } from './base64.ts';
 import { derTag, writeElement } from './der.ts';
 import { decodeHex } from './hex.ts';
 import { ed25519Scheme, rsaPssScheme } from './node.ts';
 import { encodePem } from './pem.ts';
 import { algOf, publicKeyFromDer, publicKeyFromPem, publicKeyToDer, publicKeyToPem } from './public-key.ts';
-
-// Generating RSA keys can take seconds on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 const message = new TextEncoder().encode('message');
 const ed25519Key = (await ed25519Scheme.generate(new Uint8Array(32).fill(7))).publicKey;

@@ -7,11 +7,8 @@ import {
   missedBy,
   testSignatureScheme,
 } from '@lic/testkit';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { ed25519Scheme, rsaPssScheme } from './node.ts';
-
-// Generating RSA keys can take seconds on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 type BreakScheme = (inner: SignatureScheme) => Partial<SignatureScheme>;
 

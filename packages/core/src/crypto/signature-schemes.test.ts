@@ -1,10 +1,7 @@
 import { testSignatureScheme } from '@lic/testkit';
-import { describe, it, vi } from 'vitest';
+import { describe, it } from 'vitest';
 import * as node from './node.ts';
 import * as web from './web.ts';
-
-// Generating RSA keys can take seconds on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 for (const { name, makeScheme, makeReference, settlesAtOnce } of [
   { name: 'Ed25519 on node:crypto', makeScheme: () => node.ed25519Scheme, settlesAtOnce: true },

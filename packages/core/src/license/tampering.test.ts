@@ -1,13 +1,10 @@
 import { isLicError } from '@lic/interfaces';
 import fc from 'fast-check';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { canonicalize } from '../json/canonicalize.ts';
 import { parseLicense } from './parse-license.ts';
 import { sampleLicense, sampleTerms, sampleVendor } from './sample-license.test.data.ts';
 import { verifyLicense } from './sign-license.ts';
-
-// These tests verify thousands of signatures, which is slow on a busy machine.
-vi.setConfig({ testTimeout: 60_000 });
 
 // One server, so that there are fewer positions. All optional fields are present.
 const [server] = sampleTerms().servers;

@@ -113,7 +113,9 @@ function textOf(terms: Terms): string {
 const harmless =
   /^no effect|licensed later\.$|never (?:matches|reached)\.$|takes precedence\.$|left out: no license line|restricts nobody|matches nobody|becomes an "exclude"/;
 
-it('generated input: the policy gives the seats to those whom FlexNet gives them, unless a note says otherwise', () => {
+it('generated input: the policy gives the seats to those whom FlexNet gives them, unless a note says otherwise', {
+  tags: 'slow',
+}, () => {
   const [options, order] = [
     fc.array(option, { maxLength: 4 }),
     fc.array(fc.constantFrom(...people), { minLength: 8, maxLength: 8 }),
@@ -146,7 +148,9 @@ it('generated input: the policy gives the seats to those whom FlexNet gives them
   expect(compared.yes).toBeGreaterThan(2 * compared.no);
 });
 
-it('generated input: INCLUDE lines never close a feature to somebody who has a seat in FlexNet', () => {
+it('generated input: INCLUDE lines never close a feature to somebody who has a seat in FlexNet', {
+  tags: 'slow',
+}, () => {
   fc.assert(
     fc.property(fc.array(optionOf(['INCLUDE']), { maxLength: 3 }), fc.constantFrom(...people), (lines, person) => {
       expect(converted(lines).checkout(person, 'f')).toBe(new FlexnetModel(pools, lines, groups).checkout(person, 'f'));

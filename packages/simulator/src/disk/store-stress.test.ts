@@ -17,7 +17,7 @@ async function runSeed(seed: number): Promise<StressCounts> {
 }
 
 describe('the log under crashes, faults and corruption', () => {
-  it('passes the fixed seeds', async () => {
+  it('passes the fixed seeds', { tags: 'slow' }, async () => {
     for (const seed of recordedSeeds) await runSeed(seed);
   });
 
@@ -42,5 +42,5 @@ describe('the log under crashes, faults and corruption', () => {
         for (const key of Object.keys(sum) as (keyof StressCounts)[]) sum[key] += counts[key];
       }
       for (const [what, count] of Object.entries(sum)) expect(count, what).toBeGreaterThan(0);
-    }, 60_000);
+    });
 });

@@ -104,6 +104,7 @@ async function playFaults(seed: number, faultCount: number) {
 // If holds don't restart with a new term, or end early, each of these seeds finds oversold seats within 25 faults.
 it.each(isLong ? [1, 2] : [1])(
   'no seat is held twice on a shared log, under random faults of its five servers (seed %d)',
+  { tags: 'slow' },
   async (seed) => {
     await playFaults(seed, faultsEach);
   },

@@ -5,7 +5,6 @@ import { lic } from '../../testing/printed.ts';
 
 it('a stand-by signs a statement, but no server does so for edited files or without a quorum', {
   tags: 'slow',
-  timeout: 60_000,
 }, async () => {
   await using triad = await InProcessTriad.start([{ name: 'compare', version: '12.0', count: 2, overdraft: 1 }]);
   await using client = triad.client('ana');

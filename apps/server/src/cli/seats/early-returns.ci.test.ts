@@ -12,7 +12,7 @@ const lending = (name: string, limit: object) => ({
   borrow: { longestSeconds: 7200, countMax: 2, ...limit },
 });
 
-it('the commands and HTTP show a limit on early returns, and keep to it', { timeout: 60_000 }, async () => {
+it('the commands and HTTP show a limit on early returns, and keep to it', async () => {
   await using triad = await InProcessTriad.start([
     lending('compare', { returnsMax: 0 }),
     lending('merge', { returnsMax: 1, returnsPer: 'year' }),

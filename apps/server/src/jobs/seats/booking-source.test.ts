@@ -12,10 +12,7 @@ const features = [
   { name: 'mesher', version: '1.0', count: 1, sharedBy: ['user'] },
 ];
 
-it('books several features across a failover, shows them, and stores no key', {
-  tags: 'slow',
-  timeout: 60_000,
-}, async () => {
+it('books several features across a failover, shows them, and stores no key', { tags: 'slow' }, async () => {
   await using triad = await InProcessTriad.start(features);
   const { addresses: servers, vendorKey } = triad;
   const options: ClientOptions = { servers, vendorKey, transports: [tcp()], identity: { user: 'ann', host: 'n1' } };

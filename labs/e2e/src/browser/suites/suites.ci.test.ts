@@ -48,7 +48,7 @@ describe.skipIf(needsChromium !== '')(`suites in Chromium${needsChromium}`, () =
     await page.goto(`http://127.0.0.1:${pagePort}/?channel=${orders.address}&hanging=ws://127.0.0.1:${silentPort}`);
     await page.addScriptTag({ type: 'module', content: outputFiles[0]?.text ?? '' });
     await page.waitForFunction(() => 'runCase' in globalThis);
-  }, 60_000);
+  });
   afterAll(async () => {
     await browser?.close();
     await orders?.close();

@@ -43,7 +43,7 @@ describe('forming', () => {
     expect(triad.servers.get(0)?.joined?.formed.isNew).toBe(false);
   });
 
-  it.each(everyone)('waits for a missing server, and names it (missing: %i)', async (missing) => {
+  it.each(everyone)('waits for a missing server, and names it (missing: %i)', { tags: 'slow' }, async (missing) => {
     const triad = new FormingHosts(members);
     const present = everyone.filter((at) => at !== missing);
     for (const at of present) await triad.start(at);
@@ -184,7 +184,7 @@ describe('a directory that has lost something', () => {
     expect(triad.record(at)?.incarnation).toBe(server.joined?.incarnation);
   });
 
-  it('does not form a new triad while a formed peer may only be offline', async () => {
+  it('does not form a new triad while a formed peer may only be offline', { tags: 'slow' }, async () => {
     const triad = await formed();
     for (const at of everyone) triad.crash(at);
     for (const at of [0, 1]) {
@@ -308,6 +308,7 @@ describe('crashes while forming', () => {
 
   it.each(everyone)(
     'lead to one instance, wherever server %i crashes',
+    { tags: 'slow', timeout: 240_000 },
     async (at) => {
       const undisturbed = await form('steps', async () => {});
       const steps = undisturbed.world.events;
@@ -325,16 +326,18 @@ describe('crashes while forming', () => {
         }
       }
     },
-    240_000,
   );
 
-  it('lead to one instance, whichever servers crash, again and again', async () => {
+  it('lead to one instance, whichever servers crash, again and again', { tags: 'slow', timeout: 240_000 }, async () => {
     for (let seed = 0; seed < 50; seed++) {
       expectOneTriad(await form(`crash ${seed}`, async (triad) => void (await crashAround(triad, false))));
     }
-  }, 240_000);
+  });
 
-  it('lead to one instance even if a disk is lost; its server becomes a learner or a founding member', async () => {
+  it('lead to one instance even if a disk is lost; its server becomes a learner or a founding member', {
+    tags: 'slow',
+    timeout: 240_000,
+  }, async () => {
     let learners = 0;
     for (let seed = 0; seed < 30; seed++) {
       let emptied: number | undefined;
@@ -351,7 +354,7 @@ describe('crashes while forming', () => {
       }
     }
     expect(learners).toBeGreaterThan(0);
-  }, 240_000);
+  });
 });
 
 describe('a directory record', () => {
