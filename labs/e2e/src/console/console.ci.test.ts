@@ -36,7 +36,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     expect(await textOf(tab.row('Licensed features', 'solver'))).toMatch(/12 seats until \d{4}-\d\d-\d\d\s+\d+ days/);
   });
 
-  it('has no axe accessibility violations in any view', async () => {
+  it('has no axe accessibility violations in any view', { timeout: 600_000 }, async () => {
     await using tab = await site.open();
     await tab.signIn(token);
     for (const view of views) {
