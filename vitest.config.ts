@@ -17,7 +17,7 @@ const endToEnd = [
 ];
 const endToEndFiles = endToEnd.map((directory) => `${directory}/*.test.ts`);
 
-/** These run compilers or install the repository. Servers of concurrent tests would miss their election timeouts. */
+/** These run compilers or install the repository. */
 const installations = [
   'labs/e2e/src/{installed,operations}/*.long.test.ts',
   'labs/e2e/src/{bindings,python-package}.ci.test.ts',
@@ -49,7 +49,7 @@ const exclude = [
 /** Hooks of the other tests run compilers, or build the whole repository. */
 const hangMs = isShort ? 120_000 : 360_000;
 
-/** Some tests wait for sockets or processes, so one more worker keeps all CPUs busy. */
+/** Many tests of CI wait for sockets or processes, so one more worker keeps all CPUs busy. */
 const workers = availableParallelism() + 1;
 
 /** The package whose `test` script runs, such as `packages/core/`. Empty at the root, where all tests run. */
@@ -62,7 +62,7 @@ const scoped = (globs: readonly string[]): string[] =>
     return glob.startsWith(scope) ? glob.slice(scope.length) : [];
   });
 
-/** One group of test files. Groups run one after the other. */
+/** One group of test files. Groups with the same `groupOrder` share their workers, and others wait for them. */
 const group = (
   name: string,
   groupOrder: number,
@@ -109,14 +109,14 @@ export default defineConfig({
     testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
     hookTimeout: hangMs,
     expect: { poll: { timeout: 60_000 } },
-    // Each worker has to load and compile the sources, so the short tests are one group.
+    // Each worker has to load and compile the sources, so the short tests are one group without a spare worker.
     projects: isShort
-      ? [group('short', 0, workers, ['**/*.test.ts'], [])]
+      ? [group('short', 0, availableParallelism(), ['**/*.test.ts'], [])]
       : [
-          group('end-to-end', 0, 3, endToEndFiles, [...installations, ...floods]),
-          group('unit', 1, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
-          group('installations', 2, 3, installations, floods, registryCertificates),
-          group('floods', 3, 1, floods, []),
+          group('installations', 0, workers, installations, floods, registryCertificates),
+          group('end-to-end', 0, workers, endToEndFiles, [...installations, ...floods]),
+          group('unit', 0, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
+          group('floods', 1, 1, floods, []),
         ],
     coverage: { provider: 'v8', include: ['packages/*/src/**', 'apps/*/src/**'], exclude: testFileGlobs },
   },

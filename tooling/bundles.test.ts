@@ -44,7 +44,7 @@ const forBrowsers = [
   'packages/transport-ws/dist/browser.js',
 ];
 
-describe('a product that bundles the client and its WebSocket transport', () => {
+describe('a product that bundles the client and its WebSocket transport', { tags: 'slow' }, () => {
   // An import of `node:` anything, or of the package ws, would fail the build.
   it(`contains no Node code in a browser build, and has at most ${browserBytesMax} bytes`, async () => {
     const { bytes, text } = await bundle({ platform: 'browser' });
@@ -71,7 +71,7 @@ describe('a product that bundles the client and its WebSocket transport', () => 
   });
 });
 
-describe('a product that imports the client and both transports under Node', () => {
+describe('a product that imports the client and both transports under Node', { tags: 'slow' }, () => {
   const filesMax = 20;
 
   /** The URLs of the files that Node has compiled when these statements have run. */
@@ -90,13 +90,13 @@ describe('a product that imports the client and both transports under Node', () 
     return execFileSync(process.execPath, ['--input-type=module', '-e', program], options).trim().split('\n');
   };
 
-  it(`loads at most ${filesMax} files, and neither ws nor the ledger`, { tags: 'slow' }, () => {
+  it(`loads at most ${filesMax} files, and neither ws nor the ledger`, () => {
     const files = loadedBy('ws();');
     expect(files.length).toBeLessThanOrEqual(filesMax);
     expect(files.join()).not.toMatch(/node_modules|\/open-license/);
   });
 
-  it('loads ws and the ledger at their first use', { tags: 'slow' }, () => {
+  it('loads ws and the ledger at their first use', () => {
     const files = loadedBy(`
       const context = { runtime: (await import('../../packages/runtime/dist/node.js')).runtime };
       await ws()(context).dial('ws://127.0.0.1:1', { signal: AbortSignal.abort() }).catch(() => {});

@@ -2,21 +2,28 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
 import { mayImport } from './table.mjs';
 
-test.each(['client', 'server-app'])(
-  'the built @lic/%s imports no plug-in, only the packages of the import table',
-  (name) => {
-    const bundled = name === 'client' ? ['packages/core', 'packages/protocol'] : [];
-    const allowed = (mayImport[`packages/${name}`] as readonly string[]).filter((one) => !bundled.includes(one));
-    const ours = builtImports(join(root, 'packages', name))
-      .filter((target) => target.startsWith('@lic/'))
-      .map((target) => target.split('/', 2).join('/'));
-    expect([...new Set(ours)]).toEqual(allowed.map((directory) => directory.replace('packages/', '@lic/')).sort());
-  },
-);
+const [sourceEntry, builtEntry] = [/(?<!\.d)\.ts$/, /\.js$/];
+
+describe.each(['client', 'server-app'])('@lic/%s imports no plug-in, only the packages of the import table', (name) => {
+  const allowed = (mayImport[`packages/${name}`] as readonly string[]).map((path) =>
+    path.replace('packages/', '@lic/'),
+  );
+  const packagesIn = (entry: RegExp): Set<string> =>
+    new Set(importsOf(join(root, 'packages', name), entry).flatMap((target) => target.match(/^@lic\/[^/]+/) ?? []));
+
+  test('in its sources', () => {
+    expect(packagesIn(sourceEntry)).toEqual(new Set(allowed));
+  });
+
+  test('in its build', { tags: 'slow' }, () => {
+    const bundled = name === 'client' ? ['@lic/core', '@lic/protocol'] : [];
+    expect(packagesIn(builtEntry)).toEqual(new Set(allowed.filter((one) => !bundled.includes(one))));
+  });
+});
 
 test('static and dynamic imports are found, also in files that an entry point loads', () => {
   const directory = mkdtempSync(join(tmpdir(), 'lic-built-'));
@@ -32,13 +39,17 @@ test('static and dynamic imports are found, also in files that an entry point lo
     mkdirSync(dirname(join(directory, path)), { recursive: true });
     writeFileSync(join(directory, path), text);
   }
-  expect(builtImports(directory)).toEqual(['@lic/awaited', '@lic/exported', '@lic/imported']);
+  expect(importsOf(directory, builtEntry)).toEqual(['@lic/awaited', '@lic/exported', '@lic/imported']);
 });
 
-/** The external imports of all built files that a package exposes. */
-function builtImports(directory: string): readonly string[] {
+/** The external imports of all files that a package exposes through entry points with this ending. */
+function importsOf(directory: string, entry: RegExp): readonly string[] {
   const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as { readonly exports: object };
-  const files = new Set(builtEntries(exports).map((path) => join(directory, path)));
+  const files = new Set(
+    targetsOf(exports)
+      .filter((path) => entry.test(path))
+      .map((path) => join(directory, path)),
+  );
   const outside = new Set<string>();
   // Iterating a set also visits the items added meanwhile.
   for (const file of files)
@@ -48,7 +59,7 @@ function builtImports(directory: string): readonly string[] {
   return [...outside].sort();
 }
 
-function builtEntries(exports: object | string): readonly string[] {
-  if (typeof exports === 'string') return exports.endsWith('.js') ? [exports] : [];
-  return Object.values(exports).flatMap((target: object | string) => builtEntries(target));
+function targetsOf(exports: object | string): readonly string[] {
+  if (typeof exports === 'string') return [exports];
+  return Object.values(exports).flatMap((target: object | string) => targetsOf(target));
 }

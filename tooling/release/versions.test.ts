@@ -56,7 +56,7 @@ test('the tests of released programs use the commits of the table', () => {
   expect(versions.slice(0, -1)).toMatchObject(listed.map(([, version, commit]) => ({ version, commit })));
 });
 
-test('the C client has the version of the packages', () => {
+test('the C client has the version of the packages', { tags: 'slow' }, () => {
   expect(declared(['clients/c/include/lic.h', 'define LIC_VERSION "[0-9.]+'], undefined)).toBe(
     manifestOf(root).version,
   );

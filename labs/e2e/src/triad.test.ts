@@ -119,7 +119,8 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   expect(watch.losses).toEqual([]);
   expect(new Set(await heldIds())).toEqual(ids);
 
-  // All seats are returned, and all three servers reach the same state.
+  // All seats are returned, and all three servers reach the same state. A failback could lose the clients' goodbyes.
+  await inControl(1);
   await Promise.all(watch.grants.map((grant) => grant.checkin()));
   await Promise.all([...clients, hasty].map((client) => client.close()));
   const evenly = async () => {

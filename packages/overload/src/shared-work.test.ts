@@ -16,7 +16,7 @@ function setUp() {
   return { clock, work, begunMs };
 }
 
-it('each caller gets a run that began after its call, and runs are rate-limited', async () => {
+it('each caller gets a run that began after its call, and runs are rate-limited', { tags: 'slow' }, async () => {
   const { clock, work, begunMs } = setUp();
   const wrong: string[] = [];
   for (let ms = 0; ms < 1_000; ms++) {

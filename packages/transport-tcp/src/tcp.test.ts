@@ -38,7 +38,8 @@ for (const { name, scheme, wrap } of [
   { name: 'a hundred megabytes a second, over tls', scheme: 'tls', wrap: thin },
 ])
   testTransport(
-    { describe, it },
+    // The variants with a wrapper repeat the same cases.
+    { describe: (title, cases) => describe(title, { tags: name === scheme ? [] : 'slow' }, cases), it },
     {
       name,
       capabilities: {

@@ -29,7 +29,8 @@ for (const { name, scheme, wrap } of [
   { name: 'faulty, without faults, over ws', scheme: 'ws', wrap: faulty },
 ])
   testTransport(
-    { describe, it },
+    // The variants with a wrapper repeat the same cases.
+    { describe: (title, cases) => describe(title, { tags: name === scheme ? [] : 'slow' }, cases), it },
     {
       name,
       capabilities: {

@@ -117,7 +117,7 @@ it.each(['tcp://[::1]:7411', 'ws://[fe80::1%eth0]:0', 'tcp://lic1.example.com:74
   expect(parsed({ listen: [listen] }).listen).toEqual([listen]);
 });
 
-it('resolves paths relative to the file, and leaves an inline key unchanged', async () => {
+it('resolves paths relative to the file, and leaves an inline key unchanged', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const tls = { cert: 'a.pem', key: '/etc/b.pem' };
   await writeFile(directory.at('lic.yaml'), JSON.stringify({ ...least, tls }));

@@ -108,7 +108,9 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     });
   });
 
-  it("accepts the shop's token, knows its orders, and lets a clerk accept the waiting one", async () => {
+  it("accepts the shop's token, knows its orders, and lets a clerk accept the waiting one", {
+    tags: 'slow',
+  }, async () => {
     const order = (body: object) => post('/v1/orders', body, shopToken);
     expect(await post('/v1/orders', shopOrders.sale, `${shopToken}0`)).toMatchObject(refusal('UNAUTHORIZED'));
     expect(await clerkJson('office', 'orders')).toMatchObject({ waiting: [{ order: shopOrders.waiting }] });

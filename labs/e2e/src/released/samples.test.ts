@@ -80,10 +80,11 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
       }
     };
 
-    it.each(serverNames)(
-      'replays to the same state from the log and the snapshots of %s',
-      { tags: 'guarantee' },
-      async (server) => {
+    // The other servers' directories have the same formats.
+    for (const server of serverNames)
+      it(`replays to the same state from the log and the snapshots of ${server}`, {
+        tags: server === 'primary' ? 'guarantee' : 'slow',
+      }, async () => {
         await using directory = await TemporaryDirectory.make();
         await cp(join(sample, 'triad', server), directory.path, { recursive: true });
         await unpackLogs(directory.path);
@@ -109,8 +110,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         expect(verdict).toMatchObject({ broken: null, first: { record: 1 }, signed: expect.anything() });
         const { records, hash } = whole.usage();
         expect(lines[records - 1]).toMatchObject({ n: records, hash });
-      },
-    );
+      });
 
     it('is read as the configuration and identity of a server', async () => {
       const config = await readServerConfig(join(sample, 'triad/primary/config.yaml'));

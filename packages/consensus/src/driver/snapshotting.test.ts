@@ -76,7 +76,7 @@ it('takes a large one only once the log has grown by a quarter of it', { tags: '
   expect(await savedAt(1_200_000, 1_000)).toEqual([100, 400, 700, 1_000]);
 });
 
-it('staggers large snapshots among servers that started from the same one', async () => {
+it('staggers large snapshots among servers that started from the same one', { tags: 'slow' }, async () => {
   const saved = [0, 1 / 3, 2 / 3].map((phase) => savedAt(1_200_000, 1_000, { phase, isRestored: true }));
   expect(await Promise.all(saved)).toEqual([
     [300, 600, 900],

@@ -175,7 +175,7 @@ describe('damage', () => {
     expect((await machine.makeStore().open()).vote.term).toBeGreaterThanOrEqual(16);
   });
 
-  it('never gives a snapshot with a changed byte', async () => {
+  it('never gives a snapshot with a changed byte', { tags: 'slow' }, async () => {
     const machine = await smallLog('closed');
     const store = machine.makeStore();
     await store.open();

@@ -12,17 +12,19 @@ import { ed25519Scheme, rsaPssScheme } from './node.ts';
 
 type BreakScheme = (inner: SignatureScheme) => Partial<SignatureScheme>;
 
-const rsaKeys = Promise.all([rsaPssScheme.generate(), rsaPssScheme.generate()]);
+const rsaKeys: ReturnType<SignatureScheme['generate']>[] = [];
 let rsaKeysMade = 0;
 const schemes = {
   Ed25519: ed25519Scheme,
   // Alternates between two keys, since new keys for each mutant would take minutes.
   'RSA-PSS': {
     ...rsaPssScheme,
-    generate: async (seed?: Uint8Array) =>
-      seed === undefined
-        ? ((await rsaKeys)[++rsaKeysMade % 2] ?? rsaPssScheme.generate())
-        : rsaPssScheme.generate(seed),
+    generate(seed?: Uint8Array) {
+      if (seed !== undefined) return rsaPssScheme.generate(seed);
+      const at = ++rsaKeysMade % 2;
+      rsaKeys[at] ??= rsaPssScheme.generate();
+      return rsaKeys[at];
+    },
   },
 };
 
@@ -153,7 +155,7 @@ function reduced(signature: Uint8Array): Uint8Array {
 }
 
 describe.each(['Ed25519', 'RSA-PSS'] as const)('signature scheme suite, %s', (alg) => {
-  it.each(mutants[alg])('notices a scheme that $deed', async (mutant) => {
+  it.each(mutants[alg])('notices a scheme that $deed', { tags: alg === 'RSA-PSS' ? 'slow' : [] }, async (mutant) => {
     expect(await missedBy(mutant, casesOf(alg, mutant.broken))).toEqual([]);
   });
 });

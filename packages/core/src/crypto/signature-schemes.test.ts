@@ -20,6 +20,7 @@ for (const { name, makeScheme, makeReference, settlesAtOnce } of [
   },
 ])
   testSignatureScheme(
-    { describe, it },
+    // Generating RSA keys takes seconds.
+    { describe: (title, cases) => describe(title, { tags: name.startsWith('RSA') ? 'slow' : [] }, cases), it },
     { name, capabilities: { settlesAtOnce }, makeScheme, ...(makeReference && { makeReference }) },
   );

@@ -46,7 +46,7 @@ describe('generated input', () => {
     ['a license', license, parseLicense, 'LICENSE_INVALID'],
     ['terms', JSON.stringify(sampleTerms()), parseTerms, 'LICENSE_INVALID'],
     ['a policy', policy, parsePolicy, 'POLICY_INVALID'],
-  ] as const)('is %s, or refused with its code', (_, sample, parse, code) => {
+  ] as const)('is %s, or refused with its code', { tags: 'slow' }, (_, sample, parse, code) => {
     expect(codeOf(() => parse(sample))).toBeUndefined();
     const texts = fc.oneof(edited(sample), fc.string({ unit: 'binary', maxLength: 200 }), fc.json());
     fc.assert(

@@ -266,7 +266,7 @@ describe('a valid policy', () => {
     expect(wrong(...lines)).toEqual([]);
   });
 
-  it('is checked without comparing each rule with each other', () => {
+  it('is checked without comparing each rule with each other', { tags: 'slow' }, () => {
     /** How often the check reads a field of a rule. */
     const readsOf = (rules: number): number => {
       const lines = Array.from({ length: 0.9 * rules }, (_, i) => `   - { user: u${i}, count: ${(i % 5) + 1} }`);

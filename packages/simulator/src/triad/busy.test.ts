@@ -22,7 +22,7 @@ describe('a leader at its limit of commands in flight', () => {
     expect(leader.server.inspect().ledger.summary().grants).toBe(21);
   });
 
-  it('eventually serves all clients, which retry on their own', async () => {
+  it('eventually serves all clients, which retry on their own', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features, raft: { inFlightBytesMax: 1_500 } });
     const leader = await cluster.leader();
     const clients = Array.from({ length: 20 }, () => cluster.client());

@@ -40,7 +40,7 @@ describe('a server that restarts without a quorum', () => {
     expect(await rolesAt(cluster, leader, Object.keys(roles))).toEqual(committed);
   });
 
-  it('refuses a role that expired while it was down', async () => {
+  it('refuses a role that expired while it was down', { tags: 'guarantee' }, async () => {
     const { cluster, leader } = await triadWith(['ann', 'temp']);
     await restartAlone(cluster, leader);
     expect(await roleAt(cluster, leader, 'temp')).toBe('admin');

@@ -334,7 +334,7 @@ describe('lic recover', () => {
     },
   );
 
-  it('keeps the intact part of a damaged log, also with a single-server license', async () => {
+  it('keeps the intact part of a damaged log, also with a single-server license', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ servers: 1 });
     const leader = await cluster.leader();
     const early = await (await cluster.session(leader)).hold();

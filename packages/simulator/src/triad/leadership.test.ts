@@ -133,7 +133,7 @@ describe('a transfer', () => {
     await cluster.until('an unplanned change, and failback after it', () => cluster.leaders().includes(first), 30_000);
   });
 
-  it('to a server that can not take it is refused, with the reason', async () => {
+  it('to a server that can not take it is refused, with the reason', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     const link = await cluster.link(first);
@@ -215,7 +215,9 @@ describe('failback', () => {
 });
 
 describe('SIGTERM', () => {
-  it('hands over without a denied checkout, leaves nothing in the log and suspends no failback', async () => {
+  it('hands over without a denied checkout, leaves nothing in the log and suspends no failback', {
+    tags: 'guarantee',
+  }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     const link = await cluster.link(first);
@@ -237,7 +239,7 @@ describe('SIGTERM', () => {
     await cluster.until('the failback', () => cluster.leaders().includes(first), 15_000);
   });
 
-  it('adds no log entry but the one that begins the next term', async () => {
+  it('adds no log entry but the one that begins the next term', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     const before = indexOf(first);
@@ -246,7 +248,7 @@ describe('SIGTERM', () => {
     expect(indexOf(second)).toBe(before + 1);
   });
 
-  it('of all three at once ends all three, within their time', async () => {
+  it('of all three at once ends all three, within their time', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const fromMs = cluster.world.nowMs;
     await cluster.during(Promise.all(cluster.servers.map((server) => server.stop())));
@@ -324,7 +326,7 @@ describe('a stand-by with a clock alarm', () => {
     expect(link.received.filter(({ t }) => t === 'moving')).toEqual([]);
   });
 
-  it('takes over if the alarm begins after it has agreed', async () => {
+  it('takes over if the alarm begins after it has agreed', { tags: 'slow' }, async () => {
     let beforeTransfer = (): Promise<void> => Promise.resolve();
     const cluster = await Cluster.start({
       wrapConsensus:
@@ -361,7 +363,7 @@ describe('a stand-by with a clock alarm', () => {
 });
 
 describe('the log of the leader', () => {
-  it('says when a stand-by is lost and when it is back', async () => {
+  it('says when a stand-by is lost and when it is back', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     await cluster.run(2_000);

@@ -308,7 +308,9 @@ describe('holds', () => {
 describe('leases of so many clients that they could not reconnect within one lease', () => {
   const clientCount = 10;
 
-  it('are extended, so no client cut off for longer than a lease loses its seat or is told so', async () => {
+  it('are extended, so no client cut off for longer than a lease loses its seat or is told so', {
+    tags: 'guarantee',
+  }, async () => {
     const cluster = await Cluster.start({
       features: [{ name: 'compare', version: '12.0', count: clientCount, leaseSeconds: 2 }],
       settings: { leaseMs: 2_000, marginMs: 100 },

@@ -25,7 +25,7 @@ function eventsOf(grant: Grant): string[] {
 }
 
 describe('no rightful grant is refused', () => {
-  it('after an add-on and a renewal, and held grants notice nothing', async () => {
+  it('after an add-on and a renewal, and held grants notice nothing', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: [{ ...compare, vendorData: 'basic' }] });
     const client = cluster.client();
     const events = eventsOf(await cluster.during(client.checkout('compare')));
@@ -109,7 +109,7 @@ describe('no rightful grant is refused', () => {
   });
 });
 
-it('every answer that grants names the license in force', async () => {
+it('every answer that grants names the license in force', { tags: 'slow' }, async () => {
   const borrow = { longestSeconds: 60, countMax: 1 };
   const features: Feature[] = [compare, { name: 'scan', version: '1', count: 5, metered: 'day' }];
   const cluster = await Cluster.start({ features });
@@ -248,7 +248,7 @@ describe("after a change of the vendor's key, a waiting client that changes its 
     return { cluster, ledger, holder, held, waiting, checkout, fromDesk, states };
   }
 
-  it('keeps the seat that is being assigned to it', async () => {
+  it('keeps the seat that is being assigned to it', { tags: 'slow' }, async () => {
     const { cluster, ledger, holder, held, waiting, fromDesk, states } = await start(compare);
     const link = await fromDesk();
     holder.link.send({ t: 'checkin', ...holder.nextRequest(), grant: held.id });

@@ -9,7 +9,9 @@ import { more, reload } from './license.test.fixture.ts';
 const hashOf = (server: ClusterServer): string | null => server.server.inspect().ledger.summary().licenseHash;
 
 describe('a reload', () => {
-  it('is verified by every reachable server, takes effect on all, and updates their files', async () => {
+  it('is verified by every reachable server, takes effect on all, and updates their files', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const license = await cluster.signLicense({ id: 'license-2', features: more });
     cluster.server(2).licenseFile = license;
@@ -130,7 +132,9 @@ describe('a reload', () => {
 describe('several license files', () => {
   const merge = [{ name: 'merge', version: '1.0', count: 2, leaseSeconds: 10 }];
 
-  it('are in force as one set, on all servers and in their files, and prove servers to clients', async () => {
+  it('are in force as one set, on all servers and in their files, and prove servers to clients', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const [one, two] = [
       await cluster.signLicense({ id: 'license-2', features: more }),
@@ -217,7 +221,9 @@ it('says in the status and in the log of each server that a feature expires, and
 });
 
 describe('a license file', () => {
-  it('that the log has never had changes nothing; status and log say so until it is loaded', async () => {
+  it('that the log has never had changes nothing; status and log say so until it is loaded', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const second = cluster.server(2);
     const inForce = hashOf(cluster.server(1));
@@ -237,7 +243,7 @@ describe('a license file', () => {
     for (const server of cluster.servers) expect(server.licenseFile).toBe(license);
   });
 
-  it('that is changed under a running server is reported within seconds', async () => {
+  it('that is changed under a running server is reported within seconds', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     cluster.server(3).licenseFile = await cluster.signLicense({ id: 'license-2' });
     await cluster.run(6_000);

@@ -14,7 +14,9 @@ async function usedAt(cluster: Cluster): Promise<number | undefined> {
 }
 
 describe('units of a metered feature', () => {
-  it('are used once where the answer is lost with its server, in the same session and in the next', async () => {
+  it('are used once where the answer is lost with its server, in the same session and in the next', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features });
     const first = await cluster.leader();
     const session = await cluster.session(first);

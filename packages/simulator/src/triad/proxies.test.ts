@@ -41,7 +41,7 @@ describe('a server whose certificate a proxy refuses', () => {
     expect(await noticeIds(cluster)).toEqual([]);
   });
 
-  it('hands control to the server that the proxy trusts', async () => {
+  it('hands control to the server that the proxy trusts', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     refuse(cluster, cluster.server(1), cluster.server(2));
@@ -50,7 +50,7 @@ describe('a server whose certificate a proxy refuses', () => {
     expect((await cluster.status(third)).control).toMatchObject({ reason: 'certificate', from: 'primary' });
   });
 
-  it('is not elected while another server can be', async () => {
+  it('is not elected while another server can be', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     refuse(cluster, cluster.server(2));
     await cluster.run(5_000);

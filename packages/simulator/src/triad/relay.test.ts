@@ -63,7 +63,9 @@ describe('a stand-by that asks to be avoided', () => {
 });
 
 describe('a client that can reach only a stand-by', () => {
-  it('has its first seat in well under a second, and keeps it by heartbeats through the stand-by', async () => {
+  it('has its first seat in well under a second, and keeps it by heartbeats through the stand-by', {
+    tags: 'guarantee',
+  }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const fromMs = cluster.world.nowMs;
     const grant = await cluster.during(client.checkout('compare'));
@@ -229,7 +231,9 @@ describe('a relayed session', () => {
     expect(grantsOf(other)).toBe(1);
   });
 
-  it('keeps its seat when the client disconnects, since only a direct disconnect counts as an end', async () => {
+  it('keeps its seat when the client disconnects, since only a direct disconnect counts as an end', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features });
     const [direct, other] = [await cluster.session(cluster.server(1)), await relayed(cluster, cluster.server(2))];
     await direct.hold({ feature: 'build' });

@@ -64,7 +64,7 @@ describe('of several instances of one license, one grants', () => {
 });
 
 describe('the instance that continues', () => {
-  it('is the recovered one, not stale servers whose clocks are behind', async () => {
+  it('is the recovered one, not stale servers whose clocks are behind', { tags: 'guarantee' }, async () => {
     const cluster = await recoveredOnThird();
     for (const rank of [1, 2]) cluster.server(rank).clock = { wallOffsetMs: -5 * hourMs };
     await start(cluster, cluster.server(1), cluster.server(2));
@@ -98,7 +98,9 @@ describe('nothing is stopped or recorded', () => {
     expect(await incidents(first)).toEqual([]);
   });
 
-  it('for a rival that refuses before any proof, as servers before 0.2.0 do, but the notice is critical', async () => {
+  it('for a rival that refuses before any proof, as servers before 0.2.0 do, but the notice is critical', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await recoveredOnThird();
     const { name, address } = cluster.server(1);
     const runtime = cluster.world.runtime('released');

@@ -239,7 +239,7 @@ describe('a license', () => {
     expect(added).toContain(await cluster.leader());
   });
 
-  it('excludes its new server until it is loaded, and that server reports it', async () => {
+  it('excludes its new server until it is loaded, and that server reports it', { tags: 'slow' }, async () => {
     const cluster = await start();
     const leader = await cluster.leader();
     const named = await nameServers(4);

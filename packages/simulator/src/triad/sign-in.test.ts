@@ -57,7 +57,7 @@ it('a sign-in at a stand-by works at once, survives a failover, and ends by itse
   expect(await roleAt(cluster, standby, 'otto')).toBeNull();
 });
 
-it('a token works once, for one key, at one triad', async () => {
+it('a token works once, for one key, at one triad', { tags: 'slow' }, async () => {
   const [cluster, other] = [await Cluster.start({ signIn }), await Cluster.start({ signIn, seed: 2, servers: 1 })];
   const link = await cluster.link(await cluster.leader());
   const finish = await start(link, 'otto');

@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
-it('a license that was once superseded is a critical notice on all servers, for as long as it is in force', async () => {
+it('a license that was once superseded is a critical notice on all servers, for as long as it is in force', {
+  tags: 'guarantee',
+}, async () => {
   const cluster = await Cluster.start({ raft: { snapshotEntries: 3, keepEntries: 0 } });
   const ask = async (request: Parameters<Awaited<ReturnType<Cluster['link']>>['admin']>[1]) => {
     const leader = await cluster.leader();

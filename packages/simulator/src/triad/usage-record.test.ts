@@ -116,7 +116,9 @@ describe('the usage record of a triad', () => {
       expect(linesOf(await recordOf(server)).at(-1)).toMatchObject({ n: records(server) });
   });
 
-  it('blocks log compaction and reports it while it cannot be written; seats are still granted', async () => {
+  it('blocks log compaction and reports it while it cannot be written; seats are still granted', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ servers: 1, raft });
     const server = await cluster.leader();
     await work(cluster, 5);
@@ -146,7 +148,7 @@ describe('the usage record of a triad', () => {
     expect(await verdictOn(await whole(cluster))).toMatchObject({ broken: null });
   });
 
-  it('stays on the servers where their log is shared', async () => {
+  it('stays on the servers where their log is shared', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ log: 'shared' });
     const leader = await cluster.leader();
     await work(cluster, 10);

@@ -22,7 +22,7 @@ async function reload(cluster: Cluster, license: string) {
   return (await cluster.link(leader)).admin(leader.adminToken, { verb: 'reload', license });
 }
 
-it('a vendor key is rotated while seats are held, and servers drop the old one', async () => {
+it('a vendor key is rotated while seats are held, and servers drop the old one', { tags: 'guarantee' }, async () => {
   const cluster = await Cluster.start();
   const product = cluster.client({ vendorKey: both });
   const grant = await cluster.during(product.checkout('compare'));

@@ -209,7 +209,7 @@ describe('summaries of finished files', () => {
   });
 });
 
-it('draws curves with the licensed count and the queue, in minutes or from summaries', async () => {
+it('draws curves with the licensed count and the queue, in minutes or from summaries', { tags: 'slow' }, async () => {
   const { reader } = await recorded();
   const night = await reader.curve({ feature: 'mesh', from: timeAt(23.25), to: timeAt(24.5), steps: 15, nowMs });
   expect(night).toMatchObject({ stepMs: 300_000, curves: [{ feature: 'mesh', pool: 'credits' }, { kind: 'tokens' }] });

@@ -21,7 +21,7 @@ describe('an account that starts 30 to 40 jobs each evening', () => {
     expect(sizing?.needed).toBe(cheapestCount(requests, 99));
   });
 
-  it('gets a range, in the text and in CSV, unless the record has most of its demand', () => {
+  it('gets a range, in the text and in CSV, unless the record has most of its demand', { tags: 'slow' }, () => {
     const use = reportOn(jobs(), 19, 99);
     const { low, high } = use.advice!.range!;
     expect(use.advice?.text).toContain(`estimated from denials, so the right count may be ${low} to ${high}.`);
@@ -39,12 +39,16 @@ describe('an account that starts 30 to 40 jobs each evening', () => {
   });
 });
 
-it.each([false, true])('does not overrate the demand for holds of five minutes (queued: %s)', (waits) => {
-  const requests = weeksOf(1, desks(seededRandom('short'), 5, 300_000)).map((one) => ({ ...one, waits }));
-  const excess = reportOn(requests, 5, 99).sizing!.proposed.seats / cheapestCount(requests, 99);
-  expect(excess).toBeGreaterThanOrEqual(1);
-  expect(excess).toBeLessThanOrEqual(1.3);
-});
+it.each([false, true])(
+  'does not overrate the demand for holds of five minutes (queued: %s)',
+  { tags: 'slow' },
+  (waits) => {
+    const requests = weeksOf(1, desks(seededRandom('short'), 5, 300_000)).map((one) => ({ ...one, waits }));
+    const excess = reportOn(requests, 5, 99).sizing!.proposed.seats / cheapestCount(requests, 99);
+    expect(excess).toBeGreaterThanOrEqual(1);
+    expect(excess).toBeLessThanOrEqual(1.3);
+  },
+);
 
 describe('a denied request', () => {
   const oneSeat = () => new Story().license(0, { name: 'cad', count: 1 });

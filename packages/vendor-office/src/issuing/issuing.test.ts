@@ -14,7 +14,9 @@ import {
 } from '../testing/sample-office.ts';
 
 describe('a renewal', () => {
-  it('that is early and smaller repeats the running period, also for a customer who skipped a file', async () => {
+  it('that is early and smaller repeats the running period, also for a customer who skipped a file', {
+    tags: 'slow',
+  }, async () => {
     await using sample = await SampleOffice.make();
     sample.load(await sample.first({ studio: 25 }));
     sample.today = '2026-06-01';

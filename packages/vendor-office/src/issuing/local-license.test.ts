@@ -50,7 +50,9 @@ it('asks before an add-on moves all seats to a second machine', async () => {
   await expect(sample.issue({ hostId: desktop, add: { studio: 1 } })).rejects.toThrow('under another customer name');
 });
 
-it('says when only one process will run, and allows any number with a word in the catalog', async () => {
+it('says when only one process will run, and allows any number with a word in the catalog', {
+  tags: 'slow',
+}, async () => {
   await using sample = await SampleOffice.make();
   const { plan } = await sample.issue({ hostId: laptop, products: { studio: 1 }, for: '1y' });
   expect(plan?.notes).toEqual([expect.stringMatching(/^Only one process.*"compare".*localSeats: uncounted/)]);

@@ -34,7 +34,7 @@ it('notices each wrong character, and each swap of two', () => {
   expect(new Set(wrong.map(outcomeOf))).toEqual(new Set(['LICENSE_KEY_INVALID']));
 });
 
-it('refuses other text', () => {
+it('refuses other text', { tags: 'slow' }, () => {
   const texts = fc.sample(fc.string({ unit: 'binary', maxLength: 40, size: 'max' }), { seed: 1, numRuns: 200 });
   expect(new Set(texts.map(outcomeOf))).toEqual(new Set(['LICENSE_KEY_INVALID']));
 });

@@ -10,7 +10,7 @@ prices: { currency: EUR, features: { compare: { perMonth: 3100 }, merge: { perYe
 const firstColumn = (text: string): string[] =>
   [...(/^Features\n.*\n((?:[a-z].*\n)+)/m.exec(text)?.[1] ?? '').matchAll(/^\S+/gm)].map(([name]) => name);
 
-it('opens with all features, in the order that is asked for', async () => {
+it('opens with all features, in the order that is asked for', { tags: 'slow' }, async () => {
   expect(firstColumn((await lic('report', example)).stdout)).toEqual(['compare', 'merge']);
   expect(firstColumn((await lic('report', example, '--sort', 'full')).stdout)).toEqual(['merge', 'compare']);
   expect(await lic('report', example, '--feature', 'compair')).toMatchObject({
@@ -18,7 +18,7 @@ it('opens with all features, in the order that is asked for', async () => {
   });
 });
 
-it('splits costs by group and project, alike from the records and from the summaries', async () => {
+it('splits costs by group and project, alike from the records and from the summaries', { tags: 'slow' }, async () => {
   await using directory = await continued({ kind: 'policy', text: policy }, grant('ana', 1), grant('ben', 2));
   const report = (...args: string[]) => lic('report', directory.path, '--from', '2026-12-18', ...args);
   const [read, summed] = [await report('--json'), await report('--json', '--no-verify')];

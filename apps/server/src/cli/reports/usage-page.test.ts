@@ -22,7 +22,7 @@ const shown = [...guide.matchAll(/```console\n\$ lic ([^\n]*)\n(.*?)```/gs)].map
 }));
 
 describe('docs/guides/administrator/usage.md', () => {
-  it('shows what lic prints', async () => {
+  it('shows what lic prints', { tags: 'slow' }, async () => {
     expect(shown).toHaveLength(4);
     for (const { command, output } of shown) {
       const { stdout } = await lic(...command.replaceAll('examples/', `${root}examples/`).split(' '));
@@ -51,7 +51,7 @@ describe('docs/reference/usage-record.md', () => {
     expectGenerated('reference/usage-record.md', 'columns', ['| Column | |', '|---|---|', ...rows].join('\n'));
   });
 
-  it('has a script that follows the chain with sha256sum alone', async () => {
+  it('has a script that follows the chain with sha256sum alone', { tags: 'slow' }, async () => {
     const [, script = ''] = /```sh\n(previous=.*?)```/s.exec(reference) ?? [];
     await using directory = await TemporaryDirectory.make();
     const run = async (text: string): Promise<string> => {

@@ -145,7 +145,7 @@ describe('lic serve --check', () => {
     expect(await check()).toMatchObject({ code: 0, stdout: expect.stringContaining('in use by this server') });
   });
 
-  it('reports all errors at once', async () => {
+  it('reports all errors at once', { tags: 'slow' }, async () => {
     await site.init(2);
     await rm(site.at(2, 'license.lic'));
     await writeFile(site.at(2, 'data'), '');

@@ -3,7 +3,7 @@ import { ed25519Scheme, parseTerms, signLicense } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/api';
 import { freeBasePort } from '@lic/support/free-ports';
 import { modeOf } from '@lic/support/temporary-directory';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { portIn } from '../../config/address.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { siteTriadsMax } from '../../config/site-config.ts';
@@ -55,7 +55,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
   const add = (...more: string[]) =>
     lic('site', 'add', site.folder.at('globex.lic'), '--vendor-key', vendorKey, '-c', first, ...more);
 
-  beforeAll(async () => {
+  beforeEach(async () => {
     site = await InProcessTriad.unconfigured();
     first = site.at(1, 'config.yaml');
     await site.init(1);
@@ -75,7 +75,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     const license = await signLicense({ terms, privateKeyPem, id: 'g', issuedAt: new Date().toISOString() });
     await writeFile(site.folder.at('globex.lic'), license);
   });
-  afterAll(() => site[Symbol.asyncDispose]());
+  afterEach(() => site[Symbol.asyncDispose]());
 
   it("refuses another key, another vendor's ports, and a name that is not its own", { tags: 'slow' }, async () => {
     const refusals = [
@@ -113,6 +113,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
   });
 
   it('lists a vendor whose configuration is broken without quoting it, and reuses a survey for a while', async () => {
+    await add();
     const clock = { nowMs: 0, monotonic: () => clock.nowMs };
     const view = siteView({ first, own: first }, clock);
     const ownReport = vi.fn(() => Promise.reject(new Error('not ready')));
@@ -128,6 +129,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
   });
 
   it('lists the triads of other machines, up to the limit', async () => {
+    await add();
     const others = Array.from({ length: siteTriadsMax }, (_, at) => ({
       vendor: `v${at}`,
       servers: ['tls://a:1'],

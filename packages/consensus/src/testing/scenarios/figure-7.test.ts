@@ -69,7 +69,9 @@ describe('Figure 7, the leader of term 8 repairs each log', () => {
     }
   });
 
-  it('also where every message but the last of each kind is lost, and those arrive twice and in reverse', () => {
+  it('also where every message but the last of each kind is lost, and those arrive twice and in reverse', {
+    tags: 'slow',
+  }, () => {
     const net = all();
     net.at('leader').campaign();
     net.stabilize('leader', 'a', 'b', 'c');

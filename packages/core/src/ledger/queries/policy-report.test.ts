@@ -58,7 +58,7 @@ it('examines a few grants per step, all as of the first step', { tags: 'slow' },
   expect(run(state, () => {}).deniedCount).toBe(1 + steps);
 });
 
-it('still sees grants that end during the scan', () => {
+it('still sees grants that end during the scan', { tags: 'slow' }, () => {
   const state = populated();
   const preview = run(state, (step) => {
     if (step === 0) applyCommand(state, { kind: 'reclaim', at: startMs, session: sessionId('u0'), silentMs: 1e9 });
@@ -66,7 +66,7 @@ it('still sees grants that end during the scan', () => {
   expect(preview.denied).toMatchObject([{ user: 'u0', has: 2 }]);
 });
 
-it('changes nothing, and releases the state when abandoned', () => {
+it('changes nothing, and releases the state when abandoned', { tags: 'slow' }, () => {
   const state = populated();
   const hash = state.hash();
   const work = previewPolicy(state, document);

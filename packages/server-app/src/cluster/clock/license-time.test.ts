@@ -278,7 +278,9 @@ describe('whatever the clocks say', () => {
     );
   });
 
-  it('one wrong clock of three moves license time neither ahead of the others nor, for long, behind them', () => {
+  it('one wrong clock of three moves license time neither ahead of the others nor, for long, behind them', {
+    tags: 'slow',
+  }, () => {
     const lies = fc.array(
       fc.record({
         lieMs: offMs,

@@ -418,7 +418,7 @@ describe('two processes with one identity', () => {
     },
   );
 
-  it('neither may take part where each has found one peer', async () => {
+  it('neither may take part where each has found one peer', { tags: 'slow' }, async () => {
     const triad = new Triad();
     triad.network.partition(['b'], ['c']);
     const [a, , c] = await triad.startAll();

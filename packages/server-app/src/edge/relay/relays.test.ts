@@ -124,7 +124,7 @@ describe('a congested link', () => {
     expect(other.received).toEqual([]);
   });
 
-  it('ends the relay of a client for which too many answers wait', async () => {
+  it('ends the relay of a client for which too many answers wait', { tags: 'slow' }, async () => {
     const clients = [testClient(1), testClient(2)];
     for (const client of clients) test.standby.pass(client, heartbeat);
     test.down.isFull = true;
