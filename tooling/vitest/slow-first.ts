@@ -16,11 +16,13 @@ const slowFiles: readonly string[] = [
   'labs/e2e/src/tutorials/tutorials.ci.test.ts',
   'labs/e2e/src/released/side-by-side.ci.test.ts',
   'packages/simulator/src/seeds/seeds.ci.test.ts',
+  'packages/vendor-office/src/ten-years.ci.test.ts',
   'packages/simulator/src/planted/planted-search.ci.test.ts',
   'packages/simulator/src/triad/reconnect-storm.ci.test.ts',
   'tooling/models.ci.test.ts',
   'tooling/api/released-types.ci.test.ts',
   'tooling/release/nuget.ci.test.ts',
+  'labs/e2e/src/c/products.ci.test.ts',
   'labs/e2e/src/slurm/slurm.ci.test.ts',
   'labs/e2e/src/company/company.long.test.ts',
   'labs/fault-lab/src/fault-lab.long.test.ts',
@@ -30,13 +32,16 @@ const slowFiles: readonly string[] = [
 ];
 
 /**
- * Starts the slow files first, so that no CPU is idle while the last of them runs. Without durations of an earlier
- * run, vitest orders files by size.
+ * Starts each project's slow files first, so that no CPU is idle while the last of them runs. Without durations of an
+ * earlier run, vitest orders files by size. A project's files stay together, because another project needs a new worker.
  */
 export class SlowFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const isSlow = ({ moduleId }: TestSpecification): boolean => slowFiles.some((path) => moduleId.endsWith(path));
     const sorted = await super.sort(files);
-    return [...sorted.filter(isSlow), ...sorted.filter((file) => !isSlow(file))];
+    return [...new Set(sorted.map(({ project }) => project))].flatMap((project) => {
+      const own = sorted.filter((file) => file.project === project);
+      return [...own.filter(isSlow), ...own.filter((file) => !isSlow(file))];
+    });
   }
 }

@@ -23,7 +23,7 @@ it('ends a late program with a signal that it cannot ignore', async () => {
   expect(await new Promise((resolve) => execFile(...call, resolve))).toMatchObject(killed);
 });
 
-it('accepts a call without arguments, and one without options', async () => {
+it('accepts a call without arguments, and one without options', { tags: 'slow' }, async () => {
   expect(execFileSync(process.execPath, { input: 'console.log("a")', encoding: 'utf8' })).toBe('a\n');
   expect((await execFileAsync(process.execPath, ['--version'])).stdout.trim()).toBe(process.version);
 });

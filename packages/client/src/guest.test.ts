@@ -63,7 +63,7 @@ test('disposal waits for its checkin again once a server has answered', async ()
   expect(world.nowMs).toBeGreaterThan(startMs);
 });
 
-test('a checkout that is aborted at any moment leaves no seat taken', async () => {
+test('a checkout that is aborted at any moment leaves no seat taken', { tags: 'slow' }, async () => {
   const { options, client, run, world } = await servedProduct([{ name: 'compare', count: 1 }]);
   const outcomes = new Set<unknown>();
   for (let afterMs = 0; afterMs < 15; afterMs++) {

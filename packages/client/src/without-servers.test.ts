@@ -52,7 +52,7 @@ describe('a checkout with orBorrowed', () => {
     await expect(checkout()).rejects.toMatchObject({ code: 'NO_SEATS' });
   });
 
-  test('takes the borrowed seats at once without servers, and no more than those', async () => {
+  test('takes the borrowed seats at once without servers, and no more than those', { tags: 'slow' }, async () => {
     const { checkout, killAll, world, untilMs, client, run } = await traveller();
     killAll();
     const grant = await checkout();
@@ -82,7 +82,7 @@ describe('a checkout with orBorrowed', () => {
     await expect(checkout()).rejects.toMatchObject(noServer);
   });
 
-  test('uses no borrow that does not cover the request', async () => {
+  test('uses no borrow that does not cover the request', { tags: 'slow' }, async () => {
     const { checkout, killAll, store } = await traveller();
     killAll();
     await expect(checkout({}, 'merge')).rejects.toMatchObject(noServer);

@@ -41,7 +41,7 @@ it.each([...new Set(allShares)])('gives one kind of work its whole share of %s w
   expect(await saturate(new TestClock(), [share])).toEqual([expect.closeTo(share, 2)]);
 });
 
-it('keeps all kinds of work together below the ceiling, in proportion to their shares', async () => {
+it('keeps all kinds of work together below the ceiling, in proportion to their shares', { tags: 'slow' }, async () => {
   const sum = (shares: readonly number[]): number => shares.reduce((all, share) => all + share);
   const clock = new TestClock();
   const got = await saturate(clock, allShares);

@@ -51,7 +51,9 @@ describe('frame parser', () => {
     );
   });
 
-  it('generated input: any bytes give the same frames and the same refusal, whole or byte by byte', () => {
+  it('generated input: any bytes give the same frames and the same refusal, whole or byte by byte', {
+    tags: 'slow',
+  }, () => {
     const frame = fc.tuple(fc.nat(12), fc.uint8Array({ maxLength: 9 })).map(([kind, bytes]) => encode(kind, bytes));
     const pieces = fc.array(fc.oneof({ weight: 4, arbitrary: frame }, fc.uint8Array({ maxLength: 9 })));
     fc.assert(

@@ -151,7 +151,7 @@ it('resolves paths relative to the file, and leaves an inline key unchanged', { 
   ]);
 });
 
-it('refuses aliases that would exhaust memory, and invalid YAML', () => {
+it('refuses aliases that would exhaust memory, and invalid YAML', { tags: 'slow' }, () => {
   const names = [...'abcdefghij'];
   const bomb = names.map(
     (name, at) =>

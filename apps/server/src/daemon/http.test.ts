@@ -113,7 +113,7 @@ it('reads a pasted policy and a number as the commands do', async () => {
   expect((await served.ask('grants?limit=1.000', { token: 'vera' })).status).toBe(400);
 });
 
-it('shows a viewer who holds, who waits, who was denied by which rule, and the use', async () => {
+it('shows a viewer who holds, who waits, who was denied by which rule, and the use', { tags: 'slow' }, async () => {
   expect((await read('grants?q=HOLLY@desk')).rows).toMatchObject([{ user: '=holly', feature: 'compare' }]);
   expect(await read('grants?feature=merge')).toEqual({ rows: [], total: 0 });
   expect((await read('queue?feature=compare')).rows).toMatchObject([{ user: 'walter', position: 1 }]);
@@ -288,13 +288,13 @@ it('reads a chunked body within the limit of one with a length', async () => {
   expect(await post(protocolLimits.messageBytesMax + 1)).toMatchObject({ status: 413 });
 });
 
-it('reads a reload that is longer than other bodies', async () => {
+it('reads a reload that is longer than other bodies', { tags: 'slow' }, async () => {
   const license = await readFile(served.directory.at('license.json'), 'utf8');
   const body = JSON.stringify({ license, dryRun: true }).padEnd(protocolLimits.reloadBytesMax);
   expect(await ask('admin/reload', { token: served.token, body })).toMatchObject({ status: 200 });
 });
 
-it('with `public: names` everybody sees who holds a seat, and no more', async () => {
+it('with `public: names` everybody sees who holds a seat, and no more', { tags: 'slow' }, async () => {
   await using open = await start({ public: 'names' });
   await open.client('holly').checkout('compare');
   expect((await open.ask('grants?q=holly')).body.rows).toMatchObject([{ user: 'holly' }]);

@@ -41,7 +41,7 @@ it('gives no notice for loopback, TLS, or a certificate far from expiry', () => 
   expect(new ListeningNotices(runtime, { listen, plain: 'refuse' }, { certificates }).list()).toEqual([]);
 });
 
-it("logs a certificate's expiry once when it is near, and again when it is reached", async () => {
+it("logs a certificate's expiry once when it is near, and again when it is reached", { tags: 'slow' }, async () => {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('server');
   const endMs = Math.ceil(runtime.now() / 1_000) * 1_000 + 40 * dayMs;

@@ -38,7 +38,7 @@ describe('a test server, while the test fakes clocks and timers', () => {
     expect(server.grants()).toHaveLength(2);
   });
 
-  it('denies and allows each feature by itself', async () => {
+  it('denies and allows each feature by itself', { tags: 'slow' }, async () => {
     await using server = await startTestServer({ features });
     const client = server.client();
     await Promise.all([server.deny('compare'), server.deny('merge'), server.allow('merge')]);
@@ -56,7 +56,7 @@ describe('a test server, while the test fakes clocks and timers', () => {
     await client.checkout('compare', { wait: 60_000, onQueued: () => void occupied.checkin() });
   });
 
-  it('revokes, expires and renews', async () => {
+  it('revokes, expires and renews', { tags: 'slow' }, async () => {
     await using server = await startTestServer({ features });
     const client = server.client();
     const revoked = next(await client.checkout('compare'), 'ended');

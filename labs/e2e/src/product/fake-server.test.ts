@@ -66,7 +66,9 @@ async function borrowFile(server: FakeServer, fields: object): Promise<BorrowSto
 const notCovered = (reason: string) => ({ code: 'NOT_COVERED', retryable: false, details: { reason } });
 
 describe('the key of an evaluation license that expired in 2020', () => {
-  it('cannot grant 500 seats of an unlicensed feature, and the client returns the seats', async () => {
+  it('cannot grant 500 seats of an unlicensed feature, and the client returns the seats', {
+    tags: 'slow',
+  }, async () => {
     const server = await fake({ features: evaluation });
     const client = clientOf([server]);
     await expect(client.checkout('enterprise', { count: 500 })).rejects.toMatchObject(notCovered('FEATURE'));
@@ -128,7 +130,7 @@ describe('a fake server with a license that has not expired', () => {
     expect(await client.checkout('merge')).toMatchObject({ holds: true });
   });
 
-  it('grants nothing under a license that it names and does not show', async () => {
+  it('grants nothing under a license that it names and does not show', { tags: 'slow' }, async () => {
     const server = await fake({ features, adds: { licenseHash: 'f'.repeat(64) } });
     const options = { servers: [server.address], transports: [tls()], vendorKey, identity };
     await using client = createClient(options);

@@ -68,7 +68,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     post('/v1/activate', activationOf(key, machine, keyIdOf(vendorKey)));
   const refusal = (code: string) => ({ error: { code } });
 
-  it('has the same customers and machines, and derives the same keys', async () => {
+  it('has the same customers and machines, and derives the same keys', { tags: 'slow' }, async () => {
     // A copy counts as a restore.
     await clerk('office', 'approve', '--all');
     for (const [name, key] of Object.entries(keys)) {
@@ -77,7 +77,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     }
   });
 
-  it('accepts its keys for desktops, but no replaced one, and counts the taken places', async () => {
+  it('accepts its keys for desktops, but no replaced one, and counts the taken places', { tags: 'slow' }, async () => {
     expect(await activate(replacedKey, 'second')).toMatchObject(refusal('LICENSE_KEY_UNKNOWN'));
     expect(await activate(keys.solo, 'second')).toMatchObject(refusal('NEEDS_CLERK'));
     await clerk('office', 'approve', '--all');
@@ -91,7 +91,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     expect(await post('/v1/refresh', request)).toMatchObject(refusal('MACHINE_RELEASED'));
   });
 
-  it('gives the activated desktop a seat, and refreshes and releases its activation', async () => {
+  it('gives the activated desktop a seat, and refreshes and releases its activation', { tags: 'slow' }, async () => {
     await using product = await openDesktop(today.library, { directory: copy.path, url, vendorKey });
     expect(await product.checkout('compare')).toMatchObject({ holds: true });
     const [stored] = await product.activations();
@@ -127,7 +127,9 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     });
   });
 
-  it('accepts its keys for servers, and knows the license of one and the registration of the other', async () => {
+  it('accepts its keys for servers, and knows the license of one and the registration of the other', {
+    tags: 'slow',
+  }, async () => {
     expect(await post('/v1/servers/sale', { key: keys.site })).toMatchObject({
       isIssued: true,
       servers: { length: 1 },

@@ -74,7 +74,7 @@ describe('the stack of a rejection', () => {
     expect(await run(stackOf(onClick()))).toMatch(/^ClientError: .*at onClick .*wrong-use.test.ts/s);
   });
 
-  test('shows the line that awaits, however many calls there are', async () => {
+  test('shows the line that awaits, however many calls there are', { tags: 'slow' }, async () => {
     const { client, run } = await servedProduct();
     async function runJob(): Promise<void> {
       await client.withLicense('unknown', () => {});
@@ -83,7 +83,7 @@ describe('the stack of a rejection', () => {
     for (const stack of stacks) expect(stack).toContain('runJob');
   });
 
-  test('is not captured by a busy client, until it has slowed down', async () => {
+  test('is not captured by a busy client, until it has slowed down', { tags: 'slow' }, async () => {
     const { client, run, world } = await servedProduct();
     const onClick = () => client.checkout('unknown');
     await run(Promise.all(Array.from({ length: 2 * stacksPerSecondMax }, () => stackOf(onClick()))));

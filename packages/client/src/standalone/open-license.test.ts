@@ -41,7 +41,7 @@ function eventsOf(grant: Grant): readonly string[] {
 }
 
 describe('a trial', () => {
-  test('lasts for its days from the first use, then for its grace period', async () => {
+  test('lasts for its days from the first use, then for its grace period', { tags: 'slow' }, async () => {
     const { start } = await machineWith({ days: 30, graceDays: 2 });
     const expiresAt = new Date('2026-02-10');
     expect(await start(10)).toMatchObject({ firstUsedAt: new Date('2026-01-11'), expiresAt, licensee: 'Ann' });
@@ -103,7 +103,7 @@ describe('a wrong clock', () => {
     expect(outcomes.join(' ')).toBe(history);
   });
 
-  test('that is corrected under two running windows moves the end of their trial once', async () => {
+  test('that is corrected under two running windows moves the end of their trial once', { tags: 'slow' }, async () => {
     const { start, pass } = await machineWith({ days: 30, count: 2 });
     const windows = [await start(365), await start(365)];
     const grants = await Promise.all(windows.map((one) => one.checkout('compare')));
@@ -238,7 +238,7 @@ describe('processes that share a store', () => {
     expect(await one.withLicense('compare', ({ holds }) => holds)).toBe(true);
   });
 
-  test('wait for a seat, give up, or abort', async () => {
+  test('wait for a seat, give up, or abort', { tags: 'slow' }, async () => {
     const { start, pass } = await machineWith({});
     const grant = await (await start()).checkout('compare');
     const other = await start();

@@ -95,7 +95,7 @@ describe('known bugs of other implementations', () => {
     expect(net.at('a').isLeader).toBe(false);
   });
 
-  it('a server that could send but not receive from the leader deposed it again and again', () => {
+  it('a server that could send but not receive from the leader deposed it again and again', { tags: 'slow' }, () => {
     const net = new CoreNetwork({ members: ['a', 'b', 'c'] });
     net.at('a').campaign();
     net.stabilize();

@@ -88,7 +88,7 @@ describe('a leadership transfer', () => {
     await triad.settled(first);
   });
 
-  it('back and forth under load loses nothing', async () => {
+  it('back and forth under load loses nothing', { tags: 'slow' }, async () => {
     const triad = await TestTriad.start('back and forth');
     let applied = 0;
     for (let turn = 0; turn < 10; turn += 1) {

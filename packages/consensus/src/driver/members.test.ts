@@ -76,7 +76,7 @@ describe('a follower that lost its disk', () => {
 });
 
 describe('a change of members', () => {
-  it('replaces one server by another, step by step', async () => {
+  it('replaces one server by another, step by step', { tags: 'slow' }, async () => {
     const triad = await TestTriad.start('replacement', { snapshotEntries: 8, keepEntries: 2 });
     const [a, b, c] = triad.servers as [TestServer, TestServer, TestServer];
     await triad.decided();

@@ -48,7 +48,7 @@ describe('lic recover', () => {
     expect(b.machine.list.length).toBe(20);
   });
 
-  it('lets others in again as learners, then as voters', async () => {
+  it('lets others in again as learners, then as voters', { tags: 'slow' }, async () => {
     const { triad, b, recover } = await survivorOf('recover, then three');
     await recover();
     await triad.until(() => b.consensus.status().state === 'in-control');

@@ -107,7 +107,7 @@ describe('snapshots', () => {
     expect(await triad.propose(leader, 'counts')).toBe('251');
   });
 
-  it('resume when the link closes half-way', async () => {
+  it('resume when the link closes half-way', { tags: 'slow' }, async () => {
     const triad = await TestTriad.start('half-way', small);
     const leader = await triad.decided();
     const c = triad.server('c');

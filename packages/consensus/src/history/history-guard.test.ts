@@ -90,20 +90,24 @@ describe('after two disks were restored from older copies', () => {
     ['entries', {}, 1],
     ['entries below its commit index', {}, 0],
     ['a snapshot', { snapshotEntries: 2 }, 0],
-  ])('a server keeps its commands when a leader without reports sends %s', async (_, options, more) => {
-    const { triad, a, b, c, rollBack, boot } = await copied('released leader', options);
-    for (const text of ['one', 'two', 'three']) await triad.propose(a, text);
-    await triad.run(200);
-    rollBack();
-    withoutReports(triad);
-    await boot(b, c);
-    const leader = await triad.decided();
-    for (let count = 0; count < 1 + 5 * more; count++) await triad.propose(leader, 'other');
-    await boot(a);
-    await triad.run(5_000);
-    expect(commandsOf(a)).toEqual(['shared', 'one', 'two', 'three']);
-    expect(a.consensus.status().histories).toMatchObject([{ id: leader.id, relation: 'other' }]);
-  });
+  ])(
+    'a server keeps its commands when a leader without reports sends %s',
+    { tags: 'slow' },
+    async (_, options, more) => {
+      const { triad, a, b, c, rollBack, boot } = await copied('released leader', options);
+      for (const text of ['one', 'two', 'three']) await triad.propose(a, text);
+      await triad.run(200);
+      rollBack();
+      withoutReports(triad);
+      await boot(b, c);
+      const leader = await triad.decided();
+      for (let count = 0; count < 1 + 5 * more; count++) await triad.propose(leader, 'other');
+      await boot(a);
+      await triad.run(5_000);
+      expect(commandsOf(a)).toEqual(['shared', 'one', 'two', 'three']);
+      expect(a.consensus.status().histories).toMatchObject([{ id: leader.id, relation: 'other' }]);
+    },
+  );
 
   it('a leader that was resumed with its memory is recognized by the data of an entry', async () => {
     const { triad, a, b, c, killAll, rollBack } = await copied('same run');

@@ -42,7 +42,7 @@ describe('from generated input', () => {
     }
   });
 
-  it('two logs fork where their entries first differ, also at an equal term', () => {
+  it('two logs fork where their entries first differ, also at an equal term', { tags: 'slow' }, () => {
     const random = seededRandom(seed);
     for (let run = 0; run < numRuns; run++) {
       const one = logOf([]);

@@ -164,7 +164,7 @@ const independently = (root: unknown): string => {
 describe('canonicalize, by properties', () => {
   const json = fc.jsonValue({ maxDepth: 6, stringUnit: 'binary' });
 
-  it('agrees with an independent implementation', () => {
+  it('agrees with an independent implementation', { tags: 'slow' }, () => {
     fc.assert(
       fc.property(json, (value) => {
         expect(canonicalize(value)).toBe(independently(value));

@@ -115,7 +115,7 @@ describe('a license that a mail program has reformatted', () => {
     expect(await outcome(new TextEncoder().encode(changed))).toBe(canonical);
   });
 
-  it('verifies with any white space between any two tokens', async () => {
+  it('verifies with any white space between any two tokens', { tags: 'slow' }, async () => {
     expect(JSON.parse(tokens.join(''))).toEqual(JSON.parse(text));
     const space = fc.string({ maxLength: 4, unit: fc.constantFrom(' ', '\t', '\n', '\r', '\r\n', '\u00a0', '\u200b') });
     const length = tokens.length + 1;

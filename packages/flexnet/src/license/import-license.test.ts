@@ -443,7 +443,7 @@ it('generated input: never throws, and its terms can be signed once the keys are
   );
 });
 
-it('accounts for each line: it is in the terms, or in a note', () => {
+it('accounts for each line: it is in the terms, or in a note', { tags: 'slow' }, () => {
   // Each line licenses its own feature, and some are corrupted. Every line must be in the terms or in a note.
   const line = fc.tuple(fc.array(word, { maxLength: 3 }), fc.boolean());
   fc.assert(

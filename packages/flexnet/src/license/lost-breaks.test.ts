@@ -16,7 +16,7 @@ const lines = [
   'INCREMENT plot exampled 1.0 permanent 5',
 ];
 
-it('generated input: lost line breaks change no terms, and each gets a note', () => {
+it('generated input: lost line breaks change no terms, and each gets a note', { tags: 'slow' }, () => {
   const joint = fc.constantFrom('\n', '\n', ' ', '\t', ' \\ ', '');
   const { terms } = importLicense(lines.join('\n'))!;
   fc.assert(

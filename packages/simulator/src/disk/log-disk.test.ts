@@ -188,7 +188,7 @@ describe('a simulated disk', () => {
     expect([disk.entryAt(1)?.term, disk.entryAt(2)]).toEqual([7, undefined]);
   });
 
-  it('corrupts only bytes whose change must count as damage', async () => {
+  it('corrupts only bytes whose change must count as damage', { tags: 'slow' }, async () => {
     for (let seed = 0; seed < 40; seed++) {
       const disk = new LogDisk(seededRandom(seed));
       const store = simulatedLogStore(disk, { segmentBytes: 8_192 });

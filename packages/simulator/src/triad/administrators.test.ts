@@ -17,7 +17,9 @@ const drain = (id: number): AdminMessage => ({ t: 'admin', id, request: { verb: 
 
 const refusals = ({ logger }: ClusterServer) => logger.lines.filter(({ message }) => message.includes('was refused'));
 
-it('a signed request is carried out once: not on the same connection, another one, or another server', async () => {
+it('a signed request is carried out once: not on the same connection, another one, or another server', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   const link = await cluster.link(leader);
@@ -32,7 +34,7 @@ it('a signed request is carried out once: not on the same connection, another on
   expect(await (await cluster.link(standby)).ask(signed)).toMatchObject(unauthorized);
 });
 
-it('a signature is bound to one request, server and connection', async () => {
+it('a signature is bound to one request, server and connection', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   const link = await cluster.link(leader);
@@ -99,7 +101,9 @@ async function actsAt(cluster: Cluster, server: ClusterServer) {
   return lines.map((line) => JSON.parse(line) as { readonly kind: string }).filter(({ kind }) => kind === 'act');
 }
 
-it("an administrator's role applies and ends at all servers at once, and all actions are recorded", async () => {
+it("an administrator's role applies and ends at all servers at once, and all actions are recorded", {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   const link = await cluster.link(leader);
@@ -157,7 +161,9 @@ describe('an administrative action without a quorum', () => {
     expect(await actsAt(cluster, cluster.server(2))).toMatchObject([act]);
   });
 
-  it('is in the usage record once, also where the server stops before and after: recovering', async () => {
+  it('is in the usage record once, also where the server stops before and after: recovering', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start();
     const survivor = cluster.server(1);
     for (const rank of [2, 3]) {

@@ -45,7 +45,9 @@ async function tokenOfOthers(): Promise<string> {
 }
 
 describe('a borrow', () => {
-  it('is the same on every repeat at any server, with a proof from the server that signs the token', async () => {
+  it('is the same on every repeat at any server, with a proof from the server that signs the token', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const link = await cluster.link(leader);

@@ -97,7 +97,9 @@ it('loses neither a slow sync nor an edit of the policy that overtakes it', { ta
   expect(await ask({ verb: 'policyShow' })).toMatchObject({ result: { text } });
 });
 
-it('raises a notice for a group that was never read, as after restoring an older backup', async () => {
+it('raises a notice for a group that was never read, as after restoring an older backup', {
+  tags: 'slow',
+}, async () => {
   const { cluster, directory, ask, inDesign, notices } = await start();
   await cluster.until('all ledgers are initialized', () =>
     cluster.servers.every(({ server }) => server.inspect().ledger.license() !== null),

@@ -16,7 +16,7 @@ async function work(cluster: Cluster, times: number): Promise<void> {
 }
 
 describe('a disk that can not be written for a while', () => {
-  it("stops a stand-by's acknowledgements until it recovers by itself", async () => {
+  it("stops a stand-by's acknowledgements until it recovers by itself", { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await cluster.leader();
     const standby = cluster.servers[2] as ClusterServer;
@@ -43,7 +43,7 @@ describe('a disk that can not be written for a while', () => {
     await cluster.until('it to be a stand-by again', () => troubleOf(first) === null && first.state === 'standby');
   });
 
-  it('delays the start of its server', async () => {
+  it('delays the start of its server', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await cluster.leader();
     const standby = cluster.servers[2] as ClusterServer;

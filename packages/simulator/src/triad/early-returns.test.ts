@@ -53,7 +53,7 @@ describe('a refused return', () => {
   it.each([
     ['no early returns', never, 0],
     ['one early return', oneAYear, 1],
-  ])('is refused from another host too, with %s', async (_, limit, returns) => {
+  ])('is refused from another host too, with %s', { tags: 'slow' }, async (_, limit, returns) => {
     const cluster = await start(limit);
     const [laptop, desktop] = [cluster.client({ host: 'laptop' }), cluster.client({ host: 'desktop' })];
     const store = borrowStore();

@@ -63,7 +63,7 @@ describe('a server that restarts without a quorum', () => {
   });
 });
 
-it('the leader checks the role of a forwarded request again', async () => {
+it('the leader checks the role of a forwarded request again', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   await (await cluster.link(leader)).admin(leader.adminToken, await adding('ann', 'viewer', { forMs: 30_000 }));

@@ -77,7 +77,7 @@ describe('a healthy leader stays', () => {
   it.each([
     ['is unanswered', () => Cluster.make(lan)],
     ['is refused', behindProxy],
-  ])('if the link of either follower is cut, and its dial %s', async (_, make) => {
+  ])('if the link of either follower is cut, and its dial %s', { tags: 'slow' }, async (_, make) => {
     const cluster = await make();
     const leader = await cluster.startAll();
     for (const follower of [cluster.server(2), cluster.server(3)]) {

@@ -40,7 +40,7 @@ async function busy(cluster: Cluster) {
 
 describe('lic repair', () => {
   it('resyncs a damaged server in-process: it names file and offset, rejoins as a learner, and votes again', {
-    tags: 'guarantee',
+    tags: 'slow',
   }, async () => {
     const cluster = await Cluster.start();
     const { session, grant } = await busy(cluster);
@@ -207,7 +207,7 @@ describe('lic repair', () => {
     await cluster.until('all to count', () => allCount(cluster), 20_000);
   });
 
-  it('needs the token of the server that is asked', async () => {
+  it('needs the token of the server that is asked', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     for (const verb of ['repair', 'form', 'recover'] as const) {
       const link = await cluster.link(cluster.server(2));

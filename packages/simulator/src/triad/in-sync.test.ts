@@ -109,7 +109,7 @@ describe('a restarted stand-by', () => {
   });
 });
 
-it('a server stays ready while the leader fails, and when it is the last one', async () => {
+it('a server stays ready while the leader fails, and when it is the last one', { tags: 'slow' }, async () => {
   const cluster = await triad();
   const last = cluster.server(3);
   cluster.network.partition(['primary'], ['secondary-1', 'secondary-2']);
@@ -120,7 +120,7 @@ it('a server stays ready while the leader fails, and when it is the last one', a
 });
 
 describe('a server without an answer', () => {
-  it('is to be started only if connections to it are refused', async () => {
+  it('is to be started only if connections to it are refused', { tags: 'slow' }, async () => {
     const cluster = await triad();
     cluster.server(3).kill();
     await cluster.run(2_000);
@@ -147,8 +147,12 @@ describe('a server without an answer', () => {
 it.each([
   ['lan', 700, {}],
   ['wan', 3_000, { timing: wan }],
-])('with the profile %s, a server that takes %i ms to answer is not lost', async (_profile, ms, options) => {
-  const cluster = await triad(options);
-  cluster.network.setLatency({ minMs: ms, maxMs: ms }, { from: 'secondary-2', to: 'primary' });
-  expect(await cluster.status(cluster.server(2))).toMatchObject({ quorum: true, degraded: false, noticeDetails: [] });
-});
+])(
+  'with the profile %s, a server that takes %i ms to answer is not lost',
+  { tags: 'slow' },
+  async (_profile, ms, options) => {
+    const cluster = await triad(options);
+    cluster.network.setLatency({ minMs: ms, maxMs: ms }, { from: 'secondary-2', to: 'primary' });
+    expect(await cluster.status(cluster.server(2))).toMatchObject({ quorum: true, degraded: false, noticeDetails: [] });
+  },
+);

@@ -278,7 +278,9 @@ describe('SIGTERM', () => {
 });
 
 describe('a clock alarm', () => {
-  it('moves leadership to a server without one, also where failback is sticky; it votes and stamps the agreed time', async () => {
+  it('moves leadership to a server without one, also where failback is sticky; it votes and stamps the agreed time', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.leader();
     first.runtime.stepWall(-120_000);
@@ -313,7 +315,7 @@ describe('a leap of all clocks at once', () => {
 });
 
 describe('a stand-by with a clock alarm', () => {
-  it('refuses a transfer at once, so that no request is held back', async () => {
+  it('refuses a transfer at once, so that no request is held back', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     cluster.server(2).runtime.stepWall(120_000);

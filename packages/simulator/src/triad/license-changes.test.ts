@@ -171,38 +171,46 @@ describe('a customer who loads a license by a key of their own', async () => {
   it.each([
     ['directly', 1],
     ['through a stand-by', 2],
-  ])('gets no seat for an older client that is connected %s, which keeps what it holds', async (_, rank) => {
-    const { cluster, selfSigned, grants } = await start();
-    const session = new ScriptedSession(await cluster.link(cluster.server(rank), { hello: { relay: true } }));
-    await session.hold();
-    await reload(cluster, selfSigned);
-    await cluster.run(100);
-    const beat = session.beat();
-    await cluster.until('the heartbeat', () => session.beatAnswer(beat)?.t === 'heartbeatAnswer');
-    session.link.send(session.checkoutMessage({ feature: 'enterprise' }));
-    await cluster.until('the end of the connection', () => session.link.closed !== undefined);
-    expect(grants()).toHaveLength(1);
-  });
+  ])(
+    'gets no seat for an older client that is connected %s, which keeps what it holds',
+    { tags: 'slow' },
+    async (_, rank) => {
+      const { cluster, selfSigned, grants } = await start();
+      const session = new ScriptedSession(await cluster.link(cluster.server(rank), { hello: { relay: true } }));
+      await session.hold();
+      await reload(cluster, selfSigned);
+      await cluster.run(100);
+      const beat = session.beat();
+      await cluster.until('the heartbeat', () => session.beatAnswer(beat)?.t === 'heartbeatAnswer');
+      session.link.send(session.checkoutMessage({ feature: 'enterprise' }));
+      await cluster.until('the end of the connection', () => session.link.closed !== undefined);
+      expect(grants()).toHaveLength(1);
+    },
+  );
 
   it.each([
     ['directly', 1],
     ['through a stand-by', 2],
-  ])('gets no seat for a request that arrives %s while the license is being committed', async (_, rank) => {
-    const { cluster, selfSigned, grants } = await start();
-    const session = new ScriptedSession(await cluster.link(cluster.server(rank), { hello: { relay: true } }));
-    await session.begin();
-    // One request after the other, each millisecond, so that some come between the proposal and its commit.
-    const ask = (): void => {
-      if (session.link.closed === undefined) session.link.send(session.checkoutMessage({ feature: 'enterprise' }));
-      cluster.world.schedule(1, ask);
-    };
-    ask();
-    await reload(cluster, selfSigned);
-    await cluster.until('the end of the connection', () => session.link.closed !== undefined);
-    expect(grants()).toEqual([]);
-  });
+  ])(
+    'gets no seat for a request that arrives %s while the license is being committed',
+    { tags: 'slow' },
+    async (_, rank) => {
+      const { cluster, selfSigned, grants } = await start();
+      const session = new ScriptedSession(await cluster.link(cluster.server(rank), { hello: { relay: true } }));
+      await session.begin();
+      // One request after the other, each millisecond, so that some come between the proposal and its commit.
+      const ask = (): void => {
+        if (session.link.closed === undefined) session.link.send(session.checkoutMessage({ feature: 'enterprise' }));
+        cluster.world.schedule(1, ask);
+      };
+      ask();
+      await reload(cluster, selfSigned);
+      await cluster.until('the end of the connection', () => session.link.closed !== undefined);
+      expect(grants()).toEqual([]);
+    },
+  );
 
-  it('gets no seat for a client before 0.2.0 that waits in the queue', async () => {
+  it('gets no seat for a client before 0.2.0 that waits in the queue', { tags: 'slow' }, async () => {
     const { cluster, selfSigned, grants } = await start();
     await (await cluster.session(cluster.server(1))).hold();
     const waiting = await cluster.session(cluster.server(1));
@@ -213,7 +221,7 @@ describe('a customer who loads a license by a key of their own', async () => {
     expect(grants()).toHaveLength(1);
   });
 
-  it('gets no seat by letting a queue entry share one while its client is away', async () => {
+  it('gets no seat by letting a queue entry share one while its client is away', { tags: 'slow' }, async () => {
     const { cluster, selfSigned, real } = await start([{ ...compare, count: 2, sharedBy: ['host'] }]);
     await (await cluster.session(cluster.server(1))).hold();
     const waiting = new ScriptedSession(await cluster.link(cluster.server(1), { host: 'desk' }));
@@ -259,19 +267,23 @@ describe("after a change of the vendor's key, a waiting client that changes its 
     expect(states()).toEqual(['active']);
   });
 
-  it.each(['resume', 'checkout'])('is not handed a shared seat that is being taken back, by a %s', async (type) => {
-    const { cluster, holder, held, waiting, checkout, fromDesk } = await start({ ...compare, sharedBy: ['host'] });
-    waiting.link.close();
-    await cluster.run(100);
-    await holder.checkin(held.id);
-    // One connection carries both requests, so that the neighbour's comes first in the log.
-    const link = await fromDesk();
-    link.send(new ScriptedSession(link).checkoutMessage());
-    const request = type === 'resume' ? waiting.resumeMessage() : checkout;
-    const ask = (attempt: number) => link.ask({ ...request, id: link.nextId(), attempt });
-    expect(await ask(2)).toMatchObject({ t: 'error', retryable: true });
-    expect(await ask(3)).toMatchObject(type === 'resume' ? { grants: [{ state: 'ending' }] } : { code: 'ENDED' });
-  });
+  it.each(['resume', 'checkout'])(
+    'is not handed a shared seat that is being taken back, by a %s',
+    { tags: 'slow' },
+    async (type) => {
+      const { cluster, holder, held, waiting, checkout, fromDesk } = await start({ ...compare, sharedBy: ['host'] });
+      waiting.link.close();
+      await cluster.run(100);
+      await holder.checkin(held.id);
+      // One connection carries both requests, so that the neighbour's comes first in the log.
+      const link = await fromDesk();
+      link.send(new ScriptedSession(link).checkoutMessage());
+      const request = type === 'resume' ? waiting.resumeMessage() : checkout;
+      const ask = (attempt: number) => link.ask({ ...request, id: link.nextId(), attempt });
+      expect(await ask(2)).toMatchObject({ t: 'error', retryable: true });
+      expect(await ask(3)).toMatchObject(type === 'resume' ? { grants: [{ state: 'ending' }] } : { code: 'ENDED' });
+    },
+  );
 });
 
 it('a server grants nothing to its connected clients under a license that does not name it', async () => {

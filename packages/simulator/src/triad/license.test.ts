@@ -62,7 +62,9 @@ describe('a reload', () => {
     await cluster.until('the file to follow', () => third.licenseFile === license);
   });
 
-  it('that one server refuses is refused, naming server and reason, and changes nothing', async () => {
+  it('that one server refuses is refused, naming server and reason, and changes nothing', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.make();
     // The third server's machine is not the one that the next license will name.
     const bound = await cluster.signLicense({ id: 'license-2', hostIds: { 3: 'another-machine' } });
@@ -80,7 +82,7 @@ describe('a reload', () => {
     expect(cluster.servers.map(hashOf)).toEqual([before, before, before]);
   });
 
-  it('that the asked server itself refuses names that server, too', async () => {
+  it('that the asked server itself refuses names that server, too', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const [first, second] = [cluster.server(1), cluster.server(2)];
     const tampered = (await cluster.signLicense({ id: 'license-2' })).replace('"count": 3', '"count": 99');
@@ -114,7 +116,7 @@ describe('a reload', () => {
     });
   });
 
-  it('evicts nobody where the pool shrinks: new checkouts are denied until it fits', async () => {
+  it('evicts nobody where the pool shrinks: new checkouts are denied until it fits', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const session = await cluster.session(leader);
@@ -250,7 +252,7 @@ describe('a license file', () => {
     expect((await cluster.status(cluster.server(1))).notices).toEqual([expect.stringMatching(/^secondary-2: /)]);
   });
 
-  it('older than the log is updated when its server catches up', async () => {
+  it('older than the log is updated when its server catches up', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const third = cluster.server(3);
     third.kill();

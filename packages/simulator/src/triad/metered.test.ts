@@ -36,7 +36,7 @@ describe('units of a metered feature', () => {
     expect(await usedAt(cluster)).toBe(5);
   });
 
-  it.each([1, 3])('stay used when all of %d servers lose their power', async (servers) => {
+  it.each([1, 3])('stay used when all of %d servers lose their power', { tags: 'slow' }, async (servers) => {
     const cluster = await Cluster.start({ features, servers });
     const client = cluster.client();
     expect(await cluster.during(client.consume('render', { count: 7 }))).toMatchObject({ left: 93 });

@@ -7,23 +7,27 @@ const entriesOf = async (cluster: Cluster): Promise<number> =>
   (await cluster.leader()).server.inspect().consensus!.appliedIndex;
 
 describe('a client whose first checkout is denied', () => {
-  it.each([5, 6])('gets the checkouts queued behind it at once, under ledger version %d', async (max) => {
-    const cluster = await Cluster.make();
-    for (const server of cluster.servers) server.ledgerVersions = { min: 1, max };
-    const leader = await cluster.startAll();
-    const client = cluster.client();
-    const from = cluster.world.runtime('watch').monotonic();
-    const denied = client.checkout('nothing').catch((error: unknown) => error);
-    const others = ['compare', 'compare'].map((feature) => client.checkout(feature));
-    expect(await cluster.during(denied)).toMatchObject({ code: 'UNKNOWN_FEATURE' });
-    const [grant] = await cluster.during(Promise.all(others));
-    expect(cluster.world.runtime('watch').monotonic() - from).toBeLessThan(1_000);
-    await cluster.during(grant!.checkin());
-    expect((await cluster.status(leader)).sessions).toBe(1);
-    await cluster.during(client.close());
-  });
+  it.each([5, 6])(
+    'gets the checkouts queued behind it at once, under ledger version %d',
+    { tags: 'slow' },
+    async (max) => {
+      const cluster = await Cluster.make();
+      for (const server of cluster.servers) server.ledgerVersions = { min: 1, max };
+      const leader = await cluster.startAll();
+      const client = cluster.client();
+      const from = cluster.world.runtime('watch').monotonic();
+      const denied = client.checkout('nothing').catch((error: unknown) => error);
+      const others = ['compare', 'compare'].map((feature) => client.checkout(feature));
+      expect(await cluster.during(denied)).toMatchObject({ code: 'UNKNOWN_FEATURE' });
+      const [grant] = await cluster.during(Promise.all(others));
+      expect(cluster.world.runtime('watch').monotonic() - from).toBeLessThan(1_000);
+      await cluster.during(grant!.checkin());
+      expect((await cluster.status(leader)).sessions).toBe(1);
+      await cluster.during(client.close());
+    },
+  );
 
-  it('leaves no session, can ask again, and closes without a wait', async () => {
+  it('leaves no session, can ask again, and closes without a wait', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     const leader = await cluster.leader();
     const client = cluster.client();

@@ -35,7 +35,7 @@ async function runBeating(cluster: Cluster, beating: readonly ScriptedSession[],
 }
 
 describe('a queue', () => {
-  it('serves in arrival order, as soon as a seat is free', async () => {
+  it('serves in arrival order, as soon as a seat is free', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b, c] = (await sessions(cluster, leader, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];
@@ -51,7 +51,7 @@ describe('a queue', () => {
     expect(await c.link.next('granted', { from: cFrom })).toMatchObject({ seq: c.seq });
   });
 
-  it('lets no later checkout pass, whether or not it may wait, also in the same moment', async () => {
+  it('lets no later checkout pass, whether or not it may wait, also in the same moment', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b, c, d] = (await sessions(cluster, leader, 4)) as [
@@ -79,7 +79,7 @@ describe('a queue', () => {
     expect(holder(leader)).toBe(b.id);
   });
 
-  it('skips unbound entries, which keep their position', async () => {
+  it('skips unbound entries, which keep their position', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b, c] = (await sessions(cluster, leader, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];
@@ -112,7 +112,7 @@ describe('a queue', () => {
     expect(await b.resume(await cluster.link(leader))).toMatchObject({ t: 'resumed', queue: [] });
   });
 
-  it('serves a new checkout if no queued session is bound', async () => {
+  it('serves a new checkout if no queued session is bound', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b, c] = (await sessions(cluster, leader, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];
@@ -124,7 +124,7 @@ describe('a queue', () => {
     expect(await c.checkout()).toMatchObject({ t: 'granted' });
   });
 
-  it('ends a wait at its limit, with a denial that has a code', async () => {
+  it('ends a wait at its limit, with a denial that has a code', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b] = (await sessions(cluster, leader, 2)) as [ScriptedSession, ScriptedSession];
@@ -171,7 +171,7 @@ describe('a queue', () => {
 });
 
 describe('in a new term', () => {
-  it('the head of a queue is awaited for a second, and then passed over', async () => {
+  it('the head of a queue is awaited for a second, and then passed over', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features: one, failback: 'sticky' });
     const first = await cluster.leader();
     const [a, b, c, d] = (await sessions(cluster, first, 4)) as [

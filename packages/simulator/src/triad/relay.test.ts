@@ -36,7 +36,7 @@ const grantsOf = (server: ClusterServer): number => server.server.inspect().ledg
 const relayedBy = ({ grants }: StatusReport): (string | undefined)[] => grants.map((grant) => grant.relayedBy);
 
 describe('a stand-by that asks to be avoided', () => {
-  it('tells new and connected clients while it is drained', async () => {
+  it('tells new and connected clients while it is drained', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const drained = cluster.server(2);
     const there = await cluster.link(drained);
@@ -78,7 +78,7 @@ describe('a client that can reach only a stand-by', () => {
     expect(grantsOf(cluster.server(1))).toBe(0);
   });
 
-  it('waits in the queue, and is notified at once of its seat', async () => {
+  it('waits in the queue, and is notified at once of its seat', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const other = cluster.client();
     const held = await cluster.during(other.checkout('compare', { count: 3 }));
@@ -118,7 +118,7 @@ describe('a client that can reach only a stand-by', () => {
     expect((await cluster.status(cluster.server(1))).notices).toEqual([]);
   });
 
-  it('switches to the leader once it can, and loses nothing', async () => {
+  it('switches to the leader once it can, and loses nothing', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const grant = await cluster.during(client.checkout('compare'));
     const told = eventsOf(grant);
@@ -136,18 +136,22 @@ describe('a client that can reach only a stand-by', () => {
   it.each([
     ['to', 'laptop', 'primary'],
     ['from', 'primary', 'laptop'],
-  ])('switches to another stand-by when the route %s the leader fails silently', async (_way, from, to) => {
-    const cluster = await Cluster.start({ features });
-    const client = cluster.client({ host: 'laptop' });
-    const grant = await cluster.during(client.checkout('compare'));
-    const told = eventsOf(grant);
-    cluster.network.block(from, to);
-    // The next heartbeat is sent after a quarter of the lease. It goes unanswered, which starts the search.
-    await cluster.until('the relay', () => told.includes('resumed'), 4_000);
-    expect(told).toEqual(['reconnecting', 'resumed']);
-    expect(relayedBy(await cluster.status(cluster.server(1)))).toHaveLength(1);
-    expect(relayedBy(await cluster.status(cluster.server(1)))[0]).toMatch(/^secondary/);
-  });
+  ])(
+    'switches to another stand-by when the route %s the leader fails silently',
+    { tags: 'slow' },
+    async (_way, from, to) => {
+      const cluster = await Cluster.start({ features });
+      const client = cluster.client({ host: 'laptop' });
+      const grant = await cluster.during(client.checkout('compare'));
+      const told = eventsOf(grant);
+      cluster.network.block(from, to);
+      // The next heartbeat is sent after a quarter of the lease. It goes unanswered, which starts the search.
+      await cluster.until('the relay', () => told.includes('resumed'), 4_000);
+      expect(told).toEqual(['reconnecting', 'resumed']);
+      expect(relayedBy(await cluster.status(cluster.server(1)))).toHaveLength(1);
+      expect(relayedBy(await cluster.status(cluster.server(1)))[0]).toMatch(/^secondary/);
+    },
+  );
 });
 
 it('a client that does not ask for it is not relayed, but told who the leader is', async () => {
@@ -157,7 +161,7 @@ it('a client that does not ask for it is not relayed, but told who the leader is
 });
 
 describe('a relayed session', () => {
-  it('outlives the leader', async () => {
+  it('outlives the leader', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const grant = await cluster.during(client.checkout('compare'));
     const told = eventsOf(grant);
@@ -168,7 +172,7 @@ describe('a relayed session', () => {
     expect(grant.state).toBe('holding');
   });
 
-  it('is told of a planned change, and is denied nothing meanwhile', async () => {
+  it('is told of a planned change, and is denied nothing meanwhile', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-1', 'secondary-2');
     cluster.network.heal('laptop', 'secondary-1');
     cluster.network.heal('secondary-1', 'laptop');
@@ -184,7 +188,7 @@ describe('a relayed session', () => {
     expect(relayedBy(await cluster.status(cluster.server(3)))).toEqual(['secondary-1', 'secondary-1']);
   });
 
-  it('goes through the other stand-by when the relaying one dies', async () => {
+  it('goes through the other stand-by when the relaying one dies', { tags: 'slow' }, async () => {
     const { cluster, client } = await barred('primary');
     const grant = await cluster.during(client.checkout('compare'));
     const told = eventsOf(grant);
@@ -196,7 +200,9 @@ describe('a relayed session', () => {
     expect(relayedBy(await cluster.status(cluster.server(1)))[0]).not.toBe(relay);
   });
 
-  it('is interrupted while the two servers are disconnected, resumes afterwards, and keeps its seat', async () => {
+  it('is interrupted while the two servers are disconnected, resumes afterwards, and keeps its seat', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, client } = await barred('primary', 'secondary-2');
     const grant = await cluster.during(client.checkout('compare'));
     const told = eventsOf(grant);
@@ -211,7 +217,7 @@ describe('a relayed session', () => {
     expect(told).toEqual(['reconnecting', 'resumed']);
   });
 
-  it('is not relayed a second time by a server that has just lost leadership', async () => {
+  it('is not relayed a second time by a server that has just lost leadership', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const [primary, relaying, other] = cluster.servers as [ClusterServer, ClusterServer, ClusterServer];
     const { link } = await relayed(cluster, relaying);

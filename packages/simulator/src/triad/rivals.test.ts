@@ -86,7 +86,9 @@ describe('nothing is stopped or recorded', () => {
     expect(await incidents(cluster.server(3))).toEqual([]);
   });
 
-  it('for an unauthenticated client that claims to be a rival, and its attempts make one warning', async () => {
+  it('for an unauthenticated client that claims to be a rival, and its attempts make one warning', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start(twoSeats);
     const first = cluster.server(1);
     for (let attempt = 0; attempt < 20; attempt++) await impersonate(cluster, cluster.server(2), first);

@@ -100,7 +100,9 @@ describe('older copies of all three data directories', () => {
     expect(await noticed(cluster)).toBe('');
   });
 
-  it('are noticed if only a stand-by is shown the receipt, as by a client that it relays', async () => {
+  it('are noticed if only a stand-by is shown the receipt, as by a client that it relays', {
+    tags: 'slow',
+  }, async () => {
     const { cluster, rollBack } = await copied();
     const receipt = await receiptOfCheckout(cluster);
     rollBack();
@@ -143,7 +145,9 @@ describe('a triad that has lost nothing', () => {
     expect(await noticed(cluster)).toBe('');
   });
 
-  it('ignores receipts that its servers have not signed for it, and grants seats whatever is shown', async () => {
+  it('ignores receipts that its servers have not signed for it, and grants seats whatever is shown', {
+    tags: 'slow',
+  }, async () => {
     const { cluster } = await copied();
     const real = await receiptOfCheckout(cluster);
     const { instance } = await (await cluster.link(cluster.server(1), { hello: false })).hello();

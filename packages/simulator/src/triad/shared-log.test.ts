@@ -71,7 +71,7 @@ describe('servers with a shared log', () => {
     await cluster.during(Promise.all(clients.map((client) => client.close())));
   });
 
-  it('lose nothing when all of them lose power, and their disks', async () => {
+  it('lose nothing when all of them lose power, and their disks', { tags: 'slow' }, async () => {
     const cluster = await start();
     const client = cluster.client();
     const grant = await cluster.during(client.checkout('compare', { count: 2 }));
@@ -134,7 +134,9 @@ describe('servers with a shared log', () => {
 });
 
 describe('the leader', () => {
-  it('cut off from the service can grant nothing and confirm nothing, and nothing is granted twice', async () => {
+  it('cut off from the service can grant nothing and confirm nothing, and nothing is granted twice', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await start();
     const old = await cluster.leader();
     const session = await cluster.session(old);
@@ -254,7 +256,7 @@ describe('a license', () => {
     expect(await cluster.leader()).toBe(added);
   });
 
-  it('that no longer names a server takes leadership from it', async () => {
+  it('that no longer names a server takes leadership from it', { tags: 'slow' }, async () => {
     const cluster = await start();
     const old = await cluster.leader();
     const servers = (await nameServers(3)).slice(1).map((server, at) => ({ ...server, rank: at + 1 }));

@@ -92,7 +92,9 @@ it('a server without a quorum refuses the sign-ins that ended after its snapshot
   expect(await ask(await cluster.link(leader), request)).toMatchObject({ code: 'NO_QUORUM' });
 });
 
-it('the help desk acts through a stand-by, and removing an administrator ends the sign-ins with that name', async () => {
+it('the help desk acts through a stand-by, and removing an administrator ends the sign-ins with that name', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({ signIn });
   const leader = await cluster.leader();
   await cluster.run(500);

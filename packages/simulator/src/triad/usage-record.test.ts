@@ -136,7 +136,7 @@ describe('the usage record of a triad', () => {
     expect(await verdictOn(await whole(cluster))).toMatchObject({ broken: null });
   });
 
-  it('is written by a single server before it compacts its log', async () => {
+  it('is written by a single server before it compacts its log', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ servers: 1, raft });
     const server = await cluster.leader();
     for (let times = 0; times < 2; times++) {
@@ -187,7 +187,7 @@ describe('the usage record of a triad', () => {
     },
   );
 
-  it('can be read page by page from any server with its token', async () => {
+  it('can be read page by page from any server with its token', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start();
     await cluster.leader();
     await work(cluster, 5);
@@ -244,7 +244,9 @@ describe('a damaged usage file', () => {
     expect(await noticesAt(cluster, cluster.server(1))).toEqual([]);
   });
 
-  it('of a single server is kept whole, and the gap is reported after later starts, too', async () => {
+  it('of a single server is kept whole, and the gap is reported after later starts, too', {
+    tags: 'slow',
+  }, async () => {
     const cluster = await Cluster.start({ servers: 1, raft });
     const server = await cluster.leader();
     await work(cluster, 30);
@@ -277,7 +279,9 @@ describe('a damaged usage file', () => {
   });
 });
 
-it('refuses a statement of a new instance until the record has the recovery that explains it', async () => {
+it('refuses a statement of a new instance until the record has the recovery that explains it', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start();
   const survivor = await cluster.leader();
   for (const server of cluster.servers) if (server !== survivor) server.kill();

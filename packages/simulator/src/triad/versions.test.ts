@@ -28,7 +28,7 @@ async function upgrade(cluster: Cluster, server: ClusterServer): Promise<void> {
 
 describe('the ledger version', () => {
   it('is raised once all servers know the next one, upgraded one by one, under load', {
-    tags: 'guarantee',
+    tags: 'slow',
   }, async () => {
     const cluster = await start();
     const client = cluster.client();
@@ -58,7 +58,7 @@ describe('the ledger version', () => {
     expect(new Set(outcomes)).toEqual(new Set(['granted']));
   });
 
-  it('begins with the newest that all know, also where the first answer comes late', async () => {
+  it('begins with the newest that all know, also where the first answer comes late', { tags: 'slow' }, async () => {
     const cluster = await Cluster.make();
     cluster.network.setLatency({ minMs: 210, maxMs: 210 });
     await cluster.during(Promise.all(cluster.servers.map((server) => server.start())));
@@ -91,7 +91,7 @@ describe('the ledger version', () => {
     expect([2, 3].map((rank) => versionAt(cluster.server(rank)))).toEqual([2, 2]);
   });
 
-  it('that a new triad begins with is known to all of its servers', async () => {
+  it('that a new triad begins with is known to all of its servers', { tags: 'slow' }, async () => {
     const cluster = await Cluster.make();
     for (const server of cluster.servers) server.ledgerVersions = server.rank === 3 ? old : next;
     await cluster.startAll();

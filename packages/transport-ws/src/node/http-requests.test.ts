@@ -133,7 +133,9 @@ it('reads chunked bodies up to the limit, and keeps the connection after a longe
   expect(await ask(`${chunk('b')}${end}${offer}${chunk('next')}${end}`)).toContain(' next\r');
 });
 
-it('holds chunks of one byte in one buffer, and stops reading until the handler asks for the body', async () => {
+it('holds chunks of one byte in one buffer, and stops reading until the handler asks for the body', {
+  tags: 'slow',
+}, async () => {
   const taken: HttpExchange[] = [];
   const { socket } = await setUp((exchange) => taken.push(exchange));
   const body = 'abc'.repeat(unaskedBytesMax);

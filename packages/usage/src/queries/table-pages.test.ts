@@ -21,7 +21,7 @@ function serverWith(answer = usage) {
   return { asked, pages };
 }
 
-it('has all rows of a table in its pages, also if another server goes on', async () => {
+it('has all rows of a table in its pages, also if another server goes on', { tags: 'slow' }, async () => {
   const [first, second] = [serverWith(), serverWith()];
   const pages = [await first.pages.page(query)];
   for (let after = pages[0]?.next; after !== undefined; after = pages.at(-1)?.next)
@@ -41,7 +41,7 @@ it('keeps the released columns, and adds hours', async () => {
   );
 });
 
-it('refuses to continue with other figures, or to export a summary that is cut', async () => {
+it('refuses to continue with other figures, or to export a summary that is cut', { tags: 'slow' }, async () => {
   const { next: after } = await serverWith().pages.page(query);
   const changed = serverWith(summaryWith({ users: users.slice(1) }));
   await expect(changed.pages.page({ ...query, after })).rejects.toThrow('changed during the export');

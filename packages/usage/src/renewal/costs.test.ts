@@ -95,7 +95,7 @@ it('charges one feature of a token pool only its share', () => {
   expect(advised({ features, projects }, price('credits', 8)).costs).toMatchObject({ cents: 1_000, unusedCents: 0 });
 });
 
-it('adds up to the cent, for random prices and shares', () => {
+it('adds up to the cent, for random prices and shares', { tags: 'slow' }, () => {
   let seed = 0;
   const below = (limit: number) => Number.parseInt(sha256Hex(`${seed++}`).slice(0, 8), 16) % limit;
   for (let round = 0; round < 100; round++) {

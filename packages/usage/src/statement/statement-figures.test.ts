@@ -158,7 +158,7 @@ it('parses few records before the month, but notices if one of them was changed'
   await expect(november(records, { isOneFile: true, edit })).rejects.toThrow('damaged');
 });
 
-it('has the same figures if it parses every record, as it does for the first of a file', async () => {
+it('has the same figures if it parses every record, as it does for the first of a file', { tags: 'slow' }, async () => {
   const scan = { feature: 'scan', version: '1' };
   const licensed = await license('10-01 00', 'a', [compare, { name: 'scan', version: '1', count: 9, metered: 'year' }]);
   const recordsOf = (count: number): UsageRecord[] => [

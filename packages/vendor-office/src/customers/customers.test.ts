@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { machine, machines, SampleOffice } from '../testing/sample-office.ts';
 import { customersCsv } from './customer-list.ts';
 
-it('lists who has what until when, and who needs a renewal', async () => {
+it('lists who has what until when, and who needs a renewal', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   const single = async (customer: string, term: string, start?: string) =>
     sample.first({ graceful: 1 }, { customer, requests: [await machine(4)], for: term, start });
@@ -42,7 +42,7 @@ it('lists a replaced key once its borrowed seats are over, unless the server is 
   expect((await sample.office.revoked()).serverKeys).toEqual([]);
 });
 
-it('revokes what a customer may still use only with confirmation', async () => {
+it('revokes what a customer may still use only with confirmation', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   const { office } = sample;
   const serverKeys = machines[0].servers.map(({ key }) => key);

@@ -30,7 +30,7 @@ it('takes back a renewal and a rehost, but no order that a later one builds on',
   expect(corrected.entry.servers[0]?.key).toBe(machines[0].servers[0]?.key);
 });
 
-it('reduces seats from a date on, also in periods that are renewed before and after', async () => {
+it('reduces seats from a date on, also in periods that are renewed before and after', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5 });
   sample.load(await sample.issue({ renew: '1y', products: { studio: 8 } }));

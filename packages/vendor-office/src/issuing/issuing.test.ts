@@ -31,7 +31,9 @@ describe('a renewal', () => {
     ]);
   });
 
-  it('works for every kind of feature, and doubles no overdraft, grace or changes of named users', async () => {
+  it('works for every kind of feature, and doubles no overdraft, grace or changes of named users', {
+    tags: 'slow',
+  }, async () => {
     await using sample = await SampleOffice.make();
     const each = (quantity: number) => Object.fromEntries(Object.keys(products).map((name) => [name, quantity]));
     await sample.first(each(2), {}, { confirmed: true });
@@ -80,7 +82,7 @@ describe('a renewal', () => {
     });
   });
 
-  it('leaves out a product with quantity 0, and an add-on with a term of its own', async () => {
+  it('leaves out a product with quantity 0, and an add-on with a term of its own', { tags: 'slow' }, async () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 5, suite: 1 });
     const { plan } = await sample.issue({ add: { studio: 2 }, for: '3m' });
@@ -95,7 +97,7 @@ describe('a renewal', () => {
 it.each([
   ['a renewal, until its period begins', { renew: '1y' }, '2027-01-10', '2027-01-11'],
   ['an add-on, on the same day', { add: { studio: 5 } }, '2026-01-11', '2026-01-12'],
-])('repeating %s, needs confirmation or a reference', async (_, order, lastDay, nextDay) => {
+])('repeating %s, needs confirmation or a reference', { tags: 'slow' }, async (_, order, lastDay, nextDay) => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5 });
   await sample.issue(order);
@@ -115,7 +117,9 @@ it('named seats that end shortly before the others get one grace period', async 
   });
 });
 
-it('an add-on with its own term keeps the other licenses, unless they are damaged or revoked', async () => {
+it('an add-on with its own term keeps the other licenses, unless they are damaged or revoked', {
+  tags: 'slow',
+}, async () => {
   await using sample = await SampleOffice.make();
   const first = await sample.first({ studio: 5 });
   const addOn = (term: string) => sample.issue({ add: { studio: 1 }, for: term, reference: term });
@@ -148,7 +152,9 @@ it.each([
   expect((await sample.office.plan({ customer: 'acme', renew: '1y' })).warnings).toEqual([]);
 });
 
-it('a stock keeps its counter and grows only by purchases, also over a lapse and a new version', async () => {
+it('a stock keeps its counter and grows only by purchases, also over a lapse and a new version', {
+  tags: 'slow',
+}, async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ stock: 1 });
   sample.today = '2026-05-01';
@@ -183,7 +189,9 @@ describe('the catalog', () => {
     await expect(sample.issue({ add: { personal: 1 } })).rejects.toMatchObject(refusal('ORDER_INVALID', 'named'));
   });
 
-  it('changes a sold product only with update, which needs confirmation for what is lost', async () => {
+  it('changes a sold product only with update, which needs confirmation for what is lost', {
+    tags: 'slow',
+  }, async () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 5, suite: 1 });
     await sample.sell({ studio: [{ name: 'other', version: '1' }] });
@@ -212,7 +220,7 @@ describe('the catalog', () => {
 });
 
 describe('a rehost', () => {
-  it('gives the new machine the rank and name of the old one, one server at a time', async () => {
+  it('gives the new machine the rank and name of the old one, one server at a time', { tags: 'slow' }, async () => {
     await using sample = await SampleOffice.make();
     sample.load(await sample.first({ studio: 5 }));
     const [fourth, fifth] = [await machine(4), await machine(5, 'primary')];

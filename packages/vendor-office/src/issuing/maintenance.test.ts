@@ -5,7 +5,7 @@ import { compare, licensesIn, refusal, SampleOffice } from '../testing/sample-of
 const endsIn = (file: IssuedFile) =>
   Object.fromEntries(licensesIn(file).flatMap(({ features }) => features.map((one) => [one.name, one.supportedUntil])));
 
-it('is sold, shared by add-ons, listed as due, and renewed for all or some products', async () => {
+it('is sold, shared by add-ons, listed as due, and renewed for all or some products', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   const due = async () => (await sample.office.customers({ endingDays: 30 })).map(({ until }) => until);
   await sample.first({ studio: 5 }, { for: 'permanent', maintenance: '1y' });

@@ -83,7 +83,7 @@ describe('lic admin add', () => {
     expect(await isPrintedValid('cem', command.lines.join('\n'))).toBe(true);
   });
 
-  it('leaves no file if nothing has changed for certain, and never replaces one', async () => {
+  it('leaves no file if nothing has changed for certain, and never replaces one', { tags: 'slow' }, async () => {
     const add = (file: string, servers: readonly string[]) =>
       lic('admin', 'add', 'root', '-o', secretOf(file), ...at(servers));
     expect((await add('refused', [server])).stderr).toContain('is the last administrator');
@@ -102,7 +102,7 @@ describe('an administrative command', () => {
     return (JSON.parse(stdout) as { acts: { verb: string }[] }).acts.filter(({ verb }) => verb === 'undrain').length;
   };
 
-  it('goes to the next server after BUSY, but not once it may have been carried out', async () => {
+  it('goes to the next server after BUSY, but not once it may have been carried out', { tags: 'slow' }, async () => {
     await using busy = await tamperingRelay(server, { admin: refuse('BUSY') });
     await using lossy = await tamperingRelay(server, { adminAnswer: loseAnswer });
     expect(await lic('undrain', 'lic1', ...at([busy.address, server]))).toMatchObject({ code: 0 });

@@ -71,7 +71,7 @@ it('counts CR CR LF as one line end where it names a guessed encoding', async ()
   await expect(readTermsFile(directory.at('a.lic'))).rejects.toThrow('see line 4.');
 });
 
-it('signs what a catalog says, or refuses it', async () => {
+it('signs what a catalog says, or refuses it', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const office = ['--office', directory.at('office')];
   await lic('office', 'init', '--vendor', 'acme', ...office);

@@ -47,7 +47,9 @@ it('names the first invalid record, with its file and line, and exits with 1', a
   expect(report.stdout).toContain('compare');
 });
 
-it('never calls a record valid whose signatures were removed, and warns of it in every format', async () => {
+it('never calls a record valid whose signatures were removed, and warns of it in every format', {
+  tags: 'slow',
+}, async () => {
   await using directory = await TemporaryDirectory.make();
   const [honest, forged] = [directory.at('honest.jsonl'), directory.at('forged.jsonl')];
   const lines = (first + second).split('\n').slice(0, 15);

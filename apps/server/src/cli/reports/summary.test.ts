@@ -36,7 +36,7 @@ it.each(['--verify', '--no-verify'])('advises for the chosen target with %s', as
   expect((await lic('report', example, flag, '--target', '97.5')).stdout).toContain('for a target of 97.5 %');
 });
 
-it('gives a range if most of the demand is estimated from denials', async () => {
+it('gives a range if most of the demand is estimated from denials', { tags: 'slow' }, async () => {
   const denial = { kind: 'denied', code: 'NO_SEATS', feature: 'compare', count: 1, user: 'batch' };
   const denials = Array.from({ length: 10 }, (_, at) => ({ ...denial, host: `node${at}` }));
   const monthLater = { kind: 'opened', at: '2027-01-18T12:00:00.000Z' };

@@ -32,7 +32,7 @@ async function otherProgramAt(port: number) {
 }
 
 describe('lic init', () => {
-  it('writes the configuration of the server that has this identity key, with TLS', async () => {
+  it('writes the configuration of the server that has this identity key, with TLS', { tags: 'slow' }, async () => {
     const { code, stdout } = await site.init(2);
     expect(code).toBe(0);
     expect(stdout).toContain('this server is lic2, rank 2');
@@ -156,14 +156,14 @@ describe('lic serve --check', () => {
     expect(stdout.match(/(?<=^error +)\w+/gm)).toEqual(['license', 'data', 'tls', 'listen']);
   });
 
-  it('reports an unknown key in JSON, too', async () => {
+  it('reports an unknown key in JSON, too', { tags: 'slow' }, async () => {
     await site.init(2);
     await appendFile(config, 'leese: 1m\n');
     const findings = [{ code: 'CONFIG_INVALID', text: expect.stringContaining('leese') }];
     expect(JSON.parse((await check('--json')).stdout)).toMatchObject({ ok: false, findings });
   });
 
-  it('warns of expired features and of a world-readable key', async () => {
+  it('warns of expired features and of a world-readable key', { tags: 'slow' }, async () => {
     await site.sign([{ ...compare, expiresAt: '2001-01-01' }]);
     await site.init(2);
     await chmod(site.at(2, 'identity.key'), 0o644);

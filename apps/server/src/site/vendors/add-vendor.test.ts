@@ -112,7 +112,9 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect((await add('--name', 'twice')).stderr).toContain('serves globex already');
   });
 
-  it('lists a vendor whose configuration is broken without quoting it, and reuses a survey for a while', async () => {
+  it('lists a vendor whose configuration is broken without quoting it, and reuses a survey for a while', {
+    tags: 'slow',
+  }, async () => {
     await add();
     const clock = { nowMs: 0, monotonic: () => clock.nowMs };
     const view = siteView({ first, own: first }, clock);
@@ -128,7 +130,7 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     expect(ownReport).toHaveBeenCalledTimes(3);
   });
 
-  it('lists the triads of other machines, up to the limit', async () => {
+  it('lists the triads of other machines, up to the limit', { tags: 'slow' }, async () => {
     await add();
     const others = Array.from({ length: siteTriadsMax }, (_, at) => ({
       vendor: `v${at}`,

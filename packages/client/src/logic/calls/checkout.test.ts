@@ -77,7 +77,7 @@ describe('a checkout', () => {
 });
 
 describe('a checkout that waits', () => {
-  test('stays queued through heartbeats and gets the next free seat', () => {
+  test('stays queued through heartbeats and gets the next free seat', { tags: 'slow' }, () => {
     const world = serving(seats(1));
     const [ann, bob] = [world.client('ann'), world.client('bob')];
     const grant = ann.hold();

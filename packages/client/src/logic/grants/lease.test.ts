@@ -27,7 +27,7 @@ describe('a lease', () => {
     checkoutSeq: 1,
   } as const;
 
-  test('is kept by a heartbeat every quarter of it', () => {
+  test('is kept by a heartbeat every quarter of it', { tags: 'slow' }, () => {
     const { world, client } = serving();
     const grant = client.hold();
     world.check = () => expect(client.holds(grant)).toBe(true);

@@ -155,7 +155,7 @@ describe('thesis 9.6, preventing disruptions when a server rejoins the cluster (
     expect(net.at('c').state.leader).toBe('a');
   });
 
-  it('without pre-vote, the same server raises its term and unseats the leader', () => {
+  it('without pre-vote, the same server raises its term and unseats the leader', { tags: 'slow' }, () => {
     const net = elected({ preVote: false, checkQuorum: false });
     net.isolate('c');
     net.run(20_000);

@@ -56,7 +56,7 @@ describe('a superseded license', () => {
   });
 });
 
-it('remembers the hashes of the latest licenses that were in force', () => {
+it('remembers the hashes of the latest licenses that were in force', { tags: 'slow' }, () => {
   const fixture = new LedgerFixture([{ name: 'compare', count: 1 }]);
   const hashes = Array.from({ length: ledgerLimits.formerLicensesMax + 1 }, (_, at) => `${at + 1}`.padStart(64, '0'));
   for (const licenseHash of hashes)

@@ -11,7 +11,7 @@ const machines = fc.record({
   disks: fc.subarray(['1000001', '1000002']),
 });
 
-it('isSameHost tells from a host id what isHost tells from the facts', () => {
+it('isSameHost tells from a host id what isHost tells from the facts', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(machines, machines, (licensed, facts) => {
       const hostId = reducedHostId(hostBindingOf(licensed));

@@ -174,7 +174,7 @@ describe('license time', () => {
   it.each([
     ['a reachable server disagrees', [3 * hour, 3 * hour, 0]],
     ['a reachable server is just outside of a minute', [3 * hour, 3 * hour, 3 * hour + minute + 1]],
-  ])('does not leap while %s', (_what, offsMs) => {
+  ])('does not leap while %s', { tags: 'slow' }, (_what, offsMs) => {
     const fixture = new ClockFixture({});
     fixture.apply();
     fixture.offsMs = offsMs;

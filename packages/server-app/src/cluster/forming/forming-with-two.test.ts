@@ -101,7 +101,7 @@ describe('forming with two of three', () => {
     return hosts;
   }
 
-  it('has the same crashes and records again with the same seed', async () => {
+  it('has the same crashes and records again with the same seed', { tags: 'slow' }, async () => {
     const play = async (seed: number) => {
       const hosts = await formAmidCrashes(seed);
       return [hosts.world.nowMs, hosts.world.events, ...everyone.map((at) => hosts.record(at))];

@@ -58,7 +58,7 @@ describe('forming', () => {
     expectOneTriad(triad);
   });
 
-  it('waits while a license differs, naming the server and both', async () => {
+  it('waits while a license differs, naming the server and both', { tags: 'slow' }, async () => {
     const triad = new FormingHosts(members);
     for (const at of everyone) await triad.start(at, { licenseHash: at === 2 ? 'hash-2' : 'hash-1' });
     await triad.world.run({ forMs: 10_000 });

@@ -134,7 +134,7 @@ describe('states', () => {
     expect(trio.events).toEqual(['a hands over', 'a is odd: STATE HASH DIFFERS']);
   });
 
-  it('if two servers differ, both stop until a third shows which is right', async () => {
+  it('if two servers differ, both stop until a third shows which is right', { tags: 'slow' }, async () => {
     const trio = new Trio();
     trio.away.add('c');
     trio.hashes.b = 'z';

@@ -278,7 +278,7 @@ describe('the loss of a peer', () => {
     },
   );
 
-  it('is not reported if only a connection broke', async () => {
+  it('is not reported if only a connection broke', { tags: 'slow' }, async () => {
     const triad = new Triad();
     const [a, b] = await triad.startAll();
     for (let round = 0; round < 20; round++) {

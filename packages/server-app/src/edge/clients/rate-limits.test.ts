@@ -82,7 +82,7 @@ it('limits the rate of a client with a session whose requests are refused', asyn
   expect(test.messages.length).toBeCloseTo(allowed(sessionRate), -1);
 });
 
-it('allows a client with a session more denials than that', async () => {
+it('allows a client with a session more denials than that', { tags: 'slow' }, async () => {
   const { connection, link } = await withSession();
   const denial = { code: 'NO_SEAT', feature: 'compare', message: 'No.', requested: 1 };
   test.onMessage = () => link.send({ t: 'denied', id: 1, seq: 2, epoch: 1, denial });
@@ -117,7 +117,7 @@ it('delays the hellos of an address whose connections end without a session, up 
   expect(late.sent).toMatchObject([{ t: 'welcome' }]);
 });
 
-it('greets any number of short-lived clients at once if they get sessions', async () => {
+it('greets any number of short-lived clients at once if they get sessions', { tags: 'slow' }, async () => {
   for (let opened = 0; opened < 3 * perSecond; opened++) {
     const connection = await sayHello();
     expect(connection.sent).toMatchObject([{ t: 'welcome' }]);

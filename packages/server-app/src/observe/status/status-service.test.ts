@@ -77,7 +77,7 @@ it('is built locally and marked stale if the answer of the leader is unreadable'
   expect(await reports.report(true)).toMatchObject({ stale: true, quorum: false, inControl: null });
 });
 
-it('is masked and serialized once for all callers', async () => {
+it('is masked and serialized once for all callers', { tags: 'slow' }, async () => {
   let made = 0;
   const world = createVirtualWorld({ seed: 1 });
   const reports = reportsBeside(facts, {

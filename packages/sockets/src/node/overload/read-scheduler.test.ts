@@ -47,16 +47,20 @@ it.each([
   ['send', (client: Socket) => client.write('a')],
   ['close', (client: Socket) => client.destroy()],
   ['reset', (client: Socket) => client.resetAndDestroy()],
-])('reads a few sockets in each iteration when all %s at once, and each of them in the end', async (_, act) => {
-  const { clients, events, received } = await setUp();
-  for (const client of clients) act(client);
-  await received(socketCount);
-  const perIteration = events.map(({ iteration }) => events.filter((event) => event.iteration === iteration).length);
-  expect(Math.max(...perIteration)).toBeLessThanOrEqual(readsPerIterationMax);
-  expect(new Set(events.map(({ socket }) => socket)).size).toBe(socketCount);
-});
+])(
+  'reads a few sockets in each iteration when all %s at once, and each of them in the end',
+  { tags: 'slow' },
+  async (_, act) => {
+    const { clients, events, received } = await setUp();
+    for (const client of clients) act(client);
+    await received(socketCount);
+    const perIteration = events.map(({ iteration }) => events.filter((event) => event.iteration === iteration).length);
+    expect(Math.max(...perIteration)).toBeLessThanOrEqual(readsPerIterationMax);
+    expect(new Set(events.map(({ socket }) => socket)).size).toBe(socketCount);
+  },
+);
 
-it('reads every socket once before it reads one again', async () => {
+it('reads every socket once before it reads one again', { tags: 'slow' }, async () => {
   const { clients, accepted, events, received } = await setUp();
   for (const client of clients) client.write('a');
   await received(2 * readsPerIterationMax);
@@ -67,17 +71,21 @@ it('reads every socket once before it reads one again', async () => {
   );
 });
 
-it.each(['peer', 'session'] as const)('reads a %s while the others wait, and says how long they do', async (kind) => {
-  const { reads, clients, accepted, events, received } = await setUp();
-  const marked = accepted.at(-1)!;
-  reads.markAs(marked, kind);
-  for (const client of clients) client.write('a');
-  await once(marked, 'data');
-  expect(events.length).toBeLessThan(socketCount / 2);
-  expect(reads.longestWaitMs()).toBeGreaterThan(0);
-  await received(socketCount);
-  await expect.poll(() => reads.longestWaitMs(), { timeout: 60_000 }).toBe(0);
-});
+it.each(['peer', 'session'] as const)(
+  'reads a %s while the others wait, and says how long they do',
+  { tags: 'slow' },
+  async (kind) => {
+    const { reads, clients, accepted, events, received } = await setUp();
+    const marked = accepted.at(-1)!;
+    reads.markAs(marked, kind);
+    for (const client of clients) client.write('a');
+    await once(marked, 'data');
+    expect(events.length).toBeLessThan(socketCount / 2);
+    expect(reads.longestWaitMs()).toBeGreaterThan(0);
+    await received(socketCount);
+    await expect.poll(() => reads.longestWaitMs(), { timeout: 60_000 }).toBe(0);
+  },
+);
 
 it.each([
   ['are cut off', (socket: Socket) => socket.destroy(), true],

@@ -72,7 +72,7 @@ it('a TLS server begins no handshake until it is told to, and a failed one leads
   expect(tcpSocketUnder(secured)).toBe(accepted);
 });
 
-it('--tls-keylog works through a listener', async () => {
+it('--tls-keylog works through a listener', { tags: 'slow' }, async () => {
   const script = `const socket = tls.connect({ socket: new stream.PassThrough() });
     console.log(socket.listenerCount('keylog'));
     process.exit();`;
