@@ -49,8 +49,8 @@ async function appoint(name: string, role: AdminRole): Promise<void> {
   expect(await ask('admin/adminAdd', { token: served.token, body })).toMatchObject({ status: 200 });
 }
 
-// One user holds the seat, one waits for it, and one is denied by the policy.
-beforeAll(async () => {
+/** Starts the server of the tests. One user holds the seat, one waits for it, and one is denied by the policy. */
+async function serveUsers(): Promise<void> {
   served = await start();
   await appoint('vera', 'viewer');
   await appoint('otto', 'operator');
@@ -64,8 +64,19 @@ beforeAll(async () => {
     .checkout('compare', { wait: 600_000 })
     .catch(() => {});
   await until('somebody waits', async () => (await read('queue')).rows[0]);
-});
+}
+beforeAll(serveUsers);
 afterAll(() => served[Symbol.asyncDispose]());
+
+/** Gives the current test a server of its own, because it changes what other tests read. */
+async function useOwnServer(): Promise<void> {
+  const shared = served;
+  onTestFinished(async () => {
+    await served[Symbol.asyncDispose]();
+    served = shared;
+  });
+  await serveUsers();
+}
 
 it('answers as its OpenAPI document says, and the reference has every path', { tags: 'slow' }, async () => {
   const { paths } = await read('openapi.json');
@@ -128,7 +139,8 @@ it('shows a viewer who holds, who waits, who was denied by which rule, and the u
   expect(await read('usage.csv?table=users')).toMatch(/feature,user,.*\r\ncompare,'=holly,1,1,/);
 });
 
-it('finds users who hold, wait, were denied, or are only in the usage record', async () => {
+it('finds users who hold, wait, were denied, or are only in the usage record', { tags: 'slow' }, async () => {
+  await useOwnServer();
   const client = served.client('paula');
   await (await client.checkout('merge')).checkin();
   const { rows } = await read('users?sort=-user');
@@ -188,7 +200,9 @@ it('lets each role send exactly its verbs, and read exactly its paths', { tags: 
   }
 });
 
-it('shows the help desk who holds seats, but nothing of the policy or the usage record', async () => {
+it('shows the help desk who holds seats, but nothing of the policy or the usage record', { tags: 'slow' }, async () => {
+  await useOwnServer();
+  await (await served.client('paula').checkout('merge')).checkin();
   const text =
     '{ policy: 1, groups: { design: ["=holly", idle] }, features: { compare: { exclude: [{ user: dennis }] } } }';
   await ask('admin/policyApply', { token: served.token, body: { text } });
@@ -217,7 +231,8 @@ it('takes a sign-in only with a new secret, from its own pages, and of a limited
   expect(await finish(2 * protocolLimits.signInCharsMax)).toMatchObject({ code: 'BODY_TOO_LARGE' });
 });
 
-it('revokes a grant, and records who did it', async () => {
+it('revokes a grant, and records who did it', { tags: 'slow' }, async () => {
+  await useOwnServer();
   await served.client('rita').checkout('merge');
   expect(await read('acts?q=revoke')).toMatchObject({ total: 0 });
   const body = { grants: [(await read('grants?q=rita')).rows[0].id], reason: 'needed elsewhere' };
