@@ -8,7 +8,7 @@ interface Described {
 /** A scenario against fake servers, which each player starts for itself. */
 export interface FakeScenario extends Described {
   readonly triad?: undefined;
-  /** It waits for real time to pass, or starts drivers or many servers, so `npm test` leaves it out. */
+  /** It waits for real time to pass, or starts drivers or many servers, so the short tests leave it out. */
   readonly isSlow?: boolean;
   play(player: Player): Promise<void>;
 }

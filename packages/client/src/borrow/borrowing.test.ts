@@ -44,7 +44,7 @@ const openOf = ({ world, vendorKey }: ServedTriad, store: BorrowStore) =>
   openBorrowWith({ store, vendorKey, host, runtime: world.runtime('off line') });
 
 describe('a client that borrows', () => {
-  test('stores a token that opens offline, and returns it', { tags: 'slow' }, async () => {
+  test('stores a token that opens offline, and returns it', { tags: 'guarantee' }, async () => {
     const served = await serving();
     const store = memoryStore();
     const client = clientOf(served);

@@ -123,7 +123,7 @@ function watched(count: number, look: () => void): PolicyDocument {
   return { groups: {}, hostGroups: {}, rules };
 }
 
-it('reads the same number of rules whatever the size of the policy', { tags: 'slow' }, () => {
+it('reads the same number of rules whatever the size of the policy', { tags: 'guarantee' }, () => {
   const looksOf = (count: number) => {
     let looks = 0;
     const index = new PolicyIndex(watched(count, () => looks++));

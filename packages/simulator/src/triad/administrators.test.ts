@@ -18,7 +18,7 @@ const drain = (id: number): AdminMessage => ({ t: 'admin', id, request: { verb: 
 const refusals = ({ logger }: ClusterServer) => logger.lines.filter(({ message }) => message.includes('was refused'));
 
 it('a signed request is carried out once: not on the same connection, another one, or another server', {
-  tags: 'slow',
+  tags: 'guarantee',
 }, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
@@ -102,7 +102,7 @@ async function actsAt(cluster: Cluster, server: ClusterServer) {
 }
 
 it("an administrator's role applies and ends at all servers at once, and all actions are recorded", {
-  tags: 'slow',
+  tags: 'guarantee',
 }, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();

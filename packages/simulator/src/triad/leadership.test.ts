@@ -279,7 +279,7 @@ describe('SIGTERM', () => {
 
 describe('a clock alarm', () => {
   it('moves leadership to a server without one, also where failback is sticky; it votes and stamps the agreed time', {
-    tags: 'slow',
+    tags: 'guarantee',
   }, async () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     const first = await cluster.leader();
@@ -365,7 +365,7 @@ describe('a stand-by with a clock alarm', () => {
 });
 
 describe('the log of the leader', () => {
-  it('says when a stand-by is lost and when it is back', { tags: 'slow' }, async () => {
+  it('says when a stand-by is lost and when it is back', { tags: 'guarantee' }, async () => {
     const cluster = await Cluster.start();
     const first = await cluster.leader();
     await cluster.run(2_000);

@@ -150,7 +150,7 @@ describe('a customer who loads a license by a key of their own', async () => {
     return { cluster, selfSigned, real, grants };
   }
 
-  it('gets no seat for connected products, during that second or after it', { tags: 'slow' }, async () => {
+  it('gets no seat for connected products, during that second or after it', { tags: 'guarantee' }, async () => {
     const { cluster, selfSigned, real } = await start();
     const clients = Array.from({ length: 5 }, () => cluster.client());
     for (const client of clients) await cluster.during(client.withLicense('compare', () => {}));

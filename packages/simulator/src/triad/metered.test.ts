@@ -15,7 +15,7 @@ async function usedAt(cluster: Cluster): Promise<number | undefined> {
 
 describe('units of a metered feature', () => {
   it('are used once where the answer is lost with its server, in the same session and in the next', {
-    tags: 'slow',
+    tags: 'guarantee',
   }, async () => {
     const cluster = await Cluster.start({ features });
     const first = await cluster.leader();

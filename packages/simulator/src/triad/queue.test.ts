@@ -35,7 +35,7 @@ async function runBeating(cluster: Cluster, beating: readonly ScriptedSession[],
 }
 
 describe('a queue', () => {
-  it('serves in arrival order, as soon as a seat is free', { tags: 'slow' }, async () => {
+  it('serves in arrival order, as soon as a seat is free', { tags: 'guarantee' }, async () => {
     const cluster = await Cluster.start({ features: one });
     const leader = await cluster.leader();
     const [a, b, c] = (await sessions(cluster, leader, 3)) as [ScriptedSession, ScriptedSession, ScriptedSession];

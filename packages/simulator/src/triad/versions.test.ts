@@ -82,7 +82,7 @@ describe('the ledger version', () => {
     expect(versionAt(cluster.server(1))).toBe(5);
   });
 
-  it('is not raised while one server can not be asked', { tags: 'slow' }, async () => {
+  it('is not raised while one server can not be asked', { tags: 'guarantee' }, async () => {
     const cluster = await start();
     for (const rank of [3, 2]) await upgrade(cluster, cluster.server(rank));
     cluster.server(1).kill();

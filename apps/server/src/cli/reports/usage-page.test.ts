@@ -22,7 +22,7 @@ const shown = [...guide.matchAll(/```console\n\$ lic ([^\n]*)\n(.*?)```/gs)].map
 }));
 
 describe('docs/guides/administrator/usage.md', () => {
-  it('shows what lic prints', { tags: 'slow' }, async () => {
+  it('shows what lic prints', async () => {
     expect(shown).toHaveLength(4);
     for (const { command, output } of shown) {
       const { stdout } = await lic(...command.replaceAll('examples/', `${root}examples/`).split(' '));
