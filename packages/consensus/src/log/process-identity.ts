@@ -15,7 +15,6 @@ export interface ProcessIdentity {
 
 /** Access to the system's information about processes. */
 export interface ProcessTable extends ProcessCalls {
-  readonly platform: string;
   readonly pid: number;
   /** Output of a program; undefined if it does not exist or fails. */
   run(program: string, args: readonly string[]): Promise<string | undefined>;

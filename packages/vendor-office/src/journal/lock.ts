@@ -72,6 +72,7 @@ async function otherHolder(directory: string, own: string): Promise<string | und
 }
 
 const system: ProcessCalls = {
+  platform: process.platform,
   readText(path) {
     try {
       return readFileSync(path, 'utf8');
