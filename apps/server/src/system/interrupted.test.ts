@@ -1,7 +1,9 @@
 import { createVirtualWorld } from '@lic/testkit';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { setSignalListenersAside } from '../testing/own-signals.ts';
 import { duplicate, graceMs, untilInterrupted } from './interrupted.ts';
 
+beforeEach(setSignalListenersAside);
 afterEach(() => void vi.restoreAllMocks());
 
 /** A command that never stops by itself. */

@@ -1,15 +1,9 @@
 import { runtime } from '@lic/runtime';
 import { beforeEach, expect, it, vi } from 'vitest';
+import { setSignalListenersAside } from '../../testing/own-signals.ts';
 import { SignalRelay } from './signals.ts';
 
-// Other test files share this process, and their listeners would take these signals for real ones.
-beforeEach(() => {
-  const others = process.listeners('SIGTERM');
-  process.removeAllListeners('SIGTERM');
-  return () => {
-    for (const listener of others) process.on('SIGTERM', listener);
-  };
-});
+beforeEach(setSignalListenersAside);
 
 it('aborts waiting before the program starts, and loses no signal during its start', () => {
   using relay = new SignalRelay();
