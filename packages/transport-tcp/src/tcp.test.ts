@@ -39,7 +39,7 @@ for (const { name, scheme, wrap } of [
 ])
   testTransport(
     // The variants with a wrapper repeat the same cases.
-    { describe: (title, cases) => describe(title, { tags: name === scheme ? [] : 'slow' }, cases), it },
+    { describe: (title, cases) => describe(title, { tags: name === scheme ? 'guarantee' : 'slow' }, cases), it },
     {
       name,
       capabilities: {
