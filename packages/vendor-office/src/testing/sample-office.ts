@@ -10,7 +10,6 @@ import {
   seatTimelines,
   splitLicenses,
 } from '@lic/core';
-import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { seededRandom } from '@lic/testkit';
@@ -75,16 +74,19 @@ export class SampleOffice implements AsyncDisposable {
   readonly directory: TemporaryDirectory;
   readonly office: Office;
 
-  private constructor(directory: TemporaryDirectory, random: Runtime['random']) {
+  private constructor(directory: TemporaryDirectory) {
     this.directory = directory;
-    this.office = new Office(directory.path, { runtime: { ...runtime, now: () => this.nowMs, random } });
+    this.office = new Office(directory.path, { runtime: { ...runtime, now: () => this.nowMs } });
   }
 
   /** A seed determines the office's secret, nonces and ids. Without one, each office has its own. */
   static async make({ isMigrated = true, seed }: SampleOptions = {}): Promise<SampleOffice> {
-    const seeded = seed === undefined ? undefined : seededRandom(seed);
-    const random = (bytes: number) => seeded?.bytes(bytes) ?? runtime.random(bytes);
-    const sample = new SampleOffice(await TemporaryDirectory.make(), random);
+    const sample = new SampleOffice(await TemporaryDirectory.make());
+    if (seed !== undefined) {
+      // The runtime's randomness also names temporary files, whose number depends on the file system's clock.
+      const random = seededRandom(seed);
+      sample.office.directory.randomHex = (bytes) => Buffer.from(random.bytes(bytes)).toString('hex');
+    }
     await sample.sell(products);
     if (isMigrated) await sample.office.migrate();
     return sample;
