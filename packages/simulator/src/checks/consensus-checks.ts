@@ -116,7 +116,15 @@ export class ConsensusChecks {
         changeMembers: (members) => inner.changeMembers(members),
         suspend: (why) => inner.suspend(why),
         setElectable: (on) => inner.setElectable(on),
-        stop: () => inner.stop(),
+        stop: () => {
+          const stopped = inner.stop();
+          // A stopped engine keeps its last status, and the next start may wait long for its disk.
+          const forget = (): void => {
+            watched.hasStarted = false;
+          };
+          void stopped.then(forget, () => {});
+          return stopped;
+        },
       };
     };
   }

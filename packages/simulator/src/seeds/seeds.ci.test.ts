@@ -43,6 +43,11 @@ it('runs a seed again exactly, here and in another process', { timeout: 120_000 
   expect((await runSchedule(generateSchedule(8, 2))).traceHash).not.toBe(first.traceHash);
 });
 
+it('does not take a stopped leader for a running one while its next start waits for the disk', async () => {
+  const { text, code } = await simulate('--seed', 2231900753, '--seconds', 30);
+  expect(code, text).toBe(0);
+});
+
 it('keeps all invariants under random faults, and recovers once they are healed', {
   timeout: 5_400_000,
 }, async () => {
