@@ -35,14 +35,15 @@ if (missing.length > 0) {
 
 const withLong = !process.argv.includes('--no-long');
 
+// pnpm must make node_modules, into which the other programs go.
+bootstrap();
 // dpkg uses one CPU and mostly waits for the disk, so the other downloads run beside it.
 const debian = spawn(process.execPath, [join(import.meta.dirname, 'debian-packages.mjs')], { stdio: 'inherit' });
 const debianInstalled = once(debian, 'exit');
-// pnpm must make node_modules, into which the other programs go.
-bootstrap();
 for (const program of Object.values(condaPrograms)) if (withLong || !program.isForLongRun) program.install();
 pinnedNode.install();
-await debianInstalled;
+const [debianCode] = await debianInstalled;
+if (debianCode !== 0) process.exit(1);
 
 if (missingCSources() !== '') downloadCSources();
 installNewerEtcd();
