@@ -166,6 +166,25 @@ describe('a candidate', () => {
     expect(waits[2]).toBeLessThanOrEqual(400);
   });
 
+  it('retries soon after a vote that was split while the third server is down', () => {
+    const b = at1({ id: 'b', leader: 'a' });
+    b.step({ kind: 'link', peer: 'a', up: false });
+    b.step({ kind: 'peerLost', peer: 'a' });
+    b.deliver('c', reply('preVoteReply', 'c'));
+    b.deliver('c', reply('voteReply', 'c', { term: 2, granted: false }));
+    expect(b.state).toMatchObject({ role: 'follower', term: 2 });
+    expect(b.core.wakeAt() - b.now).toBeLessThanOrEqual(400);
+  });
+
+  it('waits for the third server while its link is up', () => {
+    const b = at1({ id: 'b', leader: 'a' });
+    b.step({ kind: 'peerLost', peer: 'a' });
+    b.deliver('c', reply('preVoteReply', 'c'));
+    b.deliver('c', reply('voteReply', 'c', { term: 2, granted: false }));
+    b.deliver('a', reply('voteReply', 'a', { term: 2 }));
+    expect(b.state).toMatchObject({ role: 'leader', term: 2 });
+  });
+
   it('follows whoever leads its term', () => {
     const a = at1();
     a.advance(600);
@@ -195,12 +214,12 @@ describe('a pre-vote', () => {
   });
 
   it("is granted again one minimum election timeout after the leader's last message", () => {
-    const a = at1({ leader: 'b' });
-    a.advance(499);
-    a.deliver('c', preVote());
-    a.advance(1);
-    a.deliver('c', preVote());
-    expect(a.take('c', 'preVoteReply')).toMatchObject([{ granted: false }, { granted: true }]);
+    const c = at1({ id: 'c', leader: 'a' });
+    c.advance(499);
+    c.deliver('b', preVote({ target: 'c-1' }));
+    c.advance(1);
+    c.deliver('b', preVote({ target: 'c-1' }));
+    expect(c.take('b', 'preVoteReply')).toMatchObject([{ granted: false }, { granted: true }]);
   });
 
   it('is not rejected for a leader that is known only indirectly, despite a recent message from its predecessor', () => {
@@ -223,6 +242,62 @@ describe('a pre-vote', () => {
     b.step({ kind: 'peerLost', peer: 'a' });
     b.deliver('c', preVote({ target: 'b-1', position: 2 }));
     expect(b.state.role).toBe('preCandidate');
+  });
+});
+
+describe('a pre-candidate', () => {
+  const preCandidate = () => {
+    const b = at1({ id: 'b', leader: 'a' });
+    b.step({ kind: 'peerLost', peer: 'a' });
+    b.takeAll();
+    return b;
+  };
+  const grants = (b: CoreHarness, fields: Partial<PreVote> = {}) => {
+    b.deliver('c', preVote({ target: 'b-1', position: 2, ...fields }));
+    return b.take('c', 'preVoteReply').map(({ granted }) => granted);
+  };
+
+  it('rejects a worse rank with the same log, and asks that server for its own pre-vote', () => {
+    const b = preCandidate();
+    b.deliver('c', preVote({ target: 'b-1', position: 2 }));
+    expect(b.takeAll()).toMatchObject([
+      { to: 'c', message: { type: 'preVoteReply', granted: false, leader: null } },
+      { to: 'c', message: { type: 'preVote', term: 2, target: 'c-1' } },
+    ]);
+  });
+
+  it('grants a worse rank with a longer log', () => {
+    expect(grants(preCandidate(), { lastIndex: 2 })).toEqual([true]);
+  });
+
+  it('grants a worse rank once it is not electable itself', () => {
+    const b = preCandidate();
+    b.step({ kind: 'electable', on: false });
+    expect(grants(b)).toEqual([true]);
+  });
+
+  it('grants a worse rank after one election timeout, however often it has asked since', () => {
+    const b = preCandidate();
+    b.advance(499);
+    expect(grants(b)).toEqual([false]);
+    for (const ms of [1, 700, 5_000]) {
+      b.advance(ms);
+      expect(grants(b)).toEqual([true]);
+    }
+  });
+
+  it('has precedence again after the next leader is lost', () => {
+    const b = preCandidate();
+    b.advance(5_000);
+    b.deliver('a', { type: 'round', term: 1, round: 9, commit: 0, acknowledged: [] });
+    b.step({ kind: 'peerLost', peer: 'a' });
+    expect(grants(b)).toEqual([false]);
+  });
+
+  it('grants the real vote of a worse rank', () => {
+    const b = preCandidate();
+    b.deliver('c', vote({ target: 'b-1', incarnation: 'c-1' }));
+    expect(b.take('c')).toMatchObject([{ type: 'voteReply', granted: true }]);
   });
 });
 
@@ -286,6 +361,14 @@ describe('a follower whose link to the leader closed', () => {
     expect([b.state.role, b.state.term, c.state.role]).toEqual(['leader', 2, 'follower']);
   });
 
+  it('grants the pre-vote that it has rejected a long round trip ago', () => {
+    const c = at1({ id: 'c', leader: 'a' });
+    c.deliver('b', preVote({ target: 'c-1', position: 1 }));
+    c.advance(200);
+    c.step({ kind: 'peerLost', peer: 'a' });
+    expect(c.take('b')).toMatchObject([{ granted: false, leader: 'a' }, { granted: true }]);
+  });
+
   it('that deferred to a better rank campaigns 20 ms later if that server is gone', () => {
     const c = at1({ id: 'c', leader: 'a' });
     c.deliver('b', preVote({ target: 'c-1', position: 1 }));
@@ -303,7 +386,7 @@ describe('a follower whose link to the leader closed', () => {
   });
 
   it.each([
-    ['asked too long ago', { lastIndex: 5, lastTerm: 1 }, 41],
+    ['asked too long ago', { lastIndex: 5, lastTerm: 1 }, 501],
     ['has less of the log', { lastIndex: 0, lastTerm: 0 }, 1],
     ['is of a worse rank', { position: 2 }, 1],
   ])('campaigns itself at once if the other %s', (_, fields, afterMs) => {

@@ -94,16 +94,20 @@ function forEachOtherVoter(raft: Raft, ask: (id: PeerId, incarnation: string) =>
 function preCampaign(raft: Raft): void {
   const { state, config } = raft;
   state.role = 'preCandidate';
+  state.precedenceUntil ??= state.now + config.timing.electionTimeoutMinMs;
   state.votes.clear();
   state.votes.set(config.self.id, true);
   if (quorumSize(state) === 1) {
     campaign(raft, false);
     return;
   }
+  forEachOtherVoter(raft, (id, target) => sendPreVote(raft, id, target));
+}
+
+function sendPreVote(raft: Raft, to: PeerId, target: string): void {
+  const { state } = raft;
   const end = { lastIndex: lastIndex(state.log), lastTerm: lastTerm(state.log) };
-  forEachOtherVoter(raft, (id, target) => {
-    send(raft, id, { type: 'preVote', term: state.term + 1, ...end, target, position: state.position });
-  });
+  send(raft, to, { type: 'preVote', term: state.term + 1, ...end, target, position: state.position });
 }
 
 /** Becomes a candidate. The vote requests are sent once this server's own vote and all its entries are on disk. */
@@ -137,23 +141,26 @@ export function countOwnVote(raft: Raft): void {
   tallyVotes(raft);
 }
 
-function count(state: RaftState, granted: boolean): number {
-  let votes = 0;
-  for (const each of state.votes.values()) if (each === granted) votes += 1;
-  return votes;
+function grantedVotes(state: RaftState): number {
+  return [...state.votes.values()].filter((granted) => granted).length;
+}
+
+/** Counts the votes that are granted or may still be. No answer comes over a link that is down. */
+function possibleVotes({ state, config }: Raft): number {
+  const mayAnswer = (id: PeerId): boolean => id === config.self.id || linkTo(state, id).up;
+  return configuration(state).members.filter(({ id, voter }) => voter && (state.votes.get(id) ?? mayAnswer(id))).length;
 }
 
 function tallyVotes(raft: Raft): void {
   const { state } = raft;
   const quorum = quorumSize(state);
-  if (count(state, true) >= quorum) {
+  if (grantedVotes(state) >= quorum) {
     if (!isAboveFloors(state)) return;
     if (state.role === 'preCandidate') campaign(raft, false);
     else becomeLeader(raft);
     return;
   }
-  const voters = configuration(state).members.filter((member) => member.voter).length;
-  if (state.role === 'candidate' && voters - count(state, false) < quorum) {
+  if (state.role === 'candidate' && possibleVotes(raft) < quorum) {
     // A split vote: the better rank tries again first, without waiting a whole timeout.
     becomeFollower(raft, state.term, null);
     restartTimerShort(raft);
@@ -165,7 +172,28 @@ export function onPreVote(raft: Raft, from: PeerId, message: PreVote): void {
   const { state } = raft;
   const granted = answerPreVote(raft, from, message);
   if (granted && state.role === 'preCandidate' && message.position < state.position) deferToBetterRank(raft);
-  if (!granted && state.leader !== null) noteRefused(state, from, message);
+  if (!granted && state.leader !== null) noteRefused(raft, from, message);
+  // The sender has lost the leader by now, so it can grant what it has rejected or missed before.
+  if (hasPrecedence(raft, message))
+    forEachOtherVoter(raft, (id, target) => {
+      if (id === from) sendPreVote(raft, id, target);
+    });
+}
+
+/**
+ * Whether this pre-candidate goes before another one, which has a worse rank and the same log. If their requests cross
+ * and both are granted, both servers campaign and split the vote, and no fixed wait prevents that on every network.
+ * Precedence ends after one election timeout, because this server may be unable to win.
+ */
+function hasPrecedence(raft: Raft, message: PreVote): boolean {
+  const { state } = raft;
+  const mayWin = state.role === 'preCandidate' && state.electable && canCampaign(raft);
+  const isBetter = state.position < message.position && hasSameLogEnd(state, message);
+  return mayWin && isBetter && state.now < (state.precedenceUntil ?? Number.NEGATIVE_INFINITY);
+}
+
+function hasSameLogEnd({ log }: RaftState, message: PreVote): boolean {
+  return message.lastIndex === lastIndex(log) && message.lastTerm === lastTerm(log);
 }
 
 /** Sends the reply to a pre-vote, and returns whether it was granted. */
@@ -178,7 +206,8 @@ function answerPreVote(raft: Raft, from: PeerId, message: PreVote): boolean {
     message.target === config.self.incarnation &&
     message.term > state.term &&
     isUpToDate(state.log, message) &&
-    meetsFloors(state, message);
+    meetsFloors(state, message) &&
+    !hasPrecedence(raft, message);
   const leader = !granted && inLease ? state.leader : null;
   const { incarnation } = config.self;
   send(raft, from, { type: 'preVoteReply', term: state.term, asked: message.term, granted, leader, incarnation });
@@ -186,15 +215,17 @@ function answerPreVote(raft: Raft, from: PeerId, message: PreVote): boolean {
 }
 
 /** Remembers the best-ranked pre-vote that was rejected, for as long as its sender may still be campaigning. */
-function noteRefused(state: RaftState, from: PeerId, message: PreVote): void {
+function noteRefused(raft: Raft, from: PeerId, message: PreVote): void {
+  const { state } = raft;
   const { refused } = state;
   const isBetter =
-    refused === null || refused.from === from || !isFresh(state) || message.position < refused.message.position;
+    refused === null || refused.from === from || !isFresh(raft) || message.position < refused.message.position;
   if (isBetter) state.refused = { from, message, at: state.now };
 }
 
-function isFresh(state: RaftState): boolean {
-  return state.refused !== null && state.now - state.refused.at <= 2 * preVoteRetryMs;
+/** Whether the sender of the rejected pre-vote may still be campaigning. It asks again only once in a round trip. */
+function isFresh({ state, config }: Raft): boolean {
+  return state.refused !== null && state.now - state.refused.at <= config.timing.electionTimeoutMinMs;
 }
 
 /**
@@ -205,17 +236,17 @@ function isFresh(state: RaftState): boolean {
 function grantRefused(raft: Raft): boolean {
   const { state } = raft;
   const { refused } = state;
-  const isWaiting = refused !== null && isFresh(state);
+  const isWaiting = refused !== null && isFresh(raft);
   state.refused = null;
   if (!isWaiting) return false;
   const { from, message } = refused;
-  const hasOtherLog = message.lastIndex !== lastIndex(state.log) || message.lastTerm !== lastTerm(state.log);
-  const isAhead = hasOtherLog && isUpToDate(state.log, message);
+  const isAhead = !hasSameLogEnd(state, message) && isUpToDate(state.log, message);
   return (message.position < state.position || isAhead || !state.electable) && answerPreVote(raft, from, message);
 }
 
 /**
- * Waits a moment for a better-ranked server: two servers that lose the leader at the same instant would split the vote.
+ * Waits a moment for a better-ranked server. On a slow network the wait ends too early, and that server's precedence
+ * prevents a split vote.
  */
 function deferToBetterRank(raft: Raft): void {
   const { state } = raft;

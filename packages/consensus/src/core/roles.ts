@@ -18,8 +18,9 @@ export function setLeader(state: RaftState, leader: PeerId | null): void {
   state.leader = leader;
 }
 
-/** Ends the fast pre-vote retries that follow a closed link to the leader. */
+/** Ends the PreVote phase's fast retries and its precedence, because an election has begun or a leader is known. */
 export function endFastRetries(state: RaftState): void {
+  state.precedenceUntil = undefined;
   state.urgentUntil = Number.NEGATIVE_INFINITY;
   state.askAt = Number.POSITIVE_INFINITY;
 }

@@ -240,6 +240,11 @@ export interface RaftState {
    */
   urgentUntil: number;
   askAt: number;
+  /**
+   * The time until which this pre-candidate rejects the pre-votes of worse ranks with the same log. Its first pre-vote
+   * after the loss of a leader sets it.
+   */
+  precedenceUntil?: number | undefined;
   votes: Map<PeerId, boolean>;
   /**
    * The best-ranked recent pre-vote that was rejected while a leader was known. It may be granted after all if the link
