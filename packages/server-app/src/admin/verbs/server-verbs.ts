@@ -1,3 +1,4 @@
+import { transferManually } from '../../cluster/leadership/manual-transfer.ts';
 import { findEndpoint } from './find-endpoint.ts';
 import type { OutcomeOf, Verb, VerbContext } from './verbs.ts';
 
@@ -19,8 +20,9 @@ async function setDrained(
   };
 }
 
-export const transfer: Verb<'transfer'> = async ({ roster, failback }, { to }) => {
-  const target = await failback.transfer(to === undefined ? undefined : findEndpoint(roster.servers, to).id);
+export const transfer: Verb<'transfer'> = async ({ self, roster, failback: { transfers } }, { to }) => {
+  const named = to === undefined ? undefined : findEndpoint(roster.servers, to).id;
+  const target = await transferManually({ self, roster, transfers }, named);
   return {
     message: `${target.name} is in control now. Failback is suspended until the next unplanned change.`,
     result: { inControl: target.rank, name: target.name },

@@ -1,18 +1,11 @@
 import { type ConsensusStatus, errorMessage, isLicError, LicError, type PeerId, type Timer } from '@lic/interfaces';
 import type { ControlReason, StatusReport } from '@lic/protocol';
 import * as z from 'zod';
-import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 import type { MemberContext } from '../replica/context.ts';
 import { PeriodicTask, quietRounds } from '../replica/periodic-task.ts';
 import { ControlHistory } from './control-history.ts';
-import {
-  caughtUpEntriesMax,
-  decideFailback,
-  type FailbackDecision,
-  type FailbackMember,
-  type FailbackPeer,
-  nextFailbackWaitMs,
-} from './failback.ts';
+import { caughtUpEntriesMax, decideFailback, type FailbackDecision, nextFailbackWaitMs } from './failback.ts';
+import { controlCallMs, LeadershipTransfers } from './leadership-transfers.ts';
 
 /**
  * Failback waits this many peer rounds by default: 10 s in profile `lan`; slower networks are given more (`wan`: 60 s).
@@ -20,11 +13,8 @@ import {
 const failbackRounds = { lan: 100, slower: 150 } as const;
 const lanRoundMs = 100;
 
-const callMs = 500;
 /** How long an announced handover may take, ms. */
 const expectMs = 10_000;
-/** How long a server that could not take over as leader is not asked again, ms. */
-const unfitMs = 1_000;
 
 /**
  * A server declines these transfers while a proxy refuses its certificate. It accepts the others, because their leader
@@ -53,24 +43,20 @@ type FailbackControllerParts = Pick<
 >;
 
 /**
- * Transfers leadership: back to the best-ranked server, away from a server that is drained, stopping or has an alarm,
- * and to the server that an operator names. It also sets whether consensus may elect this server.
+ * Decides when leadership moves: back to the best-ranked server, and away from a server that is drained, stopping or
+ * has an alarm. It also answers another server's announced transfer, and sets whether consensus may elect this server.
  */
 export class FailbackController extends PeriodicTask {
   /** When and why this server last became the leader. */
   gained: StatusReport['control'];
   readonly history: ControlHistory;
+  readonly transfers: LeadershipTransfers;
   readonly #parts: FailbackControllerParts;
   readonly #isCertificateRefused: () => boolean;
   /** The last other server that was the leader since this server's last term. */
   #predecessor: PeerId | undefined;
   /** How long a better-ranked server must have been healthy before a failback, without any backoff, ms. */
   readonly #initialWaitMs: number;
-  readonly #healthySinceMs = new Map<PeerId, number>();
-  /** For each server that could not take over as leader, the time until which it is not asked again, monotonic ms. */
-  readonly #unfitUntilMs = new Map<PeerId, number>();
-  readonly #stopping = new Set<PeerId>();
-  readonly #bootIds = new Map<PeerId, string>();
   #waitMs: number;
   /** When leadership last returned to a better-ranked server, monotonic ms. */
   #gaveBackMs: number | null = null;
@@ -81,8 +67,6 @@ export class FailbackController extends PeriodicTask {
    */
   #expected: { readonly untilMs: number; readonly suspend: boolean; readonly reason: string } | null = null;
   #isLeaving = false;
-  /** The leadership transfer in progress. */
-  #moving: Promise<void> | undefined;
   #gainedMs = 0;
   /** When clients last had to wait for the server to read their messages, monotonic ms. */
   #overloadedMs = -Infinity;
@@ -95,6 +79,7 @@ export class FailbackController extends PeriodicTask {
     this.#parts = parts;
     this.#isCertificateRefused = isCertificateRefused;
     this.history = new ControlHistory({ self, peers, calls, status, consensus });
+    this.transfers = new LeadershipTransfers(parts);
     const rounds = timing.roundMs > lanRoundMs ? failbackRounds.slower : failbackRounds.lan;
     this.#initialWaitMs = options.failbackAfterMs ?? timing.roundMs * rounds;
     this.#waitMs = this.#initialWaitMs;
@@ -120,15 +105,6 @@ export class FailbackController extends PeriodicTask {
       this.#gaveBackMs = runtime.monotonic();
       return null;
     });
-    calls.handle('control.stopping', (_params, from) => {
-      this.#stopping.add(from);
-      return null;
-    });
-    peers.channel('control').onLink(({ peer, bootId }) => {
-      // The stopping process was replaced.
-      if (this.#bootIds.get(peer) !== bootId) this.#stopping.delete(peer);
-      this.#bootIds.set(peer, bootId);
-    });
   }
 
   /** Called when this server has become the leader. Unless that was announced, the triad has just lost a server. */
@@ -150,7 +126,7 @@ export class FailbackController extends PeriodicTask {
     this.#expected = null;
     this.#gainedMs = nowMs;
     this.#lost.clear();
-    this.#healthySinceMs.clear();
+    this.transfers.resetHealth();
   }
 
   #noteGain(announced: string | undefined): void {
@@ -186,28 +162,6 @@ export class FailbackController extends PeriodicTask {
   }
 
   /**
-   * Transfers leadership at an operator's request, to `to` or else to the best other server. This suspends failback
-   * until the next unplanned change of the leader. Throws `TRANSFER_FAILED` if no server can take over.
-   */
-  async transfer(to: PeerId | undefined): Promise<PeerEndpoint> {
-    if (this.#moving !== undefined)
-      throw new LicError(
-        'TRANSFER_FAILED',
-        'Control is being handed over already. Look at `lic status`, then try again.',
-        {
-          retryable: true,
-        },
-      );
-    const target = this.#candidates().find((peer) => to === undefined || peer.id === to);
-    const endpoint = target === undefined ? undefined : this.#endpoint(target.id);
-    if (endpoint === undefined) {
-      throw new LicError('TRANSFER_FAILED', this.#whyNot(to), { retryable: true });
-    }
-    await this.#move(endpoint.id, true, 'transfer');
-    return endpoint;
-  }
-
-  /**
    * Transfers leadership before this server stops, if it is the leader. Takes one election timeout at most. Never
    * throws.
    */
@@ -215,7 +169,7 @@ export class FailbackController extends PeriodicTask {
     const { calls, consensus, logger, peers, runtime, timing } = this.#parts;
     this.#isLeaving = true;
     consensus.setElectable(false);
-    await Promise.allSettled(peers.peers().map((peer) => calls.call(peer, 'control.stopping', null, callMs)));
+    await Promise.allSettled(peers.peers().map((peer) => calls.call(peer, 'control.stopping', null, controlCallMs)));
     let timer: Timer | undefined;
     const limit = new Promise<void>((resolve) => {
       timer = runtime.setTimer(timing.electionTimeoutMaxMs, resolve);
@@ -228,10 +182,10 @@ export class FailbackController extends PeriodicTask {
 
   async #handOver(): Promise<void> {
     // A transfer that is in progress may be enough.
-    await this.#moving?.catch(() => {});
-    for (const { id } of this.#candidates()) {
+    await this.transfers.pending?.catch(() => {});
+    for (const { id } of this.transfers.candidates()) {
       try {
-        await this.#move(id, false, this.#isLeaving ? 'stop' : 'handover');
+        await this.transfers.move(id, false, this.#isLeaving ? 'stop' : 'handover');
         return;
       } catch (error) {
         this.#parts.logger.warn('control could not be handed over', { reason: errorMessage(error) });
@@ -254,7 +208,7 @@ export class FailbackController extends PeriodicTask {
     const decision = this.#decide(consensus.status());
     if (decision !== null) void this.#carryOut(decision.to, decision.why);
     // If the server refuses, the next one is asked soon.
-    return timing.roundMs * (this.#moving === undefined ? quietRounds : 1);
+    return timing.roundMs * (this.transfers.pending === undefined ? quietRounds : 1);
   }
 
   #decide(status: ConsensusStatus): FailbackDecision | null {
@@ -262,12 +216,12 @@ export class FailbackController extends PeriodicTask {
     this.#noteStandbys(status);
     const nowMs = this.#parts.runtime.monotonic();
     if (this.#parts.isOverloaded()) this.#overloadedMs = nowMs;
-    if (this.#moving !== undefined) return null;
+    if (this.transfers.pending !== undefined) return null;
     return decideFailback({
       nowMs,
       mode: this.#parts.options.failback ?? 'auto',
-      self: this.#member(this.#parts.self, status),
-      others: this.#others(status),
+      self: this.transfers.member(this.#parts.self, this.#isAlarmed(status) || this.#isCertificateRefused()),
+      others: this.transfers.others(status),
       isSuspended: this.#isSuspended,
       isOverloaded: nowMs - this.#overloadedMs < this.#waitMs,
       waitMs: this.#waitMs,
@@ -299,10 +253,11 @@ export class FailbackController extends PeriodicTask {
       if (why === 'failback') {
         // If this server is lost soon, the next leader waits longer before it fails back.
         const params = { waitMs: this.#waitMs };
-        for (const peer of peers.peers()) void calls.call(peer, 'control.gaveBack', params, callMs).catch(() => {});
+        for (const peer of peers.peers())
+          void calls.call(peer, 'control.gaveBack', params, controlCallMs).catch(() => {});
       }
       // A drain is a planned change, so failback stays suspended.
-      await this.#move(to, this.#isSuspended, why === 'away' ? this.#whyAway() : why);
+      await this.transfers.move(to, this.#isSuspended, why === 'away' ? this.#whyAway() : why);
       if (why === 'failback') this.#gaveBackMs = this.#parts.runtime.monotonic();
       logger.info('control was handed over as planned', { to: roster.nameOf(to), why });
     } catch (error) {
@@ -320,26 +275,6 @@ export class FailbackController extends PeriodicTask {
 
   #isAlarmed({ trouble }: ConsensusStatus): boolean {
     return this.#parts.clock.alarm || trouble !== null;
-  }
-
-  #move(to: PeerId, suspend: boolean, reason: ControlReason): Promise<void> {
-    this.#moving = this.#announceAndMove(to, suspend, reason).finally(() => {
-      this.#moving = undefined;
-    });
-    return this.#moving;
-  }
-
-  async #announceAndMove(to: PeerId, suspend: boolean, reason: ControlReason): Promise<void> {
-    const { calls, consensus, runtime } = this.#parts;
-    try {
-      await calls.call(to, 'control.expect', { suspend, reason }, callMs);
-      await consensus.transferControl(to);
-    } catch (error) {
-      this.#unfitUntilMs.set(to, runtime.monotonic() + unfitMs);
-      this.#healthySinceMs.delete(to);
-      void calls.call(to, 'control.unexpect', null, callMs).catch(() => {});
-      throw error;
-    }
   }
 
   /** Refuses a transfer for which consensus would not campaign. */
@@ -377,56 +312,5 @@ export class FailbackController extends PeriodicTask {
     throw new LicError(code, `${roster.nameOf(self)} cannot take control now: a proxy refuses its certificate.`, {
       retryable: true,
     });
-  }
-
-  #whyNot(to: PeerId | undefined): string {
-    if (to === undefined)
-      return 'No other server can take control now: none is reachable, caught up, not drained and not stopping.';
-    if (to === this.#parts.self) return 'That server is in control already.';
-    return 'That server cannot take control now: it is not reachable, not caught up, drained or stopping.';
-  }
-
-  /** The other servers that can take over as leader now, best rank first. */
-  #candidates(): readonly FailbackPeer[] {
-    return this.#others(this.#parts.consensus.status())
-      .filter((peer) => peer.isCaughtUp && !peer.isDrained)
-      .sort((a, b) => Number(a.hasAlarm) - Number(b.hasAlarm) || a.rank - b.rank);
-  }
-
-  #others(status: ConsensusStatus): readonly FailbackPeer[] {
-    const { runtime, peers } = this.#parts;
-    const nowMs = runtime.monotonic();
-    return status.peers.map((peer) => {
-      const member = this.#member(peer.id, status);
-      const isVoter = status.members.some(
-        ({ id, incarnation, voter }) => voter && id === peer.id && incarnation === peer.incarnation,
-      );
-      const isCaughtUp =
-        isVoter &&
-        peer.active &&
-        peers.isUp(peer.id) &&
-        peer.matchIndex + caughtUpEntriesMax >= status.commitIndex &&
-        !this.#stopping.has(peer.id) &&
-        nowMs >= (this.#unfitUntilMs.get(peer.id) ?? 0);
-      // Failback needs a server that was healthy for a while (guarantee F7 Failback).
-      if (!isCaughtUp || member.isDrained || member.hasAlarm) this.#healthySinceMs.delete(peer.id);
-      else if (!this.#healthySinceMs.has(peer.id)) this.#healthySinceMs.set(peer.id, nowMs);
-      return { ...member, isCaughtUp, healthySinceMs: this.#healthySinceMs.get(peer.id) ?? nowMs };
-    });
-  }
-
-  #member(id: PeerId, status: ConsensusStatus): FailbackMember {
-    const { ledger, clock, self } = this.#parts;
-    const isSelf = id === self;
-    return {
-      id,
-      rank: this.#endpoint(id)?.rank ?? Number.MAX_SAFE_INTEGER,
-      isDrained: ledger.summary().drained.includes(id),
-      hasAlarm: isSelf ? this.#isAlarmed(status) || this.#isCertificateRefused() : clock.alarmOf(id),
-    };
-  }
-
-  #endpoint(id: PeerId): PeerEndpoint | undefined {
-    return this.#parts.roster.servers.find((endpoint) => endpoint.id === id);
   }
 }

@@ -1,0 +1,36 @@
+import { LicError, type PeerId } from '@lic/interfaces';
+import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
+import type { MemberContext } from '../replica/context.ts';
+import type { LeadershipTransfers } from './leadership-transfers.ts';
+
+interface ManualTransferParts extends Pick<MemberContext, 'self' | 'roster'> {
+  readonly transfers: Pick<LeadershipTransfers, 'pending' | 'candidates' | 'move'>;
+}
+
+/**
+ * Transfers leadership at an operator's request, to `to` or else to the best other server. This suspends failback
+ * until the next unplanned change of the leader. Throws `TRANSFER_FAILED` if no server can take over.
+ */
+export async function transferManually(
+  { self, roster, transfers }: ManualTransferParts,
+  to: PeerId | undefined,
+): Promise<PeerEndpoint> {
+  if (transfers.pending !== undefined)
+    throw refusal('Control is being handed over already. Look at `lic status`, then try again.');
+  const target = transfers.candidates().find(({ id }) => to === undefined || id === to);
+  const endpoint = roster.servers.find(({ id }) => id === target?.id);
+  if (endpoint === undefined) throw refusal(whyNot(to, self));
+  await transfers.move(endpoint.id, true, 'transfer');
+  return endpoint;
+}
+
+function whyNot(to: PeerId | undefined, self: PeerId): string {
+  if (to === undefined)
+    return 'No other server can take control now: none is reachable, caught up, not drained and not stopping.';
+  if (to === self) return 'That server is in control already.';
+  return 'That server cannot take control now: it is not reachable, not caught up, drained or stopping.';
+}
+
+function refusal(message: string): LicError {
+  return new LicError('TRANSFER_FAILED', message, { retryable: true });
+}
