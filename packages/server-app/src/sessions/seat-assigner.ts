@@ -103,9 +103,9 @@ export class SeatAssigner {
       );
       return;
     }
-    const awaited = this.#isHeadAwaited ? this.#queuesWithAbsentHead() : undefined;
+    const leading = this.#isHeadAwaited ? this.#entriesBeforeAbsent() : undefined;
     for (const entry of ledger.assignable((session) => this.#mayServe(session))) {
-      if (this.#assigning.has(entry.id) || awaited?.has(ledger.queueNameOf(entry.feature))) continue;
+      if (this.#assigning.has(entry.id) || leading?.has(entry.id) === false) continue;
       this.#assigning.set(entry.id, { session: entry.session, link: this.#parts.bindings.get(entry.session)?.link });
       void this.#assign(entry);
     }
@@ -121,10 +121,16 @@ export class SeatAssigner {
     return binding !== undefined && this.#parts.signerGuard.admits(binding.link);
   }
 
-  #queuesWithAbsentHead(): Set<string> {
+  /** The ids of each queue's entries up to the first unbound one, which becomes the head once they are served. */
+  #entriesBeforeAbsent(): Set<string> {
     const { ledger, bindings } = this.#parts;
-    const absent = ledger.queueHeads().filter(({ session }) => !bindings.has(session));
-    return new Set(absent.map(({ feature }) => ledger.queueNameOf(feature)));
+    const ids = new Set<string>();
+    for (const head of ledger.queueHeads())
+      for (const { id, session } of ledger.queue(head.feature)) {
+        if (!bindings.has(session)) break;
+        ids.add(id);
+      }
+    return ids;
   }
 
   async #assign(entry: AssignableView): Promise<void> {

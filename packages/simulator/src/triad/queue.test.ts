@@ -200,6 +200,25 @@ describe('in a new term', () => {
     expect(cluster.world.nowMs - gainedMs).toBeGreaterThan(900);
   });
 
+  it('the next entry is awaited too if the head waits for other seats', { tags: 'slow' }, async () => {
+    const cluster = await Cluster.start({ features: [...one, { ...one[0]!, version: '11.0' }], failback: 'sticky' });
+    const first = await cluster.leader();
+    const [a, head, next, last] = await sessions(cluster, first, 4);
+    await a!.hold({ version: '12.0' });
+    const older = await a!.hold({ version: '11.0' });
+    await head!.checkout({ ...wait, version: '12.0' });
+    for (const session of [next, last]) await session!.checkout({ ...wait, version: '11.0' });
+    first.kill();
+    const leader = await cluster.leader();
+    for (const session of [a, head, last]) await session!.resume(await cluster.link(leader));
+    await a!.checkin(older.id);
+    await cluster.run(100);
+    await next!.resume(await cluster.link(leader));
+    await cluster.run(100);
+    const holders = [...leader.server.inspect().ledger.grants()].filter(({ feature }) => feature === 'compare');
+    expect(holders.map(({ session }) => session)).toEqual([a!.id, next!.id]);
+  });
+
   it('the order of a queue is kept, whoever resumes first', async () => {
     const cluster = await Cluster.start({ features: one, failback: 'sticky' });
     const first = await cluster.leader();
