@@ -1,3 +1,4 @@
+import { usualLatency } from '../simulation/round-trips.ts';
 import { type FaultInjector, type FaultTools, hostsOf, leaderOf, longEnoughMs, type Undo } from './fault.ts';
 
 type NetworkFault = 'isolate' | 'island' | 'oneWay' | 'slowLink' | 'reset' | 'halfOpen' | 'lateFrames' | 'flaky';
@@ -41,7 +42,7 @@ export function networkFaults(tools: FaultTools): Record<NetworkFault, FaultInje
       return {
         what: `${from} to ${to}, ${maxMs} ms`,
         disturbs: { links: [[from, to]] },
-        undo: () => network.setLatency(plan.latency, { from, to }),
+        undo: () => network.setLatency(usualLatency(plan, tools.servers, { from, to }), { from, to }),
       };
     },
     reset: ({ random }) => {

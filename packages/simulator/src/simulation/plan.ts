@@ -35,7 +35,10 @@ export const planSchema = z.strictObject({
   /** Started `--new`: checkouts open at once. */
   isNew: z.boolean(),
   sync: rangeMsSchema,
+  /** The latency of one direction of each link. */
   latency: rangeMsSchema,
+  /** The links between two servers, by their ranks, that are faster than `latency`. */
+  nearer: z.array(z.strictObject({ ranks: z.tuple([z.int(), z.int()]), latency: rangeMsSchema })).optional(),
   /** Grants that one client takes at once. */
   grantsPerClient: z.int().min(1),
   think: rangeMsSchema,

@@ -2,6 +2,7 @@ import { type SeededRandom, seededRandom } from '@lic/testkit';
 import * as z from 'zod';
 import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
+import { withRegions } from './round-trips.ts';
 
 const scheduledSchema = z.strictObject({
   /** An event's details are generated from the seed and this id, so they don't change if other events are removed. */
@@ -78,7 +79,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   const profile = generateHabits(random.fork('habits'));
   const forReturn = random.fork('return');
   const plan = {
-    ...withBounds(generatePlan(random.fork('plan')), profile.clients),
+    ...withBounds(withRegions(generatePlan(random.fork('plan')), random.fork('regions')), profile.clients),
     ...(forReturn.chance(longReturnShare)
       ? { returnMsOfClient: Math.ceil(forReturn.between(600, 2_000) / profile.clients) }
       : {}),

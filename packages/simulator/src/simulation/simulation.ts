@@ -21,6 +21,7 @@ import type { Product } from '../workload/product.ts';
 import { addedUp, isPermanent } from '../workload/terms.ts';
 import { Liveness } from './liveness.ts';
 import { recover } from './recovery.ts';
+import { usualLatency } from './round-trips.ts';
 import { RunChecks } from './run-checks.ts';
 import type { RunReport, SimulationOptions } from './run-report.ts';
 import type { Schedule } from './schedule.ts';
@@ -225,6 +226,10 @@ export class Simulation {
     for (const named of all) {
       const server = watchedServer(named, license, parts);
       this.#servers.push(server);
+      for (const { name: to } of all) {
+        const link = { from: named.name, to };
+        this.#network.setLatency(usualLatency(plan, all, link), link);
+      }
       this.#boot(server);
     }
     this.#population.start(clients);
