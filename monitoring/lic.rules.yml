@@ -55,7 +55,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: One in a hundred commits on {{ $labels.instance }} takes more than 0.5 s.
-          description: Check the disks of the servers, and the network between them.
+          description: If LicEventLoopDelayed fires too, fix that first. Otherwise check the disks of the servers, and the network between them.
 
       - alert: LicEventLoopDelayed
         expr: histogram_quantile(0.99, rate(lic_event_loop_delay_seconds_bucket[5m])) > 0.1

@@ -1,12 +1,20 @@
 import type { Runtime } from '@lic/interfaces';
 import { limits } from '@lic/overload';
+import { stalledTimerMs } from '../cluster/peers/answer-timer.ts';
 import { PeriodicTask } from '../cluster/replica/periodic-task.ts';
 
 /** How often the clock checks for a stall of the event loop, ms: a fraction of the margin, within these bounds. */
 const pollMsMin = 10;
 const pollMsMax = 250;
+/** How many late checks are remembered. */
+const lateChecksMax = 128;
 
 const { graceMsMax, graceRefillShare } = limits.storm;
+
+interface Period {
+  readonly startedMs: number;
+  readonly endedMs: number;
+}
 
 /**
  * A monotonic clock that leaves out this server's own stalls. The hold timers use it to measure a client's silence
@@ -23,6 +31,9 @@ export class ActiveClock extends PeriodicTask {
   readonly #stallMsMin: number;
   #stalledMs = 0;
   #lastMs: number;
+  #checkedMs: number;
+  /** The periods before late checks, in which the process may not have run; monotonic ms, oldest first. */
+  readonly #gaps: Period[] = [];
   #wasOverloaded = false;
   #graceMs: number = graceMsMax;
 
@@ -34,6 +45,7 @@ export class ActiveClock extends PeriodicTask {
     // The clock may not have been read since the last check.
     this.#stallMsMin = Math.max(marginMs, 2 * this.#pollMs);
     this.#lastMs = runtime.monotonic();
+    this.#checkedMs = this.#lastMs;
   }
 
   /** Returns the *active time*: the milliseconds in which this process could receive messages. It never decreases. */
@@ -50,7 +62,27 @@ export class ActiveClock extends PeriodicTask {
     return readMs - this.#stalledMs;
   }
 
+  /**
+   * For how long the process ran during a recent period of the monotonic clock, ms. Unlike {@link now}, it also leaves
+   * out short stalls, which add up in a process that lacks CPU time, and it includes overload.
+   */
+  runningMs({ startedMs, endedMs }: Period): number {
+    let runningMs = endedMs - startedMs;
+    for (const gap of [...this.#gaps, ...this.#openGap()])
+      runningMs -= Math.max(0, Math.min(endedMs, gap.endedMs) - Math.max(startedMs, gap.startedMs));
+    return runningMs;
+  }
+
+  /** The gap since the last check, if the next check is late. Its beginning counts as running, so that time passes. */
+  #openGap(): readonly Period[] {
+    const endedMs = this.#runtime.monotonic();
+    const isLate = endedMs - this.#checkedMs > this.#pollMs + stalledTimerMs;
+    return isLate ? [{ startedMs: this.#checkedMs + stalledTimerMs, endedMs }] : [];
+  }
+
   protected run(): number {
+    if (this.#gaps.push(...this.#openGap()) > lateChecksMax) this.#gaps.shift();
+    this.#checkedMs = this.#runtime.monotonic();
     this.now();
     this.#wasOverloaded = this.#isOverloaded();
     return this.#pollMs;

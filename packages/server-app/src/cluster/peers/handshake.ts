@@ -61,6 +61,8 @@ export interface ProvenConnection {
   /** The instance that this side named. This side may have learned of another instance since. */
   readonly instanceSent: string | null;
   readonly isDialled: boolean;
+  /** How long the handshake took, ms: at least one round trip. */
+  readonly handshakeMs: number;
   /** Receives the connection's frames from now on, beginning with those that came meanwhile. */
   receive(receiver: (frame: Frame) => void): void;
 }
@@ -96,6 +98,7 @@ async function exchange(
   { scheme, self, connection, dialled, runtime }: HandshakeOptions,
   inbox: Inbox,
 ): Promise<ProvenConnection> {
+  const startedMs = runtime.monotonic();
   const mine = (to: PeerId): Hello => ({
     from: self.publicKey,
     to,
@@ -186,6 +189,7 @@ async function exchange(
     instance: theirs.instance,
     instanceSent: ours.instance,
     isDialled: dialled !== null,
+    handshakeMs: runtime.monotonic() - startedMs,
     receive: (receiver) => inbox.handOver(receiver),
   };
 }

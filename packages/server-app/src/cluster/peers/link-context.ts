@@ -6,7 +6,7 @@ import type { Refusals } from './refusals.ts';
 /** Timeouts of links, ms. */
 export interface LinkTimes {
   /**
-   * An old link that does not answer a probe within this time counts as lost (guarantee M6
+   * An old link that does not answer a probe within this time, plus a round trip, counts as lost (guarantee M6
    * Duplicate identity).
    */
   readonly probeMs: number;

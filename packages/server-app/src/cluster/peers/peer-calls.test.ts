@@ -1,6 +1,12 @@
 import { ed25519Scheme } from '@lic/core';
 import { LicError, type PeerLink } from '@lic/interfaces';
-import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
+import {
+  createMemoryNetwork,
+  createVirtualWorld,
+  type MemoryNetwork,
+  type VirtualRuntime,
+  type VirtualWorld,
+} from '@lic/testkit';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { callLimits, createPeerCalls, type Json, type PeerCalls } from './peer-calls.ts';
 import { makeMembers, startPeers, type TestMembers } from './peer-triad.test.fixture.ts';
@@ -16,6 +22,8 @@ interface Pair {
   readonly a: PeerCalls;
   readonly b: PeerCalls;
   readonly idB: string;
+  readonly runtimeOfA: VirtualRuntime;
+  probeB(): Promise<boolean>;
   readonly links: Map<string, PeerLink>;
   settled<Value>(promise: Promise<Value>, forMs?: number): Promise<PromiseSettledResult<Value>>;
 }
@@ -32,7 +40,7 @@ async function pair(): Promise<Pair> {
       runtime,
       transport: network.transport(host),
     });
-    return { server, calls: createPeerCalls(server.peers, { runtime }) };
+    return { server, runtime, calls: createPeerCalls(server.peers, { runtime }) };
   };
   const [a, b] = [await start(0, 'a'), await start(1, 'b')];
   await world.run({ forMs: 100 });
@@ -42,6 +50,8 @@ async function pair(): Promise<Pair> {
     a: a.calls,
     b: b.calls,
     idB: b.server.id,
+    runtimeOfA: a.runtime,
+    probeB: () => a.server.peers.probe(b.server.id),
     links: a.server.links,
     async settled(promise, forMs = 100) {
       const [settled] = await Promise.all([Promise.allSettled([promise]), world.run({ forMs })]);
@@ -81,6 +91,23 @@ describe('calls among servers', () => {
     expect(await settled(a.call(idB, 'unheard-of', null, 1_000))).toMatchObject({
       reason: { code: 'METHOD_UNKNOWN', retryable: true },
     });
+  });
+
+  it.each([
+    ['answers', true, { status: 'fulfilled', value: null }],
+    ['is silent', false, { status: 'rejected', reason: { code: 'PEER_TIMEOUT' } }],
+  ])('and probes outlast a pause of the caller, and then find that the peer %s', async (_, isAnswered, outcome) => {
+    const { world, network, a, b, idB, runtimeOfA, probeB, settled } = await pair();
+    b.handle('ping', () => null);
+    // As in Node, the overdue timers run before the sockets are read.
+    network.block('b', 'a');
+    const [call, probe] = [a.call(idB, 'ping', null, 100), probeB()];
+    runtimeOfA.pause();
+    await world.run({ forMs: 2_000 });
+    runtimeOfA.resume();
+    if (isAnswered) network.heal();
+    expect(await settled(call, 500)).toMatchObject(outcome);
+    expect(await probe).toBe(isAnswered);
   });
 
   it('fail when the time is up, and ignore an answer that comes later', async () => {

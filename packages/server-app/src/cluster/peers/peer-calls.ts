@@ -9,6 +9,7 @@ import {
   type Runtime,
 } from '@lic/interfaces';
 import * as z from 'zod';
+import { setAnswerTimer } from './answer-timer.ts';
 
 /** JSON values, as they arrive over a peer link. The receiver checks them by a schema. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -123,7 +124,7 @@ export function createPeerCalls(network: PeerNetwork, { runtime }: { readonly ru
           pending.delete(requestId);
           timer.cancel();
         };
-        const timer = runtime.setTimer(timeoutMs, () => {
+        const timer = setAnswerTimer(runtime, timeoutMs, () => {
           done();
           reject(
             new LicError('PEER_TIMEOUT', `${peer} did not answer "${method}" within ${timeoutMs} ms.`, {

@@ -1,5 +1,6 @@
 import { type CloseReason, type Frame, isLicError, LicError, type PeerId, type Runtime } from '@lic/interfaces';
 import type * as z from 'zod';
+import { setAnswerTimer } from './answer-timer.ts';
 import { ChannelView, type LinkCarrier, type LinkEnd } from './channel-view.ts';
 import type { ProvenConnection } from './handshake.ts';
 import {
@@ -149,7 +150,7 @@ export class PhysicalLink implements LinkCarrier {
     view.send(new TextEncoder().encode(String(sourcePort)));
   }
 
-  /** Whether the peer's process answers on this link within `limitMs`. */
+  /** Whether the peer's process answers on this link within `limitMs`, plus the time of the link's handshake. */
   answers(limitMs: number): Promise<boolean> {
     if (this.isEnded) return Promise.resolve(false);
     const id = this.#pings++;
@@ -159,7 +160,7 @@ export class PhysicalLink implements LinkCarrier {
         this.#pongs.delete(id);
         resolve(isAnswered);
       };
-      const timer = this.#runtime.setTimer(limitMs, () => settle(false));
+      const timer = setAnswerTimer(this.#runtime, limitMs + this.#proven.handshakeMs, () => settle(false));
       this.#pongs.set(id, settle);
       this.#control(frameType.ping, { id });
     });

@@ -42,7 +42,7 @@ export interface TriadPeers extends PeerNetwork {
   isUp(peer: PeerId): boolean;
   /** Why the peer can't be connected to; undefined while its link is up, and before a dial has failed. */
   failureOf(peer: PeerId): LinkFailure | undefined;
-  /** Whether the peer's process answers within 200 ms (two rounds). A link without an answer is closed. */
+  /** Whether the peer's process answers within two rounds and a round trip. A link without an answer is closed. */
   probe(peer: PeerId): Promise<boolean>;
   /** The boot id of the linked process of the peer; null without a link. */
   bootIdOf(peer: PeerId): string | null;

@@ -64,7 +64,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
   const noticeLog = new LicenseNoticeLog({ runtime, logger, timing, ledger, license, clock, consensus });
-  const disk = new DiskWatch({ options, runtime, timing, consensus });
+  const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
   const tasks = [
     failback,

@@ -2,6 +2,7 @@ import type { LocalLogStatus } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
+import type { ActiveClock } from '../../sessions/active-clock.ts';
 
 type Write = NonNullable<LocalLogStatus['lastWrite']>;
 
@@ -13,35 +14,49 @@ const rememberedMs = 60_000;
 /** How long a leader's step-down is reported, ms. */
 const stepDownNoticeMs = 3_600_000;
 
-type DiskWatchParts = Pick<MemberContext, 'runtime' | 'timing' | 'options' | 'consensus'>;
+interface DiskWatchParts extends Pick<MemberContext, 'runtime' | 'timing' | 'options' | 'consensus'> {
+  readonly activeClock: Pick<ActiveClock, 'runningMs'>;
+}
+
+interface StepDown {
+  readonly atMs: number;
+  readonly wallMs: number;
+}
 
 /**
  * Finds out whether the disk of the log is too slow for consensus: a write takes longer than the maximum election
  * timeout, at which a leader steps down and a follower stops voting. The disk counts as slow until a write is fast
  * again. An idle server writes no log, so the disk is probed then.
+ *
+ * Only the time in which this process ran counts against the disk. A sync that blocks the event loop looks like a pause
+ * of the process, so a probe decides after such a write: it never blocks.
  */
 export class DiskWatch extends PeriodicTask {
   readonly #parts: DiskWatchParts;
-  /** The newest write that has ended, of the log or of a probe. */
+  /** The newest write that has shown the disk's speed, of the log or of a probe. */
   #last: Write | undefined;
+  /** When the newest write ended, monotonic ms. It is later than `#last` if the process stalled during that write. */
+  #endedMs = -Infinity;
   /** When the first of the slow writes in a row began, monotonic ms. Undefined if the last write was fast. */
   #slowSinceMs: number | undefined;
   #probingSinceMs: number | null = null;
   #probedMs: number;
-  #stepDown: { readonly atMs: number; readonly wallMs: number } | undefined;
+  /** The last step-down during an overdue write, until that write proves slow. */
+  #suspected: (StepDown & Pick<Write, 'startedMs'>) | undefined;
+  #stepDown: StepDown | undefined;
 
   constructor(parts: DiskWatchParts) {
     super(parts.runtime, pollMs);
     this.#parts = parts;
-    const { runtime, timing, consensus } = parts;
+    const { runtime, consensus } = parts;
     this.#probedMs = runtime.monotonic();
     consensus.on({
       onControlLost: () => {
         const atMs = runtime.monotonic();
-        const sinceMs = consensus.status().localLog?.writingSinceMs ?? atMs;
-        // Consensus starts to time a write a little earlier than the disk gets it.
-        if (atMs - sinceMs > timing.electionTimeoutMaxMs - timing.roundMs)
-          this.#stepDown = { atMs, wallMs: runtime.now() };
+        const startedMs = consensus.status().localLog?.writingSinceMs ?? atMs;
+        if (atMs - startedMs <= this.#stepDownAfterMs) return;
+        this.#suspected = { startedMs, atMs, wallMs: runtime.now() };
+        this.#confirmStepDown({ startedMs, endedMs: atMs });
       },
     });
   }
@@ -49,16 +64,17 @@ export class DiskWatch extends PeriodicTask {
   /** For how long all writes have been slow, ms; 0 if the disk is fast enough. */
   get slowForMs(): number {
     const write = this.#slowWrite();
-    return write === undefined ? 0 : write.endedMs - (this.#slowSinceMs ?? write.startedMs);
+    if (write === undefined) return 0;
+    return this.#parts.activeClock.runningMs({ ...write, startedMs: this.#slowSinceMs ?? write.startedMs });
   }
 
   notices(): readonly Notice[] {
-    const { runtime, timing } = this.#parts;
+    const { runtime, timing, activeClock } = this.#parts;
     const limit = `${timing.electionTimeoutMaxMs / 1_000} s`;
     const notices: Notice[] = [];
     const write = this.#slowWrite();
     if (write !== undefined) {
-      const seconds = ((write.endedMs - write.startedMs) / 1_000).toFixed(1);
+      const seconds = (activeClock.runningMs(write) / 1_000).toFixed(1);
       const duration = write === this.#last ? `took ${seconds} s` : `has not ended after ${seconds} s`;
       notices.push(notice('DISK_SLOW', `A write to its disk ${duration}. The triad needs less than ${limit}.`));
     }
@@ -75,7 +91,9 @@ export class DiskWatch extends PeriodicTask {
     const isSlow = this.#slowWrite() !== undefined;
     const isWriting = consensus.status().localLog?.writingSinceMs !== null || this.#probingSinceMs !== null;
     const isIdle = runtime.monotonic() - Math.max(this.#probedMs, this.#last?.endedMs ?? -Infinity) >= idleMs;
-    if (options.probeDisk !== undefined && !isWriting && (isSlow || isIdle)) void this.#probe(options.probeDisk);
+    const isUnknown = this.#endedMs > (this.#last?.endedMs ?? -Infinity);
+    if (options.probeDisk !== undefined && !isWriting && (isSlow || isIdle || isUnknown))
+      void this.#probe(options.probeDisk);
     return pollMs;
   }
 
@@ -99,6 +117,7 @@ export class DiskWatch extends PeriodicTask {
     const { localLog } = consensus.status();
     const nowMs = runtime.monotonic();
     if (localLog?.lastWrite) this.#record(localLog.lastWrite);
+    this.#confirmStepDown({ startedMs: localLog?.writingSinceMs ?? nowMs, endedMs: nowMs });
     const startedMs = Math.min(localLog?.writingSinceMs ?? nowMs, this.#probingSinceMs ?? nowMs);
     const pending = { startedMs, endedMs: nowMs };
     if (this.#isSlow(pending)) return pending;
@@ -107,12 +126,27 @@ export class DiskWatch extends PeriodicTask {
   }
 
   #record(write: Write): void {
-    if (this.#last !== undefined && write.endedMs <= this.#last.endedMs) return;
+    if (write.endedMs <= this.#endedMs) return;
+    this.#endedMs = write.endedMs;
+    this.#confirmStepDown(write);
+    const isSlow = this.#isSlow(write);
+    if (!isSlow && write.endedMs - write.startedMs > this.#parts.timing.electionTimeoutMaxMs) return;
     this.#last = write;
-    this.#slowSinceMs = this.#isSlow(write) ? (this.#slowSinceMs ?? write.startedMs) : undefined;
+    this.#slowSinceMs = isSlow ? (this.#slowSinceMs ?? write.startedMs) : undefined;
   }
 
-  #isSlow({ startedMs, endedMs }: Write): boolean {
-    return endedMs - startedMs > this.#parts.timing.electionTimeoutMaxMs;
+  #confirmStepDown(write: Write): void {
+    if (this.#suspected?.startedMs !== write.startedMs) return;
+    if (this.#parts.activeClock.runningMs(write) > this.#stepDownAfterMs) this.#stepDown = this.#suspected;
+  }
+
+  /** Consensus starts to time a write a little earlier than the disk gets it. */
+  get #stepDownAfterMs(): number {
+    const { electionTimeoutMaxMs, roundMs } = this.#parts.timing;
+    return electionTimeoutMaxMs - roundMs;
+  }
+
+  #isSlow(write: Write): boolean {
+    return this.#parts.activeClock.runningMs(write) > this.#parts.timing.electionTimeoutMaxMs;
   }
 }
