@@ -71,7 +71,7 @@ export function composeEdge(
       mayBeLong: (sender) => administrators.mayBeLong(sender),
       message: (link, message): Promise<void> | undefined => {
         if (link.relayedBy !== undefined && !isOverHttp(link) && choosesServer(link))
-          relayWatch.received(link.relayedBy);
+          relayWatch.received(link, link.relayedBy);
         return router.receive(link, message);
       },
       closed: (link, reason) => {

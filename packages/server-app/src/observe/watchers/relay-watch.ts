@@ -1,6 +1,7 @@
 import type { PeerId } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import type { ClientLink } from '../../edge/clients/client-link.ts';
 
 type Parts = Pick<ServerContext, 'runtime' | 'roster' | 'self' | 'status'>;
 
@@ -13,6 +14,8 @@ const lastingMs = 3 * 60_000;
  * even if it could.
  */
 const gapMs = 2 * 60_000;
+/** A client's messages count after this long, ms. It uses a near stand-by also while it dials a distant leader. */
+const diallingMs = 5_000;
 
 /** Behind a proxy a client stays where the proxy has sent it, also after a failback, and no firewall is to blame. */
 export const choosesServer = ({ isProxied }: { readonly isProxied?: boolean | undefined }): boolean =>
@@ -22,16 +25,21 @@ export const choosesServer = ({ isProxied }: { readonly isProxied?: boolean | un
 export class RelayWatch {
   readonly #parts: Parts;
   readonly #periods = new Map<PeerId, { term: number; sinceMs: number; lastMessageMs: number }>();
+  /** When the first message of each relayed client came, monotonic ms. */
+  readonly #firstMessageMs = new WeakMap<ClientLink, number>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
   }
 
   /** A message of a client has come through this stand-by. */
-  received(relay: PeerId): void {
+  received(client: ClientLink, relay: PeerId): void {
     const { runtime, status } = this.#parts;
     const term = status.consensus?.status().term ?? 0;
     const nowMs = runtime.monotonic();
+    const firstMs = this.#firstMessageMs.get(client) ?? nowMs;
+    this.#firstMessageMs.set(client, firstMs);
+    if (nowMs - firstMs < diallingMs) return;
     const known = this.#periods.get(relay);
     if (known?.term === term && nowMs - known.lastMessageMs < gapMs) known.lastMessageMs = nowMs;
     else this.#periods.set(relay, { term, sinceMs: nowMs, lastMessageMs: nowMs });
