@@ -30,9 +30,13 @@ export interface FileSystem {
   /** The names in a directory. */
   list(directory: string): Promise<string[]>;
   open(path: string, mode: OpenMode): Promise<OpenFile>;
-  /** Replaces `to` atomically. */
+  /** Replaces the file `to` atomically. A directory is renamed only to a name that is free. */
   rename(from: string, to: string): Promise<void>;
   remove(path: string): Promise<void>;
+  /** Removes an empty directory. */
+  removeFolder?(path: string): Promise<void>;
+  /** The space that is left on the disk of a directory, or undefined if it is unknown. Never rejects. */
+  freeBytes?(directory: string): Promise<number | undefined>;
   /** Makes created, renamed and removed files of a directory durable. */
   syncFolder(path: string): Promise<void>;
 }

@@ -112,9 +112,16 @@ export interface LogStore {
   saveOwner(record: Uint8Array): Promise<void>;
   /**
    * Makes a durable copy of everything in the store, which a wipe does not remove. `name` tells copies apart, and is
-   * valid in a file name. Returns where the copy is.
+   * valid in a file name. Returns where the copy is. Of the automatic copies, whose names begin with `aside-`, only the
+   * oldest and the newest are kept; others are never removed. A failure (`STORE_FULL`, `STORE_BLOCKED`) leaves no
+   * partial copy, and does not affect the store.
    */
-  keepCopy?(name: string): Promise<string>;
+  keepCopy?(name: string, options?: { readonly isAutomatic?: boolean }): Promise<string>;
+  /**
+   * Throws `STORE_FULL`, with the disk in its message, unless there is room for {@link LogStore.keepCopy}, or for a
+   * recovery: a new owner's record, and {@link LogStore.salvage} if the store is damaged. Changes nothing.
+   */
+  checkRoom?(purpose: 'copy' | 'recovery'): Promise<void>;
   /** Removes everything. The store is empty and usable then, for example to resync after damage. */
   wipe(): Promise<void>;
   /**

@@ -230,15 +230,21 @@ class FileLogStore implements LogStore {
     return salvaged as StoreContents;
   }
 
-  async keepCopy(name: string): Promise<string> {
+  async keepCopy(name: string, options: { readonly isAutomatic?: boolean } = {}): Promise<string> {
     let path = '';
     await this.#enqueue({
       despiteDamage: true,
       run: async () => {
-        path = await this.#openDirectory.keepCopy(name);
+        path = await this.#openDirectory.keepCopy(name, options.isAutomatic === true);
       },
     });
     return path;
+  }
+
+  async checkRoom(purpose: 'copy' | 'recovery'): Promise<void> {
+    await this.#openDirectory.checkRoom(purpose).catch((error: unknown) => {
+      throw storeError(this.#directory, error);
+    });
   }
 
   wipe(): Promise<void> {

@@ -9,6 +9,8 @@ import {
   readdir,
   rename,
   rmdir,
+  type StatsFs,
+  statfs,
   unlink,
   write,
   writeSync,
@@ -80,6 +82,11 @@ export function nodeFileSystem(
     },
     rename: (from, to) => change((done) => rename(from, to, done)),
     remove: (path) => change((done) => unlink(path, done)),
+    removeFolder: (path) => change((done) => rmdir(path, done)),
+    async freeBytes(directory) {
+      const disk = await call<StatsFs>((done) => statfs(directory, done)).catch(() => undefined);
+      return disk === undefined || disk.blocks === 0 ? undefined : disk.bavail * disk.bsize;
+    },
     async syncFolder(path) {
       // Windows refuses to sync directories: its file systems journal them.
       if (platform === 'win32') return;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { LogEntry, SnapshotMeta, Vote } from '@lic/interfaces';
-import { type FileSystem, removeIfThere, syncFile, writeFully } from './file-system.ts';
+import { closeQuietly, type FileSystem, removeIfThere, syncFile, writeFully } from './file-system.ts';
 import type { RecoveredLog } from './log-recovery.ts';
 import { bytesOfWrite } from './log-writer.ts';
 import { RecordEncoder, recordHeaderBytes } from './record-format.ts';
@@ -26,6 +26,11 @@ export function intactLog({ vote, base, entries }: RecoveredLog, newest: Snapsho
   return { vote, base: { index, term }, entries: [] };
 }
 
+/** The bytes that the intact part takes in a segment. */
+export function salvagedBytes({ vote, entries }: IntactLog): number {
+  return segmentHeaderBytes + bytesOfWrite({ vote, entries }) + 2 * recordHeaderBytes;
+}
+
 /**
  * Writes the intact part of a log as one segment after all others, with a gap before its number. The other segments
  * become obsolete when it is renamed, so a crash leaves either the damaged log or the salvaged one. Throws the file
@@ -38,7 +43,7 @@ export async function writeSalvagedSegment(
   target: { readonly number: number; readonly segmentBytes: number },
 ): Promise<void> {
   const { number } = target;
-  const roomBytes = segmentHeaderBytes + bytesOfWrite({ vote, entries }) + 2 * recordHeaderBytes;
+  const roomBytes = salvagedBytes({ vote, base, entries });
   const sizeBytes = Math.max(target.segmentBytes, roomBytes);
   const encoder = new RecordEncoder();
   encoder.begin(roomBytes, segmentHeaderBytes);
@@ -53,9 +58,12 @@ export async function writeSalvagedSegment(
     await writeFully(file, encoder.bytes, encoder.lengthBytes, 0);
     await writeZeros(file, encoder.lengthBytes, sizeBytes);
     await syncFile(file);
-  } finally {
-    await file.close();
+  } catch (error) {
+    await closeQuietly(file);
+    await fileSystem.remove(temporary).catch(() => {});
+    throw error;
   }
+  await file.close();
   await fileSystem.rename(temporary, join(directory, segmentName(number)));
   await fileSystem.syncFolder(directory);
 }

@@ -1,11 +1,11 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { SnapshotMeta, StoreContents, StoreDamage } from '@lic/interfaces';
-import { copyFiles } from './directory-copy.ts';
+import { DirectoryCopies } from './directory-copy.ts';
 import { type FileSystem, removeIfThere } from './file-system.ts';
 import { type RecoveredLog, recoverLog } from './log-recovery.ts';
 import { LogWriter } from './log-writer.ts';
-import { readRecordFile, writeRecordFile } from './record-file.ts';
-import { type IntactLog, intactLog, writeSalvagedSegment } from './salvage.ts';
+import { readRecordFile, recordFileBytesMax, writeRecordFile } from './record-file.ts';
+import { type IntactLog, intactLog, salvagedBytes, writeSalvagedSegment } from './salvage.ts';
 import { segmentName, segmentNumber } from './segment-files.ts';
 import {
   type SnapshotName,
@@ -14,7 +14,7 @@ import {
   verifySnapshotFile,
   writeSnapshotFile,
 } from './snapshot-files.ts';
-import { FinalFailure, snapshotOld, storeMisuse } from './store-errors.ts';
+import { copyFailed, FinalFailure, noRoom, snapshotOld, storeMisuse } from './store-errors.ts';
 
 /** An opened directory. A damaged one has no writer. */
 export interface OpenedDirectory {
@@ -38,6 +38,7 @@ export class StoreDirectory {
   readonly #fileSystem: FileSystem;
   readonly #directory: string;
   readonly #segmentBytes: number;
+  readonly #copies: DirectoryCopies;
   /** The stored snapshots, newest first. The second is the reserve, a fallback in case the newest is damaged. */
   #snapshots: SnapshotName[] = [];
   /** Older snapshots that still have to be removed. */
@@ -50,12 +51,14 @@ export class StoreDirectory {
     this.#fileSystem = fileSystem;
     this.#directory = directory;
     this.#segmentBytes = segmentBytes;
+    this.#copies = new DirectoryCopies(fileSystem, directory);
   }
 
   /** Reads everything in a locked directory. Throws `STORE_VERSION`, or the file system's errors. */
   static async open(fileSystem: FileSystem, directory: string, segmentBytes: number): Promise<OpenedDirectory> {
     const storeDirectory = new StoreDirectory(fileSystem, directory, segmentBytes);
     const names = await fileSystem.list(directory);
+    await storeDirectory.#copies.removeDraft().catch(() => {});
     if (names.includes(wipingName)) return storeDirectory.wipe();
     for (const name of names) if (name.endsWith('.tmp')) await fileSystem.remove(join(directory, name));
     return storeDirectory.#load(names);
@@ -96,11 +99,38 @@ export class StoreDirectory {
   }
 
   /** Copies the store's files into a directory beside this one, which a store can open. Returns its path. */
-  async keepCopy(name: string): Promise<string> {
-    const to = `${this.#directory}-${name}`;
-    const names = (await this.#fileSystem.list(this.#directory)).filter((one) => isOurs(one) && !one.endsWith('.tmp'));
-    await copyFiles(this.#fileSystem, names, { from: this.#directory, to });
-    return to;
+  async keepCopy(name: string, isAutomatic: boolean): Promise<string> {
+    try {
+      await this.#copies.removeDraft();
+      await this.checkRoom('copy');
+      return await this.#copies.keep(await this.#files(), name, isAutomatic);
+    } catch (error) {
+      throw copyFailed(dirname(this.#directory), error);
+    }
+  }
+
+  /** Throws `STORE_FULL` if the disk is known to be too full. */
+  async checkRoom(purpose: 'copy' | 'recovery'): Promise<void> {
+    const isCopy = purpose === 'copy';
+    const disk = isCopy ? dirname(this.#directory) : this.#directory;
+    const freeBytes = await this.#fileSystem.freeBytes?.(disk);
+    if (freeBytes === undefined) return;
+    const neededBytes = isCopy ? await this.#copyBytes() : this.#recoveryBytes();
+    if (freeBytes < neededBytes) throw noRoom(`a ${purpose} of the log`, disk, neededBytes, freeBytes);
+  }
+
+  /** A copy must leave room for the log's next segment. */
+  async #copyBytes(): Promise<number> {
+    return (await this.#copies.bytesOf(await this.#files())) + this.#segmentBytes;
+  }
+
+  #recoveryBytes(): number {
+    const intact = this.#damagedDirectory?.intact;
+    return recordFileBytesMax + (intact === undefined ? 0 : Math.max(this.#segmentBytes, salvagedBytes(intact)));
+  }
+
+  async #files(): Promise<string[]> {
+    return (await this.#fileSystem.list(this.#directory)).filter((name) => isOurs(name) && !name.endsWith('.tmp'));
   }
 
   /** Removes the older snapshot: after a reset no entries lead from it to the log. */

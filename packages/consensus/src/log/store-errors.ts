@@ -40,6 +40,28 @@ function storeFull(directory: string, cause: unknown): LicError {
   );
 }
 
+/** The refusal of work that would not fit on the disk of `directory`. */
+export function noRoom(what: string, directory: string, neededBytes: number, freeBytes: number): LicError {
+  const [neededMiB, freeMiB] = [Math.ceil(neededBytes / 2 ** 20), Math.floor(freeBytes / 2 ** 20)];
+  return new LicError(
+    'STORE_FULL',
+    `No space left for ${what} on the disk of ${directory}: it needs ${neededMiB} MiB, and ${freeMiB} MiB are free.`,
+    { retryable: true, details: { directory, neededBytes, freeBytes } },
+  );
+}
+
+/** The error for a copy that could not be written into `directory`. It is never final, since the log is unharmed. */
+export function copyFailed(directory: string, cause: unknown): LicError {
+  if (isLicError(cause, 'STORE_FULL')) return cause;
+  const isFull = systemErrorKind(cause) === 'noSpace';
+  const what = isFull ? 'No space left for a copy of the log' : "A copy of the log can't be written";
+  return new LicError(
+    isFull ? 'STORE_FULL' : 'STORE_BLOCKED',
+    `${what} on the disk of ${directory} (${errorMessage(cause)}).`,
+    { retryable: true, cause, details: { directory } },
+  );
+}
+
 function storeBlocked(directory: string, cause: unknown): LicError {
   return new LicError(
     'STORE_BLOCKED',

@@ -46,7 +46,10 @@ export class QuarantinedFiles {
   async copy(name: string): Promise<void> {
     const [from, to] = [`${this.#path}/${name}`, `${this.#path}/unfinished.tmp`];
     const { digest, bytes } = await digestOf(this.#fileSystem, from);
-    await copyPart(this.#fileSystem, { from, to, bytes });
+    await copyPart(this.#fileSystem, { from, to, bytes }).catch(async (error: unknown) => {
+      await this.#fileSystem.remove(to).catch(() => {});
+      throw error;
+    });
     await this.#moveAs(to, quarantineName(digest, name));
   }
 

@@ -5,6 +5,8 @@ import type { SimulatedFile } from '@lic/testkit';
 
 const segmentPattern = /^log-(\d{10})\.seg$/;
 const snapshotPattern = /^snapshot-(\d{16})-\d{16}\.snap$/;
+/** The path of a file in a copy of the log. */
+const copyPattern = /-(aside-|copy\.tmp)/;
 
 /** Bytes of a file, `to` not included. */
 export interface FileRange {
@@ -45,7 +47,7 @@ export class DurableLog {
   get snapshotIndex(): number {
     let newest = 0;
     for (const path of this.#files().keys())
-      newest = Math.max(newest, Number(snapshotPattern.exec(basename(path))?.[1] ?? 0));
+      if (!copyPattern.test(path)) newest = Math.max(newest, Number(snapshotPattern.exec(basename(path))?.[1] ?? 0));
     return newest;
   }
 
@@ -98,7 +100,7 @@ export class DurableLog {
   #segments(): { readonly number: number; readonly name: string; readonly file: SimulatedFile }[] {
     const found = [...this.#files()].flatMap(([path, file]) => {
       const match = segmentPattern.exec(basename(path));
-      return match === null ? [] : [{ number: Number(match[1]), name: basename(path), file }];
+      return match === null || copyPattern.test(path) ? [] : [{ number: Number(match[1]), name: basename(path), file }];
     });
     found.sort((a, b) => a.number - b.number);
     const last = found.findLastIndex(({ number }, at) => at > 0 && found[at - 1]?.number !== number - 1);

@@ -55,19 +55,20 @@ export class SimulatedDisk {
     const perform = this.#performer(timing);
     return {
       makeFolder: () => Promise.resolve(),
-      list: (directory) =>
-        perform('list', directory, {}, () =>
-          [...this.#entries.keys()].filter((path) => directoryOf(path) === directory).map((path) => nameOf(path)),
-        ),
+      list: (directory) => perform('list', directory, {}, () => this.#namesIn(directory)),
       open: (path, mode) =>
         perform('open', path, { isChange: mode !== 'read' }, () => this.#openFile(this.#find(path, mode), perform)),
       rename: (from, to) =>
         perform('rename', to, { isChange: true }, () => {
-          const file = this.#require(from);
-          file.path = to;
+          const inside = [...this.#entries.keys()].filter((path) => directoryOf(path) === from);
+          const moves = (inside.length > 0 ? inside : [from]).map((path) => ({ path, file: this.#require(path) }));
+          const target = (path: string): string => `${to}${path.slice(from.length)}`;
+          for (const { path, file } of moves) file.path = target(path);
           this.#change((entries) => {
-            entries.delete(from);
-            entries.set(to, file);
+            for (const { path, file } of moves) {
+              entries.delete(path);
+              entries.set(target(path), file);
+            }
           });
         }),
       remove: (path) =>
@@ -75,6 +76,7 @@ export class SimulatedDisk {
           this.#require(path);
           this.#change((entries) => entries.delete(path));
         }),
+      freeBytes: () => Promise.resolve(this.isFull ? Math.max(0, this.capacityBytes - this.usedBytes) : undefined),
       syncFolder: (path) => {
         const through = this.#changesMade;
         return perform('syncFolder', path, { isChange: this.#changes.length > 0 }, () => {
@@ -228,6 +230,13 @@ export class SimulatedDisk {
   /** The names of the files that processes see, in order. */
   names(): string[] {
     return [...this.#entries.keys()].map((path) => nameOf(path)).sort();
+  }
+
+  /** The files and directories in a directory. A directory exists as long as it holds a file. */
+  #namesIn(directory: string): string[] {
+    const parent = directory.replace(/[/\\]$/, '');
+    const paths = [...this.#entries.keys()].flatMap((path) => [path, directoryOf(path)]);
+    return [...new Set(paths)].filter((path) => path !== '' && directoryOf(path) === parent).map(nameOf);
   }
 
   #replace(entries: Map<string, SimulatedFile>, deed: string): void {

@@ -17,6 +17,7 @@ import {
   readBackup,
   warnOfDamage,
 } from '../../site/backup/read-backup.ts';
+import { checkRestoreRoom } from '../../site/backup/restore-room.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -84,6 +85,7 @@ async function fill(
   { file, backup, plan }: { readonly file: string; readonly backup: Backup; readonly plan: RestorePlan },
 ): Promise<Restored> {
   await makeDirectory(data);
+  await checkRestoreRoom(data, backup);
   return restoreDataFolder({
     runtime,
     store: fileLogStore({ directory: logDirectory(data), runtime }),

@@ -11,6 +11,9 @@ export interface Backup {
   readonly ledger: Ledger;
   /** Less than the ledger's count if old records were deleted or lost. */
   readonly usageRecords: number;
+  /** The sizes of the ledger's snapshot and of the usage record, when they are restored. */
+  readonly ledgerBytes: number;
+  readonly usageBytes: number;
   /** The check of the usage record, without the vendor's key. */
   readonly usage: UsageVerdict;
   /** The first error in the usage record. */
@@ -25,23 +28,32 @@ export interface Backup {
 export async function readBackup(path: string): Promise<Backup> {
   const head = await readBackupHead(path);
   let usageRecords = 0;
+  let usageBytes = 0;
   let last = '';
   const usage = await checkUsage(usageRecordIn(path), {
     visit: (record, text) => {
       if (record !== undefined) usageRecords++;
+      usageBytes += Buffer.byteLength(text) + 1;
       last = text;
     },
   });
   // A restore verifies the license, since only it knows the vendor's key.
   const ledger = createLedger({ verifyLicense: () => {} });
-  await ledger.restore(ledgerChunksIn(path)).catch((error: unknown) => {
+  let ledgerBytes = 0;
+  async function* chunks(): AsyncGenerator<Uint8Array> {
+    for await (const chunk of ledgerChunksIn(path)) {
+      ledgerBytes += chunk.byteLength;
+      yield chunk;
+    }
+  }
+  await ledger.restore(chunks()).catch((error: unknown) => {
     throw isLicError(error, 'BACKUP_INVALID') ? error : invalidBackup(path, errorMessage(error));
   });
   if (ledger.hash() !== head.stateHash) throw invalidBackup(path, 'its ledger has another state hash than its head.');
   const { records, hash } = ledger.usage();
   if (records > 0 && markOf(last)?.hash !== hash)
     throw invalidBackup(path, `its usage record does not end with record ${records} of its ledger.`);
-  return { head, ledger, usageRecords, usage, damage: records === 0 ? null : usage.broken };
+  return { head, ledger, ledgerBytes, usageBytes, usageRecords, usage, damage: records === 0 ? null : usage.broken };
 }
 
 /** A summary of a backup, for people and scripts. */

@@ -15,7 +15,7 @@ import { type Finding, failed, passed, warning } from './finding.ts';
 const { R_OK, W_OK, X_OK, S_IWOTH } = constants;
 
 /** The first segment of the log, which is written in full at the first start. */
-const firstStartMiB = 16;
+export const firstStartMiB = 16;
 
 /** Predicts the file errors of a start in the data directory. It opens no file and takes no lock. */
 export async function checkData(config: ServerConfig): Promise<readonly Finding[]> {
