@@ -254,7 +254,7 @@ describe('a pre-candidate', () => {
   };
   const grants = (b: CoreHarness, fields: Partial<PreVote> = {}) => {
     b.deliver('c', preVote({ target: 'b-1', position: 2, ...fields }));
-    return b.take('c', 'preVoteReply').map(({ granted }) => granted);
+    return b.take('c', 'preVoteReply').map((message) => 'granted' in message && message.granted);
   };
 
   it('rejects a worse rank with the same log, and asks that server for its own pre-vote', () => {
