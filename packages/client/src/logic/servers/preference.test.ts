@@ -37,6 +37,21 @@ test('a lost leader is not waited for: the others are dialled at once', () => {
   expect(client.dialledMs.filter((atMs) => atMs >= lostMs)[0]).toBeLessThan(lostMs + 2);
 });
 
+test.each([
+  { commitMs: 200, dials: 1 },
+  { commitMs: 300, dials: 3 },
+])('a resume that takes $commitMs ms: the client has dialled $dials of the servers', ({ commitMs, dials }) => {
+  const { world, client } = reached(1, [1, 1, 1]);
+  client.hold();
+  const before = client.dialled.length;
+  world.commitMs = commitMs;
+  world.triad.kill(1);
+  world.triad.setLeader(2);
+  world.run(1_000);
+  expect(client.openLinks().map(({ rank }) => rank)).toEqual([2]);
+  expect(new Set(client.dialled.slice(before)).size).toBe(dials);
+});
+
 test('a leader whose packets are dropped is asked through a stand-by 250 ms after it was dialled', () => {
   const { world, client } = reached(1, [neverMs, 1, 1]);
   client.hold();

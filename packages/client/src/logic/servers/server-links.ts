@@ -59,6 +59,8 @@ export interface SearchTiming {
   readonly redialMs: number;
   /** A connection that is already known to be too slow. */
   readonly slow: LinkId | null;
+  /** Until when a leader may take to bind the session, monotonic ms. A handshake would only slow both sides down. */
+  readonly notBeforeMs: number;
 }
 
 /**
@@ -251,8 +253,8 @@ export class ServerLinks {
    * When the next address that is not urgent may be dialled. Servers that have accepted a dial, or are connected and
    * will learn the leader, get time first. A reconnect storm makes them slow, and more dials would make them slower.
    */
-  #dialSchedule({ staggerMs, handshakeWaitMs, redialMs, slow }: SearchTiming): DialSchedule {
-    let fromMs = -Infinity;
+  #dialSchedule({ staggerMs, handshakeWaitMs, redialMs, slow, notBeforeMs }: SearchTiming): DialSchedule {
+    let fromMs = notBeforeMs;
     let waited = 0;
     for (const { acceptedMs, dialledMs } of this.#dialling.values()) {
       const nextMs = acceptedMs === null ? dialledMs + staggerMs : acceptedMs + handshakeWaitMs * 2 ** waited++;

@@ -39,14 +39,17 @@ export function isHealthy(view: SteeringView, nowMs: number): boolean {
 }
 
 /** How long to wait for servers that make progress. */
-export function searchTiming({ session, isAwaited, leaseMs, staggerMs, reconnectDelay }: SteeringView): SearchTiming {
+export function searchTiming(view: SteeringView): SearchTiming {
+  const { session, isAwaited, leaseMs, staggerMs, reconnectDelay } = view;
   const slow = session.bound?.link ?? null;
+  const notBeforeMs = session.binding?.isRelay === false ? session.binding.sentMs + view.repeatAfterMs : -Infinity;
   if (isAwaited)
     return {
       staggerMs: Math.max(staggerMs, reconnectDelay.overMs * stormStaggerFraction),
       handshakeWaitMs: Math.max(handshakeWaitMsMin, reconnectDelay.overMs * stormHandshakeWaitFraction),
       redialMs: 0,
       slow,
+      notBeforeMs,
     };
   const handshakeWaitMs = Math.max(
     handshakeWaitMsMin,
@@ -58,6 +61,7 @@ export function searchTiming({ session, isAwaited, leaseMs, staggerMs, reconnect
     handshakeWaitMs,
     redialMs: leaseMs * idleRedialFraction,
     slow,
+    notBeforeMs,
   };
 }
 
