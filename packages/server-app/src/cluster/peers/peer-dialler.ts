@@ -32,6 +32,9 @@ interface Route {
   readonly transport: Transport;
 }
 
+/** Multiplies the first pause once a peer is gone, so that no dial takes CPU time from the election. */
+const goneFactor = 16;
+
 /** Dials the addresses of a peer round-robin, with exponential backoff, until there is a link. */
 export class PeerDialler {
   readonly #context: LinkContext;
@@ -61,6 +64,12 @@ export class PeerDialler {
     this.#attempt = undefined;
     this.#failures.clear();
     this.#pauseMs = this.#context.times.redialMinMs;
+  }
+
+  /** Skips the short pauses of the backoff, because the peer's process is gone. Its next process dials by itself. */
+  slowDown(): void {
+    const { redialMinMs, redialMaxMs } = this.#context.times;
+    this.#pauseMs = Math.max(this.#pauseMs, Math.min(redialMaxMs, goneFactor * redialMinMs));
   }
 
   /** Dials at once, unless a dial is pending. */

@@ -284,6 +284,7 @@ export class PeerLinkState implements LinkOwner {
    */
   #onDialRefused(): void {
     if (this.#suspicion?.link.isDirect !== true) return;
+    this.#dialler.slowDown();
     this.#suspicion.timer.cancel();
     this.#suspicion.isOver = true;
     this.#considerLoss();

@@ -255,6 +255,28 @@ describe('the loss of a peer', () => {
     expect(a.events.filter((event) => event === 'lost b')).toHaveLength(1);
   });
 
+  it('is followed by no further dial during the election, and then by the usual backoff', async () => {
+    const triad = new Triad();
+    let dials = 0;
+    const transport: StartOptions['transport'] = (context) => {
+      const inner = triad.network.transport('a')(context);
+      return {
+        ...inner,
+        dial(address, options) {
+          dials++;
+          return inner.dial(address, options);
+        },
+      };
+    };
+    await Promise.all([triad.start(0, { transport }), triad.start(1), triad.start(2)]);
+    await triad.world.run({ forMs: 3_000 });
+    dials = 0;
+    triad.network.killHost('b');
+    await triad.world.run({ forMs: 200 });
+    expect(dials).toBe(1);
+    await triad.until(() => dials === 2, 205);
+  });
+
   it.each([...Array(10).keys()])(
     'is reported 10 to 30 ms after its link closed if the dial is unanswered, lower ranks first (seed %i)',
     async (seed) => {
@@ -415,6 +437,22 @@ describe('two processes with one identity', () => {
       expect(clone.peers.identityInUse).toBe(false);
       for (const server of others)
         expect(server.events.slice(-3)).toEqual([`end ${name} reset`, `lost ${name}`, `up ${name}`]);
+    },
+  );
+
+  it.each(['a', 'c'])(
+    'the first keeps its links if a round trip is as long as the wait for a probe (%s)',
+    async (name) => {
+      const triad = new Triad();
+      triad.network.setLatency({ minMs: 100, maxMs: 105 });
+      const [, b] = [await triad.start(0), await triad.start(1), await triad.start(2)];
+      await triad.world.run({ forMs: 3_000 });
+      const before = [...b.events];
+      expect(b.links.size).toBe(2);
+      const clone = await startClone(triad, name);
+      await triad.world.run({ forMs: 3_000 });
+      expect(b.events).toEqual(before);
+      expect(clone.peers.identityInUse).toBe(true);
     },
   );
 
