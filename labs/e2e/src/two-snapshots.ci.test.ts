@@ -1,5 +1,5 @@
 // Two machines come back from old VM snapshots, with real servers and `kill -9`.
-import { cp, readdir, rm } from 'node:fs/promises';
+import { cp, readdir, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runLic } from '@lic/support/run-lic';
 import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
@@ -53,4 +53,20 @@ it('the third server is continued from if it starts first, and keeps its data if
   expect(await borrowed()).toBe(2);
   for (const name of restored)
     expect(await readdir(triad.dataOf(name))).toContainEqual(expect.stringMatching(/^log-aside-\d{8}T\d{6}Z$/));
+
+  // The steps of "Copies of the log" in docs/operations/failures.md bring the history without the borrow back.
+  const [kept = '', ...others] = serverNames;
+  const inData = (name: string) => join(triad.dataOf(kept), name);
+  await killAll();
+  const copy = (await readdir(triad.dataOf(kept))).find((name) => name.startsWith('log-aside-')) ?? '';
+  await rename(inData('log'), join(triad.directory, 'replaced-log'));
+  await rename(inData(copy), inData('log'));
+  triad.startServer(kept);
+  await triad.until('the server with the copy runs', ({ servers }) => servers[0]?.state === 'isolated');
+  expect(await lic('recover', kept, '--yes')).toMatchObject({ code: 0 });
+  for (const name of others) {
+    await rm(triad.dataOf(name), { recursive: true });
+    triad.startServer(name);
+  }
+  expect(await borrowed()).toBe(0);
 });

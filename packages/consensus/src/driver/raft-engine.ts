@@ -25,9 +25,10 @@ import { progressOf } from './progress.ts';
 import { positionByRank } from './rank.ts';
 import { ReadyLoop } from './ready-loop.ts';
 import { reportOf } from './report.ts';
+import { SafetyCopies } from './safety-copies.ts';
 import { SnapshotTransfers } from './snapshot-transfers.ts';
 import { startCore } from './start-core.ts';
-import { Troubles } from './troubles.ts';
+import { rolledBack, Troubles } from './troubles.ts';
 
 /** Runs a Raft core, like etcd's `Node`: connects it to the links, the disk and the state machine. */
 export class RaftEngine<Result> implements Engine {
@@ -41,6 +42,7 @@ export class RaftEngine<Result> implements Engine {
   readonly #loop: ReadyLoop;
   readonly #machine: MachineDriver<Result>;
   readonly #transfers: SnapshotTransfers;
+  readonly #copies: SafetyCopies;
   readonly #membership: MembershipSync;
   readonly #troubles = new Troubles();
   #wasLeader = false;
@@ -74,6 +76,11 @@ export class RaftEngine<Result> implements Engine {
         });
         this.#syncHistoryTrouble();
       },
+      onRefusedLeader: (leader) => {
+        if (leader !== undefined) logger.error('the leader lacks committed entries, and is not followed', { leader });
+        this.#syncHistoryTrouble();
+        this.#loop.schedule();
+      },
     });
     const historyFor = (meta: SnapshotMeta, from?: PeerId): Uint8Array =>
       encodeHistory(this.#guard.historyFor(meta, from));
@@ -90,15 +97,12 @@ export class RaftEngine<Result> implements Engine {
         this.#step({ kind: 'disk', state });
       },
     });
+    const shared = { store, runtime, logger, state: core.state, troubles: this.#troubles };
     this.#machine = new MachineDriver({
-      store,
-      runtime,
-      logger,
+      ...shared,
       machine,
       options,
       events,
-      state: core.state,
-      troubles: this.#troubles,
       phase: rank.position / rank.positions,
       historyFor,
       lowestSent: () => this.#transfers.lowestSent,
@@ -106,11 +110,10 @@ export class RaftEngine<Result> implements Engine {
       onRefused: (why) => this.fence(why),
       onGap: (what) => this.#halt(violation(what)),
     });
+    this.#copies = new SafetyCopies({ ...shared, guard: this.#guard, onChange: () => events.onChange() });
     this.#transfers = new SnapshotTransfers({
-      store,
-      runtime,
-      logger,
-      state: this.#core.state,
+      ...shared,
+      copyBefore: (from, term) => this.#copies.before(from, term),
       send: (to, message) => this.#links.send(to, message),
       linkTo: (peer) => this.#links.linkTo(peer),
       historyFor,
@@ -173,6 +176,7 @@ export class RaftEngine<Result> implements Engine {
       now,
       timing: this.#context.timing,
       histories: this.#guard.peerHistories(now),
+      refusedLeader: this.#guard.refusedLeader,
       writer: this.#writer,
       leaderCommitIndex: this.#leaderCommitIndex,
     });
@@ -285,6 +289,7 @@ export class RaftEngine<Result> implements Engine {
     for (const peer of ready.snapshotsFor) this.#transfers.send(peer);
     this.#membership.sync();
     this.#transfers.endOld();
+    this.#copies.update();
     const isReportDue = this.#report(ready.write !== null);
     if (ready.transferFailed) this.#events.onTransferFailed();
     this.#events.onReads(ready.readsThrough);
@@ -332,14 +337,8 @@ export class RaftEngine<Result> implements Engine {
   }
 
   #syncHistoryTrouble(): void {
-    if (this.#guard.isOutvoted) this.#troubles.set('history', 'Its data has another history than that of the others.');
+    if (this.#guard.isOutvoted || this.#guard.refusedLeader !== undefined)
+      this.#troubles.set('history', 'Its data has another history than that of the others.');
     else this.#troubles.clear('history');
   }
-}
-
-function rolledBack(peer: PeerId): string {
-  return (
-    `This data directory is older than what the server has acknowledged (known to ${peer}): an older copy was ` +
-    'restored. It does not vote; it is resynced from the other servers by lic repair.'
-  );
 }

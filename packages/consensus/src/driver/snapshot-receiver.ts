@@ -19,6 +19,8 @@ export interface SnapshotReceiverParts {
   reply(to: PeerId, reply: SnapshotReply): void;
   /** The encoded history of the entries that a snapshot from this leader replaces. */
   historyFor?(meta: SnapshotMeta, from: PeerId): Uint8Array;
+  /** Begins the copy of the log that has to be durable before a snapshot from this leader is saved, if there is one. */
+  copyBefore?(from: PeerId, term: number): Promise<void> | undefined;
   /** The snapshot is complete and on disk. */
   onReceived(meta: SnapshotMeta): void;
 }
@@ -128,7 +130,7 @@ export class SnapshotReceiver {
   }
 
   #begin(from: PeerId, { term, meta }: SnapshotChunk): void {
-    const { store, logger, historyFor, onReceived } = this.#parts;
+    const { store, logger, historyFor, copyBefore, onReceived } = this.#parts;
     const chunkQueue = new ChunkQueue((sequence) => {
       incoming.taken = sequence;
       this.#acknowledge(incoming, term, sequence);
@@ -143,7 +145,9 @@ export class SnapshotReceiver {
       this.#idleTimer?.cancel();
       this.#incoming = undefined;
     };
-    store.saveSnapshot(meta, chunkQueue.all(), historyFor?.(meta, from)).then(
+    const history = historyFor?.(meta, from);
+    const save = (): Promise<void> => store.saveSnapshot(meta, chunkQueue.all(), history);
+    (copyBefore?.(from, term)?.then(save) ?? save()).then(
       () => {
         end();
         onReceived(meta);

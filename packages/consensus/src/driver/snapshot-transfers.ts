@@ -7,7 +7,7 @@ import type { RaftState } from '../core/state.ts';
 import { SnapshotReceiver, type SnapshotReceiverParts } from './snapshot-receiver.ts';
 import { SnapshotSender } from './snapshot-sender.ts';
 
-export interface SnapshotTransfersParts extends Pick<SnapshotReceiverParts, 'historyFor'> {
+export interface SnapshotTransfersParts extends Pick<SnapshotReceiverParts, 'historyFor' | 'copyBefore'> {
   readonly store: LogStore;
   readonly runtime: Runtime;
   readonly logger: Logger;

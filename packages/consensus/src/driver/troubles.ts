@@ -1,13 +1,16 @@
+import type { PeerId } from '@lic/interfaces';
+
 /** Problems that keep a server from taking part, the worst first. The worst one is reported. */
-const kinds = ['fenced', 'suspended', 'history', 'stored', 'disk', 'restoring'] as const;
+const kinds = ['fenced', 'suspended', 'history', 'stored', 'disk', 'copy', 'restoring'] as const;
 
 /**
  * Why a server does not take part:
  * - `fenced`: it can't apply the log further, or an invariant is violated. Final.
  * - `suspended`: the application has paused it.
- * - `history`: a quorum of servers has committed other entries than it has.
+ * - `history`: the leader, or a quorum of servers, lacks entries that it has committed.
  * - `stored`: its disk is damaged, or an older copy.
  * - `disk`: the disk takes no writes now.
+ * - `copy`: it can't keep the copy of its log that has to precede a snapshot from the leader.
  * - `restoring`: its snapshot can't be read now.
  */
 export type TroubleKind = (typeof kinds)[number];
@@ -45,4 +48,12 @@ export class Troubles {
   clear(kind: TroubleKind): boolean {
     return this.#texts.delete(kind);
   }
+}
+
+/** The trouble of a server whose data is older than what it has acknowledged to `peer`. */
+export function rolledBack(peer: PeerId): string {
+  return (
+    `This data directory is older than what the server has acknowledged (known to ${peer}): an older copy was ` +
+    'restored. It does not vote; it is resynced from the other servers by lic repair.'
+  );
 }

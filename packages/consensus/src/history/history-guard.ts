@@ -6,7 +6,15 @@ import { configuration, isVoter, quorumSize } from '../core/membership.ts';
 import type { Append, Message, Round, SnapshotChunk } from '../core/messages.ts';
 import { isMuted } from '../core/roles.ts';
 import type { ElectionFloor, Raft } from '../core/state.ts';
-import { compactedHistory, forkIndex, type History, historyOf, historyThrough, termIn } from './history.ts';
+import {
+  compactedHistory,
+  forkIndex,
+  type History,
+  hasLeaderRunAt,
+  historyOf,
+  historyThrough,
+  termIn,
+} from './history.ts';
 import type { HistoryReport } from './history-report.ts';
 
 /** The callbacks through which the guard acts on the links and the core. */
@@ -15,6 +23,8 @@ export interface HistoryGuardEffects {
   step(input: RaftInput): void;
   /** This server and `peer` have committed different entries after `sharedIndex`. Called once for each link. */
   onConflict(peer: PeerId, sharedIndex: number): void;
+  /** {@link HistoryGuard.refusedLeader} has changed. */
+  onRefusedLeader(leader: PeerId | undefined): void;
 }
 
 /** What is known of a peer since its link came up. */
@@ -51,6 +61,7 @@ export class HistoryGuard {
   #incoming: History = [];
   #resets: number;
   #hasKnownLeader = false;
+  #refusedLeader: PeerId | undefined;
 
   /** The guard reads `raft`, and changes it only through `effects`. */
   constructor(
@@ -79,6 +90,11 @@ export class HistoryGuard {
     return others.length > 0 && voters.length - others.length < quorumSize(state);
   }
 
+  /** The leader whose messages this server drops, until their link closes, or this server follows or leads. */
+  get refusedLeader(): PeerId | undefined {
+    return this.#refusedLeader;
+  }
+
   /** The peers with another history, and those that have kept this server from being elected for a while. */
   peerHistories(now: number): PeerHistory[] {
     const { state, config } = this.#raft;
@@ -90,6 +106,19 @@ export class HistoryGuard {
       if (isOverdue && isBelow(endOf(state.log), committedFloor(report))) found.push({ id, relation: 'newer' });
     }
     return found;
+  }
+
+  /**
+   * Whether a snapshot from the leader of `term` would be dropped if it lacked this server's committed entries. That
+   * takes a leader's id for the last of them in both histories. A log without a commit index, as servers before 0.5.0
+   * leave it, counts as committed.
+   */
+  canCheckSnapshot(from: PeerId, term: number): boolean {
+    const index = this.commitIndex > 0 ? this.commitIndex : lastIndex(this.#raft.state.log);
+    if (index === 0) return true;
+    const peer = this.#peers.get(from);
+    if (peer?.report === undefined || !isReportOf(peer, term)) return false;
+    return hasLeaderRunAt(this.#history, index) && hasLeaderRunAt(peer.report.history, index);
   }
 
   /** The history to store with a snapshot: this server's own, or one that is received from the leader `from`. */
@@ -107,6 +136,7 @@ export class HistoryGuard {
    */
   onLink(id: PeerId, up: boolean): void {
     this.#peers.delete(id);
+    if (id === this.#refusedLeader) this.#setRefusedLeader(undefined);
     if (!up) {
       this.#setFloors();
       return;
@@ -133,7 +163,7 @@ export class HistoryGuard {
 
   /** Follows the core's log and commit index. Call it before the core's messages are sent. */
   update(): void {
-    const { log, leader } = this.#raft.state;
+    const { log, leader, role } = this.#raft.state;
     const known = log.resets === this.#resets ? this.#history : compactedHistory(this.#incoming, log);
     const history = historyOf(log, known);
     const hasChanged = history !== this.#history;
@@ -145,7 +175,10 @@ export class HistoryGuard {
         this.#report(id, peer);
       }
       this.#compareCommitted(id, peer);
+      // A leader sends nothing after a conflict, but the core learns of it from the third server.
+      if (id === leader && peer.conflictIndex > 0) this.#setRefusedLeader(id);
     }
+    if (role === 'leader') this.#setRefusedLeader(undefined);
     if (this.#hasKnownLeader || leader === null) return;
     this.#hasKnownLeader = true;
     this.#setFloors();
@@ -166,23 +199,35 @@ export class HistoryGuard {
       }
       case 'append':
       case 'round':
-      case 'snapshot':
-        return this.#mayFollow(from, peer, message) ? message : null;
+      case 'snapshot': {
+        const { state } = this.#raft;
+        if (message.term < state.term) return message;
+        const mayFollow = this.#mayFollow(from, peer, message);
+        if (mayFollow) this.#setRefusedLeader(undefined);
+        else if ((state.leader ?? from) === from) this.#setRefusedLeader(from);
+        return mayFollow ? message : null;
+      }
       default:
         return message;
     }
+  }
+
+  #setRefusedLeader(leader: PeerId | undefined): void {
+    if (leader === this.#refusedLeader) return;
+    this.#refusedLeader = leader;
+    this.#effects.onRefusedLeader(leader);
   }
 
   /** Whether the leader's log has all entries that this server knows to be committed. */
   #mayFollow(from: PeerId, peer: LinkedPeer, message: Append | Round | SnapshotChunk): boolean {
     const { state } = this.#raft;
     const { term } = message;
-    if (term < state.term) return true;
     // Without a fork, a second leader of this term is a violated invariant, which the core reports.
     if (term === state.term && state.role === 'leader') return !Number.isFinite(peer.fork);
     const fork = isReportOf(peer, term) ? peer.fork : Number.POSITIVE_INFINITY;
     if (fork <= this.commitIndex) return false;
-    const differsAt = peer.contradiction?.term === term ? peer.contradiction.index : this.#firstDifference(message);
+    const known = peer.contradiction?.term === term ? peer.contradiction.index : Number.POSITIVE_INFINITY;
+    const differsAt = Math.min(known, this.#firstDifference(message));
     if (differsAt <= this.commitIndex) {
       peer.contradiction = { term, index: differsAt };
       const committed = message.type === 'snapshot' ? message.meta.index : message.commit;
@@ -209,7 +254,8 @@ export class HistoryGuard {
    * from the data of an entry with the same term. Infinity if it shows none.
    */
   #firstDifference(message: Append | Round | SnapshotChunk): number {
-    if (message.type === 'round') return Number.POSITIVE_INFINITY;
+    if (message.type === 'round')
+      return endsBefore(message, this.commitIndex) ? message.commit + 1 : Number.POSITIVE_INFINITY;
     const { index, term } =
       message.type === 'snapshot' ? message.meta : { index: message.prevIndex, term: message.prevTerm };
     const { commitIndex } = this;
@@ -283,6 +329,15 @@ export class HistoryGuard {
 /** Whether the peer's report describes a log that ends in `term`. An outdated report proves nothing. */
 function isReportOf({ report }: LinkedPeer, term: number): boolean {
   return report?.history.at(-1)?.term === term;
+}
+
+/**
+ * Whether the leader's log ends before a committed entry, so that the core would skip its appends as known. A leader
+ * that has committed an entry of its own term knows all committed entries, and a link delivers its rounds in order.
+ */
+function endsBefore({ term, commit, acknowledged }: Round, committedIndex: number): boolean {
+  if (commit >= committedIndex || acknowledged.some(({ index }) => index >= committedIndex)) return false;
+  return acknowledged.some(({ index, entryTerm }) => entryTerm === term && index <= commit);
 }
 
 function committedFloor({ history, commitIndex }: HistoryReport): ElectionFloor {

@@ -29,6 +29,11 @@ export function termIn(history: History, index: number): number | undefined {
   return history.findLast((start) => start.index <= index)?.term;
 }
 
+/** Whether the history names the leader's run that wrote the entry at `index`. */
+export function hasLeaderRunAt(history: History, index: number): boolean {
+  return (history.findLast((start) => start.index <= index)?.leaderRun ?? '') !== '';
+}
+
 /** The history of the entries up to `index`. */
 export function historyThrough(history: History, index: number): History {
   return history.filter((start) => start.index <= index);

@@ -1,10 +1,11 @@
-import { LicError, type PeerId } from '@lic/interfaces';
+import { isLicError, LicError, type PeerId } from '@lic/interfaces';
 import { type RecoveryRequest, recoveryRequestSchema } from '@lic/protocol';
+import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import { findEndpoint } from '../verbs/find-endpoint.ts';
 import { type AdminOutcome, type OutcomeOf, outcomeSchema } from '../verbs/verbs.ts';
-import type { OtherServer } from './recovery-checks.ts';
+import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 import type { RecoveryVerbs } from './recovery-verbs.ts';
 
 export interface RecoveryServiceParts extends Pick<ServerContext, 'logger' | 'self' | 'calls' | 'roster'> {
@@ -16,6 +17,9 @@ export interface RecoveryServiceParts extends Pick<ServerContext, 'logger' | 'se
 /** How long a server may take for a forwarded verb, and for its facts, ms. */
 const forwardMs = 10_000;
 const factsMs = 1_000;
+
+/** What a recovered server says of itself. Version 0.5.0 sends null. */
+const recoveredSchema = z.object({ refusesLeader: z.boolean() }).catch({ refusesLeader: false });
 
 /**
  * Carries out `repair`, `form` and `recover`, which need no quorum. A verb that names another server is forwarded to it
@@ -33,10 +37,16 @@ export class RecoveryService {
       parts.logger.warn('an admin request came from a peer', { from, verb: request.data.verb });
       return this.#runHere(request.data);
     });
-    parts.calls.handle(
-      'life.superseded',
-      (_, id) => parts.verbs.giveWayTo?.({ id, name: parts.roster.nameOf(id) }) ?? false,
-    );
+    const recovered = (params: unknown, id: PeerId): RecoveredPeer => ({
+      ...recoveredSchema.parse(params),
+      id,
+      name: parts.roster.nameOf(id),
+    });
+    parts.calls.handle('life.checkSuperseded', async (params, id) => {
+      await parts.verbs.checkGivingWay?.(recovered(params, id), parts.roster.nameOf(parts.self));
+      return null;
+    });
+    parts.calls.handle('life.superseded', (params, id) => parts.verbs.giveWayTo?.(recovered(params, id)) ?? false);
   }
 
   /**
@@ -61,7 +71,7 @@ export class RecoveryService {
       name: nameOf(self),
       nameOf,
       others: () => this.#others(),
-      supersedeOthers: () => this.#supersedeOthers(),
+      supersedeOthers: (own) => this.#supersedeOthers(own),
     });
   }
 
@@ -83,14 +93,16 @@ export class RecoveryService {
   }
 
   /** A server that does not answer, or does not know the call, keeps its log, and is reported as another instance. */
-  async #supersedeOthers(): Promise<readonly string[]> {
+  async #supersedeOthers(own: Pick<RecoveredPeer, 'refusesLeader'>): Promise<readonly string[]> {
     const { calls, roster, self } = this.#parts;
-    const answers = roster.servers
-      .filter(({ id }) => id !== self)
-      .map(async ({ id, name }) => {
-        const givesWay = await calls.call(id, 'life.superseded', null, factsMs).catch(() => false);
-        return givesWay === true ? [name] : [];
-      });
+    const others = roster.servers.filter(({ id }) => id !== self);
+    const checks = others.map(({ id }) => calls.call(id, 'life.checkSuperseded', own, factsMs));
+    for (const check of await Promise.allSettled(checks))
+      if (check.status === 'rejected' && isLicError(check.reason, 'STORE_FULL')) throw check.reason;
+    const answers = others.map(async ({ id, name }) => {
+      const givesWay = await calls.call(id, 'life.superseded', own, factsMs).catch(() => false);
+      return givesWay === true ? [name] : [];
+    });
     return (await Promise.all(answers)).flat();
   }
 

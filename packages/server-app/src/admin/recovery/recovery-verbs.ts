@@ -2,7 +2,7 @@ import type { PeerId } from '@lic/interfaces';
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { RestartRequest } from '../../cluster/replica/restart-request.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
-import type { OtherServer } from './recovery-checks.ts';
+import type { OtherServer, RecoveredPeer } from './recovery-checks.ts';
 
 /** The server that is asked, among the others of its license. */
 export interface AskedServer {
@@ -10,8 +10,11 @@ export interface AskedServer {
   nameOf(id: PeerId): string;
   /** The current states of the other servers. */
   others(): Promise<readonly OtherServer[]>;
-  /** Tells the other servers that this one is recovered. Returns the names of those that discard their logs. */
-  supersedeOthers(): Promise<readonly string[]>;
+  /**
+   * Tells the other servers that this one is recovered. Returns the names of those that discard their logs. Throws
+   * `STORE_FULL` before any of them does, if one has no room for its copy.
+   */
+  supersedeOthers(own: Pick<RecoveredPeer, 'refusesLeader'>): Promise<readonly string[]>;
 }
 
 /**
@@ -22,8 +25,10 @@ export interface RecoveryVerbs {
   repair(asked: AskedServer): Promise<AdminOutcome>;
   recover(asked: AskedServer): Promise<AdminOutcome>;
   form(asked: AskedServer): Promise<AdminOutcome>;
+  /** A peer is to be recovered. Throws `STORE_FULL` if this server would give way, but can't keep a copy of its log. */
+  checkGivingWay?(peer: RecoveredPeer, ownName: string): Promise<void>;
   /** A peer is being recovered. Returns whether this server discards its log, to be resynced from that peer. */
-  giveWayTo?(peer: { readonly id: PeerId; readonly name: string }): boolean;
+  giveWayTo?(peer: RecoveredPeer): Promise<boolean>;
 }
 
 /** The context of the recovery verbs. */

@@ -1,9 +1,12 @@
-import { absentIncarnation, LicError, type LogStore, type PeerId } from '@lic/interfaces';
+import { absentIncarnation, isLicError, LicError, type LogStore } from '@lic/interfaces';
+import { asideName } from '@lic/interfaces/internal';
 import {
   checkRecovery,
   checkResync,
   hasOtherHistory,
   isSupersededBy,
+  type RecoveredPeer,
+  refusesLeader,
   repairOf,
 } from '../../admin/recovery/recovery-checks.ts';
 import type { AskedServer, RecoveryContext, RecoveryVerbs } from '../../admin/recovery/recovery-verbs.ts';
@@ -37,6 +40,7 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     let kept = '';
     if (repair.kind === 'refill') {
       checkResync(server, await others());
+      if (hasOtherHistory(condition)) await this.#checkRoom('copy', server);
       const why = `${server} is resynced from the other servers. ${repair.why}`;
       if (hasOtherHistory(condition)) kept = ` It keeps a copy of its log as log-${this.#setAside(why)}.`;
       else restart(restartResynced(store, runtime, why));
@@ -55,8 +59,9 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     const condition = this.#condition();
     const { damage } = condition;
     checkRecovery(condition, server, await others());
+    await this.#checkRoom('recovery', server);
     // The others go first, because the new instance has no links to them. After a crash the command can be repeated.
-    const superseded = await supersedeOthers();
+    const superseded = await supersedeOthers({ refusesLeader: refusesLeader(condition) });
     const why = `${server} was recovered by an operator. It continues alone as a new triad instance.`;
     restart(restartRecovered({ store, runtime, self, licenseHash: license.initial.hash, why }));
     const lost = damage === undefined ? '' : ` The log entries after the damage in ${damage.file} are lost.`;
@@ -70,19 +75,34 @@ export class LocalRecoveryVerbs implements RecoveryVerbs {
     };
   }
 
-  giveWayTo({ id, name }: { readonly id: PeerId; readonly name: string }): boolean {
-    if (!isSupersededBy(this.#condition(), id)) return false;
-    const why = `An operator has recovered ${name}, so this server sets its log aside and is resynced.`;
+  async checkGivingWay(peer: RecoveredPeer, ownName: string): Promise<void> {
+    if (isSupersededBy(this.#condition(), peer)) await this.#checkRoom('copy', ownName);
+  }
+
+  async giveWayTo(peer: RecoveredPeer): Promise<boolean> {
+    if (!isSupersededBy(this.#condition(), peer)) return false;
+    // A peer of version 0.5.0 has not asked before. This server then keeps its log, as another instance.
+    await this.#parts.store.checkRoom?.('copy');
+    const why = `An operator has recovered ${peer.name}, so this server sets its log aside and is resynced.`;
     // Otherwise it could send its log to the third server, which has just been emptied.
     this.#parts.suspend(why);
     this.#setAside(why);
     return true;
   }
 
+  /** Throws `STORE_FULL`, with this server's name. Other errors of the disk are left to the restart, which retries. */
+  async #checkRoom(purpose: 'copy' | 'recovery', server: string): Promise<void> {
+    await this.#parts.store.checkRoom?.(purpose).catch((error: unknown) => {
+      if (!isLicError(error, 'STORE_FULL')) return;
+      const message = `${server}: ${error.message} Nothing has changed. Free space there, and repeat the command.`;
+      throw new LicError(error.code, message, { retryable: true, details: { ...error.details, server } });
+    });
+  }
+
   /** Restarts this server with an empty log, and keeps a copy. Returns the ending of the copy's name. */
   #setAside(why: string): string {
     const { restart, store, runtime } = this.#parts;
-    const copyName = `aside-${new Date(runtime.now()).toISOString().slice(0, 19).replaceAll(/[-:]/g, '')}Z`;
+    const copyName = asideName(runtime.now());
     restart(restartSetAside(store, runtime, { why, copyName }));
     return copyName;
   }
