@@ -17,6 +17,7 @@ import { retryStartup } from '../../daemon/retry.ts';
 import { composeServer, runServer, type StopReason } from '../../daemon/serve.ts';
 import { enlargeThreadPool, exitNow, exitSoon } from '../../daemon/thread-pool.ts';
 import { processReader } from '../../daemon/usage-process.ts';
+import { warmUpAsStandby } from '../../daemon/warm-up.ts';
 import { fileRefusals } from '../../files/read-file.ts';
 import { writeOnce } from '../../output/background-output.ts';
 import { siteView } from '../../site/vendors/site-view.ts';
@@ -96,6 +97,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     writeOnce(1, `${JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses })}\n`);
   }
   onListening?.();
+  warmUpAsStandby({ server, runtime, timing: config.profile });
   const code = await runServer(server, { logger, stopped, timing: config.profile });
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(code, runtime);
