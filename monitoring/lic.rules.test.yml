@@ -111,6 +111,19 @@ tests:
           - { labels: '{alertname="LicFeaturesEndSoon"}', value: 1 }
           - { labels: '{alertname="LicManyDenials"}', value: 1 }
 
+  - name: a server that does not follow the server in control
+    interval: 1m
+    input_series:
+      - {
+          series: 'lic_notices{job="lic", instance="a", code="NOT_FOLLOWING", severity="critical", server="c"}',
+          values: "1x10",
+        }
+    promql_expr_test:
+      - expr: count by (alertname, severity, server) (ALERTS{alertstate="firing"})
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="LicNotice", severity="critical", server="c"}', value: 1 }
+
   - name: features that end, and have ended
     interval: 1m
     input_series:

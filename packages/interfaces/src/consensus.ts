@@ -42,6 +42,8 @@ export interface LocalLogStatus {
   readonly isConfirmed: boolean;
   /** The commit index in the newest heartbeat from a leader; 0 before the first one. */
   readonly leaderCommitIndex: number;
+  /** The leader whose entries this server drops, because that leader lacks entries that this server has committed. */
+  readonly refusedLeader?: PeerId | undefined;
   /** When the write that is in flight began, monotonic ms; null if there is none. */
   readonly writingSinceMs: number | null;
   /** The last write that has succeeded, with its sync, monotonic ms; null if there was none. */
@@ -62,6 +64,8 @@ export interface ConsensusPeerStatus {
   readonly incarnation: string;
   /** The highest index that the member is known to have on disk, or with a shared log, to have applied. */
   readonly matchIndex: number;
+  /** Whether `matchIndex` has reached an entry of this leader's term. Absent with a shared log. */
+  readonly hasMatchedTerm?: boolean;
   /** Whether the member answered within the last election timeout. */
   readonly active: boolean;
 }

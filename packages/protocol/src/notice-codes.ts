@@ -47,7 +47,8 @@ export const noticeCodes = {
   SERVER_BEHIND: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A stand-by is more than 1 000 log entries behind the server in control.',
+    meaning:
+      'A stand-by is more than 1 000 log entries behind the server in control, or has acknowledged no entry of its term.',
     advice: 'Stop no other server until it has caught up. If it does not, check its CPU, its disk and its network.',
   },
   LINK_DOWN: {
@@ -96,6 +97,13 @@ export const noticeCodes = {
     isPublic: true,
     meaning:
       'Servers have committed different entries, because two of them were restored from older copies and ran without the third. Each keeps its data.',
+    advice: 'Choose one history with the commands that the notice names. The other one is kept as a copy.',
+  },
+  NOT_FOLLOWING: {
+    severity: 'critical',
+    isPublic: true,
+    meaning:
+      'A server drops the log entries of the server in control, which lacks entries that it has committed. The other two servers were probably restored from older copies.',
     advice: 'Choose one history with the commands that the notice names. The other one is kept as a copy.',
   },
   STATE_DIFFERS: {

@@ -82,9 +82,10 @@ export function withServerNotices(
   { quorum, servers }: Pick<StatusReport, 'quorum' | 'servers'>,
   others: readonly Notice[],
 ): Notice[] {
-  // That notice says why a server is fenced, and what to do.
-  const hasTwoHistories = others.some(({ code }) => code === 'TWO_HISTORIES');
-  const described = servers.filter(({ state }) => !hasTwoHistories || state !== 'fenced');
+  // These notices say why a server is fenced, and what to do.
+  const isExplained = (name: string): boolean =>
+    others.some(({ code, server }) => code === 'TWO_HISTORIES' || (code === 'NOT_FOLLOWING' && server === name));
+  const described = servers.filter(({ name, state }) => state !== 'fenced' || !isExplained(name));
   const ofServers = described.flatMap((server) =>
     [...stateNotices(server, quorum, servers), ...clockNotices(server)].map((one) => noticeAt(server.name, one)),
   );

@@ -83,6 +83,8 @@ it.each([0, 7])('older copies of all data directories are accepted after %i days
     server.clock = { wallOffsetMs: days * 86_400_000 };
   }
   await cluster.startAll();
+  await terminal.untilStatus(/\(ROLLED_BACK\)/);
+  expect(await terminal.lic('status')).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Rolled back: /) });
   if (days > 0) await follow(terminal, 'TIME_LEAP', { 'lic time': { shows: 'ahead of it' }, 'lic time accept': {} });
   await follow(terminal, 'ROLLED_BACK', { 'lic recover --rolled-back': { asksFirst: true } });
 });
@@ -99,13 +101,34 @@ describe('older copies of two data directories', () => {
     return () => cluster.during(Promise.all(copies.map(({ server }) => server.start())));
   }
 
-  /** The two run on their own, before `secondary-2` returns with the latest entries. */
-  async function makeTwoHistories(cluster: Cluster): Promise<void> {
+  /** A week later the two run on their own, before `secondary-2` returns with the latest entries. */
+  async function makeTwoHistories(cluster: Cluster, meanwhile: typeof work = work): Promise<void> {
     const startBoth = await rollBackTwo(cluster);
     cluster.server(3).kill({ lose: 'nothing' });
+    for (const server of cluster.servers) server.clock = { wallOffsetMs: 7 * 86_400_000 };
     await startBoth();
-    await work(cluster);
+    await meanwhile(cluster);
     await cluster.during(cluster.server(3).start());
+  }
+
+  /** Snapshots come soon, and have no history, like those of servers before 0.5.0. */
+  const withoutHistory: Parameters<typeof Cluster.start>[0] = {
+    failback: 'sticky',
+    raft: { snapshotEntries: 8, keepEntries: 0 },
+    wrapConsensus: (factory) => (context) => {
+      const { history: _, ...contents } = context.contents;
+      return factory({ ...context, contents });
+    },
+  };
+
+  async function untilLeader(cluster: Cluster): Promise<void> {
+    await cluster.leader();
+  }
+
+  async function expectFailure(terminal: ClusterTerminal, code: string): Promise<void> {
+    await terminal.untilStatus(new RegExp(`\\(${code}\\)`));
+    expect(await terminal.lic('status')).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Two histories: /) });
+    expect(await terminal.lic('status', '--json')).toMatchObject({ code: 1 });
   }
 
   it('give way to a third server that never stopped', async () => {
@@ -121,8 +144,11 @@ describe('older copies of two data directories', () => {
     const cluster = await Cluster.start({ failback: 'sticky' });
     await using terminal = await ClusterTerminal.ofAdministrator(cluster);
     await makeTwoHistories(cluster);
+    await expectFailure(terminal, 'TWO_HISTORIES');
     await follow(terminal, 'TWO_HISTORIES', {
       'lic recover secondary-2': { asksFirst: true },
+      'lic time': notChosen,
+      'lic time accept': notChosen,
       'lic repair secondary-2': notChosen,
       'lic recover --rolled-back': notChosen,
     });
@@ -135,10 +161,42 @@ describe('older copies of two data directories', () => {
     await makeTwoHistories(cluster);
     await follow(terminal, 'TWO_HISTORIES', {
       'lic recover secondary-2': notChosen,
+      'lic time': { shows: 'ahead of it' },
+      'lic time accept': {},
       'lic repair secondary-2': {},
       'lic recover --rolled-back': { asksFirst: true },
     });
     await terminal.untilStatus(/^In sync/);
+  });
+
+  it('without a history give way to a third server that does not follow them', async () => {
+    const cluster = await Cluster.start(withoutHistory);
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await makeTwoHistories(cluster, untilLeader);
+    await expectFailure(terminal, 'NOT_FOLLOWING');
+    await follow(terminal, 'NOT_FOLLOWING', {
+      'lic recover secondary-2': { asksFirst: true, shows: 'log-aside-' },
+      'lic time': notChosen,
+      'lic time accept': notChosen,
+      'lic repair secondary-2': notChosen,
+      'lic recover --rolled-back': notChosen,
+    });
+    await terminal.untilStatus(/^In sync/);
+  });
+
+  it('without a history are kept against a third server that does not follow them', async () => {
+    const cluster = await Cluster.start(withoutHistory);
+    await using terminal = await ClusterTerminal.ofAdministrator(cluster);
+    await makeTwoHistories(cluster, untilLeader);
+    await follow(terminal, 'NOT_FOLLOWING', {
+      'lic recover secondary-2': notChosen,
+      'lic time': { shows: 'ahead of it' },
+      'lic time accept': {},
+      'lic repair secondary-2': { shows: 'log-aside-' },
+      'lic recover --rolled-back': { asksFirst: true },
+    });
+    await terminal.untilStatus(/^In sync/);
+    expect(await terminal.lic('status')).toMatchObject({ code: 0 });
   });
 });
 

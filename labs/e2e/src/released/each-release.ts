@@ -48,6 +48,11 @@ export function describeUniformOffice(define: DefineTests): void {
   describeReleases(between('0.4.0', '0.4.0'), define);
 }
 
+/** Defines tests of 0.4.0, the last release whose servers compare no histories. */
+export function describeLastWithoutHistories(define: DefineTests): void {
+  describeReleases(between('0.4.0', '0.4.0'), define);
+}
+
 /** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
 function describeReleases(subjects: readonly Release[], define: DefineTests): void {
   const chosen = subjects.filter((release) => selectedReleases.includes(release));

@@ -1,4 +1,4 @@
-import type { DiskConsensusContext } from '@lic/interfaces';
+import type { DiskConsensusContext, PeerId } from '@lic/interfaces';
 import type { Engine } from '@lic/replication';
 import { lastIndex } from '../core/log.ts';
 import type { RaftState } from '../core/state.ts';
@@ -10,6 +10,7 @@ export interface ProgressSources {
   readonly now: number;
   readonly timing: DiskConsensusContext['timing'];
   readonly histories: NonNullable<Progress['histories']>;
+  readonly refusedLeader: PeerId | undefined;
   readonly writer: DiskWriter;
   /** The commit index in the leader's latest round. */
   readonly leaderCommitIndex: number;
@@ -17,7 +18,7 @@ export interface ProgressSources {
 
 /** Describes how far this server and its peers are, for the status. */
 export function progressOf(state: RaftState, sources: ProgressSources): Progress {
-  const { now, timing, histories, writer, leaderCommitIndex } = sources;
+  const { now, timing, histories, refusedLeader, writer, leaderCommitIndex } = sources;
   return {
     commitIndex: state.commit,
     appliedIndex: state.applied,
@@ -27,11 +28,13 @@ export function progressOf(state: RaftState, sources: ProgressSources): Progress
       id,
       incarnation,
       matchIndex: match,
+      hasMatchedTerm: match >= state.termStart,
       active: incarnation !== '' && now - answeredAt <= timing.electionTimeoutMaxMs,
     })),
     localLog: {
       isConfirmed: state.isProved,
       leaderCommitIndex,
+      refusedLeader,
       writingSinceMs: writer.writingSinceMs,
       lastWrite: writer.lastWrite,
     },

@@ -105,7 +105,47 @@ describe('after two disks were restored from older copies', () => {
       await boot(a);
       await triad.run(5_000);
       expect(commandsOf(a)).toEqual(['shared', 'one', 'two', 'three']);
-      expect(a.consensus.status().histories).toMatchObject([{ id: leader.id, relation: 'other' }]);
+      expect(a.consensus.status()).toMatchObject({
+        state: 'fenced',
+        histories: [{ id: leader.id, relation: 'other' }],
+        localLog: { refusedLeader: leader.id },
+      });
+    },
+  );
+
+  it.each([
+    ['sends reports', (): void => {}],
+    ['sends no reports', withoutReports],
+  ])(
+    'a server whose snapshot has no history is no stand-by of a leader that lacks its entries and %s',
+    { tags: 'slow' },
+    async (_, change) => {
+      const { triad, a, b, c, rollBack, boot } = await copied('no history', { snapshotEntries: 8 });
+      const texts = Array.from({ length: 20 }, (_, at) => `command ${at}`);
+      for (const text of texts) await triad.propose(a, text);
+      await triad.run(200);
+      rollBack();
+      a.disk.image.history = undefined;
+      change(triad);
+      await boot(b, c);
+      const leader = await triad.decided();
+      await boot(a);
+      await triad.run(5_000);
+      const refusing = { state: 'fenced', localLog: { refusedLeader: leader.id } };
+      expect(a.consensus.status()).toMatchObject(refusing);
+      expect(leader.consensus.status().peers.filter(({ hasMatchedTerm }) => !hasMatchedTerm)).toMatchObject([
+        { id: 'a' },
+      ]);
+
+      // The leader's log outgrows that of the third server, and is compacted.
+      for (let count = 0; count < 40; count++) await triad.propose(leader, 'other');
+      await triad.run(5_000);
+      expect(a.consensus.status()).toMatchObject(refusing);
+      expect(commandsOf(a)).toEqual(['shared', ...texts]);
+
+      for (const server of [b, c]) triad.kill(server);
+      await triad.run(100);
+      expect(a.consensus.status()).toMatchObject({ state: 'isolated', trouble: null });
     },
   );
 

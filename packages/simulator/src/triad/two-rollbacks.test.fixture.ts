@@ -2,7 +2,7 @@ import { type AdminRequest, type Notice, noticesOf } from '@lic/protocol';
 import type { SeededRandom } from '@lic/testkit';
 import { expect } from 'vitest';
 import { borrowStore } from '../cluster/borrow-store.ts';
-import { Cluster } from '../cluster/cluster.ts';
+import { Cluster, type ClusterOptions } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
 
 /** Two servers come back from older copies of their disks, and the third from its current disk. */
@@ -74,9 +74,12 @@ export class TwoRollbacks {
   }
 
   /** Copies the two disks. */
-  static async start({ seed, good, snapshotEntries }: Pick<Story, 'seed' | 'good' | 'snapshotEntries'>) {
+  static async start(
+    { seed, good, snapshotEntries }: Pick<Story, 'seed' | 'good' | 'snapshotEntries'>,
+    options: ClusterOptions = {},
+  ) {
     const raft = { snapshotEntries, keepEntries: 0 };
-    const cluster = await Cluster.start({ seed, features, raft, failback: 'sticky' });
+    const cluster = await Cluster.start({ seed, features, raft, failback: 'sticky', ...options });
     await cluster.run(1_500);
     return new TwoRollbacks(cluster, good);
   }

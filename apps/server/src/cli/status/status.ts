@@ -15,8 +15,8 @@ import { userSetting } from './user-setting.ts';
 const caughtUpEntriesMax = 1_000;
 
 /**
- * `lic status`: prints the report. Exits with 1 if there is no quorum, if a second instance exists, or if no feature is
- * within its licensed period.
+ * `lic status`: prints the report. Exits with 1 if there is no quorum, if seats may be granted twice, or if no feature
+ * is within its licensed period.
  */
 export async function status(
   options: SiteStatusOptions & { readonly all?: boolean; readonly lmstat?: boolean },
@@ -27,7 +27,7 @@ export async function status(
   const report = bestReport(answers) ?? nothingReached(answers);
   if (options.json === true) print(JSON.stringify(report));
   else showStatus(report, userSetting(report, answers));
-  return report.quorum && lapseText(report) === undefined && !hasRival(report) ? 0 : 1;
+  return report.quorum && lapseText(report) === undefined && doubleGrantText(report) === undefined ? 0 : 1;
 }
 
 async function askServers(options: ServerListOptions): Promise<readonly StatusAnswer[]> {
@@ -269,8 +269,16 @@ function returnTexts({ feature, version, earlyReturns }: StatusReport['pools'][n
   return [`${feature} ${version}: ${text}`];
 }
 
-function hasRival({ noticeDetails = [] }: StatusReport): boolean {
-  return noticeDetails.some(({ code }) => code === 'OTHER_INSTANCE');
+/** The headline for each notice that means that seats may be granted twice. */
+const doubleGrantTexts = [
+  ['OTHER_INSTANCE', 'More than one instance'],
+  ['TWO_HISTORIES', 'Two histories'],
+  ['NOT_FOLLOWING', 'Two histories'],
+  ['ROLLED_BACK', 'Rolled back'],
+] as const;
+
+function doubleGrantText({ noticeDetails = [] }: StatusReport): string | undefined {
+  return doubleGrantTexts.find(([code]) => noticeDetails.some((one) => one.code === code))?.[1];
 }
 
 function headline(report: StatusReport): string {
@@ -286,8 +294,11 @@ function headline(report: StatusReport): string {
   const lapse = lapseText(report);
   if (lapse !== undefined)
     return `${style('red', lapse)}: nothing new is granted. ${who?.name ?? 'A server'} is in control, term ${term}.`;
-  if (hasRival(report))
-    return `${style('red', 'More than one instance')}: ${who?.name ?? 'a server'} is in control of this one, term ${term}.`;
+  const danger = doubleGrantText(report);
+  if (danger !== undefined) {
+    const which = danger === 'More than one instance' ? ' of this one' : '';
+    return `${style('red', danger)}: ${who?.name ?? 'a server'} is in control${which}, term ${term}.`;
+  }
   const isBehind = servers.some((server) => isCatchingUp(server, report));
   const word = degraded
     ? style('yellow', 'Degraded')

@@ -10,6 +10,14 @@ export interface OtherServer {
   readonly isSuperseded?: boolean;
 }
 
+/** Another server, which an administrator recovers. */
+export interface RecoveredPeer {
+  readonly id: PeerId;
+  readonly name: string;
+  /** See {@link refusesLeader}. */
+  readonly refusesLeader: boolean;
+}
+
 /** States of a server that has a vote and an intact log. */
 const holdsVote: ReadonlySet<OtherServer['state']> = new Set(['in-control', 'standby', 'candidate', 'isolated']);
 
@@ -67,18 +75,25 @@ export function checkResync(server: string, others: readonly OtherServer[]): voi
   );
 }
 
+/** Whether this server drops the entries of a leader. That leader and its voters may know nothing of a difference. */
+export function refusesLeader({ status }: Pick<ServerCondition, 'status'>): boolean {
+  return status?.localLog?.refusedLeader !== undefined;
+}
+
 /** Whether this server has committed entries that a peer lacks, because that peer has committed others. */
 export function hasOtherHistory({ status }: Pick<ServerCondition, 'status'>): boolean {
-  return status?.histories?.some(({ relation }) => relation === 'other') === true;
+  return refusesLeader({ status }) || status?.histories?.some(({ relation }) => relation === 'other') === true;
 }
 
 /**
  * Whether this server's log is of no use after the recovery of `peer`: it is an older copy, or has another history. An
  * empty directory joins the new instance by itself, and a damaged one is left for an administrator to examine.
  */
-export function isSupersededBy({ status, damage }: ServerCondition, peer: PeerId): boolean {
+export function isSupersededBy({ status, damage }: ServerCondition, peer: RecoveredPeer): boolean {
   if (status === null || status.lastIndex === 0 || damage !== undefined) return false;
-  return status.state === 'learner' || status.histories?.some(({ id }) => id === peer) === true;
+  return (
+    peer.refusesLeader || status.state === 'learner' || status.histories?.some(({ id }) => id === peer.id) === true
+  );
 }
 
 /**
@@ -102,7 +117,7 @@ export function checkRecovery(own: ServerCondition, server: string, others: read
   if (isRecovering) throw new LicError('RECOVER_NOT_NEEDED', `${server} is being recovered already.`, { details });
   const intact = others.filter(({ state, isSuperseded }) => holdsVote.has(state) && isSuperseded !== true);
   const isIn = view.state === 'in-control' || view.state === 'standby';
-  if (!isIn && intact.length === 0) return;
+  if (!isIn && (intact.length === 0 || refusesLeader(own))) return;
   const who = intact.map(({ name, state }) => `${name} is ${state}`).join(', ');
   throw new LicError(
     'RECOVER_NOT_NEEDED',

@@ -49,16 +49,47 @@ function twoHistories(servers: readonly ServerWithFacts[]): Notice | undefined {
   const sides = [one, other].sort((a, b) => a.length - b.length);
   const sharedIndex = Math.min(...one.flatMap(({ facts }) => facts?.history?.others.map((o) => o.sharedIndex) ?? []));
   const text = `The servers have two histories since log entry ${sharedIndex}, so seats may be granted twice.`;
-  const ways = sides.map((side, at) => {
-    const way =
-      side.length === 1
-        ? `\`lic recover ${commandWord(namesOf(side))}\``
-        : `\`lic repair ${commandWord(namesOf(sides[1 - at]!))}\`, and then \`lic recover --rolled-back\``;
-    return `To keep the history of ${namesOf(side)}, run ${way}.`;
-  });
+  // A server in control has a quorum, also if its stand-by is of a release that compares no histories.
+  const ways = sides.map((side, at) =>
+    side.length === 1 && !isServing(side) ? keepOne(namesOf(side)) : keepQuorum(namesOf(side), namesOf(sides[1 - at]!)),
+  );
   return notice('TWO_HISTORIES', [text, ...sides.map((side) => describe(side, sharedIndex))].join(' '), {
-    advice: `Choose one; the other is kept as a copy. ${ways.join(' ')}`,
+    advice: choiceAdvice(ways),
   });
+}
+
+/**
+ * The notice of a server that drops its leader's entries. The server raises it itself, because the leader may not know
+ * of the difference, or be of a release that compares no histories.
+ */
+export function notFollowingNotices({
+  status,
+  roster,
+  peers,
+}: Pick<ServerContext, 'status' | 'roster' | 'peers'>): readonly Notice[] {
+  const leader = status.consensus?.status().localLog?.refusedLeader;
+  if (leader === undefined) return [];
+  const [own, other] = [roster.nameOf(peers.self), roster.nameOf(leader)];
+  const text = `It drops the log entries of ${other}, which lacks entries that it has committed, so seats may be granted twice.`;
+  return [notice('NOT_FOLLOWING', text, { advice: choiceAdvice([keepOne(own), keepQuorum(other, own)]) })];
+}
+
+function choiceAdvice(ways: readonly string[]): string {
+  return `Choose one history; the other is kept as a copy. ${ways.join(' ')}`;
+}
+
+function keepOne(name: string): string {
+  return `To keep the history of ${name}, run \`lic recover ${commandWord(name)}\`.`;
+}
+
+/** The time comes first: the last command is refused without it, and the repair can't be undone. */
+function keepQuorum(names: string, third: string): string {
+  const commands = `\`lic time accept\`, \`lic repair ${commandWord(third)}\` and \`lic recover --rolled-back\``;
+  return `To keep the history of ${names}, check the clocks with \`lic time\`, and then run ${commands}.`;
+}
+
+function isServing(side: readonly ServerWithFacts[]): boolean {
+  return side.some(({ facts }) => facts?.state === 'in-control');
 }
 
 function describe(side: readonly ServerWithFacts[], sharedIndex: number): string {
@@ -66,9 +97,8 @@ function describe(side: readonly ServerWithFacts[], sharedIndex: number): string
     Math.max(0, ...side.map(({ facts }) => facts?.history?.[field] ?? 0));
   const count = newest('lastIndex') - sharedIndex;
   const when = new Date(newest('lastChangeMs')).toISOString().slice(0, 19).replace('T', ' ');
-  const isServing = side.some(({ facts }) => facts?.state === 'in-control');
   const entries = `${count} more ${count === 1 ? 'entry' : 'entries'}, up to ${when} UTC in license time`;
-  return `The history of ${namesOf(side)} has ${entries}${isServing ? ', and is in use' : ''}.`;
+  return `The history of ${namesOf(side)} has ${entries}${isServing(side) ? ', and is in use' : ''}.`;
 }
 
 function namesOf(side: readonly ServerWithFacts[]): string {

@@ -5,7 +5,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
-import { historyFacts } from './histories.ts';
+import { historyFacts, notFollowingNotices } from './histories.ts';
 import { refusalNotices } from './refusal-notices.ts';
 
 /** The facts that the components of a server contribute. */
@@ -58,8 +58,9 @@ export async function ownFacts(
   };
 }
 
-async function ownNotices({ license, clock, peers, roster }: OwnFactsParts): Promise<readonly Notice[]> {
-  const notices = [...(await license.notices())];
+async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {
+  const { license, clock, peers, roster } = parts;
+  const notices = [...(await license.notices()), ...notFollowingNotices(parts)];
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
     notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));

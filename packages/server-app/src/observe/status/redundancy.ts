@@ -1,4 +1,4 @@
-import type { PeerId } from '@lic/interfaces';
+import type { ConsensusPeerStatus, PeerId } from '@lic/interfaces';
 import { type Notice, notice, noticeAt } from '@lic/protocol';
 import { caughtUpEntriesMax } from '../../cluster/leadership/failback.ts';
 import type { PeerEndpoint } from '../../cluster/peers/peer-endpoint.ts';
@@ -13,6 +13,8 @@ export interface TriadFacts {
   readonly gathered: ReadonlyMap<PeerId, KnownServer>;
   /** What the leader had applied before it asked the others; 0 without a leader. */
   readonly leaderIndex: number;
+  /** What the leader knows of its stand-bys; empty without a leader. */
+  readonly followers: readonly Pick<ConsensusPeerStatus, 'id' | 'hasMatchedTerm'>[];
   /** With a shared log, servers need no links to elect a leader. */
   readonly isLogShared: boolean;
 }
@@ -22,11 +24,12 @@ export interface TriadFacts {
  * notices give the reasons that neither a server's state nor its own notices show.
  */
 export function redundancyOf(facts: TriadFacts): { readonly isDegraded: boolean; readonly notices: readonly Notice[] } {
-  const { roster, gathered, leaderIndex, isLogShared } = facts;
+  const { roster, gathered, leaderIndex, followers, isLogShared } = facts;
   const { servers } = roster;
-  const lagging = servers.flatMap(({ id, name }) =>
-    lagNotices(gathered.get(id), leaderIndex).map((one) => noticeAt(name, one)),
-  );
+  const lagging = servers.flatMap(({ id, name }) => {
+    const isUnmatched = followers.some((one) => one.id === id && one.hasMatchedTerm === false);
+    return lagNotices(gathered.get(id), leaderIndex, isUnmatched).map((one) => noticeAt(name, one));
+  });
   const unlinked = servers.flatMap((server, at) =>
     servers.slice(at + 1).flatMap((other) => linkNotices(server, other, gathered)),
   );
@@ -49,12 +52,15 @@ function takesPart(server: KnownServer | undefined): boolean {
 }
 
 /** Why a stand-by could not acknowledge the leader's next entry at once. */
-function lagNotices(server: KnownServer | undefined, leaderIndex: number): readonly Notice[] {
+function lagNotices(server: KnownServer | undefined, leaderIndex: number, isUnmatched: boolean): readonly Notice[] {
   if (server?.state !== 'standby') return [];
   if (server.isConfirmed === false)
     return [notice('SERVER_JOINING', 'The server has started, and has no vote until the others confirm its log.')];
   const entries = leaderIndex - server.lastApplied;
-  return entries > caughtUpEntriesMax ? [notice('SERVER_BEHIND', `It is ${entries} log entries behind.`)] : [];
+  if (entries > caughtUpEntriesMax) return [notice('SERVER_BEHIND', `It is ${entries} log entries behind.`)];
+  // A server's own index says nothing about whose entries it has. A full or slow disk has a notice of its own.
+  if (!isUnmatched || !takesPart(server)) return [];
+  return [notice('SERVER_BEHIND', 'It has acknowledged no entry of the server in control in this term.')];
 }
 
 /** At most one notice for a pair of servers. Servers up to 0.4.0 don't report their links. */

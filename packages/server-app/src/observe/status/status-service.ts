@@ -175,14 +175,19 @@ export class StatusService {
       roster,
       gathered,
       leaderIndex: isFresh ? (before?.appliedIndex ?? 0) : 0,
+      // The answers took a round trip, in which a new leader has heard from its stand-bys.
+      followers: isFresh ? (status.consensus?.status().peers ?? []) : [],
       isLogShared: before?.localLog === undefined,
     });
     const { servers } = roster;
     const { term, leader } = status.view();
     const summary = ledger.summary();
     const history = historyNotice(servers.map(({ id, name }) => ({ id, name, facts: gathered.get(id) })));
+    const isRefusing = ({ noticeDetails = [] }: KnownServer) =>
+      noticeDetails.some(({ code }) => code === 'NOT_FOLLOWING');
+    const isSplit = history !== undefined || [...gathered.values()].some(isRefusing);
     // States of two histories differ, of course.
-    const common = history === undefined ? compareHashes([...gathered.values()]) : undefined;
+    const common = isSplit ? undefined : compareHashes([...gathered.values()]);
     if (common?.isSame === false) this.#noteDifference(common.index);
     const inControl = isFresh ? servers.find((endpoint) => endpoint.id === leader) : undefined;
     const nameOf = (id: PeerId | undefined): string | undefined => servers.find((one) => one.id === id)?.name;
@@ -208,8 +213,8 @@ export class StatusService {
         const own = known === undefined ? [] : noticesOfServer(known, isFresh ? summary.licenseHash : null);
         return own.map((one) => noticeAt(name, one));
       }),
-      // The newer data is still there, and the notice about histories says how to choose it.
-    ].filter(({ code }) => history === undefined || code !== 'ROLLED_BACK');
+      // The newer data is still there, and one notice about histories says how to choose it.
+    ].filter(({ code }) => !(code === 'ROLLED_BACK' && isSplit) && !(code === 'NOT_FOLLOWING' && history));
     return {
       quorum: isFresh,
       stale: !isFresh,
