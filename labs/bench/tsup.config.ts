@@ -4,6 +4,7 @@ export default labPreset({
   main: 'src/main.ts',
   ledger: 'src/ledger/main.ts',
   'collect-on-signal': 'src/scale/collect-on-signal.ts',
+  'regions-process': 'src/failover/regions-process.ts',
   'fleet-process': 'src/peak-load/fleet-process.ts',
   'flood-process': 'src/flood/flood-process.ts',
   floor: 'src/floor/main.ts',

@@ -2,12 +2,14 @@ import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { RunningProcess } from '@lic/support/lic-process';
 import { labProgram } from '@lic/support/repository';
 import { expect, it } from 'vitest';
+import { whyNoDelay } from './failover/between-regions.ts';
 import { parts } from './parts.ts';
 
-const needEtcd = ['throughput', 'on-etcd', 'kills'];
+const needEtcd = ['throughput', 'on-etcd', 'kills', 'regions'];
 
 it.for(Object.keys(parts))('the part %s runs, and prints figures', { timeout: 300_000 }, async (part, { skip }) => {
-  const missing = needEtcd.includes(part) ? whyNoLocalCluster() : undefined;
+  const missing =
+    (needEtcd.includes(part) ? whyNoLocalCluster() : undefined) ?? (part === 'regions' ? whyNoDelay() : undefined);
   skip(missing !== undefined, missing);
   await using bench = new RunningProcess(process.execPath, labProgram('bench', 'main'), '--tiny', '--only', part);
   expect(await bench.ended(), bench.lines.join('\n')).toBe(0);

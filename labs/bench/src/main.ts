@@ -8,13 +8,14 @@ import { parts } from './parts.ts';
 import { clientModules } from './peak-load/fleet.ts';
 import { parseLoads } from './peak-load/loads.ts';
 import { plans } from './plans.ts';
-import { renderDocs, saveRun } from './report/docs.ts';
+import { renderDocs, saveRun, storedRun } from './report/docs.ts';
 import { assertQuiet, assertShippedNode, commitMeasured, machineFacts } from './report/machine.ts';
 import { Report } from './report/report.ts';
+import { withFailoversOf } from './report/run.ts';
 import { negotiatedTlsGroup } from './report/tls-group.ts';
 
 async function main(): Promise<void> {
-  const { plan, writesDocs, rendersOnly, only, json, against, clients, clientBuild } = parseOptions(
+  const { plan, writesDocs, rendersOnly, only, isOnlyFailovers, json, against, clients, clientBuild } = parseOptions(
     process.argv.slice(2),
   );
   if (rendersOnly) return renderDocs();
@@ -43,7 +44,8 @@ async function main(): Promise<void> {
     writeJson({ results: report.results, ratios: report.ratios });
   }
   if (!writesDocs) return;
-  saveRun({ machine, tlsGroup, commit, plan, rows: report.rows });
+  const run = { machine, tlsGroup, commit, plan, rows: report.rows };
+  saveRun(isOnlyFailovers ? withFailoversOf(storedRun(), run) : run);
   renderDocs();
 }
 

@@ -14,14 +14,18 @@ export const benchOptions = {
   render: { type: 'boolean' },
 } as const;
 
+/** The parts of the table of failovers, which compares only its own figures and so may have its own run. */
+const failoverParts = 'kills,regions';
+
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
-const docsParts = 'throughput,kills,handovers,idle,sizing,peak-load,grants,clients,workers,ledger,office,activations';
+const docsParts = `throughput,${failoverParts},handovers,idle,sizing,peak-load,grants,clients,workers,ledger,office,activations`;
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {
   const { values } = parseArgs({ args: [...args], options: benchOptions });
   const { 'write-docs': writesDocs = false, tiny, quick } = values;
-  const other = Object.keys(values).find((name) => !['write-docs', 'tiny', 'json'].includes(name));
+  const allowed = ['write-docs', 'tiny', 'json', ...(values.only === failoverParts ? ['only'] : [])];
+  const other = Object.keys(values).find((name) => !allowed.includes(name));
   if (writesDocs && other !== undefined)
     throw new Error(`--write-docs writes the whole page from one run, so it can't be combined with --${other}`);
   const plan: PlanName = tiny ? 'tiny' : writesDocs ? 'docs' : quick ? 'quick' : 'full';
@@ -29,7 +33,8 @@ export function parseOptions(args: readonly string[]) {
     plan,
     writesDocs,
     rendersOnly: values.render ?? false,
-    only: writesDocs ? docsParts : values.only,
+    only: values.only ?? (writesDocs ? docsParts : undefined),
+    isOnlyFailovers: values.only === failoverParts,
     json: values.json,
     against: values.against,
     clients: values.clients,

@@ -9,8 +9,11 @@ import { floorContender } from './contenders/floor.ts';
 import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
 import { ThreeProcesses } from './contenders/three-processes.ts';
 import { triadContender } from './contenders/triad.ts';
+import { measureBetweenRegions, whyNoDelay } from './failover/between-regions.ts';
+import { measureFailovers } from './failover/failovers.ts';
 import { measureHandovers } from './failover/handovers.ts';
-import { measureKills } from './failover/kills.ts';
+import { loopback, regions } from './failover/networks.ts';
+import { reportFailovers } from './failover/report.ts';
 import { measureFloods } from './flood/flood.ts';
 import { floodKinds } from './flood/kinds.ts';
 import { measureDisk } from './floor/disk-rate.ts';
@@ -68,11 +71,12 @@ export const parts: Readonly<Record<string, Part>> = {
     await using cluster = await startEtcd();
     await measureOnEtcd(cluster, seconds, kills, report);
   },
-  kills: async ({ kills }, report) => {
-    await using cluster = await startLocalCluster({ runtime, heartbeatMs: 10, electionMs: 100 });
-    await using secure = await startTlsTriad();
-    await using plain = await startTriad();
-    await measureKills([secure, plain], cluster, kills, report);
+  kills: async ({ kills, freezes }, report) =>
+    reportFailovers(loopback, await measureFailovers(loopback, { kills, freezes }), report),
+  regions: async ({ regions: rounds }, report) => {
+    const missing = whyNoDelay();
+    if (missing === undefined) reportFailovers(regions, await measureBetweenRegions(rounds), report);
+    else report.note(`regions      left out: ${missing}`);
   },
   handovers: async ({ handovers }, report) => {
     for (const start of [startTlsTriad, startTriad]) {

@@ -1,5 +1,6 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
 import type { WorkersPlan } from './clients/many-workers.ts';
+import type { FailoverPlan } from './failover/failovers.ts';
 import type { OfficePlan } from './office/office-costs.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
@@ -13,6 +14,8 @@ export interface Plan {
   /** The duration of each measurement of the parts `disk`, `log` and `on-etcd`. */
   readonly seconds: number;
   readonly kills: number;
+  readonly freezes: number;
+  readonly regions: FailoverPlan;
   readonly handovers: number;
   /** `cpu` adds two minutes for each transport, and its goal is meant for 20 000 clients. */
   readonly idle: { readonly clients: number; readonly cpu: boolean };
@@ -34,6 +37,8 @@ const full: Plan = {
   throughput: { rounds: 15, seconds: 1, loads: [1, 16, 64, 256], perSecond: 1_000 },
   seconds: 3,
   kills: 100,
+  freezes: 30,
+  regions: { kills: 30, freezes: 10 },
   handovers: 30,
   idle: { clients: 20_000, cpu: true },
   sizing: { clients: 3_000, periodMs: 15_000 },
@@ -55,6 +60,8 @@ const quick: Plan = {
   throughput: { rounds: 8, seconds: 1, loads: [1, 64], perSecond: 0 },
   seconds: 1,
   kills: 20,
+  freezes: 5,
+  regions: { kills: 11, freezes: 5 },
   handovers: 5,
   idle: { clients: 2_000, cpu: false },
   peakLoads: parseLoads('tcp:1000,tls:400'),
@@ -85,6 +92,8 @@ const tiny: Plan = {
   throughput: { rounds: 1, seconds: 0.05, loads: [1, 64], perSecond: 0 },
   seconds: 0.1,
   kills: 2,
+  freezes: 1,
+  regions: { kills: 1, freezes: 1 },
   handovers: 1,
   idle: { clients: 20, cpu: false },
   sizing: { clients: 20, periodMs: 100 },

@@ -1,8 +1,9 @@
+import { sleep } from '@lic/support/waiting';
 import { type Build, builtModule, startTriad } from '../build.ts';
 import type { Transport } from '../contenders/contender.ts';
 import { triadContender } from '../contenders/triad.ts';
 import { cutSilently, handOver } from '../failover/handovers.ts';
-import { killLeader } from '../failover/kills.ts';
+import { killLeader, warmUpMs } from '../failover/kills.ts';
 import { firstCheckoutMs, withoutPrimary, withUnreachablePrimary } from '../jobs/first-checkouts.ts';
 import { importCpuMs } from '../jobs/import-cost.ts';
 import { costOfJob } from '../jobs/short-jobs.ts';
@@ -32,11 +33,13 @@ export const measurements: Readonly<Record<string, Measure>> = {
   },
   async *kills(build, length) {
     await using triad = await startTriad(build, { scheme: 'tls' });
+    await sleep(warmUpMs);
     yield [];
-    for (let round = 0; round < 30 * length; round++) {
+    for (let round = 0; round < 15 * length; round++) {
       const value = await killLeader(triad, build);
       // The restart of the server must not fall into the other build's round.
       await triad.healthyLeader();
+      await sleep(warmUpMs);
       yield [{ what: 'kill -9 → next checkout', transport: 'tls', unit: 'ms', value }];
     }
   },

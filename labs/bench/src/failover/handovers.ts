@@ -39,19 +39,16 @@ export async function handOver(
   return { waitMs: client.longestWaitMs(beganMs), refusals: client.refusals };
 }
 
-/** Measures the waits of a busy client during a silent loss of the leader and during a planned handover. */
+/** Measures the waits of a busy client during a planned handover. */
 export async function measureHandovers(triad: TriadUnderTest, rounds: number, report: Report): Promise<void> {
-  const cutsMs: number[] = [];
   const handoversMs: number[] = [];
   const refusals: string[] = [];
   for (let round = 0; round < rounds; round++) {
     const handover = await handOver(triad);
     handoversMs.push(handover.waitMs);
     refusals.push(...handover.refusals);
-    cutsMs.push(await cutSilently(triad));
   }
   const transport = streamTransport(triad);
-  report.compare({ what: 'silent cut → next command', transport, unit: 'ms' }, spread(cutsMs), { below: 1_000 });
   report.compare({ what: 'planned handover, longest wait', transport, unit: 'ms' }, spread(handoversMs), { below: 30 });
   report.compare({ what: 'planned handover, refused', transport }, spread([refusals.length]), { atMost: 0 });
 }

@@ -1,3 +1,5 @@
+import { loopback } from '../failover/networks.ts';
+import { failoverName } from '../failover/report.ts';
 import { linePlot, type PlotLine } from './line-plot.ts';
 import { type Run, rowOf, rowsOf } from './run.ts';
 
@@ -11,7 +13,7 @@ export const contenders = {
   floor: { of: 'floor' },
 } as const;
 
-export const kill = 'kill -9 → next command';
+const kill = failoverName('kills', loopback);
 
 /** A contender has the same colour in all charts, because they share this order. */
 const withFailover = ['lic, TLS', 'lic, tcp', 'etcd'] as const;
@@ -44,7 +46,7 @@ export function charts(run: Run): Readonly<Record<string, string>> {
       lines: overClients('p99'),
     }),
     failover: linePlot({
-      title: 'From kill -9 of the leader to the next command (lower is better)',
+      title: 'From kill -9 of the leader to the next command, on loopback (lower is better)',
       x: { label: 'percentile of the kills', scale: 'linear' },
       y: { label: 'ms', scale: 'linear' },
       lines: kills,

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { renderedFiles, storedRun } from './docs.ts';
 import { withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
+import { rowsOf, withFailoversOf } from './run.ts';
 
 const read = (path: string): string => readFileSync(inRepository(path), 'utf8');
 const [run, page, readme] = [storedRun(), read('docs/internals/benchmarks.md'), read('README.md')];
@@ -37,4 +38,13 @@ it('refuses a page without markers, a README without a headline, and an incomple
   expect(() => withTables('# Benchmarks', run)).toThrow('lacks the markers');
   expect(() => withHeadlines('# lic', run)).toThrow('README.md has no row');
   expect(() => withTables(page, { ...run, rows: [] })).toThrow('has not measured');
+});
+
+it('replaces only the kills and freezes with those of a later run', () => {
+  const kill = { what: 'kill -9 → next command', of: 'triad', unit: 'ms', median: 1, min: 1, max: 1 };
+  const merged = withFailoversOf(run, { ...run, commit: 'later', rows: [kill] });
+  expect(merged).toMatchObject({ commit: run.commit, failoverCommit: 'later' });
+  expect(rowsOf(merged, kill)).toEqual([kill]);
+  expect(rowsOf(merged, { what: 'silent cut → next command' })).toEqual([]);
+  expect(rowsOf(merged, { what: 'peak load: kill -9 → all seats resumed' })).toHaveLength(1);
 });

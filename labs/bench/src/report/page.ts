@@ -1,6 +1,8 @@
 import { barePrograms } from '../clients/bare-programs.ts';
+import { loopback, regions } from '../failover/networks.ts';
+import { failoverName } from '../failover/report.ts';
 import { plans } from '../plans.ts';
-import { contenders, kill } from './charts.ts';
+import { contenders } from './charts.ts';
 import { table, withPart } from './markdown.ts';
 import { shownNumber, shownSpread } from './report.ts';
 import { figure, type RowQuery, type Run, rowOf } from './run.ts';
@@ -25,9 +27,10 @@ export function withTables(page: string, run: Run): string {
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
 
-function origin({ commit, plan, machine, tlsGroup }: Run): string {
+function origin({ commit, failoverCommit, plan, machine, tlsGroup }: Run): string {
   const { processors, model, memoryGiB, kernel, node, etcd } = machine;
-  const text = `Commit ${commit}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
+  const later = failoverCommit === undefined ? '' : ` (kills and freezes: ${failoverCommit})`;
+  const text = `Commit ${commit}${later}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
   return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
 }
 
@@ -47,15 +50,24 @@ function throughput(run: Run): string {
 }
 
 function failover(run: Run): string {
-  const cell = (query: RowQuery): string => shownSpread(rowOf(run, query), 'ms');
-  const ofTriad = (what: string) => ['tls', 'tcp'].map((transport) => cell({ what, transport }));
+  const release = run.rows.find(({ of }) => of.startsWith('lic '))?.of ?? 'the newest release';
+  const faults = [
+    ['kills', '`kill -9`'],
+    ['freezes', 'frozen leader'],
+  ] as const;
+  const rows = faults.flatMap(([fault, label]) =>
+    [loopback, regions].map((network) => {
+      const what = failoverName(fault, network);
+      const row = (query: Omit<RowQuery, 'what'>) => rowOf(run, { what, ...query });
+      const [own, etcd] = [row({ transport: 'tls' }), row({ of: 'etcd' })];
+      const times = [own, row({ of: release }), etcd].map((one) => shownSpread(one, 'ms'));
+      return [`${label}, ${network.name}`, ...times, (own.median / etcd.median).toFixed(2)];
+    }),
+  );
+  const handover = rowOf(run, { what: 'planned handover, longest wait', transport: 'tls' });
   return table(
-    ['Wait: median (range)', 'lic, TLS', 'lic, tcp', 'etcd'],
-    [
-      ['`kill -9`', ...ofTriad(kill), cell({ what: kill, of: 'etcd' })],
-      ['planned handover', ...ofTriad('planned handover, longest wait'), ''],
-      ['frozen leader', ...ofTriad('silent cut → next command'), ''],
-    ],
+    ['Wait: median (range)', 'lic', release, 'etcd', 'lic ÷ etcd'],
+    [...rows, ['planned handover, loopback', shownSpread(handover, 'ms'), '', '', '']],
   );
 }
 

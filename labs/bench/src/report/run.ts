@@ -8,8 +8,16 @@ export interface Run {
   /** The key exchange group that clients and servers negotiated. */
   readonly tlsGroup: string;
   readonly commit: string;
+  /** The commit of the failovers, if they were measured in a later run. */
+  readonly failoverCommit?: string;
   readonly plan: PlanName;
   readonly rows: readonly Result[];
+}
+
+/** Replaces the kills and freezes of a run with those of a later one. */
+export function withFailoversOf(run: Run, later: Run): Run {
+  const others = run.rows.filter(({ what }) => !/^(kill -9|silent cut) → /.test(what));
+  return { ...run, failoverCommit: later.commit, rows: [...others, ...later.rows] };
 }
 
 /** Selects rows. `of` defaults to the triad, and any other missing field matches every row. */

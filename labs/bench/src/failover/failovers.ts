@@ -1,0 +1,92 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { runtime } from '@lic/runtime';
+import { whyNotBuilt } from '@lic/support/build-release';
+import { releases } from '@lic/support/releases';
+import { type Build, ownBuild, releasedBuild, startTriad } from '../build.ts';
+import { healthyEtcd, loseEtcdLeader } from './etcd-failover.ts';
+import { cutSilently } from './handovers.ts';
+import { killLeader, warmUpMs } from './kills.ts';
+import type { Network } from './networks.ts';
+
+/** How often each contender's leader is killed and frozen. */
+export interface FailoverPlan {
+  readonly kills: number;
+  readonly freezes: number;
+}
+
+/** The time from each loss of one contender's leader to its next command, ms. */
+export interface Failovers {
+  /** `triad` for this build, `etcd`, or a release such as `lic 0.5.0`. */
+  readonly of: string;
+  readonly transport?: 'tls' | 'tcp';
+  readonly kills: number[];
+  readonly freezes: number[];
+}
+
+interface FailoverContender extends AsyncDisposable {
+  readonly failovers: Failovers;
+  readonly lose: Readonly<Record<keyof FailoverPlan, () => Promise<number>>>;
+  healthy(): Promise<unknown>;
+}
+
+/** A restarted server is still busy for a moment, which must not slow down the next contender's failover. */
+const settleMs = 500;
+
+/**
+ * Kills and then freezes the leaders of this build, of the newest release and of etcd, in turns. The process must
+ * already be in `network`. This build comes last, so that its warm-ups fall into the pause between two rounds.
+ */
+export async function measureFailovers(network: Network, plan: FailoverPlan): Promise<readonly Failovers[]> {
+  const contenders: FailoverContender[] = [];
+  try {
+    contenders.push(await etcdOn(network));
+    const release = releases.at(-1);
+    if (release !== undefined && whyNotBuilt(release.commit) === undefined)
+      contenders.push(await triadOf(`lic ${release.version}`, await releasedBuild(release.commit), 'tls', network));
+    // Between regions, nobody uses plain TCP.
+    if (network.roundTripMs === 0) contenders.push(await triadOf('triad', ownBuild, 'tcp', network));
+    contenders.push(await triadOf('triad', ownBuild, 'tls', network));
+    // Kills come first: a server that was frozen has led before, so its code would be warm.
+    for (const fault of ['kills', 'freezes'] as const)
+      for (let round = 0; round < plan[fault]; round++) {
+        if (fault === 'kills' || round === 0) await sleep(warmUpMs);
+        for (const contender of contenders) {
+          contender.failovers[fault].push(await contender.lose[fault]());
+          await contender.healthy();
+          await sleep(settleMs);
+        }
+      }
+    return contenders.map(({ failovers }) => failovers);
+  } finally {
+    await Promise.all(contenders.map(async (contender) => contender[Symbol.asyncDispose]()));
+  }
+}
+
+async function triadOf(
+  of: string,
+  build: Build,
+  transport: 'tls' | 'tcp',
+  { profile }: Network,
+): Promise<FailoverContender> {
+  const triad = await startTriad(build, {
+    ...(transport === 'tls' && { scheme: 'tls' }),
+    settings: [`profile=${profile}`],
+  });
+  return {
+    failovers: { of, transport, kills: [], freezes: [] },
+    lose: { kills: () => killLeader(triad, build), freezes: () => cutSilently(triad, build) },
+    healthy: () => triad.healthyLeader(),
+    [Symbol.asyncDispose]: () => triad[Symbol.asyncDispose](),
+  };
+}
+
+async function etcdOn({ etcd }: Network): Promise<FailoverContender> {
+  const cluster = await startLocalCluster({ runtime, ...etcd });
+  return {
+    failovers: { of: 'etcd', kills: [], freezes: [] },
+    lose: { kills: () => loseEtcdLeader(cluster, 'kill'), freezes: () => loseEtcdLeader(cluster, 'pause') },
+    healthy: () => healthyEtcd(cluster),
+    [Symbol.asyncDispose]: () => cluster.stop(),
+  };
+}

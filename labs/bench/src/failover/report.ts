@@ -1,0 +1,40 @@
+import { spread } from '@lic/support/quantiles';
+import type { Goal, Report } from '../report/report.ts';
+import type { FailoverPlan, Failovers } from './failovers.ts';
+import { loopback, type Network } from './networks.ts';
+
+/** The name of a fault's rows in a report. */
+export function failoverName(fault: keyof FailoverPlan, network: Network): string {
+  const what = fault === 'kills' ? 'kill -9 → next command' : 'silent cut → next command';
+  return network === loopback ? what : `${what}, ${network.name}`;
+}
+
+/** The goals after a kill, as shares of etcd's time. A frozen leader has none, since it only compares timeouts. */
+const shareOfEtcd = { median: 1 / 2, worst: 2 / 3 } as const;
+
+/** Adds the times of all contenders to the report, and compares this build with its goals. */
+export function reportFailovers(network: Network, all: readonly Failovers[], report: Report): void {
+  for (const fault of ['kills', 'freezes'] as const)
+    for (const { of, transport, [fault]: samples } of all)
+      report.add({
+        of,
+        what: failoverName(fault, network),
+        unit: 'ms',
+        ...(transport && { transport }),
+        ...spread(samples),
+        samples,
+      });
+  const etcd = spread(all.find(({ of }) => of === 'etcd')?.kills ?? []);
+  for (const { transport = '', kills, freezes } of all.filter(({ of }) => of === 'triad')) {
+    const own = spread(kills);
+    const where = network === loopback ? '' : `, ${network.name}`;
+    const compare = (what: string, value: number, goal: Goal, unit = ''): void =>
+      report.compare({ what: `${what}${where}`, transport, unit }, spread([value]), goal);
+    compare('kill -9 → next checkout ÷ etcd, median', own.median / etcd.median, { atMost: shareOfEtcd.median });
+    compare('kill -9 → next checkout ÷ etcd, worst', own.max / etcd.max, { atMost: shareOfEtcd.worst });
+    if (network !== loopback) continue;
+    compare('kill -9 → next checkout, median', own.median, { atMost: 100 }, 'ms');
+    compare('kill -9 → next checkout, worst', own.max, { atMost: 300 }, 'ms');
+    compare('silent cut → next command, median', spread(freezes).median, { below: 1_000 }, 'ms');
+  }
+}
