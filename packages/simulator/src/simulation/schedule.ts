@@ -132,7 +132,9 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
 function withBounds(plan: Plan, clients: number): Plan {
   const { latency, sync, raft, think } = plan;
   if ((raft.appendEntriesMax ?? Number.POSITIVE_INFINITY) > tinyBatchMax) return plan;
-  const hasManyClients = clients > manyClientsMin && clients * (latency.maxMs + sync.maxMs) > manyClientsMsMin;
+  // An entry takes a mean round trip and a sync.
+  const entryMs = latency.minMs + latency.maxMs + sync.maxMs;
+  const hasManyClients = clients > manyClientsMin && clients * entryMs > manyClientsMsMin;
   const isDiskBound = sync.maxMs > slowMsMin && raft.appendsInFlightMax === 1 && think.maxMs <= eagerMsMax;
   const isCrowded = sync.maxMs > slowMsMin && clients + plan.jobs + plan.consumers > manyClientsMin;
   const isHampered =
