@@ -5,3 +5,6 @@ export const logDirectory = (dataDirectory: string): string => join(dataDirector
 
 /** The directory of the usage record. */
 export const usageDirectory = (dataDirectory: string): string => join(dataDirectory, 'usage');
+
+/** The first segment of the log, which is written in full at the first start. */
+export const firstStartMiB = 16;

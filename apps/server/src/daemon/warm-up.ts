@@ -18,8 +18,8 @@ export interface WarmUpParts {
 
 /**
  * Lets a stand-by rehearse a failover, once. Otherwise V8 compiles the code of elections and of the leader during the
- * real failover, which nearly doubles its CPU time. The rehearsal stops if the server is needed for anything else, and is not
- * repeated, since a real election runs the same code. For that reason a server that is found leading needs none.
+ * real failover, which nearly doubles its CPU time. The rehearsal stops if the server is needed for anything else,
+ * and is not repeated, since a real election runs the same code. For that reason a leader needs none.
  */
 export function warmUpAsStandby({ server, runtime, timing, rehearse = rehearseForGood }: WarmUpParts): void {
   if (timing.electionTimeoutMinMs > electionTimeoutMsMax) return;

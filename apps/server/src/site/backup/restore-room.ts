@@ -1,8 +1,7 @@
 import { stat } from 'node:fs/promises';
 import { nodeFileSystem } from '@lic/consensus';
 import { type FileSystem, LicError } from '@lic/interfaces';
-import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
-import { firstStartMiB } from '../setup/check-data.ts';
+import { firstStartMiB, logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { Backup } from './read-backup.ts';
 
 const mebibyte = 2 ** 20;

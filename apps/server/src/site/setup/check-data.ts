@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { readUsageFileName } from '@lic/core';
 import { errorCode, LicError } from '@lic/interfaces';
 import { adminTokenPath } from '../../config/admin-token.ts';
-import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
+import { firstStartMiB, logDirectory, usageDirectory } from '../../config/data-paths.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { usesOwnCertificate } from '../../daemon/live-settings.ts';
 import { isInReadOnlyMount } from '../../files/read-only-mount.ts';
@@ -13,9 +13,6 @@ import { certificatePath } from '../../keys/certificate.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
 
 const { R_OK, W_OK, X_OK, S_IWOTH } = constants;
-
-/** The first segment of the log, which is written in full at the first start. */
-export const firstStartMiB = 16;
 
 /** Predicts the file errors of a start in the data directory. It opens no file and takes no lock. */
 export async function checkData(config: ServerConfig): Promise<readonly Finding[]> {
