@@ -270,6 +270,10 @@ describe('a pre-candidate', () => {
     expect(grants(preCandidate(), { lastIndex: 2 })).toEqual([true]);
   });
 
+  it('grants a worse rank in a later term, which would reject its own request', () => {
+    expect(grants(preCandidate(), { term: 3 })).toEqual([true]);
+  });
+
   it('grants a worse rank once it is not electable itself', () => {
     const b = preCandidate();
     b.step({ kind: 'electable', on: false });

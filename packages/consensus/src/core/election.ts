@@ -189,7 +189,8 @@ function hasPrecedence(raft: Raft, message: PreVote): boolean {
   const { state } = raft;
   const mayWin = state.role === 'preCandidate' && state.electable && canCampaign(raft);
   const isBetter = state.position < message.position && hasSameLogEnd(state, message);
-  return mayWin && isBetter && state.now < (state.precedenceUntil ?? Number.NEGATIVE_INFINITY);
+  const isBehind = message.term > state.term + 1;
+  return mayWin && isBetter && !isBehind && state.now < (state.precedenceUntil ?? Number.NEGATIVE_INFINITY);
 }
 
 function hasSameLogEnd({ log }: RaftState, message: PreVote): boolean {
