@@ -8,7 +8,7 @@ import { parts } from './parts.ts';
 import { clientModules } from './peak-load/fleet.ts';
 import { parseLoads } from './peak-load/loads.ts';
 import { plans } from './plans.ts';
-import { renderDocs, saveRun, storedRun } from './report/docs.ts';
+import { renderDocs, renderedFiles, saveRun, storedRun } from './report/docs.ts';
 import { assertQuiet, assertShippedNode, commitMeasured, machineFacts } from './report/machine.ts';
 import { Report } from './report/report.ts';
 import { withFailoversOf } from './report/run.ts';
@@ -45,7 +45,10 @@ async function main(): Promise<void> {
   }
   if (!writesDocs) return;
   const run = { machine, tlsGroup, commit, plan, rows: report.rows };
-  saveRun(isOnlyFailovers ? withFailoversOf(storedRun(), run) : run);
+  const whole = isOnlyFailovers ? withFailoversOf(storedRun(), run) : run;
+  // This throws if a part was skipped, before the stored run is replaced.
+  renderedFiles(whole);
+  saveRun(whole);
   renderDocs();
 }
 

@@ -17,4 +17,5 @@ it('the README has a row for each part', () => {
 
 it('refuses to write the page from a part of a run', () => {
   expect(() => parseOptions(['--write-docs', '--only', 'kills'])).toThrow("can't be combined with --only");
+  expect(() => parseOptions(['--write-docs', '--tiny', '--only', 'kills,regions'])).toThrow('with --tiny');
 });

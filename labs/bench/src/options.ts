@@ -24,7 +24,8 @@ const docsParts = `throughput,${failoverParts},handovers,idle,sizing,peak-load,g
 export function parseOptions(args: readonly string[]) {
   const { values } = parseArgs({ args: [...args], options: benchOptions });
   const { 'write-docs': writesDocs = false, tiny, quick } = values;
-  const allowed = ['write-docs', 'tiny', 'json', ...(values.only === failoverParts ? ['only'] : [])];
+  // A trial's figures must not enter a full run.
+  const allowed = ['write-docs', 'json', values.only === failoverParts ? 'only' : 'tiny'];
   const other = Object.keys(values).find((name) => !allowed.includes(name));
   if (writesDocs && other !== undefined)
     throw new Error(`--write-docs writes the whole page from one run, so it can't be combined with --${other}`);
