@@ -253,7 +253,8 @@ describe('holds', () => {
     expect(second.server.inspect().ledger.pools()[0]?.inUse).toBe(1);
     const stillMs = cluster.world.nowMs;
     expect(stillMs - gainedMs).toBeGreaterThan(leaseMs);
-    await cluster.run(500);
+    // Holds are checked every 200 ms, and the reclaim then has to commit.
+    await cluster.run(300 + 200 + 20);
     expect(second.server.inspect().ledger.pools()[0]?.inUse).toBe(0);
   });
 
