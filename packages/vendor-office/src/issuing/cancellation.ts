@@ -1,11 +1,11 @@
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
-import type { Order } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { machinesOf } from '../journal/machines.ts';
 import { ambiguous, type Concern } from './concern.ts';
 import { describeHoldings } from './holdings/holding.ts';
+import { hasStep, type Step } from './steps.ts';
 
 // A cancellation is an ordinary entry whose file has already expired, and a revocation. So a clone of the office with
 // an earlier release sees that nothing is left, too.
@@ -39,12 +39,13 @@ export function idsToRevoke(history: CustomerHistory, today: Day): string[] {
 }
 
 /** Warns if an order would issue the seats of a revoked license again, which is right after a leak but not a refund. */
-export function revokedConcerns(order: Order, { licenses, revocations }: CustomerHistory, today: Day): Concern[] {
+export function revokedConcerns(steps: readonly Step[], history: CustomerHistory, today: Day): Concern[] {
+  const { licenses, revocations } = history;
   const last = headsOf(licenses).at(-1);
   const revocation = revocations.find((one) => one.licenses.some((id) => last?.ids.includes(id)));
-  if (last === undefined || revocation === undefined || order.reissue === true) return [];
+  if (last === undefined || revocation === undefined || hasStep(steps, 'reissue')) return [];
   const hasRevokedServer = last.servers.some(({ key }) => revocations.some(({ keys }) => keys.includes(key)));
-  if (hasRevokedServer && order.rehost !== undefined && (order.add ?? order.renew) === undefined) return [];
+  if (hasRevokedServer && hasStep(steps, 'rehost') && !hasStep(steps, 'add', 'renew', 'renewMaintenance')) return [];
   const lasting = last.holdings.filter(
     ({ renews, until, ownEnd }) => renews || (until === ownEnd && dayOf(until) >= today),
   );

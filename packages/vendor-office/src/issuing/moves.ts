@@ -2,22 +2,22 @@ import type { LicenseServer } from '@lic/core';
 import { dayOf } from '../input/calendar.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { ambiguous, type Concern, concernsOf } from './concern.ts';
-import { startsAnew } from './reasons.ts';
 import { type Draft, reportedLicenses } from './remarks.ts';
+import { hasStep, startsAnew } from './steps.ts';
 
 /** The warnings for seats that move to other machines, or from licenses that were signed outside the office. */
 export function moveConcerns(draft: Draft): Concern[] {
   return [...movedSeat(draft), ...secondTriad(draft), ...adoptedStocks(draft)];
 }
 
-function movedSeat({ order, earlier, entry, before }: Draft): Concern[] {
+function movedSeat({ order, steps, earlier, entry, before }: Draft): Concern[] {
   const last = earlier.at(-1);
   if (
     last?.hostId === undefined ||
     last.hostId === entry.hostId ||
     entry.sale !== undefined ||
     last.holdings.length === 0 ||
-    startsAnew(order, last)
+    startsAnew(steps)
   )
     return [];
   const text = 'the used units start anew on the new machine.';
@@ -25,7 +25,7 @@ function movedSeat({ order, earlier, entry, before }: Draft): Concern[] {
     'inUse',
     before.flatMap(({ feature, metered }) => (metered === undefined ? [] : { feature, text })),
   );
-  if ((order.add ?? order.products) === undefined) return units;
+  if (!hasStep(steps, 'add') && order.products === undefined) return units;
   return [
     ambiguous(
       `This moves all seats of ${entry.customer} to the new machine, and the old machine's license will be revoked. For a second machine, order --product with --host-id under another customer name. To move the seats, order --host-id alone first.`,

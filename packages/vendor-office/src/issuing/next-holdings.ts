@@ -1,15 +1,15 @@
-import { type Order, orderInvalid } from '../input/order.ts';
+import { orderInvalid } from '../input/order.ts';
 import type { Holding, LicenseEntry, Stock } from '../journal/entries.ts';
 import type { Concern } from './concern.ts';
-import type { Account } from './holdings/account.ts';
+import type { Account, OrderContext } from './holdings/account.ts';
 import { add, commonTerm } from './holdings/add.ts';
-import { type HoldingContext, withoutEnded } from './holdings/holding.ts';
+import { withoutEnded } from './holdings/holding.ts';
 import { maintain } from './holdings/maintain.ts';
 import { reduce } from './holdings/reduce.ts';
 import { renew } from './holdings/renew.ts';
 import { Stocks } from './holdings/stocks.ts';
 import { update } from './holdings/update.ts';
-import { startsAnew } from './reasons.ts';
+import { findStep, hasStep, type Step } from './steps.ts';
 
 /** What a customer has bought, and what is doubtful about the order. */
 export interface Holdings {
@@ -19,17 +19,12 @@ export interface Holdings {
 }
 
 /** Applies an order to what a customer has. Throws `ORDER_INVALID`. */
-export function nextHoldings(before: LicenseEntry | undefined, order: Order, context: HoldingContext): Holdings {
-  const { editions, today } = context;
-  const account: Account = {
-    ...context,
-    order,
-    holdings: [],
-    stocks: new Stocks(before?.stocks ?? [], today),
-    concerns: [],
-  };
-  if (startsAnew(order, before)) begin(account);
-  else if (order.cancel !== true) {
+export function nextHoldings(before: LicenseEntry | undefined, context: OrderContext): Holdings {
+  const { steps, editions, today } = context;
+  const account: Account = { ...context, holdings: [], stocks: new Stocks(before?.stocks ?? [], today), concerns: [] };
+  const opening = findStep(steps, 'begin', 'startOver');
+  if (opening !== undefined) begin(account, opening);
+  else if (!hasStep(steps, 'cancel')) {
     account.holdings = withoutEnded(before?.holdings ?? [], context);
     change(account);
   }
@@ -42,23 +37,20 @@ export function nextHoldings(before: LicenseEntry | undefined, order: Order, con
   return { holdings, stocks: stocks.result(features), concerns };
 }
 
-function begin(account: Account): void {
-  const { order } = account;
-  const term = order.for ?? (order.trial === undefined ? undefined : 'permanent');
-  if (order.products === undefined || term === undefined)
+function begin(account: Account, { products, term }: Step & { readonly kind: 'begin' | 'startOver' }): void {
+  if (products === undefined || term === undefined)
     throw orderInvalid('A first license needs products and a term, such as --product studio=25 --for 1y.');
   account.stocks.clear();
-  add(account, order.products, term);
+  add(account, products, term);
   maintain(account, { reduced: [], sellsPeriod: true });
 }
 
 function change(account: Account): void {
-  const { order } = account;
-  if (order.update === true) update(account);
-  const reduced = Object.entries(order.reduce ?? {}).flatMap(([product, quantity]) =>
-    reduce(account, product, quantity),
-  );
-  const sellsPeriod = order.renew !== undefined && renew(account, order.renew);
-  if (order.add !== undefined) add(account, order.add, order.for ?? commonTerm(account, reduced));
+  const { steps } = account;
+  const [reduction, renewal, addOn] = [findStep(steps, 'reduce'), findStep(steps, 'renew'), findStep(steps, 'add')];
+  if (hasStep(steps, 'update')) update(account);
+  const reduced = Object.entries(reduction?.products ?? {}).flatMap((product) => reduce(account, ...product));
+  const sellsPeriod = renewal !== undefined && renew(account, renewal.term);
+  if (addOn !== undefined) add(account, addOn.products, addOn.term ?? commonTerm(account, reduced));
   maintain(account, { reduced, sellsPeriod });
 }

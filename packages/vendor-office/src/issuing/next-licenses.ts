@@ -8,16 +8,18 @@ import {
   type Terms,
 } from '@lic/core';
 import { type Day, dayOf } from '../input/calendar.ts';
-import { type Order, orderInvalid } from '../input/order.ts';
+import { orderInvalid } from '../input/order.ts';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { ancestryOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { expiredFeature, grantsNothing } from './cancellation.ts';
 import { graceEndOf, lastDayIn, poolOf } from './features.ts';
+import type { OrderContext } from './holdings/account.ts';
 import { localFeatures } from './local-license.ts';
 import { saleFeatures } from './next-sale.ts';
 import { type Issued, packFile } from './packing/pack-file.ts';
 import { baseFile } from './starting-point.ts';
+import { hasStep } from './steps.ts';
 
 /** The most periods that add-ons may give a feature. Each needs a license, and two are left for renewals. */
 const periodsMax = licenseFilesMax - 2;
@@ -35,8 +37,7 @@ export interface PlannedLicense {
 }
 
 /** What decides the licenses of a file, apart from their features. */
-export interface LicenseContext {
-  readonly order: Order;
+export interface LicenseContext extends OrderContext {
   readonly vendor: string;
   readonly next: Pick<
     LicenseEntry,
@@ -47,18 +48,17 @@ export interface LicenseContext {
   readonly issued: readonly License[];
   /** Licenses whose ends the journal does not record. */
   readonly older: readonly License[];
-  readonly today: Day;
 }
 
 /** The licenses of a customer's next file, the new ones first. Throws `ORDER_INVALID`, or as `parseTerms` does. */
 export function nextLicenses(entries: readonly LicenseFeature[], context: LicenseContext): PlannedLicense[] {
-  const { order, vendor, next, issued, today } = context;
+  const { steps, vendor, next, issued, today } = context;
   const { licensee, servers } = next;
   if (entries.length === 0) return [expiredLicense(context)];
   if (next.sale !== undefined)
     return [{ id: nameOf(next), terms: { vendor, licensee, servers, features: saleFeatures(entries, next, today) } }];
   if (servers.length === 0) return [localLicense(entries, context)];
-  const added = order.add && next.holdings.at(-1);
+  const added = hasStep(steps, 'add') ? next.holdings.at(-1) : undefined;
   const leavesRoom = added !== undefined && (dayOf(added.from) > today || (added.until !== undefined && !added.renews));
   const before = issued.flatMap(({ features }) => features).filter((one) => graceEndOf(one) >= today);
   const isTooMany = leavesRoom && mostPeriods(entries) > Math.max(periodsMax, mostPeriods(before));
@@ -106,20 +106,14 @@ function expiredLicense(context: LicenseContext): PlannedLicense {
  * So the id stays, until the seat moves or another trial is ordered.
  */
 function localLicense(entries: readonly LicenseFeature[], context: LicenseContext): PlannedLicense {
-  const {
-    order,
-    vendor,
-    next,
-    history,
-    issued: [last],
-    today,
-  } = context;
+  const { steps, vendor, next, history, issued, today } = context;
+  const [last] = issued;
   const { licensee, hostId, trialDays } = next;
   const isSameSeat =
     last?.servers.length === 0 &&
     last.hostId === hostId &&
     last.features[0]?.days === trialDays &&
-    order.trial === undefined &&
+    !hasStep(steps, 'trial') &&
     history?.revocations.some(({ licenses }) => licenses.includes(last.id)) !== true;
   const features = localFeatures(entries, next, today);
   const terms = parseTerms({ vendor, licensee, servers: [], ...(hostId !== undefined && { hostId }), features });
@@ -132,7 +126,7 @@ function mostPeriods(entries: readonly LicenseFeature[]): number {
   return Math.max(0, ...periods.values());
 }
 
-function issuedBefore({ order, next, history, issued, older, today }: LicenseContext): Issued {
+function issuedBefore({ order, steps, next, history, issued, older, today }: LicenseContext): Issued {
   const files = history?.licenses ?? [];
   const olderEnds = new Map(older.map(({ id, features }) => [id, lastDayIn(features)]));
   const revoked = new Set(history?.revocations.flatMap(({ licenses }) => licenses));
@@ -153,11 +147,10 @@ function issuedBefore({ order, next, history, issued, older, today }: LicenseCon
   for (const id of order.supersedes ?? []) runsUntil(id, Infinity);
   // A sale has had no file yet that could supersede what it has adopted.
   const pending = baseFile(files)?.sale === undefined ? [] : files.flatMap(({ adopted = [] }) => adopted);
-  const foreign = [...pending, ...(order.supersedes ?? []), ...(order.merge === true ? idsBesideBase(files) : [])];
+  const foreign = [...pending, ...(order.supersedes ?? []), ...(hasStep(steps, 'merge') ? idsBesideBase(files) : [])];
   const partiesOf = ({ licensee, servers }: LicenseContext['next'] | License) => canonicalize({ licensee, servers });
   const mayKeep =
-    order.rekey !== true &&
-    order.reissue !== true &&
+    !hasStep(steps, 'rekey', 'reissue') &&
     foreign.length === 0 &&
     issued[0] &&
     partiesOf(issued[0]) === partiesOf(next);

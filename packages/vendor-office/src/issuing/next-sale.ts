@@ -1,43 +1,47 @@
 import { type LicenseFeature, parseTerms } from '@lic/core';
 import type { Day } from '../input/calendar.ts';
 import { sampleServer } from '../input/catalog.ts';
-import { type Order, orderInvalid } from '../input/order.ts';
+import { orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { machinesOf } from '../journal/machines.ts';
 import type { Concern } from './concern.ts';
+import type { OrderContext } from './holdings/account.ts';
 import { localFeatures } from './local-license.ts';
-import { startsAnew } from './reasons.ts';
+import { findStep, hasStep, startsAnew } from './steps.ts';
 
 // A sale is a customer with holdings but without a file: its servers are not known yet, or each desktop gets its own.
 
+interface SaleContext extends OrderContext {
+  readonly vendor: string;
+  readonly earlier: readonly LicenseEntry[];
+}
+
 /** The `sale` of a customer's next entry, or undefined if that entry has a file. Throws `ORDER_INVALID`. */
-export function nextSale(
-  last: LicenseEntry | undefined,
-  order: Order,
-  { vendor, earlier }: { readonly vendor: string; readonly earlier: readonly LicenseEntry[] },
-): LicenseEntry['sale'] {
+export function nextSale(last: LicenseEntry | undefined, context: SaleContext): LicenseEntry['sale'] {
+  const { order, steps, vendor, earlier } = context;
   const { customer, requests = [] } = order;
-  if (order.undo !== undefined && kindOf(last) !== kindOf(headsOf(earlier).at(-1)))
+  if (hasStep(steps, 'undo') && kindOf(last) !== kindOf(headsOf(earlier).at(-1)))
     throw orderInvalid(
       "That order has decided where the license runs, so it can't be undone. Use --cancel or --rehost.",
     );
-  const before = order.sale === true ? undefined : last?.sale;
-  if (order.sale === true) checkNewSale(last, order, earlier);
-  else if (order.machines !== undefined && before?.machines === undefined)
+  const before = hasStep(steps, 'sale') ? undefined : last?.sale;
+  if (hasStep(steps, 'sale')) checkNewSale(last, context);
+  else if (hasStep(steps, 'machines') && before?.machines === undefined)
     throw orderInvalid(
       `${customer} has no key for desktops. A new or cancelled customer gets one with lic sell --machines, and a single seat with lic office key.`,
     );
   else if (before === undefined) return undefined;
-  const { machines = before?.machines, bindHosts = before?.bindHosts } = order;
-  if ((order.hostId ?? order.trial ?? order.rehost) !== undefined || order.rekey === true)
+  const machines = findStep(steps, 'sale', 'machines')?.machines ?? before?.machines;
+  const { bindHosts = before?.bindHosts } = order;
+  if (order.hostId !== undefined || hasStep(steps, 'trial', 'rehost', 'rekey'))
     throw orderInvalid(
       `${customer} activates with a key, so the order takes no --host-id, --trial, --rehost or --rekey.`,
     );
   if (machines === undefined)
     return requests.length > 0 ? undefined : { vendor, ...(bindHosts !== undefined && { bindHosts }) };
-  if (requests.length > 0 || (bindHosts ?? order.supersedes) !== undefined)
+  if (requests.length > 0 || bindHosts !== undefined || hasStep(steps, 'supersede'))
     throw orderInvalid('A sale for desktops has no servers, so it takes no --request, --bind-hosts or --supersedes.');
   return { vendor, machines };
 }
@@ -48,11 +52,11 @@ function kindOf(entry: LicenseEntry | undefined): 'file' | 'servers' | 'desktops
 }
 
 /** Refuses a new sale to an existing customer. One who has ever had servers could get a second pool from it. */
-function checkNewSale(last: LicenseEntry | undefined, order: Order, earlier: readonly LicenseEntry[]): void {
+function checkNewSale(last: LicenseEntry | undefined, { order, steps, earlier }: SaleContext): void {
   const { customer, machines, products } = order;
   const isSingleSeat = last?.hostId !== undefined && last.trialDays === undefined;
   const getsOnlyKey = isSingleSeat && machines !== undefined && products === undefined;
-  if (earlier.some(({ servers }) => servers.length > 0) || !(startsAnew(order, last) || getsOnlyKey))
+  if (earlier.some(({ servers }) => servers.length > 0) || !(startsAnew(steps) || getsOnlyKey))
     throw orderInvalid(
       `${customer} is a customer already. Order more with lic issue ${customer}, show the key with lic office key ${customer}, or sell under another name.`,
     );

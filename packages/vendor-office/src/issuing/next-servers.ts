@@ -1,10 +1,11 @@
 import { endpointOf, type LicenseServer } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { Catalog } from '../input/catalog.ts';
-import { type Order, orderInvalid } from '../input/order.ts';
+import { orderInvalid } from '../input/order.ts';
 import type { LicenseRequest, RequestedServer } from '../input/request.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
-import { startsAnew } from './reasons.ts';
+import type { OrderContext } from './holdings/account.ts';
+import { findStep, hasStep, startsAnew } from './steps.ts';
 
 /** The days that a customer has to load a rehost, before borrowed seats are waited for and the old key is revoked. */
 export const rehostDays = 30;
@@ -17,36 +18,31 @@ export const rehostDays = 30;
  */
 export function nextMachines(
   last: LicenseEntry | undefined,
-  order: Order,
-  { catalog, sale }: { readonly catalog: Catalog; readonly sale: LicenseEntry['sale'] },
+  context: OrderContext & { readonly catalog: Catalog; readonly sale: LicenseEntry['sale'] },
 ): Pick<LicenseEntry, 'servers' | 'hostId' | 'trialDays' | 'isUncounted' | 'sale'> {
-  const isAnew = startsAnew(order, last);
-  const isUncounted = isAnew || order.update === true ? catalog.localSeats === 'uncounted' : last?.isUncounted === true;
+  const { order, steps, catalog, sale } = context;
+  const followsCatalog = startsAnew(steps) || hasStep(steps, 'update');
+  const isUncounted = followsCatalog ? catalog.localSeats === 'uncounted' : last?.isUncounted === true;
   if (sale !== undefined)
     return { servers: [], sale, ...(isUncounted && sale.machines !== undefined && { isUncounted }) };
-  const hasRequests = order.requests !== undefined && order.requests.length > 0;
-  const staysLocal = last?.servers.length === 0 && last.sale === undefined && !(isAnew && hasRequests);
-  if ((order.hostId ?? order.trial) === undefined && !staysLocal) {
-    const before = last?.servers.length === 0 ? undefined : last?.servers;
-    const bindHosts =
-      order.bindHosts ??
-      before?.some(({ hostId }) => hostId !== undefined) ??
-      last?.sale?.bindHosts ??
-      catalog.bindHosts;
-    return { servers: nextServers(isAnew && hasRequests ? undefined : before, order, { ...catalog, bindHosts }) };
-  }
-  if (hasRequests || (order.rehost ?? order.bindHosts ?? order.supersedes) !== undefined)
+  const staysLocal = last?.servers.length === 0 && last.sale === undefined && !hasStep(steps, 'newServers');
+  if (staysLocal || order.hostId !== undefined || hasStep(steps, 'trial'))
+    return { ...localMachine(last, context), ...(isUncounted && { isUncounted }) };
+  const before = last?.servers.length === 0 ? undefined : last?.servers;
+  const wasBound = before?.some(({ hostId }) => hostId !== undefined) ?? last?.sale?.bindHosts;
+  const bindHosts = order.bindHosts ?? wasBound ?? catalog.bindHosts;
+  const kept = hasStep(steps, 'newServers') ? undefined : before;
+  return { servers: nextServers(kept, context, { ...catalog, bindHosts }) };
+}
+
+function localMachine(last: LicenseEntry | undefined, { order, steps }: OrderContext) {
+  if ((order.requests ?? []).length > 0 || hasStep(steps, 'rehost', 'bindHosts', 'unbindHosts', 'supersede'))
     throw orderInvalid(
       'A trial or a single seat has no servers, so it takes no --request, --rehost, --bind-hosts or --supersedes. Name its machine with --host-id.',
     );
-  const [hostId, trialDays] = [order.hostId ?? last?.hostId, isAnew ? order.trial : last?.trialDays];
+  const [hostId, trialDays] = [order.hostId ?? last?.hostId, startsAnew(steps) ? order.trial : last?.trialDays];
   if ((hostId ?? trialDays) === undefined) throw noMachine();
-  return {
-    servers: [],
-    ...(hostId !== undefined && { hostId }),
-    ...(trialDays !== undefined && { trialDays }),
-    ...(isUncounted && { isUncounted }),
-  };
+  return { servers: [], ...(hostId !== undefined && { hostId }), ...(trialDays !== undefined && { trialDays }) };
 }
 
 function noMachine(): LicError {
@@ -57,13 +53,14 @@ function noMachine(): LicError {
 
 function nextServers(
   before: readonly LicenseServer[] | undefined,
-  order: Order,
+  { order, steps }: OrderContext,
   { serverCounts, bindHosts }: Catalog,
 ): LicenseServer[] {
   const requested = (order.requests ?? []).flatMap(({ servers }) => servers);
   let servers = before ?? firstServers(requested, serverCounts);
-  if (order.rehost !== undefined) servers = rehosted(servers, order.rehost, order.replaces);
-  const reported = [...requested, ...(order.rehost?.servers ?? [])];
+  const rehost = findStep(steps, 'rehost');
+  if (rehost !== undefined) servers = rehosted(servers, rehost.request, rehost.replaces);
+  const reported = [...requested, ...(rehost?.request.servers ?? [])];
   return servers.map(({ hostId: known, ...server }) => {
     if (!bindHosts) return server;
     const hostId = known ?? reported.find(({ key }) => key === server.key)?.hostId;

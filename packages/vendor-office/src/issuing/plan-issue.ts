@@ -16,25 +16,27 @@ import type { Catalog } from '../input/catalog.ts';
 import { type Order, orderHash, orderInvalid } from '../input/order.ts';
 import { type Holding, type JournalEntry, type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { headsOf, keyOf } from '../journal/forks.ts';
-import type { Journal } from '../journal/journal.ts';
+import type { CustomerHistory, Journal } from '../journal/journal.ts';
 import { grantsNothing, idsToRevoke, revokedConcerns } from './cancellation.ts';
 import type { Concern } from './concern.ts';
 import { Editions } from './editions.ts';
 import { featuresFor, lastDayIn } from './features.ts';
+import type { OrderContext } from './holdings/account.ts';
 import { maintenanceDates } from './holdings/holding.ts';
 import { expanded, recorded } from './holdings/recorded.ts';
 import { moveConcerns } from './moves.ts';
-import { nextHoldings } from './next-holdings.ts';
-import { nextLicenses, type PlannedLicense } from './next-licenses.ts';
+import { type Holdings, nextHoldings } from './next-holdings.ts';
+import { type LicenseContext, nextLicenses, type PlannedLicense } from './next-licenses.ts';
 import { nextSale, placeConcerns, saleFeatures } from './next-sale.ts';
 import { nextMachines, rehostDays } from './next-servers.ts';
 import { excessConcerns } from './pools/excess.ts';
 import type { PoolChange } from './pools/pool-change.ts';
 import { poolsOf } from './pools/pools.ts';
 import { inUseConcerns } from './pools/seats-in-use.ts';
-import { reasonsOf, startsAnew } from './reasons.ts';
+import { checkSteps, reasonsOf } from './reasons.ts';
 import { type Draft, notesOn, reportedLicenses, warningsOn } from './remarks.ts';
-import { startingPoint } from './starting-point.ts';
+import { type StartingPoint, startingPoint } from './starting-point.ts';
+import { hasStep, type Step, startsAnew, stepsOf } from './steps.ts';
 
 /** A preview of what issuing an order would do: the result of {@link Office.plan}. */
 export interface IssuePlan {
@@ -80,6 +82,8 @@ export interface OfficeState {
 /** A plan, and what the journal records once it is signed. */
 export interface PlannedIssue {
   readonly plan: IssuePlan;
+  /** What the order does. */
+  readonly steps: readonly Step[];
   readonly entry: Omit<LicenseEntry, 'keyId'>;
   /** The editions that are sold for the first time, and the revocation of a cancellation. */
   readonly otherEntries: readonly JournalEntry[];
@@ -88,91 +92,116 @@ export interface PlannedIssue {
 }
 
 /**
- * Plans a customer's next file. Pure.
+ * Plans a customer's next file in five stages: `admit`, `applySteps`, `planFile`, `compare` and `review`. Pure. The
+ * order of all checks decides which refusal an order gets, so it must not change.
  *
  * @throws `ORDER_INVALID`, `UNKNOWN_CUSTOMER`, `OFFICE_FORKED`, or as `parseTerms` does.
  */
-export function planIssue(order: Order, { catalog, journal, issued, older, at }: OfficeState): PlannedIssue {
-  const { customer, supersedes: adopted = [], reference, note } = order;
-  const history = journal.customers.get(customer);
+export function planIssue(order: Order, office: OfficeState): PlannedIssue {
+  const admitted = admit(order, office);
+  const applied = applySteps(admitted);
+  const file = planFile(applied);
+  const compared = compare(file);
+  const plan = review(compared);
+  const { steps, last } = admitted;
+  const lastKeyId = last?.sale === undefined ? last?.keyId : undefined;
+  return { plan, steps, entry: file.entry, otherEntries: otherEntries(file), lastKeyId };
+}
+
+interface Admitted extends OfficeState, OrderContext, Pick<Draft, 'vendor' | 'earlier'> {
+  readonly history: CustomerHistory | undefined;
+  readonly start: StartingPoint;
+  readonly last: LicenseEntry | undefined;
+  readonly sale: LicenseEntry['sale'];
+}
+
+/** Stage 1: finds what the customer has, parses the order, and refuses steps that don't fit. */
+function admit(order: Order, office: OfficeState): Admitted {
+  const { catalog, journal, issued, at } = office;
+  const history = journal.customers.get(order.customer);
   const earlier = history?.licenses ?? [];
-  if (earlier.length === 0) checkNewName(customer, journal);
+  if (earlier.length === 0) checkNewName(order.customer, journal);
   const [editions, today] = [new Editions(catalog, journal), dayOf(at)];
   const start = startingPoint(order, earlier, { editions, today });
   const last = start.state;
+  const steps = stepsOf(order, last);
   const vendor = issued[0]?.vendor ?? earlier.findLast((one) => one.sale)?.sale?.vendor ?? catalog.vendor;
-  const sale = nextSale(last, order, { vendor, earlier });
-  const reasons = reasonsOf(order, last);
-  const { holdings, stocks, concerns: doubts } = nextHoldings(last, order, { editions, today });
-  const termsOf = chosenProduct(order, last, holdings);
+  const context = { ...office, order, steps, editions, today, history, earlier, start, last, vendor };
+  const sale = nextSale(last, context);
+  checkSteps(steps, order, last);
+  return { ...context, sale };
+}
+
+type Applied = Admitted & Holdings & Pick<LicenseContext, 'next'> & Pick<LicenseEntry, 'termsOf'>;
+
+/** Stage 2: decides what the customer has after the order, and on which machines. */
+function applySteps(admitted: Admitted): Applied {
+  const { order, last } = admitted;
+  const { holdings, stocks, concerns } = nextHoldings(last, admitted);
+  const termsOf = chosenProduct(admitted, holdings);
   const next = {
-    customer,
+    customer: order.customer,
     number: (last?.number ?? 0) + 1,
-    licensee: order.licensee ?? last?.licensee ?? customer,
+    licensee: order.licensee ?? last?.licensee ?? order.customer,
     ...recorded(holdings),
     ...(stocks.length > 0 && { stocks: [...stocks] }),
     ...(termsOf !== undefined && { termsOf }),
-    ...nextMachines(last, order, { catalog, sale }),
+    ...nextMachines(last, admitted),
   };
-  const pools = poolsOf({ holdings, stocks, termsOf }, { editions, today });
-  const features = featuresFor(pools, stocks, today);
-  const isCancelled = features.entries.length === 0;
-  if (isCancelled) checkCancellation(order, last);
-  const revoked = next.servers.find(({ key }) => history?.revocations.some(({ keys }) => keys.includes(key)));
-  if (revoked !== undefined && !isCancelled)
-    throw orderInvalid(`The key of ${revoked.name} is revoked. Replace that server with --rehost.`);
+  return { ...admitted, holdings, stocks, concerns, termsOf, next };
+}
 
-  const licenses = nextLicenses(features.entries, { order, vendor, next, history, issued, older, today });
-  const lastDay = lastDayIn(licenses.flatMap(({ terms }) => terms.features));
-  const replaced = replacedServers(issued, next.servers, today);
-  const entry: PlannedIssue['entry'] = {
-    type: 'license',
-    at,
-    ...next,
-    follows: headsOf(earlier).map(keyOf),
-    reasons,
-    order: orderHash(order),
-    file: sale === undefined ? `licenses/${customer}/${nameOf(next)}.lic` : nameOf(next),
-    ids: licenses.map(({ id }) => id),
-    ...(start.takenBack.length > 0 && { takesBack: start.takenBack.map(keyOf) }),
-    ...(reference !== undefined && { reference }),
-    ...(note !== undefined && { note }),
-    ...(lastDay !== Infinity && { lastDay: dateOf(lastDay) }),
-    ...(replaced.length > 0 && { replaced }),
-    ...(adopted.length > 0 && { adopted }),
-  };
+interface PlannedFile extends Applied, Pick<Draft, 'entry' | 'licenses'>, Pick<PoolChange['after'], 'pools'> {
+  /** Whether the order leaves nothing in force. */
+  readonly isCancelled: boolean;
+  readonly featureNotes: readonly string[];
+}
 
-  const nowMs = Date.parse(at);
+/** Stage 3: turns the holdings into features, and packs these into licenses. */
+function planFile(applied: Applied): PlannedFile {
+  const pools = poolsOf(applied, applied);
+  const { entries, notes: featureNotes } = featuresFor(pools, applied.stocks, applied.today);
+  const isCancelled = entries.length === 0;
+  if (isCancelled) checkCancellation(applied);
+  else checkServerKeys(applied);
+  const licenses = nextLicenses(entries, applied);
+  return { ...applied, pools, isCancelled, featureNotes, licenses, entry: entryFor(licenses, applied) };
+}
+
+type Compared = PlannedFile & Draft & { readonly had: readonly Holding[]; readonly change: PoolChange };
+
+/** Stage 4: compares the new file with what was sold before. A trial does not count as sold. */
+function compare(file: PlannedFile): Compared {
+  const { order, earlier, editions, today, entry } = file;
   const head = headsOf(earlier).at(-1);
-  const had =
-    head === undefined || head.trialDays !== undefined || grantsNothing(head)
-      ? undefined
-      : expanded(head, earlier, editions);
-  const sold = [
-    ...(had === undefined ? [] : issued),
-    ...reportedLicenses(order).filter(({ id }) => adopted.includes(id)),
-  ];
-  const oldPools = poolsOf(had ?? { holdings: [] }, { editions, today });
+  const hasSeats = head !== undefined && head.trialDays === undefined && !grantsNothing(head);
+  const had = hasSeats ? expanded(head, earlier, editions) : undefined;
+  const adopted = reportedLicenses(order).filter(({ id }) => entry.adopted?.includes(id));
+  const pools = poolsOf(had ?? { holdings: [] }, file);
   const old =
     had?.sale === undefined
-      ? sold.flatMap((one) => one.features)
-      : saleFeatures(featuresFor(oldPools, had.stocks ?? [], today).entries, had, today);
-  const granted = isCancelled ? [] : licenses.flatMap(({ terms }) => terms.features);
-  const seats = compareSeats(old, granted, { name: nameOf(next), nowMs });
-  const draft = { order, journal, vendor, editions, earlier, entry, licenses, ...seats };
+      ? [...(hasSeats ? file.issued : []), ...adopted].flatMap(({ features }) => features)
+      : saleFeatures(featuresFor(pools, had.stocks ?? [], today).entries, had, today);
+  const granted = file.isCancelled ? [] : file.licenses.flatMap(({ terms }) => terms.features);
+  const seats = compareSeats(old, granted, { name: nameOf(entry), nowMs: Date.parse(file.at) });
+  const before = { pools, entries: unpackFeatures(old) };
+  const change = { before, after: { pools: file.pools, entries: granted }, today };
+  return { ...file, ...seats, had: had?.holdings ?? [], change };
+}
+
+/** Stage 5: collects what the vendor must confirm or should know. */
+function review(draft: Compared): IssuePlan {
+  const { steps, history, start, isCancelled, sale, licenses, before, after, losses, editions } = draft;
   const other = (message: string): Concern => ({ kind: 'other', message });
+  const nowMs = Date.parse(draft.at);
   const concerns = [
     ...start.warnings.map(other),
-    ...(history === undefined || isCancelled || startsAnew(order, last) ? [] : revokedConcerns(order, history, today)),
-    ...doubts,
-    ...seats.losses.map(
-      (loss): Concern => ({ kind: 'loss', message: `${describeLoss(loss, nowMs)}.`, features: [loss.feature] }),
+    ...(history === undefined || isCancelled || startsAnew(steps) ? [] : revokedConcerns(steps, history, draft.today)),
+    ...draft.concerns,
+    ...losses.map(
+      (one): Concern => ({ kind: 'loss', message: `${describeLoss(one, nowMs)}.`, features: [one.feature] }),
     ),
-    ...poolConcerns(draft, {
-      before: { pools: oldPools, entries: unpackFeatures(old) },
-      after: { pools, entries: granted },
-      today,
-    }),
+    ...poolConcerns(draft),
     ...moveConcerns(draft),
     ...placeConcerns(history, sale),
     ...warningsOn(draft).map(other),
@@ -182,34 +211,61 @@ export function planIssue(order: Order, { catalog, journal, issued, older, at }:
   const refusals = new Set(
     licenses.flatMap(({ terms }) => (terms.servers.length === 0 ? [] : (refusalByReleases(terms) ?? []))),
   );
-  const notes = isCancelled ? start.notes : [...start.notes, ...features.notes, ...notesOn(draft), ...refusals];
-  const otherEntries = [...new Map(holdings.map(({ edition, product }) => [edition, product]))]
+  const notes = isCancelled ? start.notes : [...start.notes, ...draft.featureNotes, ...notesOn(draft), ...refusals];
+  const ends = { before: maintenanceDates(draft.had, editions), after: maintenanceDates(draft.holdings, editions) };
+  const { customer, file } = draft.entry;
+  const plan = { customer, file, licenses, before, after, losses, maintenance: ends, warnings, concerns, notes };
+  return { ...plan, ...(sale !== undefined && { sale }) };
+}
+
+function entryFor(licenses: readonly PlannedLicense[], applied: Applied): PlannedIssue['entry'] {
+  const { order, steps, start, next } = applied;
+  const { supersedes: adopted = [], reference, note } = order;
+  const lastDay = lastDayIn(licenses.flatMap(({ terms }) => terms.features));
+  const replaced = replacedServers(applied.issued, next.servers, applied.today);
+  return {
+    type: 'license',
+    at: applied.at,
+    ...next,
+    follows: headsOf(applied.earlier).map(keyOf),
+    reasons: reasonsOf(steps, applied.last),
+    order: orderHash(order),
+    file: applied.sale === undefined ? `licenses/${order.customer}/${nameOf(next)}.lic` : nameOf(next),
+    ids: licenses.map(({ id }) => id),
+    ...(start.takenBack.length > 0 && { takesBack: start.takenBack.map(keyOf) }),
+    ...(reference !== undefined && { reference }),
+    ...(note !== undefined && { note }),
+    ...(lastDay !== Infinity && { lastDay: dateOf(lastDay) }),
+    ...(replaced.length > 0 && { replaced }),
+    ...(adopted.length > 0 && { adopted }),
+  };
+}
+
+function otherEntries(file: PlannedFile): JournalEntry[] {
+  const { order, holdings, journal, history, editions, at } = file;
+  const entries = [...new Map(holdings.map(({ edition, product }) => [edition, product]))]
     .filter(([edition]) => !journal.editions.has(edition))
     .map(([edition, product]): JournalEntry => {
       return { type: 'edition', at, product, edition, definition: editions.definition(edition) };
     });
-  const cancelled = isCancelled && history !== undefined ? idsToRevoke(history, today) : [];
-  if (cancelled.length > 0) otherEntries.push({ type: 'revocation', at, customer, licenses: cancelled, keys: [] });
-  const ends = { before: maintenanceDates(had?.holdings ?? [], editions), after: maintenanceDates(holdings, editions) };
-  const plan = { customer, file: entry.file, licenses, ...seats, maintenance: ends, warnings, concerns, notes };
-  const lastKeyId = last?.sale === undefined ? last?.keyId : undefined;
-  return { plan: { ...plan, ...(sale !== undefined && { sale }) }, entry, otherEntries, lastKeyId };
+  const licenses = file.isCancelled && history !== undefined ? idsToRevoke(history, file.today) : [];
+  if (licenses.length > 0) entries.push({ type: 'revocation', at, customer: order.customer, licenses, keys: [] });
+  return entries;
 }
 
 /** Returns the `termsOf` in force. An earlier choice lasts as long as the customer has that product. */
-function chosenProduct(order: Order, last: LicenseEntry | undefined, holdings: readonly Holding[]): string | undefined {
-  const chosen = order.termsOf ?? (startsAnew(order, last) ? undefined : last?.termsOf);
+function chosenProduct({ order, steps, last }: Admitted, holdings: readonly Holding[]): string | undefined {
+  const chosen = order.termsOf ?? (startsAnew(steps) ? undefined : last?.termsOf);
   if (holdings.some(({ product }) => product === chosen)) return chosen;
   if (order.termsOf !== undefined) throw orderInvalid(`--terms-of names ${chosen}, which the customer does not have.`);
   return undefined;
 }
 
-function poolConcerns({ order, earlier, editions }: Draft, change: PoolChange): Concern[] {
-  const sold = new Set<string>();
-  for (const { holdings } of earlier) for (const { edition } of holdings) sold.add(edition);
+function poolConcerns({ order, steps, earlier, editions, change }: Compared): Concern[] {
+  const sold = new Set(earlier.flatMap(({ holdings }) => holdings.map(({ edition }) => edition)));
   const former = [...sold].flatMap((edition) => editions.definition(edition).features);
   // The customer may have either side's file, so a merge repeats what happens on later days.
-  const before = order.merge === true ? { ...change.before, pools: [] } : change.before;
+  const before = hasStep(steps, 'merge') ? { ...change.before, pools: [] } : change.before;
   return [...excessConcerns(change, order.termsOf), ...inUseConcerns({ ...change, before }, former)];
 }
 
@@ -234,12 +290,18 @@ function checkNewName(customer: string, journal: Journal): void {
 }
 
 /** Refuses an order that leaves nothing in force, unless it is a cancellation or a correction. */
-function checkCancellation(order: Order, last: LicenseEntry | undefined): void {
-  if (startsAnew(order, last)) throw orderInvalid('The order has no products.');
-  if ((order.undo ?? order.reduce) !== undefined || order.merge === true) return;
+function checkCancellation({ order, steps, last }: Admitted): void {
+  if (startsAnew(steps)) throw orderInvalid('The order has no products.');
+  if (hasStep(steps, 'undo', 'reduce', 'merge')) return;
   if (last?.holdings.length === 0)
     throw orderInvalid(`All that ${order.customer} had is cancelled. Sell a license with --product and --for.`);
-  if (order.cancel !== true) throw orderInvalid('The license has ended. Add --renew TERM.');
+  if (!hasStep(steps, 'cancel')) throw orderInvalid('The license has ended. Add --renew TERM.');
+}
+
+function checkServerKeys({ next, history }: Applied): void {
+  const revoked = next.servers.find(({ key }) => history?.revocations.some(({ keys }) => keys.includes(key)));
+  if (revoked !== undefined)
+    throw orderInvalid(`The key of ${revoked.name} is revoked. Replace that server with --rehost.`);
 }
 
 /**

@@ -1,70 +1,46 @@
 import { type Order, orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { unknownCustomer } from '../journal/journal.ts';
+import { findStep, hasStep, type Step, startsAnew } from './steps.ts';
 
-/** Whether an order replaces all that the customer has. Nothing of a trial carries over to what is bought after it. */
-export function startsAnew({ startOver, products }: Order, last: LicenseEntry | undefined): boolean {
-  if (last === undefined || startOver === true) return true;
-  return products !== undefined && (last.trialDays !== undefined || last.holdings.length === 0);
+const renewals = ['renew', 'renewMaintenance'] as const;
+const seatChanges = [...renewals, 'add', 'reduce'] as const;
+
+/** The journal's reason for each kind of step that is not recorded under its own name. */
+const reasonByKind: Partial<Record<Step['kind'], string | []>> = {
+  begin: 'startOver',
+  newServers: [],
+  renewMaintenance: 'maintenance',
+  moveSeat: 'rehost',
+  rename: 'amend',
+  bindHosts: 'amend',
+  unbindHosts: 'amend',
+  supersede: 'amend',
+  chooseTerms: 'amend',
+};
+
+/** Why a file is issued, as the journal records it. */
+export function reasonsOf(steps: readonly Step[], last: LicenseEntry | undefined): string[] {
+  if (last !== undefined) return [...new Set(steps.flatMap(({ kind }) => reasonByKind[kind] ?? kind))];
+  if (hasStep(steps, 'sale')) return ['first', 'sale'];
+  return hasStep(steps, 'trial') ? ['first', 'trial'] : ['first'];
 }
 
-/** Why a file is issued. Throws `UNKNOWN_CUSTOMER`, or `ORDER_INVALID` if the order's parts don't go together. */
-export function reasonsOf(order: Order, last: LicenseEntry | undefined): string[] {
-  const { customer, merge, undo, cancel, reissue, reduce, add, rekey, update, trial } = order;
-  const renew = order.seats === 'permanent' ? undefined : order.renew;
-  const maintenance = order.maintenance ?? (renew === undefined ? order.renew : undefined);
-  checkChoices(order);
-  if (trial !== undefined && maintenance !== undefined) throw orderInvalid('A trial has no maintenance.');
-  if (last === undefined) {
-    const isLater =
-      merge ||
-      undo ||
-      cancel ||
-      reissue ||
-      order.seats ||
-      renew ||
-      reduce ||
-      add ||
-      order.rehost ||
-      rekey ||
-      update ||
-      order.replaces;
-    if (isLater || (maintenance !== undefined && order.products === undefined)) throw unknownCustomer(customer);
-    if (order.sale === true) return ['first', 'sale'];
-    return trial === undefined ? ['first'] : ['first', 'trial'];
-  }
-  checkParts(order, last);
-  const startOver = startsAnew(order, last);
-  const isMoved = last.hostId !== undefined && (order.hostId ?? last.hostId) !== last.hostId;
-  const amend =
-    (order.licensee ?? last.licensee) !== last.licensee ||
-    (order.bindHosts ?? order.supersedes ?? order.termsOf) !== undefined;
-  const rehost = order.rehost ?? isMoved;
-  const given = { merge, undo, cancel, startOver, trial, renew, reduce, add, maintenance, rehost, rekey, update };
-  const { sale, requests = [] } = order;
-  const machines = sale !== true && order.machines !== undefined && order.machines !== last.sale?.machines;
-  const activate = last.sale !== undefined && requests.length > 0;
-  const reasons = Object.entries({ ...given, amend, reissue, sale, machines, activate }).flatMap(([reason, value]) =>
-    value ? reason : [],
-  );
-  if (cancel === true && reasons.some((reason) => !['cancel', 'merge', 'rekey'].includes(reason)))
-    throw orderInvalid('--cancel takes away all that the customer has, so it is an order of its own.');
-  if (reasons.length > 0) return reasons;
-  if (last.sale !== undefined)
-    throw orderInvalid(
-      `Nothing would change for ${customer}. Use --renew or --add. To see the key: lic office key ${customer}`,
-    );
-  throw orderInvalid(
-    `Nothing would change for ${customer}, whose last file is ${last.file}. Use --renew, --add or --rehost. To get that file again: lic customers ${customer} -o FILE`,
-  );
+/** Refuses steps that don't go together, and options that no step uses. Throws `ORDER_INVALID`, `UNKNOWN_CUSTOMER`. */
+export function checkSteps(steps: readonly Step[], order: Order, last: LicenseEntry | undefined): void {
+  checkChoices(steps, order);
+  if (hasStep(steps, 'trial') && hasStep(steps, 'maintenance', 'renewMaintenance'))
+    throw orderInvalid('A trial has no maintenance.');
+  if (last === undefined) checkFirst(steps, order);
+  else checkLater(steps, order, last);
 }
 
 /** Refuses `seats` and `edition` in an order that would ignore them. */
-function checkChoices({ seats, edition, products, add, reduce, renew, maintenance, update }: Order): void {
-  if (edition !== undefined && (add ?? products) === undefined)
+function checkChoices(steps: readonly Step[], { seats, edition, products, renew }: Order): void {
+  if (edition !== undefined && products === undefined && !hasStep(steps, 'add'))
     throw orderInvalid('--edition needs --add or --product.');
   if (seats === undefined) return;
-  if ((reduce ?? renew ?? (add === undefined ? maintenance : undefined)) === undefined && update !== true)
+  if (!hasStep(steps, 'reduce', 'update', ...renewals) && findStep(steps, 'maintenance')?.isForAddOn !== false)
     throw orderInvalid('--seats needs --reduce, --update, --renew or --maintenance. The term of an add-on is --for.');
   if (renew !== undefined && seats.includes('-'))
     throw orderInvalid(
@@ -74,19 +50,38 @@ function checkChoices({ seats, edition, products, add, reduce, renew, maintenanc
     throw orderInvalid('--renew permanent is for the subscription. Leave out --seats.');
 }
 
-function checkParts(order: Order, last: LicenseEntry): void {
-  const { customer, products, renew, add } = order;
-  const changesSeats = (renew ?? add ?? order.reduce) !== undefined;
-  if (order.merge === true && order.undo !== undefined) throw orderInvalid('Use --merge first, and --undo after it.');
-  if (order.replaces !== undefined && order.rehost === undefined) throw orderInvalid('--replaces needs --rehost.');
-  const isAnew = startsAnew(order, last);
-  if (last.trialDays !== undefined && (changesSeats || (!isAnew && (order.maintenance ?? order.trial) !== undefined)))
+/** Refuses what only an existing customer can order. */
+function checkFirst(steps: readonly Step[], { customer, products, seats, replaces }: Order): void {
+  const isLater = hasStep(steps, ...seatChanges, 'merge', 'undo', 'cancel', 'reissue', 'rehost', 'rekey', 'update');
+  if (isLater || (seats ?? replaces) !== undefined || (hasStep(steps, 'maintenance') && products === undefined))
+    throw unknownCustomer(customer);
+}
+
+function checkLater(steps: readonly Step[], order: Order, last: LicenseEntry): void {
+  const { customer, replaces } = order;
+  if (hasStep(steps, 'merge') && hasStep(steps, 'undo')) throw orderInvalid('Use --merge first, and --undo after it.');
+  if (replaces !== undefined && !hasStep(steps, 'rehost')) throw orderInvalid('--replaces needs --rehost.');
+  const [isAnew, changesSeats] = [startsAnew(steps), hasStep(steps, ...seatChanges)];
+  if (last.trialDays !== undefined && (changesSeats || (!isAnew && hasStep(steps, 'maintenance', 'trial'))))
     throw orderInvalid(
       `${customer} has a trial. Order --product with --for to sell a license, or with --trial for another trial.`,
     );
   if (isAnew && changesSeats) throw orderInvalid('--start-over excludes --renew, --add and --reduce.');
-  if (isAnew) return;
-  if (order.trial !== undefined)
+  if (!isAnew) checkChange(steps, order, last);
+  if (hasStep(steps, 'cancel') && steps.some(({ kind }) => !['cancel', 'merge', 'rekey'].includes(kind)))
+    throw orderInvalid('--cancel takes away all that the customer has, so it is an order of its own.');
+  if (steps.length > 0) return;
+  throw orderInvalid(
+    last.sale === undefined
+      ? `Nothing would change for ${customer}, whose last file is ${last.file}. Use --renew, --add or --rehost. To get that file again: lic customers ${customer} -o FILE`
+      : `Nothing would change for ${customer}. Use --renew or --add. To see the key: lic office key ${customer}`,
+  );
+}
+
+/** Refuses the options of a first license in an order that changes an existing one. */
+function checkChange(steps: readonly Step[], order: Order, last: LicenseEntry): void {
+  const { customer, products } = order;
+  if (hasStep(steps, 'trial'))
     throw orderInvalid(
       `${customer} has a license already. Issue the trial under another name, or use --add with --for.`,
     );
@@ -94,12 +89,12 @@ function checkParts(order: Order, last: LicenseEntry): void {
     throw orderInvalid(
       `${customer} has servers. Sell the single seat under another name, or replace a server with --rehost.`,
     );
-  const extendsMaintenance = order.maintenance !== undefined && (add ?? order.for) === undefined;
-  if (products !== undefined && renew === undefined && !extendsMaintenance)
+  const extendsMaintenance = hasStep(steps, 'maintenance') && !hasStep(steps, 'add') && order.for === undefined;
+  if (products !== undefined && !hasStep(steps, ...renewals) && !extendsMaintenance)
     throw orderInvalid(
       `${customer} has a license already. Use --add for more seats, --renew with --product for the next period, or --reduce, --undo or --start-over to correct it.`,
     );
-  if (order.for !== undefined && add === undefined) throw orderInvalid('--for needs --add.');
-  if (order.start !== undefined && !changesSeats && !extendsMaintenance)
+  if (order.for !== undefined && !hasStep(steps, 'add')) throw orderInvalid('--for needs --add.');
+  if (order.start !== undefined && !hasStep(steps, ...seatChanges) && !extendsMaintenance)
     throw orderInvalid('--start needs --add, --renew, --maintenance or --reduce.');
 }

@@ -7,7 +7,8 @@ import type { Journal } from '../journal/journal.ts';
 import { Editions } from './editions.ts';
 import { nextHoldings } from './next-holdings.ts';
 import { describeOrder } from './order-text.ts';
-import { reasonsOf } from './reasons.ts';
+import { checkSteps, reasonsOf } from './reasons.ts';
+import { stepsOf } from './steps.ts';
 
 /**
  * The entry of the order that this one repeats. An order that has only a reference repeats any. Taking an order back
@@ -40,15 +41,17 @@ function hasSameResult(order: Order, entry: LicenseEntry, journal: Journal): boo
   const products = Object.fromEntries(
     entry.holdings.map(({ product, edition }) => [product, sold.definition(edition)]),
   );
-  const context = { editions: new Editions({ products }, journal), today: dayOf(entry.at) };
+  const steps = stepsOf(order, parent);
+  const context = { order, steps, editions: new Editions({ products }, journal), today: dayOf(entry.at) };
   const textOf = (all: readonly Holding[]) =>
     all.map(({ product, quantity, from, until }) => [product, quantity, from, until]).join();
   const requests = parent === undefined || order.startOver === true ? (order.requests ?? []) : [];
   const requested = [...requests, order.rehost].flatMap((request) => request?.servers ?? []);
   try {
+    checkSteps(steps, order, parent);
     return (
-      reasonsOf(order, parent).join() === entry.reasons.join() &&
-      textOf(nextHoldings(parent, order, context).holdings) === textOf(entry.holdings) &&
+      reasonsOf(steps, parent).join() === entry.reasons.join() &&
+      textOf(nextHoldings(parent, context).holdings) === textOf(entry.holdings) &&
       (order.licensee ?? entry.licensee) === entry.licensee &&
       (order.maintenance ?? order.hostId) === undefined &&
       requested.every(({ key, address }) => entry.servers.some((one) => one.key === key && one.address === address))

@@ -14,16 +14,15 @@ import type { LicenseEntry } from '../journal/entries.ts';
 import { keyOf, standingOrders } from '../journal/forks.ts';
 import { customersWithServerKey, type Journal } from '../journal/journal.ts';
 import { grantsNothing } from './cancellation.ts';
-import type { Editions } from './editions.ts';
+import type { OrderContext } from './holdings/account.ts';
 import { allowsOneProcess, unportableTerms } from './local-license.ts';
 import type { PlannedLicense } from './next-licenses.ts';
 import { rehostDays } from './next-servers.ts';
+import { hasStep } from './steps.ts';
 
 /** A planned file, and what it was planned from. */
-export interface Draft {
-  readonly order: Order;
+export interface Draft extends OrderContext {
   readonly journal: Journal;
-  readonly editions: Editions;
   readonly vendor: string;
   /** The customer's earlier files, oldest first. */
   readonly earlier: readonly LicenseEntry[];
@@ -41,10 +40,10 @@ export function reportedLicenses({ requests = [], rehost }: Order): readonly Lic
 }
 
 /** What could harm the customer or the vendor, apart from lost seats. The vendor must confirm it. */
-export function warningsOn({ order, journal, vendor, earlier, entry, licenses, losses }: Draft): string[] {
+export function warningsOn({ order, steps, journal, vendor, earlier, entry, licenses, losses }: Draft): string[] {
   const warnings = repeats(order, earlier, entry);
   const last = earlier.at(-1);
-  const isCorrection = (order.undo ?? order.reduce) !== undefined || (order.startOver === true && losses.length > 0);
+  const isCorrection = hasStep(steps, 'undo', 'reduce') || (order.startOver === true && losses.length > 0);
   if (entry.sale !== undefined && (isCorrection || grantsNothing(entry)))
     warnings.push(
       `${grantsNothing(entry) ? 'Nothing is left, so the key and all refreshes are refused' : 'This correction reaches each machine with its next file'}. A file that a machine already has works until it ends.`,
@@ -82,7 +81,7 @@ export function warningsOn({ order, journal, vendor, earlier, entry, licenses, l
   if (last !== undefined && last.servers.length > 0 && newServers(last, entry).length > 1)
     warnings.push("Several servers change, so the running triad can't load this file: it is for a new triad.");
   const rebound = entry.servers.filter(({ rank, hostId }) => last?.servers[rank - 1]?.hostId !== hostId);
-  if (order.rehost !== undefined && order.bindHosts === undefined && rebound.length > 1)
+  if (hasStep(steps, 'rehost') && !hasStep(steps, 'bindHosts', 'unbindHosts') && rebound.length > 1)
     warnings.push(`The request moves ${rebound.length} servers to other machines, enough for a second triad.`);
   return warnings;
 }
@@ -144,7 +143,7 @@ function extendsMaintenance(entry: Draft['entry'], before: LicenseEntry | undefi
 }
 
 /** What the vendor should know, or tell the customer. */
-export function notesOn({ order, editions, earlier, entry, licenses, before, after }: Draft): string[] {
+export function notesOn({ order, steps, editions, earlier, entry, licenses, before, after }: Draft): string[] {
   const notes: string[] = [];
   const raised = before.filter(({ feature, version }) => {
     const signs = after.flatMap((one) => (one.feature === feature ? compareVersions(one.version, version) : []));
@@ -201,7 +200,7 @@ export function notesOn({ order, editions, earlier, entry, licenses, before, aft
     notes.push(`The old key of ${name} is in the list of revoked keys from ${revokedFrom} on.`);
   if (entry.servers.length === 1 && entry.replaced !== undefined)
     notes.push('A single server is not exchanged while it runs: the customer starts the new one with this file.');
-  if (order.rekey === true) notes.push("The customer's products and servers must list the new vendor key first.");
+  if (hasStep(steps, 'rekey')) notes.push("The customer's products and servers must list the new vendor key first.");
   return notes;
 }
 

@@ -3,12 +3,18 @@ import { type Order, orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
 import { ambiguous, type Concern } from '../concern.ts';
 import type { Period } from '../periods.ts';
+import { hasStep, type Step } from '../steps.ts';
 import { type HoldingContext, isPermanent, lastGraceDay } from './holding.ts';
 import type { Stocks } from './stocks.ts';
 
-/** What a customer has while the parts of an order are applied, one after the other. */
-export interface Account extends HoldingContext {
+/** An order with its steps, on the day of its plan. */
+export interface OrderContext extends HoldingContext {
   readonly order: Order;
+  readonly steps: readonly Step[];
+}
+
+/** What a customer has while the steps of an order are applied, one after the other. */
+export interface Account extends OrderContext {
   /** The holdings, in the order of their purchase. All those with `renews` end on the same day. */
   holdings: readonly Holding[];
   readonly stocks: Stocks;
@@ -38,7 +44,7 @@ export function holdingOf(
 
 /** The edition of new seats that end on `last`. By default, customers keep a product as it was sold. */
 export function editionFor(
-  { order, holdings, editions, today, concerns }: Account,
+  { order, steps, holdings, editions, today, concerns }: Account,
   product: string,
   last: Day,
 ): string {
@@ -48,7 +54,7 @@ export function editionFor(
   const sold = (peers[0] ?? own[0])?.edition;
   if (sold === undefined || order.edition === 'catalog') return editions.forSale(product);
   if (order.edition === 'sold' || current === undefined) return sold;
-  if (order.update === true) return current;
+  if (hasStep(steps, 'update')) return current;
   if (peers.length > 0 ? peers.some(({ edition }) => edition !== sold) : own.some(({ edition }) => edition !== current))
     concerns.push(
       ambiguous(

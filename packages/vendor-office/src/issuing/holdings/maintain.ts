@@ -1,8 +1,9 @@
 import { type Day, dateOf, dayOf, lastDayOf } from '../../input/calendar.ts';
-import { type Order, orderInvalid } from '../../input/order.ts';
+import { orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
 import { ambiguous, concernsOf, type FeatureRemark } from '../concern.ts';
 import type { Editions } from '../editions.ts';
+import { findStep, hasStep, type Step } from '../steps.ts';
 import { type Account, startOf } from './account.ts';
 import { featuresOf, latest, maintenanceDays, selected } from './holding.ts';
 import { soldMaintenance } from './recorded.ts';
@@ -19,7 +20,7 @@ interface Done {
 export function maintain(account: Account, { reduced, sellsPeriod }: Done): void {
   const { order, editions } = account;
   account.holdings = account.holdings.map((one) => fitted(one, editions));
-  const term = renewedTerm(order);
+  const term = renewedTerm(account.steps);
   const ordered = term === undefined ? [] : orderedHoldings(account);
   const fresh = account.holdings.filter(({ until, maintenance }) => until === undefined && maintenance === undefined);
   if (order.maintenance !== undefined && ordered.length + fresh.length === 0)
@@ -58,10 +59,11 @@ function fitted(holding: Holding, editions: Editions): Holding {
   return withEnds(holding, editions, (name) => latest(ends.has(name) ? [ends.get(name)] : [...ends.values()]));
 }
 
-/** The term by which existing maintenance is extended. With `add` and no `renew`, it is not extended. */
-function renewedTerm({ renew, add, maintenance, seats }: Order): string | undefined {
-  if (renew === undefined) return add === undefined ? maintenance : undefined;
-  return maintenance ?? (renew === 'permanent' || seats === 'subscription' || seats === 'rented' ? undefined : renew);
+/** The term by which existing maintenance is extended. */
+function renewedTerm(steps: readonly Step[]): string | undefined {
+  const [ordered, renewal] = [findStep(steps, 'maintenance'), findStep(steps, 'renew')];
+  if (ordered !== undefined) return ordered.isForAddOn ? undefined : ordered.term;
+  return renewal?.extendsMaintenance === true ? renewal.term : findStep(steps, 'renewMaintenance')?.term;
 }
 
 /**
@@ -86,7 +88,7 @@ function checkRenewal(account: Account, ordered: readonly Holding[]): void {
         `This renews maintenance, so --product can only leave out one of the customer's products with 0, not order ${product}=${quantity}. Use --add or --reduce.`,
       );
   const ends = ordered.flatMap((one) => maintenanceDays(one, editions));
-  if (order.start === undefined || (order.add ?? order.reduce) !== undefined || ends.length === 0) return;
+  if (order.start === undefined || hasStep(account.steps, 'add', 'reduce') || ends.length === 0) return;
   if (!ends.some((end) => isRestarted(account, end)))
     throw orderInvalid(
       `The maintenance continues on ${dateOf(Math.min(...ends) + 1)}. --start is for a later day, once it has lapsed.`,
@@ -132,7 +134,7 @@ function continued(end: Day, term: string, today: Day): Day {
 }
 
 /** The maintenance end for new seats without their own term: their feature's latest date, or else the customer's. */
-function sharedEnds({ order, holdings, today, concerns }: Account, reduced: readonly Holding[]): EndOf {
+function sharedEnds({ steps, holdings, today, concerns }: Account, reduced: readonly Holding[]): EndOf {
   const owned = [...holdings, ...reduced].filter(({ until }) => until === undefined);
   const sold = soldMaintenance(owned);
   const dates = [...new Set(owned.flatMap(({ maintenance = {} }) => Object.values(maintenance)))];
@@ -146,7 +148,7 @@ function sharedEnds({ order, holdings, today, concerns }: Account, reduced: read
     );
   return (feature) => {
     if (sold.has(feature)) return sold.get(feature) ?? null;
-    if (hasEnded && order.add !== undefined)
+    if (hasEnded && hasStep(steps, 'add'))
       throw orderInvalid(`The maintenance ended on ${common}, before the add-on. Add --maintenance TERM.`);
     return common;
   };

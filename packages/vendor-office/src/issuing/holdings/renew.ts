@@ -9,7 +9,6 @@ import { describeHoldings, lastGraceDay, maintenanceDays, quantitiesOf, withoutE
 /** Adds the subscription's next period. Returns false if the renewal is only for maintenance. */
 export function renew(account: Account, term: string): boolean {
   const { order, editions, today } = account;
-  if (order.seats === 'permanent') return false;
   const renewing = account.holdings.filter(({ renews }) => renews);
   const quantities = new Map([...quantitiesOf(renewing), ...Object.entries(order.products ?? {})]);
   account.holdings = account.holdings.map((one) => ({ ...one, renews: false }));
