@@ -161,6 +161,8 @@ export const importOrder = {
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor-office/src': [
     'journal',
+    'store',
+    'directory',
     'input',
     'issuing',
     'customers',

@@ -19,6 +19,7 @@ const modules = {
   'lic/testing': { from: entryPoints.testing, first: ['startTestServer', 'TestServerOptions', 'TestServer'] },
   'lic/vendor': { from: entryPoints.vendor, first: ['Office', 'Order', 'Sales', 'Shop'] },
   '@lic/vendor/service': { from: ['@lic/vendor/service'], first: ['OfficeService'] },
+  '@lic/vendor/store': { from: ['@lic/vendor/store'], first: ['OfficeStore'] },
 };
 
 /** The page of each import path, relative to the output directory. */

@@ -18,15 +18,14 @@ export {
 } from './customers/customer-list.ts';
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
+export { OfficeDirectory } from './directory/office-directory.ts';
 export type { Order } from './input/order.ts';
 export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, requestBytesMax } from './input/request.ts';
 export type { Concern } from './issuing/concern.ts';
 export type { PlannedLicense } from './issuing/next-licenses.ts';
 export type { IssuePlan } from './issuing/plan-issue.ts';
-export type { JournalScope } from './journal/customer-journals.ts';
 export type { Holding, JournalEntry, LicenseEntry, RevocationEntry, StatementEntry, Stock } from './journal/entries.ts';
 export { type CustomerHistory, customersWithServerKey, type Journal } from './journal/journal.ts';
-export { type OfficeChange, OfficeDirectory } from './journal/office-directory.ts';
 export { type IssuedFile, type IssueOptions, Office, type OfficeOptions } from './office/office.ts';
 export { type ActivationOptions, Activations } from './sales/activations.ts';
 export { parseLicenseKey } from './sales/license-key.ts';
@@ -49,6 +48,7 @@ export type { WaitingOrder } from './shop/shop-files.ts';
 export type { ShopAnswer, ShopOrder } from './shop/shop-order.ts';
 export type { CheckedStatement } from './statements/file-statement.ts';
 export type { Finding } from './statements/finding.ts';
+export { type JournalScope, type OfficeChange, OfficeStore } from './store/office-store.ts';
 
 /**
  * The name of the file in an office from which its license keys are derived.

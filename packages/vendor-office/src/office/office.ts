@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { keyIdOf, type License, type LicenseSigner, parseLicense, splitLicenses } from '@lic/core';
 import { decodeText, errorCode, errorMessage, LicError, plain, type Runtime } from '@lic/interfaces';
@@ -12,6 +12,8 @@ import {
   type RevokedList,
   RevokedListBuilder,
 } from '../customers/revocations.ts';
+import { rootJournal } from '../directory/layout.ts';
+import { OfficeDirectory } from '../directory/office-directory.ts';
 import { dayOf } from '../input/calendar.ts';
 import { type Catalog, catalogIn, exampleCatalog, nameSchema } from '../input/catalog.ts';
 import { checkInput } from '../input/check-input.ts';
@@ -20,19 +22,20 @@ import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
 import { signerOf, signFile } from '../issuing/sign-file.ts';
 import { assertNoFork, baseFile } from '../issuing/starting-point.ts';
-import type { JournalScope } from '../journal/customer-journals.ts';
 import type { LicenseEntry, RevocationEntry } from '../journal/entries.ts';
 import { hasTwin } from '../journal/forks.ts';
 import { type Journal, unknownCustomer } from '../journal/journal.ts';
-import { catalogName, rootJournal } from '../journal/layout.ts';
-import { OfficeDirectory } from '../journal/office-directory.ts';
 import { type CheckedStatement, fileStatement } from '../statements/file-statement.ts';
 import { readStatement } from '../statements/read-statement.ts';
+import { catalogName } from '../store/documents.ts';
+import type { JournalScope, OfficeStore } from '../store/office-store.ts';
 
 /** Options of {@link Office}. */
 export interface OfficeOptions {
-  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. */
+  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. A store has its own. */
   readonly runtime?: Runtime;
+  /** The path of the file with the office's secret, which license keys need. Default: `office.secret` in a directory. */
+  readonly secret?: string | undefined;
 }
 
 /** Options of {@link Office.issue}. */
@@ -64,7 +67,7 @@ export interface IssuedFile {
 }
 
 /**
- * A vendor's office: a directory with the catalog of products, the journal of orders, and the issued license files.
+ * A vendor's office: the catalog of products, the journal of orders, and the issued license files.
  *
  * Several processes may share an office. docs/reference/vendor-office.md describes its files.
  *
@@ -84,14 +87,23 @@ export interface IssuedFile {
  * ```
  */
 export class Office {
-  /** Low-level access to the office's journals and files. */
-  readonly directory: OfficeDirectory;
+  /** Low-level access to the office's journals and documents. */
+  readonly store: OfficeStore;
+  /** The path of the file with the office's secret. Undefined if the store has no default, and none was named. */
+  readonly secretPath: string | undefined;
   /** The cached catalog. Parsing it takes longer than the rest of an order. */
   #parsed: { readonly bytes: Buffer; readonly catalog: Catalog } | undefined;
 
-  /** Opens the office in a directory. Its methods throw `OFFICE_MISSING` if there is none. */
-  constructor(path: string, { runtime }: OfficeOptions = {}) {
-    this.directory = new OfficeDirectory(path, runtime);
+  /** Opens the office in a directory, or in another store. Its methods throw `OFFICE_MISSING` if there is none. */
+  constructor(path: string | OfficeStore, { runtime, secret }: OfficeOptions = {}) {
+    this.store = typeof path === 'string' ? new OfficeDirectory(path, runtime) : path;
+    this.secretPath = secret ?? this.store.secretPath;
+  }
+
+  /** The {@link store} of an office in a directory. Throws `USAGE` for any other office. */
+  get directory(): OfficeDirectory {
+    if (this.store instanceof OfficeDirectory) return this.store;
+    throw new LicError('USAGE', `The office ${this.store.name} is not in a directory.`);
   }
 
   /**
@@ -122,7 +134,7 @@ export class Office {
    * @throws `JOURNAL_INVALID` or `OFFICE_BUSY`.
    */
   migrate(): Promise<boolean> {
-    return this.directory.migrate();
+    return this.store instanceof OfficeDirectory ? this.store.migrate() : Promise.resolve(false);
   }
 
   /**
@@ -131,7 +143,7 @@ export class Office {
    */
   async plan(order: Order): Promise<IssuePlan> {
     const checked = checkOrder(order);
-    const journal = await this.directory.journal(scopeOf(checked));
+    const journal = await this.store.journal(scopeOf(checked));
     await this.#find(checked, journal);
     return (await this.#plan(checked, journal)).plan;
   }
@@ -163,7 +175,7 @@ export class Office {
   async issue(order: Order, options: Partial<IssueOptions> = {}): Promise<IssuedFile> {
     const checked = checkOrder(order);
     const signer = options.signer === undefined ? undefined : await signerOf(options.signer);
-    return this.directory.change(async (journal) => {
+    return this.store.change(async (journal) => {
       options.check?.(journal);
       const repeated = await this.#find(checked, journal);
       if (repeated !== undefined) return { entries: [], result: repeated };
@@ -179,7 +191,7 @@ export class Office {
       checkConfirmed(plan, options.confirmed);
       const { text, signed } = await signFile(plan.licenses, { signer, issuedAt: unsigned.at, last, earlier });
       const entry = { ...unsigned, keyId, signed };
-      const result = { text, path: join(this.directory.path, entry.file), entry, plan };
+      const result = { text, path: this.store.locate(entry.file), entry, plan };
       return { entries: [...otherEntries, entry], files: { [entry.file]: text }, result };
     }, scopeOf(checked));
   }
@@ -191,12 +203,12 @@ export class Office {
    * @throws `INVALID_ARGUMENT` if `filter.endingBy` is not a date.
    */
   async customers(filter: CustomerFilter = {}): Promise<Customer[]> {
-    return listCustomers(this.directory.journalParts(), dayOf(this.directory.now()), filter);
+    return listCustomers(this.store.journalParts(), dayOf(this.store.now()), filter);
   }
 
   /** Reads one customer's products, servers and history. Throws `UNKNOWN_CUSTOMER` if there is no such customer. */
   async customer(customer: string): Promise<CustomerRecord> {
-    return customerRecord(customer, await this.#journalOf(customer), dayOf(this.directory.now()));
+    return customerRecord(customer, await this.#journalOf(customer), dayOf(this.store.now()));
   }
 
   /**
@@ -221,8 +233,8 @@ export class Office {
    * Besides explicit revocations, the list has the servers and single seats that were replaced long enough ago.
    */
   async revoked(): Promise<RevokedList> {
-    const list = new RevokedListBuilder(dayOf(this.directory.now()));
-    for await (const part of this.directory.journalParts()) list.add(part);
+    const list = new RevokedListBuilder(dayOf(this.store.now()));
+    for await (const part of this.store.journalParts()) list.add(part);
     return list.build();
   }
 
@@ -236,8 +248,8 @@ export class Office {
   async revoke(revocation: Revocation, { confirmed = false }: { readonly confirmed?: boolean | undefined } = {}) {
     const checked = checkRevocation(revocation);
     const scope = { customers: [checked.customer], mentioning: checked.serverKeys };
-    return this.directory.change<RevocationEntry>(async (journal) => {
-      const { entry, warnings } = planRevocation(checked, journal, this.directory.now());
+    return this.store.change<RevocationEntry>(async (journal) => {
+      const { entry, warnings } = planRevocation(checked, journal, this.store.now());
       if (warnings.length > 0 && !confirmed) throw notConfirmed(warnings);
       return { entries: [entry], result: entry };
     }, scope);
@@ -256,16 +268,16 @@ export class Office {
       text,
       source === undefined ? 'The statement' : `The statement ${plain(source)}`,
     );
-    return fileStatement(statement, this.directory, async (entry) => [...(await this.#read(entry)).licenses.keys()]);
+    return fileStatement(statement, this.store, async (entry) => [...(await this.#read(entry)).licenses.keys()]);
   }
 
   #journalOf(customer: string): Promise<Journal> {
-    return this.directory.journal({ customers: [customer] });
+    return this.store.journal({ customers: [customer] });
   }
 
   async #plan(order: Order, journal: Journal) {
-    if (order.sale === true) this.directory.assertMigrated();
-    const at = this.directory.now();
+    if (order.sale === true) this.store.assertMigrated();
+    const at = this.store.now();
     const catalog = await this.catalog();
     const files = journal.customers.get(order.customer)?.licenses ?? [];
     const base = baseFile(files);
@@ -280,8 +292,8 @@ export class Office {
 
   /** Reads today's catalog. Throws `CATALOG_INVALID`. */
   async catalog(): Promise<Catalog> {
-    const path = join(this.directory.path, catalogName);
-    const bytes = await readFile(path);
+    const path = this.store.locate(catalogName);
+    const bytes = (await this.store.read(catalogName)) ?? Buffer.alloc(0);
     if (!this.#parsed?.bytes.equals(bytes))
       this.#parsed = { bytes, catalog: catalogIn(decodeText(bytes, `The catalog ${path}`), path) };
     return this.#parsed.catalog;
@@ -291,7 +303,7 @@ export class Office {
   async #read({ file, sale }: LicenseEntry): Promise<{ text: string; licenses: ReadonlyMap<License, string> }> {
     if (sale !== undefined) return { text: '', licenses: new Map() };
     try {
-      const text = await this.directory.readFile(file);
+      const text = await this.store.readFile(file);
       return { text, licenses: new Map(splitLicenses(text).map((one) => [parseLicense(one), one])) };
     } catch (cause) {
       const problem = `The journal names ${file}, which can't be read. Restore it from version control`;
@@ -300,7 +312,7 @@ export class Office {
   }
 
   async #fileOf(entry: LicenseEntry): Promise<IssuedFile> {
-    const path = entry.sale === undefined ? join(this.directory.path, entry.file) : '';
+    const path = entry.sale === undefined ? this.store.locate(entry.file) : '';
     return { text: (await this.#read(entry)).text, path, entry };
   }
 

@@ -15,9 +15,8 @@ import type { ActivateRequest, ActivationRecord, DeactivateRequest, RefreshReque
 import type { Places } from './places.ts';
 import { Restores } from './restores.ts';
 import { assertRunning, type Sale, type SaleState, saleIn } from './sale.ts';
-import { loadSecret, placesOf, readSale, Sales } from './sales.ts';
-import type { Secret } from './secret.ts';
-import { lockService } from './service-lock.ts';
+import { placesOf, readSale, Sales } from './sales.ts';
+import { Secret } from './secret.ts';
 import { type Claim, claimOf, tokenOf, unknownToken } from './token.ts';
 
 /** Options of {@link Activations.open}. */
@@ -61,25 +60,25 @@ export class Activations implements AsyncDisposable {
     this.restoredAt = parts.restoredAt;
     this.close = parts.close;
     this.#secret = parts.secret;
-    this.#restores = new Restores(office.directory);
+    this.#restores = new Restores(office.store);
   }
 
   /**
-   * Opens an office for activations. Only one service may have it open at a time.
+   * Opens an office for activations. A directory allows only one service at a time.
    *
    * @throws `OFFICE_BUSY` if another service has it open, `OFFICE_SECRET_MISSING` or `CATALOG_INVALID`.
    */
   static async open(office: Office, options: ActivationOptions): Promise<Activations> {
-    const { directory } = office;
+    const { store } = office;
     const signers = await Promise.all(options.signers.map(signerOf));
-    const close = await lockService(directory);
+    const close = await store.serve();
     try {
       await office.catalog();
-      const secret = await loadSecret(directory);
+      const secret = await Secret.load(office);
       const isDeclared = options.isRestored === true;
-      const restore = await directory.exclusively(() => new Restores(directory).notice({ isDeclared }));
+      const restore = await new Restores(store).notice({ isDeclared });
       // The first search builds the index, which no customer should wait for.
-      await directory.journal({ customers: [], mentioning: [hashOfKey('')] });
+      await store.journal({ customers: [], mentioning: [hashOfKey('')] });
       const restoredAt = restore?.isApproved === false ? restore.at : undefined;
       return new Activations(office, { signers, secret, close, restoredAt });
     } catch (error) {
@@ -137,8 +136,8 @@ export class Activations implements AsyncDisposable {
       );
     };
     // The time is read first, so that the file is no newer than a release that this reading misses.
-    const at = this.office.directory.now();
-    const journal = await this.office.directory.journal({ customers: [customer] });
+    const at = this.office.store.now();
+    const journal = await this.office.store.journal({ customers: [customer] });
     const places = (await placesOf(this.office, saleOfClaim(journal, claim), at)).settle();
     const machine = places.entries.length === 0 ? resume(places) : undefined;
     if (machine !== undefined && places.entries.length === 0) return this.#sign(places, machine, vendorKeys);
@@ -174,7 +173,7 @@ export class Activations implements AsyncDisposable {
 
   /** Issues an order as {@link Office.issue} does, with the signer of the customer's last file or else the first. */
   async order(order: Order, options: Pick<IssueOptions, 'confirmed'> = {}): Promise<IssuedFile> {
-    const { customers } = await this.office.directory.journal({ customers: [order.customer] });
+    const { customers } = await this.office.store.journal({ customers: [order.customer] });
     const keyId = customers.get(order.customer)?.licenses.at(-1)?.keyId;
     const signer = this.signers.find(({ publicKey }) => keyIdOf(publicKey) === keyId) ?? this.#signerFor();
     return this.office.issue(order, { ...options, signer });
@@ -194,27 +193,26 @@ export class Activations implements AsyncDisposable {
   ): Promise<IssuedFile & { readonly vendorKey: string; readonly isFirstEver: boolean }> {
     const customer = await this.#customerOf(key, 'servers');
     const signer = this.#signerFor(vendorKeys);
-    let isFirstEver = false;
-    const check = (journal: Journal): void => {
+    return this.office.store.exclusively(async (journal) => {
       const sale = saleOfKey(journal, key, 'servers');
       const { licenses } = sale.history;
       if (licenses.some(({ servers }) => servers.length > 0))
         throw new LicError('NO_PLACES', 'The license key has its servers already. Ask the vendor to replace one.');
-      assertRunning(sale, this.office.directory.now());
-      this.#assertApproved(sale);
-      isFirstEver = this.#restores.isComplete(sale) && licenses.every(({ adopted }) => adopted === undefined);
-    };
-    const issued = await this.office
-      .issue({ customer, requests: [...requests] }, { signer, check })
-      .catch((cause: unknown) => {
-        if (!isLicError(cause, 'NOT_CONFIRMED')) throw cause;
-        // The warnings may name other customers.
-        const message =
-          'The vendor has to confirm these servers, for example because one is in another license. Send the vendor the files of lic request.';
-        throw new LicError('NEEDS_CLERK', message, { cause });
-      });
-    await this.office.directory.exclusively(() => this.#remember(customer));
-    return { ...issued, vendorKey: signer.publicKey, isFirstEver };
+      assertRunning(sale, this.office.store.now());
+      await this.#assertApproved(sale);
+      const isFirstEver = (await this.#restores.isComplete(sale)) && licenses.every((one) => one.adopted === undefined);
+      const issued = await this.office
+        .issue({ customer, requests: [...requests] }, { signer })
+        .catch((cause: unknown) => {
+          if (!isLicError(cause, 'NOT_CONFIRMED')) throw cause;
+          // The warnings may name other customers.
+          const message =
+            'The vendor has to confirm these servers, for example because one is in another license. Send the vendor the files of lic request.';
+          throw new LicError('NEEDS_CLERK', message, { cause });
+        });
+      await this.#remember(customer);
+      return { ...issued, vendorKey: signer.publicKey, isFirstEver };
+    }, customer);
   }
 
   /** Calls {@link close}, for `await using`. */
@@ -223,15 +221,15 @@ export class Activations implements AsyncDisposable {
   }
 
   #activate(request: ActivateRequest, { isOffline }: { readonly isOffline: boolean }): Promise<ActivationRecord> {
-    return this.#change(request.key, (places) => {
+    return this.#change(request.key, async (places) => {
       const { sale, rules } = places;
       if (sale.head.sale?.vendor !== request.vendor) throw unknownKey();
       assertRunning(sale, places.at);
       if (isOffline && !rules.offline)
         throw new LicError('NEEDS_CLERK', 'The vendor has not allowed activation without a network. Ask the vendor.');
       const known = places.find(request);
-      if (known === undefined) this.#assertApproved(sale);
-      const machine = known ?? places.admit(request, this.office.directory.randomHex(6));
+      if (known === undefined) await this.#assertApproved(sale);
+      const machine = known ?? places.admit(request, this.office.store.randomHex(6));
       const lengths = { days: rules.days, wholeUntil: isOffline ? (sale.head.lastDay ?? forever) : undefined };
       return this.#sign(places, places.unrevoked(places.extend(machine, lengths)), request.vendorKeys);
     });
@@ -244,7 +242,7 @@ export class Activations implements AsyncDisposable {
   async #change<Result>(proof: string | Claim, decide: (places: Places) => Result | Promise<Result>): Promise<Result> {
     const isKey = typeof proof === 'string';
     const customer = isKey ? await this.#customerOf(proof, 'desktops') : proof.machine.customer;
-    const outcome = await this.office.directory.change<{ value: Result } | { error: unknown }>(
+    const outcome = await this.office.store.change<{ value: Result } | { error: unknown }>(
       async (journal) => {
         const sale = isKey ? saleOfKey(journal, proof, 'desktops') : saleOfClaim(journal, proof);
         const places = (await placesOf(this.office, sale)).settle();
@@ -266,7 +264,7 @@ export class Activations implements AsyncDisposable {
   }
 
   async #remember(customer: string): Promise<void> {
-    await this.#restores.remember(await readSale(this.office.directory, customer));
+    await this.#restores.remember(await readSale(this.office.store, customer));
   }
 
   async #sign({ sale, rules, at }: Places, machine: Machine, vendorKeys: readonly string[]): Promise<ActivationRecord> {
@@ -292,10 +290,10 @@ export class Activations implements AsyncDisposable {
     );
   }
 
-  #assertApproved(sale: SaleState): void {
+  async #assertApproved(sale: SaleState): Promise<void> {
     if (headsOf(sale.history.licenses).length > 1)
       throw new LicError('NEEDS_CLERK', 'The vendor has to merge two orders for this license first. Ask the vendor.');
-    if (this.#restores.needsApproval(sale))
+    if (await this.#restores.needsApproval(sale))
       throw new LicError(
         'NEEDS_CLERK',
         "The vendor's records were restored from a backup. Ask the vendor to approve new machines for this license.",
@@ -304,7 +302,7 @@ export class Activations implements AsyncDisposable {
 
   async #customerOf(key: string, kind: Sale['kind'] | undefined): Promise<string> {
     const mentioning = [hashOfKey(parseLicenseKey(key))];
-    return saleOfKey(await this.office.directory.journal({ customers: [], mentioning }), key, kind).customer;
+    return saleOfKey(await this.office.store.journal({ customers: [], mentioning }), key, kind).customer;
   }
 }
 

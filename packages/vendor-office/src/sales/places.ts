@@ -3,8 +3,8 @@ import { LicError } from '@lic/interfaces';
 import { type Day, dateOf, dayAt, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
 import type { MachineEntry, ReleaseEntry } from '../journal/entries.ts';
-import { lockAbandonedMs } from '../journal/lock.ts';
 import { forever, laterDate, type Machine, machinesOf } from '../journal/machines.ts';
+import { lockAbandonedMs } from '../store/office-store.ts';
 import type { ActivateRequest } from './messages.ts';
 import type { Sale, SaleState } from './sale.ts';
 

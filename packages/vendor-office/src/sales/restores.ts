@@ -1,24 +1,8 @@
-import { statSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { canonicalize, sha256Hex } from '@lic/core';
 import * as z from 'zod';
-import { ifMissing, replaceDurably, writeDurably } from '../journal/durable-files.ts';
-import { readBytes } from '../journal/journal-files.ts';
-import { workName } from '../journal/layout.ts';
-import type { OfficeDirectory } from '../journal/office-directory.ts';
+import { folders, readJson, writeJson } from '../store/documents.ts';
+import type { OfficeStore, Restore } from '../store/office-store.ts';
 import type { SaleState } from './sale.ts';
-
-const home = `${workName}/restores`;
-const stateFile = `${home}/state.json`;
-const witnesses = `${home}/customers`;
-
-const stateSchema = z.object({
-  anchor: z.string().regex(/^anchor-\w+$/, 'expected the name of an anchor'),
-  stamp: z.string(),
-  /** The last restore. A clerk may have approved all sales since. */
-  restore: z.object({ id: z.string(), at: z.string(), isApproved: z.boolean() }).optional(),
-});
 
 const witnessSchema = z.object({
   /** Hashes of the journal's lines that this copy has acted on. */
@@ -29,59 +13,68 @@ const witnessSchema = z.object({
   approvedAfter: z.string().optional(),
 });
 
-type State = z.infer<typeof stateSchema>;
 type Witness = z.infer<typeof witnessSchema>;
 
 /**
- * Notices that an office may have forgotten activations. Callers of the asynchronous methods hold the office's lock.
+ * Notices that an office may have forgotten activations. Callers that change a sale's record hold its customer's lock.
  *
- * The state names an empty file, the anchor, with its inode and birth time, which no copy keeps. Each activation
- * replaces the anchor, so a restore in place has to create the old one anew. Git changes journals and leaves the state
- * alone, so each customer also has a witness, which lists the lines that the journal must still have.
+ * The store notices that it is a copy. But git changes journals and leaves the rest alone, so each customer also has a
+ * witness, which lists the lines that the journal must still have.
  */
 export class Restores {
-  readonly #directory: OfficeDirectory;
+  readonly #store: OfficeStore;
 
-  constructor(directory: OfficeDirectory) {
-    this.#directory = directory;
+  constructor(store: OfficeStore) {
+    this.#store = store;
   }
 
-  /** Records a restore if this directory is a copy, or if one is declared. A new office has nothing to forget. */
-  async notice({ isNew = false, isDeclared = false } = {}): Promise<State['restore']> {
-    const state = this.#state();
-    if (state !== undefined && !isDeclared) return state.restore;
-    const restore = { id: this.#directory.randomHex(8), at: this.#directory.now(), isApproved: false };
-    return this.#save(isNew && !isDeclared ? undefined : restore);
+  /**
+   * Records a restore if this store is a copy, or if one is declared, and returns the last restore. A new office has
+   * nothing to forget. Several processes that declare one restore record it once.
+   */
+  async notice({ isNew = false, isDeclared = false } = {}): Promise<Restore | undefined> {
+    const [store, watch] = [this.#store, this.#store.restoreWatch];
+    const known = isDeclared ? undefined : await watch.read();
+    if (known !== undefined) return known.restore;
+    return store.exclusively(async () => {
+      const [state, incarnation] = [await watch.read(), await watch.incarnation()];
+      const isRecorded = incarnation !== undefined && state?.restore?.incarnation === incarnation;
+      if (state !== undefined && (!isDeclared || isRecorded)) return state.restore;
+      const noticed = { id: store.randomHex(8), at: store.now(), isApproved: false, incarnation };
+      const restore = isNew && !isDeclared ? undefined : noticed;
+      await watch.write({ restore });
+      return restore;
+    });
   }
 
   /** Whether a sale's new machines wait for a clerk. */
-  needsApproval(sale: SaleState): boolean {
-    const [state, witness] = [this.#state(), this.#witness(sale.customer)];
-    if (state === undefined || this.hasLostLines(sale)) return true;
+  async needsApproval(sale: SaleState): Promise<boolean> {
+    const [state, witness] = [await this.#store.restoreWatch.read(), await this.#witness(sale.customer)];
+    if (state === undefined || lacksLines(sale, witness)) return true;
     const { restore } = state;
     return isOlder(sale, restore, witness) && restore?.isApproved === false && witness.approvedAfter !== restore.id;
   }
 
   /** Whether the journal has everything that was ever done with a sale. No approval makes that certain again. */
-  isComplete(sale: SaleState): boolean {
-    const witness = this.#witness(sale.customer);
-    const isDoubtful = witness.approvedAfter !== undefined || isOlder(sale, this.#state()?.restore, witness);
-    return !isDoubtful && !this.needsApproval(sale);
+  async isComplete(sale: SaleState): Promise<boolean> {
+    const [state, witness] = [await this.#store.restoreWatch.read(), await this.#witness(sale.customer)];
+    const isDoubtful = witness.approvedAfter !== undefined || isOlder(sale, state?.restore, witness);
+    return !isDoubtful && state !== undefined && !lacksLines(sale, witness);
   }
 
   /** Whether a sale's journal lacks lines that this copy has acted on. */
-  hasLostLines(sale: SaleState): boolean {
-    const marks = new Set(marksOf(sale));
-    return this.#witness(sale.customer).marks.some((mark) => !marks.has(mark));
+  async hasLostLines(sale: SaleState): Promise<boolean> {
+    return lacksLines(sale, await this.#witness(sale.customer));
   }
 
   /** Remembers a sale's lines. The service calls it after a change, and before it answers. */
   async remember(sale: SaleState): Promise<void> {
-    const witness = this.#witness(sale.customer);
+    const witness = await this.#witness(sale.customer);
     const marks = [...new Set([...witness.marks, ...marksOf(sale)])];
     if (marks.length === witness.marks.length) return;
-    await this.#save(await this.notice());
-    await this.#update(sale.customer, { marks });
+    await this.notice();
+    await this.#store.restoreWatch.advance();
+    await writeJson(this.#store, witnessFile(sale.customer), { ...witness, marks });
   }
 
   /** Records that a sale is newer than the last restore, since timestamps within one second can't show that. */
@@ -93,66 +86,38 @@ export class Restores {
   /** Accepts a sale's journal as it is. */
   async approve(sale: SaleState): Promise<void> {
     const approvedAfter = (await this.notice())?.id ?? '';
-    if (this.needsApproval(sale)) await this.#update(sale.customer, { marks: marksOf(sale), approvedAfter });
+    if (await this.needsApproval(sale)) await this.#update(sale.customer, { marks: marksOf(sale), approvedAfter });
   }
 
   /** Accepts the last restore for all sales, and returns the customers who have a witness, in lower case. */
   async approveRestore(): Promise<string[]> {
-    const restore = await this.notice();
-    if (restore !== undefined) await this.#save({ ...restore, isApproved: true });
-    return readdir(join(this.#directory.path, witnesses)).catch(ifMissing([]));
+    await this.#store.exclusively(async () => {
+      const restore = await this.notice();
+      if (restore !== undefined) await this.#store.restoreWatch.write({ restore: { ...restore, isApproved: true } });
+    });
+    return this.#store.list(folders.witnesses);
   }
 
-  /** The state, unless it is missing or was copied. */
-  #state(): State | undefined {
-    const state = this.#read(stateFile, stateSchema);
-    if (state === undefined || state.stamp === this.#stamp(state.anchor)) return state;
-    // A reader without the lock may have seen the state just before its anchor was replaced.
-    return this.#read(stateFile, stateSchema)?.anchor === state.anchor ? undefined : this.#state();
+  async #witness(customer: string): Promise<Witness> {
+    return (await readJson(this.#store, witnessFile(customer), witnessSchema)) ?? { marks: [] };
   }
 
-  async #save(restore: State['restore']): Promise<State['restore']> {
-    const [path, anchor] = [join(this.#directory.path, home), `anchor-${this.#directory.randomHex(8)}`];
-    await mkdir(path, { recursive: true });
-    await writeDurably(join(path, anchor), '');
-    const text = JSON.stringify({ anchor, stamp: this.#stamp(anchor), restore });
-    await replaceDurably(this.#directory, { file: stateFile, text });
-    for (const name of await readdir(path))
-      if (name.startsWith('anchor-') && name !== anchor) await rm(join(path, name));
-    return restore;
-  }
-
-  #stamp(anchor: string): string | undefined {
-    const stats = statSync(join(this.#directory.path, home, anchor), { bigint: true, throwIfNoEntry: false });
-    return stats && `${stats.ino} ${stats.birthtimeNs || stats.ctimeNs}`;
-  }
-
-  #witness(customer: string): Witness {
-    return this.#read(witnessFile(customer), witnessSchema) ?? { marks: [] };
-  }
-
-  #update(customer: string, change: Partial<Witness>): Promise<void> {
-    const text = JSON.stringify({ ...this.#witness(customer), ...change });
-    return replaceDurably(this.#directory, { file: witnessFile(customer), text });
-  }
-
-  /** Reads a JSON file. A damaged file counts as missing. */
-  #read<Value>(file: string, schema: z.ZodType<Value>): Value | undefined {
-    const text = readBytes(join(this.#directory.path, file)).toString();
-    try {
-      return schema.parse(JSON.parse(text));
-    } catch {
-      return undefined;
-    }
+  async #update(customer: string, change: Partial<Witness>): Promise<void> {
+    await writeJson(this.#store, witnessFile(customer), { ...(await this.#witness(customer)), ...change });
   }
 }
 
 function witnessFile(customer: string): string {
-  return `${witnesses}/${customer.toLowerCase()}`;
+  return `${folders.witnesses}/${customer.toLowerCase()}`;
 }
 
-function isOlder({ start }: SaleState, restore: State['restore'], { soldAfter }: Witness): boolean {
+function isOlder({ start }: SaleState, restore: Restore | undefined, { soldAfter }: Witness): boolean {
   return restore !== undefined && start.at <= restore.at && soldAfter !== restore.id;
+}
+
+function lacksLines(sale: SaleState, witness: Witness): boolean {
+  const marks = new Set(marksOf(sale));
+  return witness.marks.some((mark) => !marks.has(mark));
 }
 
 function marksOf({ history: { licenses, activity = [] } }: SaleState): string[] {

@@ -2,18 +2,17 @@ import { parseLicense, splitLicenses } from '@lic/core';
 import { plain } from '@lic/interfaces';
 import { customerOf, describeProducts } from '../customers/customer-list.ts';
 import { dayOf } from '../input/calendar.ts';
-import { type Order, orderInvalid } from '../input/order.ts';
+import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import type { KeyEntry, LicenseEntry } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
-import type { OfficeDirectory } from '../journal/office-directory.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 import { hashOfKey } from './license-key.ts';
 import { Places } from './places.ts';
 import { Restores } from './restores.ts';
 import { paidUntil, type Sale, type SaleState, saleIn, whyEnded } from './sale.ts';
 import { Secret } from './secret.ts';
-import { servingProcess } from './service-lock.ts';
 
 /** A sale that the journal records. */
 export interface RecordedSale {
@@ -40,14 +39,14 @@ export interface RecordedSale {
  */
 export class Sales {
   readonly #office: Office;
-  readonly #directory: OfficeDirectory;
+  readonly #store: OfficeStore;
   readonly #restores: Restores;
 
   /** Gives access to the sales of an office. */
   constructor(office: Office) {
     this.#office = office;
-    this.#directory = office.directory;
-    this.#restores = new Restores(office.directory);
+    this.#store = office.store;
+    this.#restores = new Restores(office.store);
   }
 
   /**
@@ -57,10 +56,13 @@ export class Sales {
    * @throws `OFFICE_SECRET_MISSING`, and the errors of {@link Office.issue}.
    */
   async sell(order: Order, options: Pick<IssueOptions, 'confirmed'> = {}): Promise<RecordedSale> {
-    await loadSecret(this.#directory);
-    const { entry, plan } = await this.#office.issue({ ...order, sale: true }, options);
-    if (plan !== undefined) await this.#directory.exclusively(() => this.#restores.noteSale(order.customer));
-    return { key: await this.key(order.customer), entry, ...(plan !== undefined && { plan }) };
+    const sale = checkOrder({ ...order, sale: true });
+    await Secret.load(this.#office);
+    return this.#store.exclusively(async () => {
+      const { entry, plan } = await this.#office.issue(sale, options);
+      if (plan !== undefined) await this.#restores.noteSale(order.customer);
+      return { key: await this.key(order.customer), entry, ...(plan !== undefined && { plan }) };
+    }, order.customer);
   }
 
   /**
@@ -71,20 +73,20 @@ export class Sales {
    * @throws `UNKNOWN_CUSTOMER`, `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` for a trial.
    */
   async key(customer: string, { replace = false }: { readonly replace?: boolean | undefined } = {}): Promise<string> {
-    const { kind, head } = await readSale(this.#directory, customer);
+    const { kind, head } = await readSale(this.#store, customer);
     if (head.trialDays !== undefined) throw orderInvalid(`${customer} has a trial. Sell a license with lic sell.`);
     if (kind === undefined) return (await this.sell({ customer, machines: 1 })).key;
-    const secret = await loadSecret(this.#directory);
-    return this.#directory.change(
+    const secret = await Secret.load(this.#office);
+    return this.#store.change(
       async (journal) => {
         const { key: old, start } = saleIn(journal, customer);
-        const nonce = old === undefined || replace ? this.#directory.randomHex(16) : old.nonce;
+        const nonce = old === undefined || replace ? this.#store.randomHex(16) : old.nonce;
         const key = secret.licenseKey(nonce);
         const hash = hashOfKey(key);
         if (hash === old?.hash) return { entries: [], result: key };
         if (nonce === old?.nonce)
           throw orderInvalid(`The key of ${customer} still works, but was made with a lost secret. Use --replace.`);
-        const [at, number] = [this.#directory.now(), (old?.number ?? 0) + 1];
+        const [at, number] = [this.#store.now(), (old?.number ?? 0) + 1];
         const entry: KeyEntry = { type: 'key', at, customer, sale: keyOf(start), number, nonce, hash };
         return { entries: [entry], result: key };
       },
@@ -94,11 +96,11 @@ export class Sales {
 
   /** Reads a customer's sale. Throws `UNKNOWN_CUSTOMER`, or `ORDER_INVALID` if the customer has no license key. */
   async sale(customer: string): Promise<Sale> {
-    const sale = await readSale(this.#directory, customer);
+    const sale = await readSale(this.#store, customer);
     const { head, history, editions, kind, key } = sale;
     if (kind === undefined || (key ?? head.sale) === undefined) throw orderInvalid(`${customer} has no license key.`);
     const places = await placesOf(this.#office, sale);
-    const { vendor } = head.sale ?? parseLicense(splitLicenses(await this.#directory.readFile(head.file))[0] ?? '');
+    const { vendor } = head.sale ?? parseLicense(splitLicenses(await this.#store.readFile(head.file))[0] ?? '');
     return {
       customer,
       licensee: head.licensee,
@@ -107,7 +109,7 @@ export class Sales {
       products: describeProducts(customerOf(history, head, { editions, today: dayOf(places.at) })),
       paidUntil: paidUntil(head),
       hasEnded: whyEnded(sale, places.at) !== undefined,
-      needsApproval: head.sale !== undefined && this.#restores.needsApproval(sale),
+      needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
       servers: head.servers,
       places: head.sale?.machines ?? 0,
       machines: kind === 'desktops' ? places.settle().list() : [],
@@ -120,7 +122,7 @@ export class Sales {
    * @throws `UNKNOWN_CUSTOMER`, or `ORDER_INVALID` unless exactly one active machine matches.
    */
   release(customer: string, machine: string): Promise<Sale['machines'][number] | undefined> {
-    return this.#directory.change(
+    return this.#store.change(
       async (journal) => {
         const places = await placesOf(this.#office, saleIn(journal, customer));
         const [found, other] = places.active().filter(({ id, name }) => id === machine || name === machine);
@@ -128,7 +130,7 @@ export class Sales {
           throw orderInvalid(
             `${customer} has ${found ? 'more than one' : 'no'} active machine "${plain(machine)}". lic customers ${customer} lists the machines with their ids.`,
           );
-        places.release(found, { isSeenByService: servingProcess(this.#directory) !== undefined });
+        places.release(found, { isSeenByService: this.#store.isServed() });
         return { entries: places.entries, result: places.list().find(({ hostId }) => hostId === found.hostId) };
       },
       { customers: [customer] },
@@ -141,30 +143,21 @@ export class Sales {
    */
   async approve(customer?: string): Promise<void> {
     if (customer !== undefined)
-      return this.#directory.exclusively((journal) => this.#restores.approve(saleIn(journal, customer)), customer);
-    for (const name of await this.#directory.exclusively(() => this.#restores.approveRestore())) {
-      const journal = await this.#directory.journal({ customers: [name] });
+      return this.#store.exclusively((journal) => this.#restores.approve(saleIn(journal, customer)), customer);
+    for (const name of await this.#restores.approveRestore()) {
+      const journal = await this.#store.journal({ customers: [name] });
       for (const one of journal.customers.keys())
-        if (this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
+        if (await this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
     }
   }
 }
 
 /** Reads one customer's journal. Throws `UNKNOWN_CUSTOMER`. */
-export async function readSale(directory: OfficeDirectory, customer: string): Promise<SaleState> {
-  return saleIn(await directory.journal({ customers: [customer] }), customer);
+export async function readSale(store: OfficeStore, customer: string): Promise<SaleState> {
+  return saleIn(await store.journal({ customers: [customer] }), customer);
 }
 
 /** The places of a sale under today's catalog. */
-export async function placesOf(office: Office, sale: SaleState, at = office.directory.now()): Promise<Places> {
+export async function placesOf(office: Office, sale: SaleState, at = office.store.now()): Promise<Places> {
   return new Places(sale, (await office.catalog()).activation, at);
-}
-
-/** Reads or creates the secret. Throws `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` if the office is not migrated. */
-export function loadSecret(directory: OfficeDirectory): Promise<Secret> {
-  return directory.exclusively(async () => {
-    directory.assertMigrated();
-    await new Restores(directory).notice({ isNew: !Secret.wasCreated(directory) });
-    return Secret.load(directory);
-  });
 }

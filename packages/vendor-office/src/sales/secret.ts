@@ -1,21 +1,11 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { appendFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { LicError } from '@lic/interfaces';
-import { replaceDurably } from '../journal/durable-files.ts';
-import { readBytes } from '../journal/journal-files.ts';
-import type { OfficeDirectory } from '../journal/office-directory.ts';
+import { createSecretFile, keepOutOfGit, readSecretFile } from '../directory/secret-file.ts';
+import type { Office } from '../office/office.ts';
+import { fingerprintName } from '../store/documents.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 import { licenseKeyOf } from './license-key.ts';
-
-/**
- * The name of the office's secret file, from which license keys and tokens are derived.
- *
- * Git ignores the file, so back it up separately.
- */
-export const secretName = 'office.secret';
-/** The secret's fingerprint. Git has it, so a clone knows that there is a secret, and makes no second one. */
-const fingerprintName = `${secretName}.id`;
+import { Restores } from './restores.ts';
 
 /** An office's secret, which derives license keys and authenticates tokens. */
 export class Secret {
@@ -25,29 +15,45 @@ export class Secret {
     this.#text = text;
   }
 
-  /** Whether any copy of this office has ever had a secret. */
-  static wasCreated({ path }: OfficeDirectory): boolean {
-    return existsSync(join(path, fingerprintName));
-  }
-
-  /** Reads the secret, or creates the first. The caller holds the office's lock. Throws `OFFICE_SECRET_MISSING`. */
-  static async load(directory: OfficeDirectory): Promise<Secret> {
-    const at = (name: string): string => join(directory.path, name);
-    const read = (name: string): string => readBytes(at(name)).toString().trim();
-    if (!read('.gitignore').split(/\r?\n/).includes(secretName))
-      await appendFile(at('.gitignore'), `\n# Derives the license keys. Back it up outside git.\n${secretName}\n`);
-    const fingerprint = read(fingerprintName);
-    if (fingerprint === '' && !/^[\da-f]{64}$/.test(read(secretName)))
-      await replaceDurably(directory, { file: secretName, text: directory.randomHex(32), mode: 0o600 });
-    const secret = new Secret(read(secretName));
-    const own = secret.#mac('fingerprint').toString('hex', 0, 8);
-    if (fingerprint === '') await replaceDurably(directory, { file: fingerprintName, text: own });
-    else if (fingerprint !== own)
+  /**
+   * Reads the secret, or creates the first. It also lets the office notice that it is a copy, before any key is used.
+   *
+   * @throws `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` if the office is not migrated.
+   */
+  static async load({ store, secretPath: path }: Office): Promise<Secret> {
+    const known = await fingerprintIn(store);
+    store.assertMigrated();
+    if (path === undefined)
       throw new LicError(
         'OFFICE_SECRET_MISSING',
-        `${at(secretName)} is missing, or is not the secret that ${fingerprintName} names. Git does not have it: copy it from your backup, or from the office that made the first sale.`,
+        `${store.name} does not hold the office's secret. Name its file with --secret or LIC_OFFICE_SECRET.`,
       );
-    return secret;
+    await keepOutOfGit(path);
+    const fingerprint = known || (await store.exclusively(() => Secret.#create(store, path)));
+    await new Restores(store).notice();
+    const secret = new Secret(readSecretFile(path));
+    if (secret.#fingerprint === fingerprint) return secret;
+    throw new LicError(
+      'OFFICE_SECRET_MISSING',
+      `${path} is missing, or is not the secret that ${fingerprintName} names. Neither git nor a database has it: copy it from your backup, or from the office that made the first sale.`,
+    );
+  }
+
+  /** Gives the office a secret unless it has one by now, and returns the fingerprint. An existing file is adopted. */
+  static async #create(store: OfficeStore, path: string): Promise<string> {
+    const known = await fingerprintIn(store);
+    if (known !== '') return known;
+    await new Restores(store).notice({ isNew: true });
+    if (readSecretFile(path) === '') await createSecretFile(path, store.randomHex(32), store.runtime);
+    const text = readSecretFile(path);
+    if (!/^[\da-f]{64}$/.test(text))
+      throw new LicError(
+        'OFFICE_SECRET_MISSING',
+        `${path} is not an office's secret. Name another file, or remove it.`,
+      );
+    const fingerprint = new Secret(text).#fingerprint;
+    await store.write(fingerprintName, `${fingerprint}\n`);
+    return fingerprint;
   }
 
   /** The license key for a nonce of the journal. */
@@ -68,6 +74,10 @@ export class Secret {
     return JSON.parse(Buffer.from(body, 'base64url').toString());
   }
 
+  get #fingerprint(): string {
+    return this.#mac('fingerprint').toString('hex', 0, 8);
+  }
+
   #token(body: string): string {
     return `${body}.${this.#mac(`token ${body}`).toString('base64url', 0, 18)}`;
   }
@@ -75,4 +85,9 @@ export class Secret {
   #mac(text: string): Buffer {
     return createHmac('sha256', this.#text).update(text).digest();
   }
+}
+
+/** The fingerprint of the office's secret. It is empty if no copy of the office has ever had one. */
+async function fingerprintIn(store: OfficeStore): Promise<string> {
+  return (await store.read(fingerprintName))?.toString().trim() ?? '';
 }

@@ -1,12 +1,8 @@
-import { mkdir, readFile, rm } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
 import { endpointOf } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { replaceFileWith } from '@lic/runtime/internal';
 import * as z from 'zod';
-import { ifMissing } from '../journal/durable-files.ts';
-import { workName } from '../journal/layout.ts';
-import type { OfficeDirectory } from '../journal/office-directory.ts';
+import { folders, readJson, writeJson } from '../store/documents.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 
 /** The most registrations that are remembered for one key, including replaced ones. */
 export const registrationsMax = 64;
@@ -63,32 +59,25 @@ export function rollCall(all: readonly Registration[], own: Registration) {
 
 /** The registrations for one license key. They grant nothing, so they are not in the journal. */
 export class RegistrationFile {
-  readonly #directory: OfficeDirectory;
-  readonly #path: string;
+  readonly #store: OfficeStore;
+  readonly #name: string;
 
-  constructor(directory: OfficeDirectory, keyHash: string) {
-    this.#directory = directory;
-    this.#path = join(directory.path, workName, 'registrations', `${keyHash}.json`);
+  constructor(store: OfficeStore, keyHash: string) {
+    this.#store = store;
+    this.#name = `${folders.registrations}/${keyHash}.json`;
   }
 
   /** Reads the registrations. A damaged file counts as empty, since waiting machines register again. */
   async read(): Promise<readonly Registration[]> {
-    const text = await readFile(this.#path, 'utf8').catch(ifMissing('[]'));
-    try {
-      return z.array(registrationSchema).parse(JSON.parse(text));
-    } catch {
-      return [];
-    }
+    return (await readJson(this.#store, this.#name, z.array(registrationSchema))) ?? [];
   }
 
-  async write(all: readonly Registration[]): Promise<void> {
-    await mkdir(dirname(this.#path), { recursive: true });
+  write(all: readonly Registration[]): Promise<void> {
     // The schema drops the license key and the proof.
-    const text = JSON.stringify(z.array(registrationSchema).parse(all));
-    await replaceFileWith(this.#path, { runtime: this.#directory.runtime }, (file) => file.writeFile(text));
+    return writeJson(this.#store, this.#name, z.array(registrationSchema).parse(all));
   }
 
   remove(): Promise<void> {
-    return rm(this.#path, { force: true });
+    return this.#store.write(this.#name, undefined);
   }
 }

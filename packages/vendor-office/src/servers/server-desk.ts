@@ -1,30 +1,29 @@
 import { keyIdOf, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import type { Activations } from '../sales/activations.ts';
 import { parseLicenseKey } from '../sales/license-key.ts';
 import type { Sale } from '../sales/sale.ts';
+import { folders } from '../store/documents.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 import { checkProof, type ServerAnswer, type ServerBody } from './messages.ts';
 import { addressOf, type Registration, RegistrationFile, rollCall, withRegistration } from './registrations.ts';
 
 /** How far the time of a pull may be from the service's clock. It limits how long a recorded request works. */
 export const pullAgeMsMax = 3_600_000;
 
+/** The document that names a customer's first file ever, whose servers may open without waiting. */
+const firstFileMark = (customer: string): string => `${folders.firstFiles}/${customer.toLowerCase()}`;
+
 const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Ask the vendor.');
 
 /** Answers the requests of `lic setup` and `lic license pull`. */
 export class ServerDesk {
   readonly #activations: Activations;
-  /** Only one process serves an office, so this queue orders all registrations. */
-  readonly #queue = new SerialQueue();
-  /**
-   * The files that this process has issued as a customer's first ever, whose servers may open without waiting. A
-   * restart forgets them, and the servers then wait as usual.
-   */
-  readonly #firstFiles = new Set<string>();
+  readonly #store: OfficeStore;
 
   constructor(activations: Activations) {
     this.#activations = activations;
+    this.#store = activations.office.store;
   }
 
   /** Tells a machine what it needs for its checks. Throws as `Activations.find` does, or `SALE_ENDED`. */
@@ -32,7 +31,7 @@ export class ServerDesk {
     const { vendor, servers } = await this.#find(key);
     const isIssued = servers.length > 0;
     const list = isIssued ? servers.map(({ address }) => address) : (await this.#fileOf(key).read()).at(-1)?.servers;
-    return { vendor, nowMs: this.#activations.office.directory.runtime.now(), isIssued, servers: list ?? [] };
+    return { vendor, nowMs: this.#store.runtime.now(), isIssued, servers: list ?? [] };
   }
 
   /**
@@ -43,10 +42,10 @@ export class ServerDesk {
   async register(body: ServerBody<'register'>): Promise<ServerAnswer<'register'>> {
     const sale = await this.#find(body.key);
     await checkProof('register', body);
-    const missing = sale.servers.length > 0 ? [] : await this.#queue.run(() => this.#enter(body));
+    const { customer } = sale;
+    const missing = sale.servers.length > 0 ? [] : await this.#store.exclusively(() => this.#enter(body), customer);
     if (missing.length > 0) return { message: `This server is registered. Waiting for ${missing.join(', ')}.` };
 
-    const { customer } = sale;
     const { text, entry } = await this.#activations.office.lastFile(customer);
     if (!entry.servers.some(({ key }) => key === body.identity))
       throw new LicError(
@@ -56,7 +55,10 @@ export class ServerDesk {
     const signer = this.#activations.signers.find(({ publicKey }) => keyIdOf(publicKey) === entry.keyId);
     if (signer === undefined)
       throw new LicError('NEEDS_CLERK', 'The service lacks the vendor key of this license. Ask the vendor for both.');
-    const issued = { customer, license: text, vendorKey: signer.publicKey, isFirst: this.#firstFiles.has(entry.file) };
+    // The lock waits for the change that has issued the file, which writes the mark last.
+    const mark = await this.#store.exclusively(() => this.#store.read(firstFileMark(customer)), customer);
+    const isFirst = mark?.toString() === entry.file;
+    const issued = { customer, license: text, vendorKey: signer.publicKey, isFirst };
     return { message: `The license for ${entry.licensee} is issued.`, issued };
   }
 
@@ -64,7 +66,7 @@ export class ServerDesk {
   async pull(body: ServerBody<'pull'>): Promise<ServerAnswer<'pull'>> {
     const { office, sales } = this.#activations;
     await checkProof('pull', body);
-    if (Math.abs(body.atMs - office.directory.runtime.now()) > pullAgeMsMax)
+    if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
       throw new LicError('REQUEST_INVALID', "This machine's clock is more than an hour from the vendor's.");
     const sale = await sales.sale(body.customer).catch((error: unknown) => {
       if (!isLicError(error, 'UNKNOWN_CUSTOMER') && !isLicError(error, 'ORDER_INVALID')) throw error;
@@ -84,7 +86,7 @@ export class ServerDesk {
 
   /** Returns a key's registrations. They belong to the key, so replacing a leaked key voids them. */
   #fileOf(key: string): RegistrationFile {
-    return new RegistrationFile(this.#activations.office.directory, sha256Hex(parseLicenseKey(key)));
+    return new RegistrationFile(this.#store, sha256Hex(parseLicenseKey(key)));
   }
 
   /** Stores a registration, and returns the servers that are still missing. If none is, it issues the license. */
@@ -110,12 +112,13 @@ export class ServerDesk {
   async #issue(key: string, machines: readonly Registration[]): Promise<void> {
     const servers = machines.map((one) => ({ address: addressOf(one), key: one.identity, hostId: one.hostId }));
     try {
-      const issued = await this.#activations.issueToServers(key, { requests: [{ licRequest: 1, servers }] });
-      if (issued.isFirstEver) this.#firstFiles.add(issued.entry.file);
+      const requests = [{ licRequest: 1 as const, servers }];
+      const { isFirstEver, entry } = await this.#activations.issueToServers(key, { requests });
+      if (isFirstEver) await this.#store.write(firstFileMark(entry.customer), entry.file);
     } catch (error) {
       if (isLicError(error, 'ORDER_INVALID'))
         throw new LicError('NEEDS_CLERK', `No license can be issued. Tell the vendor: ${error.message}`);
-      // A clerk has issued the license meanwhile.
+      // The customer has had servers before.
       if (!isLicError(error, 'NO_PLACES')) throw error;
     }
   }

@@ -68,8 +68,8 @@ export class OfficeService implements AsyncDisposable {
     const { office } = activations;
     this.#activations = activations;
     this.#logger = options.logger ?? silentLogger;
-    this.#admission = new Admission(office.directory.runtime);
-    this.#metrics = new RequestMetrics(office.directory.runtime);
+    this.#admission = new Admission(office.store.runtime);
+    this.#metrics = new RequestMetrics(office.store.runtime);
     const desk = new ServerDesk(activations);
     const shop = new Shop(office, (order, confirmation) => activations.order(order, confirmation));
     const routes = [
@@ -99,6 +99,7 @@ export class OfficeService implements AsyncDisposable {
     const { restoredAt } = activations;
     if (restoredAt !== undefined)
       logger?.warn('the office was restored: new machines of older sales need lic office approve', { restoredAt });
+    for (const warning of await office.store.warnings()) logger?.warn(warning);
     return new OfficeService(activations, options);
   }
 
@@ -127,7 +128,7 @@ export class OfficeService implements AsyncDisposable {
   }
 
   get #runtime() {
-    return this.#activations.office.directory.runtime;
+    return this.#activations.office.store.runtime;
   }
 
   async #close(): Promise<void> {

@@ -1,11 +1,8 @@
-import { existsSync } from 'node:fs';
-import { readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { parseBySchema, sha256Hex } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
-import { ifMissing, moveDurably, replaceDurably } from '../journal/durable-files.ts';
-import type { OfficeDirectory } from '../journal/office-directory.ts';
+import { folders, writeJson } from '../store/documents.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 import { type ShopOrder, shopOrderSchema } from './shop-order.ts';
 
 /** The most orders that may wait for a clerk. The shop has to repeat further ones later. */
@@ -19,23 +16,26 @@ export type WaitingOrder = z.infer<typeof waitingSchema>;
 const nameOf = ({ customer, reference }: ShopOrder): string =>
   `${customer}+${sha256Hex(`${customer} ${reference}`).slice(0, 16)}.json`;
 
-/**
- * The directory `shop` of an office. Each order has a file of its own, so that git merges the work of several clones.
- */
-export class ShopFiles {
-  readonly #directory: OfficeDirectory;
+const tokenFile = `${folders.shop}/token.sha256`;
+const waitingFolder = `${folders.shop}/waiting`;
+const waitingFile = (order: ShopOrder): string => `${waitingFolder}/${nameOf(order)}`;
+const dismissedFile = (order: ShopOrder): string => `${folders.shop}/dismissed/${nameOf(order)}`;
 
-  constructor(directory: OfficeDirectory) {
-    this.#directory = directory;
+/** The folder `shop` of an office. Each order has a file of its own, so that git merges the work of several clones. */
+export class ShopFiles {
+  readonly #store: OfficeStore;
+
+  constructor(store: OfficeStore) {
+    this.#store = store;
   }
 
   /** The hash of the shop's token. It is empty if there is no token. */
   async tokenHash(): Promise<string> {
-    return (await readFile(this.#at('token.sha256'), 'utf8').catch(ifMissing(''))).trim();
+    return (await this.#store.read(tokenFile))?.toString().trim() ?? '';
   }
 
   setTokenHash(hash: string): Promise<void> {
-    return this.#write('token.sha256', hash);
+    return this.#store.write(tokenFile, `${hash}\n`);
   }
 
   async count(): Promise<number> {
@@ -47,44 +47,45 @@ export class ShopFiles {
     const all: WaitingOrder[] = [];
     for (const name of await this.#names()) {
       if (customer !== undefined && !name.startsWith(`${customer}+`)) continue;
-      const path = this.#at('waiting', name);
-      const text = await readFile(path, 'utf8').catch(ifMissing(undefined));
+      const file = `${waitingFolder}/${name}`;
+      const contents = await this.#store.read(file);
       try {
-        if (text !== undefined) all.push(parseBySchema(waitingSchema, JSON.parse(text)));
+        if (contents !== undefined) all.push(parseBySchema(waitingSchema, JSON.parse(contents.toString())));
       } catch (cause) {
-        throw new LicError('JOURNAL_INVALID', `${path} is damaged. Restore or delete it: ${errorMessage(cause)}`);
+        const problem = `${this.#store.locate(file)} is damaged. Restore or delete it`;
+        throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`);
       }
     }
     return all.sort((a, b) => a.at.localeCompare(b.at));
   }
 
+  /** Stores an order that did not wait before. Throws `BUSY` if too many do. */
+  add(waiting: WaitingOrder): Promise<void> {
+    return this.#store.exclusively(async () => {
+      if ((await this.count()) >= waitingOrdersMax)
+        throw new LicError('BUSY', `${waitingOrdersMax} orders wait for a clerk already.`, { retryable: true });
+      await this.save(waiting);
+    });
+  }
+
   save(waiting: WaitingOrder): Promise<void> {
-    return this.#write(`waiting/${nameOf(waiting.order)}`, JSON.stringify(waiting));
+    return writeJson(this.#store, waitingFile(waiting.order), waiting);
   }
 
   remove(order: ShopOrder): Promise<void> {
-    return rm(this.#at('waiting', nameOf(order)), { force: true });
+    return this.#store.write(waitingFile(order), undefined);
   }
 
-  dismiss(order: ShopOrder): Promise<void> {
-    const name = nameOf(order);
-    return moveDurably(this.#at('waiting', name), this.#at('dismissed', name), this.#directory.runtime);
+  async dismiss(waiting: WaitingOrder): Promise<void> {
+    await writeJson(this.#store, dismissedFile(waiting.order), waiting);
+    await this.remove(waiting.order);
   }
 
-  isDismissed(order: ShopOrder): boolean {
-    return existsSync(this.#at('dismissed', nameOf(order)));
-  }
-
-  #at(...path: readonly string[]): string {
-    return join(this.#directory.path, 'shop', ...path);
+  async isDismissed(order: ShopOrder): Promise<boolean> {
+    return (await this.#store.read(dismissedFile(order))) !== undefined;
   }
 
   async #names(): Promise<string[]> {
-    this.#directory.assertExists();
-    return (await readdir(this.#at('waiting')).catch(ifMissing([]))).filter((name) => name.endsWith('.json'));
-  }
-
-  #write(name: string, text: string): Promise<void> {
-    return this.#directory.exclusively(() => replaceDurably(this.#directory, { file: `shop/${name}`, text }));
+    return (await this.#store.list(waitingFolder)).filter((name) => name.endsWith('.json'));
   }
 }

@@ -1,13 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { sha256Hex } from '@lic/core';
 import { isLicError, LicError, plain } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { Office } from '../office/office.ts';
 import { Sales } from '../sales/sales.ts';
-import { ShopFiles, type WaitingOrder, waitingOrdersMax } from './shop-files.ts';
+import { ShopFiles, type WaitingOrder } from './shop-files.ts';
 import {
   entryOf,
   isLate,
@@ -39,7 +38,6 @@ export class Shop {
   readonly #office: Office;
   readonly #issue: IssueOrder;
   readonly #files: ShopFiles;
-  readonly #queue = new SerialQueue();
 
   /**
    * Gives access to an office's shop orders. The default `issue` has no signer, so pass your own to record orders for
@@ -48,12 +46,12 @@ export class Shop {
   constructor(office: Office, issue: IssueOrder = (order, options) => office.issue(order, options)) {
     this.#office = office;
     this.#issue = issue;
-    this.#files = new ShopFiles(office.directory);
+    this.#files = new ShopFiles(office.store);
   }
 
   /** Generates the shop's token, which replaces the last one at once. The office keeps only its hash. */
   async newToken(): Promise<string> {
-    const token = `lic-shop-${this.#office.directory.randomHex(32)}`;
+    const token = `lic-shop-${this.#office.store.randomHex(32)}`;
     await this.#files.setTokenHash(sha256Hex(token));
     return token;
   }
@@ -64,27 +62,23 @@ export class Shop {
   }
 
   /**
-   * Records an order, ignores it, or stores it for a clerk. The outcome is on disk when the promise resolves.
+   * Records an order, ignores it, or stores it for a clerk. The outcome is durable when the promise resolves.
    *
    * @throws `REQUEST_INVALID`, `REFERENCE_USED`, or `BUSY` if too many orders wait.
    */
-  post(posted: ShopOrder): Promise<ShopAnswer> {
-    return this.#queue.run(async () => {
-      const order = checkInput(shopOrderSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
+  async post(posted: ShopOrder): Promise<ShopAnswer> {
+    const order = checkInput(shopOrderSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
+    const { store } = this.#office;
+    // The reasons may describe a customer whom the shop does not know.
+    const { reasons: _reasons, ...answer } = await store.exclusively(async () => {
       const stored = await this.#stored(order);
       if (stored === undefined) await this.#checkProducts(order);
       else if (!isDeepStrictEqual(stored.order, JSON.parse(JSON.stringify(order))))
         throw new LicError('REFERENCE_USED', `A different order with the reference "${order.reference}" is waiting.`);
-      const arrived = stored ?? {
-        at: new Date(this.#office.directory.runtime.now()).toISOString(),
-        order,
-        reasons: [],
-      };
-      // The reasons may describe a customer whom the shop does not know.
-      const { reasons: _reasons, ...answer } = await this.#process(arrived);
-      if (answer.state === 'recorded') await this.#retryWaiting(order.customer);
-      return answer;
-    });
+      return this.#process(stored ?? { at: new Date(store.runtime.now()).toISOString(), order, reasons: [] });
+    }, order.customer);
+    if (answer.state === 'recorded') await this.#retryWaiting(order.customer);
+    return answer;
   }
 
   /** Lists the waiting orders of one customer or of all, oldest first. */
@@ -103,8 +97,10 @@ export class Shop {
    * @throws `ORDER_INVALID` if no such order waits, if it has other warnings now, or if it can't be recorded.
    */
   async accept(customer: string, reference: string): Promise<ShopAnswer> {
-    const waiting = await this.#named(customer, reference);
-    const { reasons, ...answer } = await this.#process(waiting, waiting.reasons);
+    const [waiting, { reasons, ...answer }] = await this.#office.store.exclusively(async () => {
+      const named = await this.#named(customer, reference);
+      return [named, await this.#process(named, named.reasons)] as const;
+    }, customer);
     if (reasons !== undefined) {
       const why = isDeepStrictEqual(reasons, waiting.reasons) ? "it can't be recorded" : 'its reasons have changed';
       throw orderInvalid(`The order still waits, because ${why}:${reasons.map((one) => `\n  ${one}`).join('')}`);
@@ -115,7 +111,8 @@ export class Shop {
 
   /** Ignores a waiting order, also if the shop repeats it. Throws `ORDER_INVALID` if no such order waits. */
   async dismiss(customer: string, reference: string): Promise<ShopAnswer> {
-    await this.#files.dismiss((await this.#named(customer, reference)).order);
+    const dismiss = async (): Promise<void> => this.#files.dismiss(await this.#named(customer, reference));
+    await this.#office.store.exclusively(dismiss, customer);
     return { state: 'ignored' };
   }
 
@@ -130,7 +127,7 @@ export class Shop {
   }
 
   async #filesOf(customer: string): Promise<readonly LicenseEntry[]> {
-    return (await this.#office.directory.journal({ customers: [customer] })).customers.get(customer)?.licenses ?? [];
+    return (await this.#office.store.journal({ customers: [customer] })).customers.get(customer)?.licenses ?? [];
   }
 
   async #checkProducts(order: ShopOrder): Promise<void> {
@@ -143,25 +140,29 @@ export class Shop {
 
   /** Retries a customer's waiting orders, since one may have arrived before the order that it builds on. */
   async #retryWaiting(customer: string): Promise<void> {
-    for (const waiting of await this.#files.waiting(customer))
-      if ((await this.#process(waiting)).state === 'recorded') return this.#retryWaiting(customer);
+    if ((await this.#files.waiting(customer)).length === 0) return;
+    const hasRecorded = await this.#office.store.exclusively(async () => {
+      for (const waiting of await this.#files.waiting(customer))
+        if ((await this.#process(waiting)).state === 'recorded') return true;
+      return false;
+    }, customer);
+    if (hasRecorded) await this.#retryWaiting(customer);
   }
 
-  /** Tries an order, and brings its file up to date. An order without reasons has no file yet. */
+  /** Tries an order, and brings its file up to date. An order without reasons has no file yet. Needs the lock. */
   async #process(waiting: WaitingOrder, accepted: readonly string[] = []): Promise<Outcome> {
     const outcome = await this.#attempt(waiting.order, accepted);
     const { reasons } = outcome;
     if (reasons === undefined) await this.#files.remove(waiting.order);
-    else if (waiting.reasons.length === 0 && (await this.#files.count()) >= waitingOrdersMax)
-      throw new LicError('BUSY', `${waitingOrdersMax} orders wait for a clerk already.`, { retryable: true });
+    else if (waiting.reasons.length === 0) await this.#files.add({ ...waiting, reasons });
     else if (!isDeepStrictEqual(reasons, waiting.reasons)) await this.#files.save({ ...waiting, reasons });
     return outcome;
   }
 
   async #attempt(order: ShopOrder, accepted: readonly string[]): Promise<Outcome> {
     const files = await this.#filesOf(order.customer);
-    const today = this.#office.directory.now().slice(0, 10);
-    if (this.#files.isDismissed(order) || isLate(order, files, today)) return { state: 'ignored' };
+    const today = this.#office.store.now().slice(0, 10);
+    if ((await this.#files.isDismissed(order)) || isLate(order, files, today)) return { state: 'ignored' };
     if (files.length === 0 && order.type !== 'sale')
       return { state: 'waiting', reasons: ['Its sale has not arrived.'] };
     const reasons = shopWarnings(order, files);

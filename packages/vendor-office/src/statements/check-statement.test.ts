@@ -14,7 +14,7 @@ import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
-import { customerJournal } from '../journal/layout.ts';
+import { customerJournal } from '../directory/layout.ts';
 import { Office } from '../office/office.ts';
 import { keyPairOf } from '../testing/sample-office.ts';
 

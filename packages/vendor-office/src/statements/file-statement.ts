@@ -1,13 +1,11 @@
-import { join } from 'node:path';
 import { formatStatement, type License, monthSpan, type Statement, sha256Hex } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';
 import { describeFork } from '../issuing/order-text.ts';
-import type { JournalScope } from '../journal/customer-journals.ts';
 import type { LicenseEntry, StatementEntry } from '../journal/entries.ts';
 import { type CustomerHistory, customersWithServerKey, type Journal } from '../journal/journal.ts';
-import type { OfficeDirectory } from '../journal/office-directory.ts';
+import type { JournalScope, OfficeStore } from '../store/office-store.ts';
 import { findingsAgainstFiled } from './against-filed.ts';
 import { findingsAgainstIssued } from './against-issued.ts';
 import { type Finding, minuteText } from './finding.ts';
@@ -33,24 +31,24 @@ export interface CheckedStatement {
 }
 
 /**
- * Checks and files a statement whose signature is valid. Throws `UNKNOWN_CUSTOMER`, and the errors of the directory.
+ * Checks and files a statement whose signature is valid. Throws `UNKNOWN_CUSTOMER`, and the errors of the store.
  */
 export function fileStatement(
   statement: Statement,
-  directory: OfficeDirectory,
+  store: OfficeStore,
   licensesOf: (entry: LicenseEntry) => Promise<readonly License[]>,
 ): Promise<CheckedStatement> {
-  return directory.change(async (journal) => {
+  return store.change(async (journal) => {
     const { customer, licenses, statements } = signerOf(statement, journal);
     const file = `statements/${customer}/${statement.month}-${sha256Hex(statement.signature).slice(0, 16)}.json`;
     const others = statements.filter((entry) => entry.file !== file);
     const filed: Statement[] = [];
-    for (const entry of others) filed.push(await readFiled(directory, entry));
+    for (const entry of others) filed.push(await readFiled(store, entry));
     const files = [];
     for (const entry of licenses) files.push({ entry, licenses: await licensesOf(entry) });
     const revoked = revokedList(journal, dayOf(statement.signedAt));
     const findings = [
-      ...findingsAgainstIssued(statement, { files, revoked, nowMs: directory.runtime.now() }),
+      ...findingsAgainstIssued(statement, { files, revoked, nowMs: store.runtime.now() }),
       ...findingsAgainstFiled(statement, filed),
     ];
     const known = new Set(filed.flatMap(({ recoveryLog }) => recoveryLog.map(({ at }) => at)));
@@ -62,10 +60,10 @@ export function fileStatement(
       .map(recoveryText)
       .concat(describeFork(licenses)?.split('\n') ?? []);
     const repeated = others.length < statements.length;
-    const result = { customer, statement, path: join(directory.path, file), repeated, findings, notes };
+    const result = { customer, statement, path: store.locate(file), repeated, findings, notes };
     if (repeated) return { entries: [], result };
     const recoveries = statement.recoveryLog.filter(({ at }) => !known.has(at)).length;
-    const entry: StatementEntry = { type: 'statement', at: directory.now(), customer, file, recoveries };
+    const entry: StatementEntry = { type: 'statement', at: store.now(), customer, file, recoveries };
     return { entries: [entry], files: { [file]: formatStatement(statement) }, result };
   }, scopeOf(statement));
 }
@@ -96,9 +94,9 @@ function signerOf({ key, licenses }: Statement, journal: Journal): CustomerHisto
   );
 }
 
-async function readFiled(directory: OfficeDirectory, { file }: StatementEntry): Promise<Statement> {
+async function readFiled(store: OfficeStore, { file }: StatementEntry): Promise<Statement> {
   try {
-    return await readStatement(await directory.readFile(file), 'It');
+    return await readStatement(await store.readFile(file), 'It');
   } catch (cause) {
     const problem = `The journal names ${file}, which can't be read. Restore it from version control`;
     throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`, { cause });

@@ -14,9 +14,9 @@ import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { seededRandom } from '@lic/testkit';
 import { expect } from 'vitest';
+import { customerJournal, editionsJournal } from '../directory/layout.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
-import { customerJournal, editionsJournal } from '../journal/layout.ts';
 import { type IssuedFile, type IssueOptions, Office } from '../office/office.ts';
 
 /** The same key pair in every run. */

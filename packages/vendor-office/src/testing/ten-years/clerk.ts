@@ -1,10 +1,11 @@
 import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
+import { OfficeDirectory } from '../../directory/office-directory.ts';
 import type { Order } from '../../input/order.ts';
 import type { IssuePlan } from '../../issuing/plan-issue.ts';
 import { type JournalEntry, journalEntrySchema } from '../../journal/entries.ts';
 import { type Journal, journalOf } from '../../journal/journal.ts';
-import { type OfficeChange, OfficeDirectory } from '../../journal/office-directory.ts';
 import { type IssuedFile, type IssueOptions, Office } from '../../office/office.ts';
+import type { OfficeChange } from '../../store/office-store.ts';
 
 /** An order with its plan and signed file, or with its refusal. A repeated order has no plan. */
 type AnsweredOrder =
@@ -53,12 +54,14 @@ class MemoryDirectory extends OfficeDirectory {
 
 /** A clerk's clone of the office. Only its catalog is on disk. */
 export class Clerk extends Office {
-  override readonly directory: MemoryDirectory;
   readonly #orders: AnsweredOrder[] = [];
 
   constructor(path: string, runtime: Runtime) {
-    super(path, { runtime });
-    this.directory = new MemoryDirectory(path, runtime);
+    super(new MemoryDirectory(path, runtime));
+  }
+
+  override get directory(): MemoryDirectory {
+    return this.store as MemoryDirectory;
   }
 
   get outcome(): ClerkOutcome {

@@ -1,26 +1,26 @@
 import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { inWords } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import * as z from 'zod';
+import type { JournalEntry } from '../journal/entries.ts';
+import { conflictMarker, parseLine } from '../journal/lines.ts';
 import { ifMissing } from './durable-files.ts';
-import { type JournalEntry, journalEntrySchema } from './entries.ts';
 import { customerJournal, journalsName, layoutLine } from './layout.ts';
 
 const newline = 0x0a;
-const conflictMarker = /^(?:<{7}|\|{7}|={7}|>{7})/;
 
-/**
- * Reads a file; a missing one counts as empty. The call is synchronous, which takes a fraction of the CPU time for
- * small files.
- */
-export function readBytes(path: string): Buffer {
+/** Reads a file. The call is synchronous, which takes a fraction of the CPU time for small files. */
+export function readIfPresent(path: string): Buffer | undefined {
   try {
     return readFileSync(path);
   } catch (error) {
-    return ifMissing(Buffer.alloc(0))(error);
+    return ifMissing(undefined)(error);
   }
+}
+
+/** As {@link readIfPresent}, but a missing file counts as empty. */
+export function readBytes(path: string): Buffer {
+  return readIfPresent(path) ?? Buffer.alloc(0);
 }
 
 /** A journal with further lines. */
@@ -41,10 +41,7 @@ export function* parseLines(journal: Buffer, path: string, { skipsConflictMarker
     start += bytes.length + 1;
     const line = bytes.toString().trim();
     if (line === '' || line === layoutLine || (skipsConflictMarkers && conflictMarker.test(line))) continue;
-    const entry = parseEntry(line);
-    if (typeof entry === 'string')
-      throw new LicError('JOURNAL_INVALID', `Line ${number} of the journal ${path} ${entry}.`);
-    yield { entry, bytes };
+    yield { entry: parseLine(line, number, path), bytes };
   }
 }
 
@@ -75,24 +72,4 @@ export async function shardsIn(office: string): Promise<string[]> {
 export async function journalsIn(office: string, shard: string): Promise<string[]> {
   const names = await readdir(join(office, journalsName, shard)).catch(ifMissing([]));
   return names.filter((name) => /^\w.*\.jsonl$/.test(name)).map((name) => `${journalsName}/${shard}/${name}`);
-}
-
-/** The compiled entry schema, since validation is a large part of the time that listing customers takes. */
-let compiledSchema: typeof journalEntrySchema | undefined;
-
-/** The entry, or what is wrong with the line. */
-function parseEntry(line: string): JournalEntry | string {
-  if (conflictMarker.test(line))
-    return 'is the marker of a merge conflict. Keep the lines of both sides, and remove the markers';
-  let value: unknown;
-  try {
-    value = JSON.parse(line);
-  } catch {
-    return 'is not JSON. Restore the line from version control';
-  }
-  compiledSchema ??= z.compile(journalEntrySchema);
-  if (z.validate(compiledSchema, value)) return value;
-  const [issue] = journalEntrySchema.safeParse(value, inWords).error?.issues ?? [];
-  const problem = issue?.path.length ? `has an invalid "${issue.path.join('.')}"` : 'is not an entry';
-  return `${problem}: ${issue?.message}. Restore the line from version control, or upgrade if a newer lic wrote it`;
 }

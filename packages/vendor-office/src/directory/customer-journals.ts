@@ -1,22 +1,11 @@
-import { customerIdSchema, type JournalEntry } from './entries.ts';
-import { type CustomerHistory, type Journal, journalOf } from './journal.ts';
+import { isLicError, type LicError } from '@lic/interfaces';
+import { customerIdSchema, type JournalEntry } from '../journal/entries.ts';
+import { type CustomerHistory, type Journal, journalOf } from '../journal/journal.ts';
+import { termsOf } from '../journal/lines.ts';
+import type { JournalScope } from '../store/office-store.ts';
 import { journalsIn, readCustomerEntries, shardsIn } from './journal-files.ts';
-import { type JournalIndex, termsOf } from './journal-index.ts';
+import type { JournalIndex } from './journal-index.ts';
 import { customerJournal, editionsJournal, journalFor } from './layout.ts';
-
-/**
- * A selection of the customers whose journals are read.
- *
- * The result has their whole histories and all editions, and may contain other customers too.
- */
-export interface JournalScope {
-  /** The names of the customers to read, ignoring letter case. */
-  readonly customers: readonly string[];
-  /** Server keys, or ids of licenses signed outside the office. Customers who have ever had one are also read. */
-  readonly mentioning?: readonly string[] | undefined;
-  /** Whether to also read the customers who have ever shared a server key or such an id with a named customer. */
-  readonly withSharers?: boolean | undefined;
-}
 
 /**
  * One reading of an office in which each customer has a journal. Entries only move from the root journal to the
@@ -37,13 +26,18 @@ export class CustomerJournals {
     this.#editions = this.#readEditions();
   }
 
-  /** Each customer's journal in turn. */
-  async *each(): AsyncGenerator<Journal> {
+  /** Each customer's journal in turn. With `onDamaged`, a damaged one is reported there and skipped. */
+  async *each(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
     const unread = new Set(this.#unmoved.keys());
     for (const shard of await shardsIn(this.#office))
       for (const file of await journalsIn(this.#office, shard)) {
         unread.delete(file);
-        yield this.#journalOf(this.#entriesOf(file));
+        try {
+          yield this.#journalOf(this.#entriesOf(file));
+        } catch (error) {
+          if (onDamaged === undefined || !isLicError(error, 'JOURNAL_INVALID')) throw error;
+          onDamaged(error);
+        }
       }
     for (const file of unread) yield this.#journalOf(this.#entriesOf(file));
   }

@@ -3,8 +3,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { commitAll, git, hasGit } from '@lic/support/git';
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { customersWithServerKey } from '../journal/journal.ts';
 import { machines, SampleOffice } from '../testing/sample-office.ts';
-import { customersWithServerKey } from './journal.ts';
 import { shardOf } from './layout.ts';
 
 const [first, second, third] = machines;

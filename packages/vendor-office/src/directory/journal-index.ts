@@ -2,19 +2,12 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Runtime } from '@lic/interfaces';
-import type { JournalEntry } from './entries.ts';
+import { termsOf } from '../journal/lines.ts';
 import { journalsIn, readCustomerEntries, shardsIn } from './journal-files.ts';
 import { journalsName, workName } from './layout.ts';
 
 /** The stamp of a file that must be read again. */
 const unsettled = '?';
-
-/** The search terms of an entry: server keys, adopted license ids, and a license key's hash. */
-export function termsOf(entry: JournalEntry): readonly string[] {
-  if (entry.type === 'license') return [...entry.servers.map(({ key }) => key), ...(entry.adopted ?? [])];
-  if (entry.type === 'key') return [entry.hash];
-  return entry.type === 'revocation' ? entry.keys : [];
-}
 
 /**
  * Finds the journals that mention a term. It is a cache outside git that needs no lock, and may be deleted at any time.

@@ -4,6 +4,12 @@ import { errorCode, type Runtime } from '@lic/interfaces';
 import { moveFile, replaceFileWith, syncDirectory } from '@lic/runtime/internal';
 import { workName } from './layout.ts';
 
+/** An office's directory, with the runtime for its files. */
+export interface Location {
+  readonly path: string;
+  readonly runtime: Runtime;
+}
+
 /** An error handler that returns `value` for a missing file, and throws any other error. */
 export function ifMissing<Value>(value: Value): (error: unknown) => Value {
   return (error) => {
@@ -31,15 +37,16 @@ export async function moveDurably(from: string, to: string, runtime: Runtime): P
   await syncDirectory(dirname(to));
 }
 
-/** Replaces a file below an office atomically with one line of text. The caller holds the office's lock. */
+/** Replaces a file below an office atomically. The caller holds the office's lock. */
 export async function replaceDurably(
-  { path, runtime }: { readonly path: string; readonly runtime: Runtime },
-  { file, text, mode }: { readonly file: string; readonly text: string; readonly mode?: number },
+  { path, runtime }: Location,
+  file: string,
+  contents: string | Uint8Array,
 ): Promise<void> {
   const target = join(path, file);
   await makeDirectoryOf(target);
-  await replaceFileWith(target, { runtime, mode, draft: join(path, workName, 'draft') }, (draft) =>
-    draft.writeFile(`${text}\n`),
+  await replaceFileWith(target, { runtime, draft: join(path, workName, 'draft') }, (draft) =>
+    draft.writeFile(contents),
   );
 }
 

@@ -1,8 +1,8 @@
 import { appendFileSync, cpSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import type { JournalEntry } from '../journal/entries.ts';
 import { crashingDisk } from '../testing/crashing-disk.ts';
 import { machine, refusal, SampleOffice } from '../testing/sample-office.ts';
-import type { JournalEntry } from './entries.ts';
 import { layoutLine } from './layout.ts';
 
 const rootOf = ({ directory }: SampleOffice): string => readFileSync(directory.at('journal.jsonl'), 'utf8');

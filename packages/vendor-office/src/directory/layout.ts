@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
-import type { JournalEntry } from './entries.ts';
+import type { JournalEntry } from '../journal/entries.ts';
 
 // All paths are below the office directory.
 
-/** The file whose presence makes a directory an office. */
-export const catalogName = 'catalog.yaml';
 /** The only journal of an office that is not migrated. In any other office, its entries count until they are moved. */
 export const rootJournal = 'journal.jsonl';
 /** The customers' journals, in up to 256 subdirectories: the shards. */
 export const journalsName = 'journals';
 /** The file whose presence says that each customer has a journal. */
 export const editionsJournal = `${journalsName}/editions.jsonl`;
+/** The file from which license keys and tokens are derived. Git ignores it, so it needs a backup of its own. */
+export const secretName = 'office.secret';
 /** The directory for locks, unfinished changes and the index. Git ignores it. */
 export const workName = '.lic';
 

@@ -4,9 +4,9 @@ import { sha256Hex } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { unreapedProcess } from '@lic/support/zombie';
 import { describe, expect, it } from 'vitest';
-import { acquireLock, lockWaitMs } from '../journal/lock.ts';
+import { lockWaitMs } from '../store/office-store.ts';
 import { SampleOffice } from '../testing/sample-office.ts';
-import { lockService } from './service-lock.ts';
+import { acquireLock } from './lock.ts';
 
 /** The stamp of a process, as releases write it into their locks. */
 function releasedBirthOf(pid: number): string {
@@ -23,9 +23,9 @@ describe.skipIf(process.platform !== 'linux')('a process that was killed but not
     const textOf = (pid: number): string =>
       `${pid}\n${releasedBirthOf(pid)}\n${statSync(directory.path, { bigint: true }).ino}\n`;
     await directory.exclusively(async () => writeFileSync(path, textOf(service.pid)));
-    await expect(lockService(directory)).rejects.toThrow(`Process ${service.pid} serves this office already`);
+    await expect(directory.serve()).rejects.toThrow(`Process ${service.pid} serves this office already`);
     await service.kill();
-    await lockService(directory);
+    await directory.serve();
     expect(readFileSync(path, 'utf8')).toBe(textOf(process.pid));
   });
 

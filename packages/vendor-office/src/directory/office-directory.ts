@@ -1,78 +1,68 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readdir, readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { LicError, type Runtime } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
 import { runtime as systemRuntime } from '@lic/runtime';
 import { syncDirectory } from '@lic/runtime/internal';
-import { CustomerJournals, type JournalScope } from './customer-journals.ts';
-import { ifMissing, moveDurably, writeDurably } from './durable-files.ts';
-import { type JournalEntry, journalEntrySchema } from './entries.ts';
-import { type Journal, journalOf } from './journal.ts';
-import { readBytes, readEntries, withLines } from './journal-files.ts';
+import { type Journal, journalOf } from '../journal/journal.ts';
+import { lineOf } from '../journal/lines.ts';
+import { catalogName } from '../store/documents.ts';
+import { type JournalScope, type OfficeChange, OfficeStore, type RestoreWatch } from '../store/office-store.ts';
+import { Turns } from '../store/turns.ts';
+import { AnchorWatch } from './anchor-watch.ts';
+import { CustomerJournals } from './customer-journals.ts';
+import { ifMissing, moveDurably, replaceDurably, writeDurably } from './durable-files.ts';
+import { readBytes, readEntries, readIfPresent, withLines } from './journal-files.ts';
 import { JournalIndex } from './journal-index.ts';
-import { catalogName, editionsJournal, journalFor, rootJournal, shardOf, workName } from './layout.ts';
+import { editionsJournal, journalFor, rootJournal, secretName, shardOf, workName } from './layout.ts';
 import { acquireLock, type Lock } from './lock.ts';
 import { isMigrated, migrationSteps, type Replacement } from './migration.ts';
+import { lockService, servingProcess } from './service-lock.ts';
 
 /** The office's `.gitattributes`: a merge keeps both sides' journal lines, and puts no markers into a license. */
 const mergeRules = `${rootJournal} merge=union\n*.lic merge=binary\n`;
 
-/** What one command adds to an office. Either all of it is recorded, or nothing. */
-export interface OfficeChange<Result> {
-  /** Lines to append to the journal. Without any, nothing is written. */
-  readonly entries: readonly JournalEntry[];
-  /** The texts of the files that the entries name, by their `file`. */
-  readonly files?: Readonly<Record<string, string>>;
-  /** The value to which {@link OfficeDirectory.change} resolves. */
-  readonly result: Result;
-  /** A callback that runs after the entries are recorded, while the lock is still held. */
-  readonly afterwards?: () => Promise<void>;
-}
+/** The locks that the running code holds, by the absolute path of their office. A released lock is removed. */
+const heldLocks = new AsyncLocalStorage<Map<string, Lock>>();
 
 /**
- * Low-level access to the journals and files of an {@link Office}.
+ * The default store of an {@link Office}: a directory of text files, for git.
  *
- * Readers need no lock, because a journal is replaced atomically.
+ * All changes share one lock. Readers need none, because a journal is replaced atomically.
  *
  * A change stages one longer journal first, and then its files. Renaming the journal commits it. So after a crash,
  * staged files beside a staged journal are discarded, and staged files without one are moved into place. Entries for
  * several journals are committed to the root journal, and then moved as in a migration.
  */
-export class OfficeDirectory {
+export class OfficeDirectory extends OfficeStore {
   /** The path of the office directory. */
   readonly path: string;
-  /** The clocks, timers and randomness that the office uses. */
+  readonly name: string;
   readonly runtime: Runtime;
+  readonly restoreWatch: RestoreWatch = new AnchorWatch(this);
+  override readonly secretPath: string;
   readonly #staging: string;
   readonly #stagedJournal: string;
   readonly #index: JournalIndex;
-  /** The tail of this process's queue of changes. Many contenders for the lock file would starve each other. */
-  #lastTurn: Promise<unknown> = Promise.resolve();
+  /** This process's changes. Many contenders for the lock file would starve each other. */
+  readonly #queue = new SerialQueue();
+  /** Each customer has one change in the queue, so that a busy one delays another by one change. */
+  readonly #turns = new Turns();
 
   /** Refers to the office at `path`, without reading it yet. `runtime` defaults to the platform's. */
   constructor(path: string, runtime: Runtime = systemRuntime) {
+    super();
     this.path = path;
+    this.name = path;
+    this.secretPath = join(path, secretName);
     this.runtime = runtime;
     this.#staging = join(path, workName, 'staged');
     this.#stagedJournal = join(this.#staging, rootJournal);
     this.#index = new JournalIndex(path, runtime);
   }
 
-  /** Returns the current time in ISO 8601 and UTC, to the second, for the `at` of an entry. */
-  now(): string {
-    return `${new Date(this.runtime.now()).toISOString().slice(0, 19)}Z`;
-  }
-
-  /** Generates random bytes in hex, for an id or a nonce. */
-  randomHex(bytes: number): string {
-    return Buffer.from(this.runtime.random(bytes)).toString('hex');
-  }
-
-  /**
-   * Reads the journal of the customers in `scope`. Without a scope, it reads the whole office into memory.
-   *
-   * @throws `OFFICE_MISSING` or `JOURNAL_INVALID`.
-   */
   async journal(scope?: JournalScope): Promise<Journal> {
     this.assertExists();
     const journal = await this.#read(scope);
@@ -80,26 +70,14 @@ export class OfficeDirectory {
     return journal;
   }
 
-  /** Reads the whole journal in parts, so that it need not fit into memory. Each customer is in one part. */
-  async *journalParts(): AsyncGenerator<Journal> {
+  async *journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
     this.assertExists();
     if (this.#hasCustomerJournals()) {
-      yield* new CustomerJournals(this.path, readEntries(join(this.path, rootJournal))).each();
+      yield* new CustomerJournals(this.path, readEntries(join(this.path, rootJournal))).each(onDamaged);
       await this.#completeCommitted();
     } else yield await this.journal();
   }
 
-  /** Reads a file that an entry of the journal names. */
-  readFile(file: string): Promise<string> {
-    return readFile(join(this.path, file), 'utf8');
-  }
-
-  /**
-   * Calls `decide` with the current journal while no other command can change it, and records what it returns. Without
-   * a scope, it reads the whole office into memory.
-   *
-   * @throws `OFFICE_BUSY`, the errors of {@link journal}, and those of `decide`.
-   */
   async change<Result>(
     decide: (journal: Journal) => Promise<OfficeChange<Result>>,
     scope?: JournalScope,
@@ -110,12 +88,48 @@ export class OfficeDirectory {
       await this.#append(lock, change);
       await change.afterwards?.();
       return change.result;
+    }, scope?.customers[0]);
+  }
+
+  async read(document: string): Promise<Buffer | undefined> {
+    const contents = readIfPresent(this.locate(document));
+    if (contents === undefined) this.assertExists();
+    return contents;
+  }
+
+  /** Reads a file that an entry of the journal names. A missing one throws Node's `ENOENT`. */
+  override readFile(file: string): Promise<string> {
+    return readFile(this.locate(file), 'utf8');
+  }
+
+  async write(document: string, contents: string | Uint8Array | undefined): Promise<void> {
+    this.assertExists();
+    const path = this.locate(document);
+    await this.#locked(async (lock) => {
+      lock.assertHeld();
+      if (contents !== undefined) await replaceDurably(this, document, contents);
+      else if (existsSync(path)) await rm(path).then(() => syncDirectory(dirname(path)));
     });
   }
 
-  /** Runs `work` under the office's lock with the journals of these customers, and records no entry. */
-  exclusively<Result>(work: (journal: Journal) => Promise<Result>, ...customers: string[]): Promise<Result> {
-    return this.change(async (journal) => ({ entries: [], result: await work(journal) }), { customers });
+  async list(folder: string): Promise<string[]> {
+    this.assertExists();
+    const found = await readdir(this.locate(folder), { withFileTypes: true }).catch(ifMissing([]));
+    return found.filter((one) => !one.isDirectory()).map(({ name }) => name);
+  }
+
+  locate(document: string): string {
+    return join(this.path, document);
+  }
+
+  /** A directory allows one service. It can't see one on another machine, or in another container. */
+  serve(): Promise<() => Promise<void>> {
+    return this.exclusively(() => lockService(this));
+  }
+
+  /** A directory without a service may be a clerk's clone, whose changes reach the service later. */
+  isServed(): boolean {
+    return servingProcess(this) !== undefined;
   }
 
   /** Gives each customer a journal, and returns whether anything was left to do. Throws as {@link change} does. */
@@ -143,8 +157,8 @@ export class OfficeDirectory {
     );
   }
 
-  /** Throws `ORDER_INVALID` in an office that releases up to 0.4.0 still use, because they would misread a sale. */
-  assertMigrated(): void {
+  /** Releases up to 0.4.0 use an office until each customer has a journal. */
+  override assertMigrated(): void {
     if (this.#hasCustomerJournals()) return;
     throw new LicError(
       'ORDER_INVALID',
@@ -152,21 +166,24 @@ export class OfficeDirectory {
     );
   }
 
-  #locked<Result>(work: (lock: Lock) => Promise<Result>): Promise<Result> {
-    const turn = this.#lastTurn.then(() => this.#withLock(work));
-    this.#lastTurn = turn.catch(() => {});
-    return turn;
+  /** Runs `work` under the lock, which the caller may hold already. */
+  #locked<Result>(work: (lock: Lock) => Promise<Result>, customer = ''): Promise<Result> {
+    const held = heldLocks.getStore()?.get(resolve(this.path));
+    if (held !== undefined) return work(held);
+    return this.#turns.run(customer.toLowerCase(), () => this.#queue.run(() => this.#withLock(work)));
   }
 
   async #withLock<Result>(work: (lock: Lock) => Promise<Result>): Promise<Result> {
     const lock = await acquireLock(join(this.path, workName, 'locks'), this.runtime);
+    const held = new Map(heldLocks.getStore()).set(resolve(this.path), lock);
     try {
       await mkdir(this.#staging, { recursive: true });
       const ignore = join(this.path, workName, '.gitignore');
       if ((await readFile(ignore, 'utf8').catch(() => '')) === '') await writeDurably(ignore, '*\n');
       await this.#settle();
-      return await work(lock);
+      return await heldLocks.run(held, work, lock);
     } finally {
+      held.clear();
       await lock.release();
     }
   }
@@ -174,7 +191,7 @@ export class OfficeDirectory {
   async #append(lock: Lock, { entries, files }: OfficeChange<unknown>): Promise<void> {
     const last = entries.at(-1);
     if (last === undefined) return;
-    const lines = entries.map((entry) => JSON.stringify(journalEntrySchema.parse(entry)));
+    const lines = entries.map(lineOf);
     const appendTo = (file: string): Promise<void> =>
       this.#commit(lock, { file, contents: withLines(readBytes(join(this.path, file)), lines) }, files);
     await this.addMergeRules();

@@ -5,11 +5,8 @@ import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { LicError, type Runtime, retryWhileBusy } from '@lic/interfaces';
 import { type ProcessCalls, runningProcess } from '@lic/interfaces/internal';
+import { lockAbandonedMs, lockWaitMs } from '../store/office-store.ts';
 
-/** How long a command waits for others to finish. */
-export const lockWaitMs = 60_000;
-/** The age at which a lock counts as abandoned, even if its process can't be seen to have ended. */
-export const lockAbandonedMs = 600_000;
 const unknownBirth = 'unknown';
 
 /** The exclusive right to change an office directory. */
@@ -21,7 +18,8 @@ export interface Lock {
 
 /**
  * Waits for the lock. Each contender creates a file with a unique name before it looks at those of others, so of two
- * that start at once at least one sees the other, and backs off. Files of dead processes are removed.
+ * that start at once at least one sees the other, and backs off. A file is removed once its process is
+ * dead, or after {@link lockAbandonedMs}.
  *
  * @throws `OFFICE_BUSY` after {@link lockWaitMs}.
  */

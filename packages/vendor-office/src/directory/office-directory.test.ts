@@ -1,9 +1,10 @@
 import { appendFileSync, readdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { runtime } from '@lic/runtime';
 import { expect, it } from 'vitest';
+import { lockAbandonedMs, lockWaitMs } from '../store/office-store.ts';
 import { crashingDisk } from '../testing/crashing-disk.ts';
 import { SampleOffice, vendorKey } from '../testing/sample-office.ts';
-import { acquireLock, lockAbandonedMs, lockWaitMs } from './lock.ts';
+import { acquireLock } from './lock.ts';
 
 it('a crash at any step, also of the clean-up after it, records all of a change or nothing', {
   tags: 'slow',

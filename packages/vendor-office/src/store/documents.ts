@@ -1,0 +1,43 @@
+import type * as z from 'zod';
+import type { OfficeStore } from './office-store.ts';
+
+/** The document whose presence makes a store an office. */
+export const catalogName = 'catalog.yaml';
+/** The secret's fingerprint. Git has it, so a clone knows that there is a secret, and makes no second one. */
+export const fingerprintName = 'office.secret.id';
+
+/** The folders that have all other documents. In a directory, git ignores those below `.lic`. */
+export const folders = {
+  licenses: 'licenses',
+  statements: 'statements',
+  shop: 'shop',
+  firstFiles: '.lic/first-files',
+  registrations: '.lic/registrations',
+  witnesses: '.lic/restores/customers',
+} as const;
+
+/** Whether an office can have a document of this name. No such name leaves a directory, or is that of a key. */
+export function isDocumentName(name: string): boolean {
+  const folder = Object.values(folders).find((one) => name.startsWith(`${one}/`));
+  if (folder === undefined) return name === catalogName || name === fingerprintName;
+  return /^(?:\/\w[\w.+-]*)+$/.test(name.slice(folder.length));
+}
+
+/** Reads a document in JSON. A damaged one counts as missing. */
+export async function readJson<Value>(
+  store: Pick<OfficeStore, 'read'>,
+  document: string,
+  schema: z.ZodType<Value>,
+): Promise<Value | undefined> {
+  const contents = await store.read(document);
+  try {
+    return contents && schema.parse(JSON.parse(contents.toString()));
+  } catch {
+    return undefined;
+  }
+}
+
+/** Writes a document as one line of JSON. */
+export function writeJson(store: OfficeStore, document: string, value: unknown): Promise<void> {
+  return store.write(document, `${JSON.stringify(value)}\n`);
+}

@@ -1,0 +1,21 @@
+/**
+ * The contract of an office's store, and what its implementations share.
+ *
+ * @packageDocumentation
+ */
+export { customerIdSchema, type JournalEntry } from '../journal/entries.ts';
+export { type Journal, journalOf } from '../journal/journal.ts';
+export { lineOf, parseLine, termsOf } from '../journal/lines.ts';
+export { catalogName, isDocumentName } from './documents.ts';
+export {
+  type JournalScope,
+  lockAbandonedMs,
+  lockWaitMs,
+  type OfficeChange,
+  OfficeStore,
+  type Restore,
+  type RestoreState,
+  type RestoreWatch,
+  type StoredItem,
+} from './office-store.ts';
+export { Turns } from './turns.ts';

@@ -1,0 +1,187 @@
+import { LicError, type Runtime } from '@lic/interfaces';
+import type { JournalEntry } from '../journal/entries.ts';
+import type { Journal } from '../journal/journal.ts';
+
+/** How long a change waits for others to finish. */
+export const lockWaitMs = 60_000;
+/** No change is recorded later than this after it has got its lock. The hold of a released machine relies on that. */
+export const lockAbandonedMs = 600_000;
+
+/**
+ * A selection of the customers whose journals are read.
+ *
+ * The result has their whole histories and the editions that they hold, and may contain other customers too.
+ */
+export interface JournalScope {
+  /** The names of the customers to read, ignoring letter case. */
+  readonly customers: readonly string[];
+  /** Server keys, or ids of licenses signed outside the office. Customers who have ever had one are also read. */
+  readonly mentioning?: readonly string[] | undefined;
+  /** Whether to also read the customers who have ever shared a server key or such an id with a named customer. */
+  readonly withSharers?: boolean | undefined;
+}
+
+/** What one command adds to an office. Either all of it is recorded, or nothing. */
+export interface OfficeChange<Result> {
+  /** Lines to append to the journal. Without any, nothing is written. */
+  readonly entries: readonly JournalEntry[];
+  /** The texts of the files that the entries name, by their `file`. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The value to which {@link OfficeStore.change} resolves. */
+  readonly result: Result;
+  /** A callback that runs after the entries are recorded, while the lock is still held. */
+  readonly afterwards?: () => Promise<void>;
+}
+
+/** The moment at which an office has noticed that it may have forgotten changes. */
+export interface Restore {
+  /** A random id, which tells this restore from others. */
+  readonly id: string;
+  /** When the office noticed the restore, as an ISO 8601 time. */
+  readonly at: string;
+  /** Whether a clerk has approved all sales since. */
+  readonly isApproved: boolean;
+  /** The store's {@link RestoreWatch.incarnation} at that time. */
+  readonly incarnation?: string | undefined;
+}
+
+/** What an office knows about its restores. */
+export interface RestoreState {
+  /** The last restore, if there was one. */
+  readonly restore?: Restore | undefined;
+}
+
+/** Keeps a {@link RestoreState} in such a way that a copy of the store has none. */
+export interface RestoreWatch {
+  /** The state that was last written. Undefined if there is none, or if this store is a copy of the one that has it. */
+  read(): Promise<RestoreState | undefined>;
+  /** Replaces the state. The caller holds the office's own lock. */
+  write(state: RestoreState): Promise<void>;
+  /** Outdates all earlier backups, in a store that could not notice their restore otherwise. The caller holds a lock. */
+  advance(): Promise<void>;
+  /**
+   * A value that all processes of the store see alike, and that changes with every event that can lose changes.
+   * Undefined if the store has only one service, so that each declared restore is another one.
+   */
+  incarnation(): Promise<string | undefined>;
+}
+
+/** One piece of a store's contents: a document, or a whole journal. */
+export type StoredItem =
+  | { readonly document: string; readonly contents: Uint8Array }
+  | {
+      /** The customer's name in lower case. It is empty for the journal of editions. */
+      readonly journal: string;
+      /** The lines as they were written, including any that this version can't read. */
+      readonly lines: readonly string[];
+    };
+
+/**
+ * Where an office keeps all of its state: journals, which only grow, and documents, which are named like files.
+ *
+ * A store has no rules of licensing. Its readers need no lock, and see every change that has resolved, in any process.
+ * Its methods throw `OFFICE_MISSING` if the store has no office. `@lic/vendor/store` has the compliance suite.
+ */
+export abstract class OfficeStore implements AsyncDisposable {
+  /** The store's name in messages. It has no password. */
+  abstract readonly name: string;
+  /** The clocks, timers and randomness that the office uses. */
+  abstract readonly runtime: Runtime;
+  /** The record of restores. */
+  abstract readonly restoreWatch: RestoreWatch;
+  /** The file that has the office's secret by default. A store never holds the secret itself. */
+  readonly secretPath: string | undefined;
+
+  /**
+   * Reads the journal of the customers in `scope`. Without a scope, it reads the whole office into memory.
+   *
+   * @throws `JOURNAL_INVALID` if a journal in the scope is damaged. No other customer's journal matters.
+   */
+  abstract journal(scope?: JournalScope): Promise<Journal>;
+
+  /**
+   * Reads the whole journal in parts, so that it need not fit into memory. Each customer is in one part.
+   *
+   * @param onDamaged Gets the error of each damaged journal, which is then skipped. Without it, the first is thrown.
+   */
+  abstract journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal>;
+
+  /**
+   * Calls `decide` with the current journal, and records what it returns. The change is durable when the call resolves.
+   *
+   * Meanwhile no other change runs whose scope has one of the same customers or terms. A scope that has neither takes
+   * the office's own lock, which guards what belongs to no customer. Without a scope, no other change runs at all.
+   *
+   * The calls that `decide` makes on this store join the change: they see its writes, and a further `change` adds its
+   * locks, which a caller takes in the order customers, terms, office. If the outermost change fails, a store may keep
+   * or drop what those calls have written.
+   *
+   * @throws `OFFICE_BUSY` after {@link lockWaitMs}, the errors of {@link journal}, and those of `decide`.
+   */
+  abstract change<Result>(
+    decide: (journal: Journal) => Promise<OfficeChange<Result>>,
+    scope?: JournalScope,
+  ): Promise<Result>;
+
+  /** Reads a document. Resolves to undefined if there is none. */
+  abstract read(document: string): Promise<Buffer | undefined>;
+
+  /** Replaces a document atomically, or removes it. It joins the caller's change, or else is a change of its own. */
+  abstract write(document: string, contents: string | Uint8Array | undefined): Promise<void>;
+
+  /** The names of the documents directly in a folder, without the folder. */
+  abstract list(folder: string): Promise<string[]>;
+
+  /** Says where a document is, for a message: its path, if it has one. */
+  abstract locate(document: string): string;
+
+  /**
+   * Announces a service, until the process ends or calls the result.
+   *
+   * @throws `OFFICE_BUSY` if the store allows only one service, and has one.
+   */
+  abstract serve(): Promise<() => Promise<void>>;
+
+  /** Whether every service that signs for this office sees a change here at once. */
+  abstract isServed(): boolean;
+
+  /** Throws `ORDER_INVALID` if older releases still use this store, because they would misread a sale. */
+  assertMigrated(): void {}
+
+  /** Describes the settings under which this store can lose a change that has resolved. */
+  warnings(): Promise<string[]> {
+    return Promise.resolve([]);
+  }
+
+  /** Releases the store's connections, once its changes have ended. */
+  close(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  /** Calls {@link close}, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** Runs `work` as a {@link change} of these customers, and records no entry. Without any, it has the office's lock. */
+  exclusively<Result>(work: (journal: Journal) => Promise<Result>, ...customers: string[]): Promise<Result> {
+    return this.change(async (journal) => ({ entries: [], result: await work(journal) }), { customers });
+  }
+
+  /** Reads a file that an entry of the journal names. */
+  async readFile(file: string): Promise<string> {
+    const contents = await this.read(file);
+    if (contents === undefined) throw new LicError('JOURNAL_INVALID', `${this.locate(file)} is missing.`);
+    return contents.toString();
+  }
+
+  /** Returns the current time in ISO 8601 and UTC, to the second, for the `at` of an entry. */
+  now(): string {
+    return `${new Date(this.runtime.now()).toISOString().slice(0, 19)}Z`;
+  }
+
+  /** Generates random bytes in hex, for an id or a nonce. */
+  randomHex(bytes: number): string {
+    return Buffer.from(this.runtime.random(bytes)).toString('hex');
+  }
+}
