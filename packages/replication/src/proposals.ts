@@ -13,7 +13,7 @@ export interface Proposal<Result> {
 }
 
 /** Where a proposal is in the log. */
-interface Place {
+interface LogPosition {
   readonly index: number;
   readonly term: number;
 }
@@ -26,7 +26,7 @@ export class Proposals<Result> {
    */
   #pending: (Proposal<Result> | undefined)[] = [];
   /** The log positions of the sent proposals, parallel to `#pending`. */
-  #places: Place[] = [];
+  #positions: LogPosition[] = [];
   /** The index of the first unanswered proposal. */
   #next = 0;
   #held: Proposal<Result>[] = [];
@@ -57,24 +57,25 @@ export class Proposals<Result> {
 
   /** Records the log position of the oldest unsent proposal, which may take effect from now on. */
   sent(index: number, term: number): void {
-    const last = this.#places.at(-1);
-    if (this.#places.length >= this.#pending.length || (last !== undefined && last.index >= index))
+    const last = this.#positions.at(-1);
+    if (this.#positions.length >= this.#pending.length || (last !== undefined && last.index >= index))
       throw broken(`entry ${index} is proposed behind entry ${last?.index}`);
-    this.#places.push({ index, term });
+    this.#positions.push({ index, term });
   }
 
   /** Answers the caller who waits for this entry, if there is one. */
   applied({ index, term }: LogEntry, result: Result): void {
-    const place = this.#places[this.#next];
-    if (place === undefined || place.index > index) return;
-    if (place.index < index) throw broken(`entry ${place.index} was passed over, and its caller waits`);
-    if (place.term !== term) throw broken(`entry ${index} is of term ${term}, its caller waits for term ${place.term}`);
+    const position = this.#positions[this.#next];
+    if (position === undefined || position.index > index) return;
+    if (position.index < index) throw broken(`entry ${position.index} was passed over, and its caller waits`);
+    if (position.term !== term)
+      throw broken(`entry ${index} is of term ${term}, its caller waits for term ${position.term}`);
     const { command, settled, resolve } = this.#pending[this.#next]!;
     this.#pending[this.#next] = undefined;
     this.#next += 1;
     if (this.#next === this.#pending.length || this.#next === answeredMax) {
       this.#pending = this.#pending.slice(this.#next);
-      this.#places = this.#places.slice(this.#next);
+      this.#positions = this.#positions.slice(this.#next);
       this.#next = 0;
     }
     this.bytes -= command.length;
@@ -96,10 +97,10 @@ export class Proposals<Result> {
    */
   fail(why: string, notTaken: LicError): void {
     const pending = this.#pending.slice(this.#next) as Proposal<Result>[];
-    const sentCount = this.#places.length - this.#next;
+    const sentCount = this.#positions.length - this.#next;
     const all = [...pending, ...this.#held];
     this.#pending = [];
-    this.#places = [];
+    this.#positions = [];
     this.#next = 0;
     this.#held = [];
     this.bytes = 0;

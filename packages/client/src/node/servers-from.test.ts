@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { testDirectory } from '../testing/test-directory.ts';
 import { parseServers } from './parse-servers.ts';
 import { serversFrom } from './servers-from.ts';
-import { serverFileBytesMax, serverFiles } from './setting-places.ts';
+import { serverFileBytesMax, serverFiles } from './setting-locations.ts';
 
 test.each([
   ['lic1', ['tls://lic1:7411']],

@@ -4,7 +4,7 @@ import { checkOptions } from '../options/arguments.ts';
 import { namesOf } from '../options/option-names.ts';
 import { knownOrigins } from '../options/servers-origin.ts';
 import { parseServers } from './parse-servers.ts';
-import { type Environment, notConfigured, placesOf } from './setting-places.ts';
+import { type Environment, locationsOf, notConfigured } from './setting-locations.ts';
 
 /** Options of {@link serversFrom}. */
 export interface ServersFromOptions {
@@ -42,19 +42,19 @@ const optionNames = namesOf<ServersFromOptions>({ vendor: true, fallback: true, 
  */
 export function serversFrom(options: ServersFromOptions): readonly string[] {
   checkOptions(options, 'serversFrom', optionNames);
-  const places = placesOf(options.vendor, options.env);
+  const locations = locationsOf(options.vendor, options.env);
   let failure: Error | undefined;
-  for (const { name, isGeneral, read } of places) {
+  for (const { name, isGeneral, read } of locations) {
     const servers = orError(() => parseServers(read(), name));
     if (isLicError(servers)) {
       // A general setting may name another vendor's license files.
       if (!isGeneral) throw servers;
       failure ??= servers;
     } else if (servers.length > 0) {
-      knownOrigins.set(servers, isGeneral ? `${name}, which ${places[0]?.name} would override` : name);
+      knownOrigins.set(servers, isGeneral ? `${name}, which ${locations[0]?.name} would override` : name);
       return servers;
     }
   }
-  if (failure !== undefined || options.fallback === undefined) throw failure ?? notConfigured(places);
+  if (failure !== undefined || options.fallback === undefined) throw failure ?? notConfigured(locations);
   return options.fallback;
 }

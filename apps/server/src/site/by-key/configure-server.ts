@@ -12,7 +12,7 @@ import { isTriadOf } from '../vendors/choose-addresses.ts';
 import { draftVendor } from '../vendors/draft-vendor.ts';
 import { vendorKeyPath } from './local-site.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
-import { addressed } from './own-place.ts';
+import { addressed } from './own-rank.ts';
 
 /** Writes the server's files, unless this machine serves the vendor already. Returns the configuration's path. */
 export async function configureServer(task: SetupTask, { license: licenseText, vendorKey }: Issued): Promise<string> {

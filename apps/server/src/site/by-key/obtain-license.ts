@@ -10,7 +10,7 @@ import { type IdentityFile, loadOrMakeIdentity, readIdentity } from '../../keys/
 import { usageError } from '../../system/usage-error.ts';
 import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
-import { checkedPlace, type Place } from './own-place.ts';
+import { checkedRank, type OwnRank } from './own-rank.ts';
 import { callVendor, type VendorRoute } from './vendor-calls.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -43,17 +43,17 @@ export async function obtainLicense(task: SetupTask): Promise<Issued> {
   const clockOffsetMs = Math.max(askedAtMs - sale.nowMs, sale.nowMs - runtime.now());
   const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
   const identity = await identityFor(task, sale.vendor);
-  let place: Place;
+  let ownRank: OwnRank;
   // Once the license is issued, only the identity key decides.
-  if (sale.isIssued) place = { servers: sale.servers.slice(0, 1), rank: 1 };
-  else if (existing !== undefined) place = placeIn(existing, identity);
+  if (sale.isIssued) ownRank = { servers: sale.servers.slice(0, 1), rank: 1 };
+  else if (existing !== undefined) ownRank = rankIn(existing, identity);
   else if (task.servers === undefined && sale.servers.length > 1)
     throw usageError(
       `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Add that, or for a single server name only this one.`,
     );
-  else place = await checkedPlace({ ...task, others: task.site, clockOffsetMs });
+  else ownRank = await checkedRank({ ...task, others: task.site, clockOffsetMs });
 
-  const body = await registration(task.key, place, identity);
+  const body = await registration(task.key, ownRank, identity);
   const issued = await waitFor(pollMs, async () => {
     try {
       const answer = await callVendor(task, 'register', body);
@@ -68,12 +68,12 @@ export async function obtainLicense(task: SetupTask): Promise<Issued> {
 
 /** Makes the checks that need no vendor, and returns the registration for the vendor's page. */
 export async function offlineRequest(task: SetupTask): Promise<ServerBody<'register'>> {
-  return registration(task.key, await checkedPlace({ ...task, others: task.site }), await identityFor(task));
+  return registration(task.key, await checkedRank({ ...task, others: task.site }), await identityFor(task));
 }
 
-function registration(key: string, place: Place, identity: IdentityFile): Promise<ServerBody<'register'>> {
+function registration(key: string, ownRank: OwnRank, identity: IdentityFile): Promise<ServerBody<'register'>> {
   const run = Buffer.from(runtime.random(runBytes)).toString('base64url');
-  return withProof('register', { licSetup: 1, key, ...place, hostId: identity.hostId, run }, identity);
+  return withProof('register', { licSetup: 1, key, ...ownRank, hostId: identity.hostId, run }, identity);
 }
 
 /** A further vendor gets the machine's key, unless its directory has one, as in `lic site add`. */
@@ -87,7 +87,7 @@ async function identityFor({ first, site, name }: SetupTask, vendor?: string): P
   return readIdentity((await readServerConfig(existing?.path ?? first)).identity);
 }
 
-function placeIn({ servers }: LocalServer, { publicKey }: IdentityFile): Place {
+function rankIn({ servers }: LocalServer, { publicKey }: IdentityFile): OwnRank {
   return {
     servers: servers.map(({ addresses }) => addresses[0] ?? ''),
     rank: servers.findIndex(({ key }) => key === publicKey) + 1,

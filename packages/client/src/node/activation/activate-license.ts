@@ -3,7 +3,7 @@ import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { checkOptions, mustBe } from '../../options/arguments.ts';
 import { namesOf } from '../../options/option-names.ts';
-import { licenseDirectories } from '../setting-places.ts';
+import { licenseDirectories } from '../setting-locations.ts';
 import { thisMachine } from '../this-machine.ts';
 import { type Activation, checkActivation } from './activation.ts';
 import type { VendorProxy } from './vendor-request.ts';

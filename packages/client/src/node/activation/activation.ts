@@ -1,7 +1,7 @@
 import type { VendorKeys } from '@lic/core';
 import { invalid, mustBe } from '../../options/arguments.ts';
 import { checkedKeys } from '../../options/vendor-keys.ts';
-import { isVendorName } from '../setting-places.ts';
+import { isVendorName } from '../setting-locations.ts';
 import { checkedVendorUrl } from './vendor-request.ts';
 
 /** The license that this machine has received for a license key. Times are milliseconds since the Unix epoch. */

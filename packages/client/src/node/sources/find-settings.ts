@@ -4,7 +4,13 @@ import { orError } from '../../errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';
 import { knownOrigins } from '../../options/servers-origin.ts';
 import type { TransportChoice } from '../../options/transport-choice.ts';
-import { isVendorName, licenseDirectories, notConfigured, type Place, placesOf } from '../setting-places.ts';
+import {
+  isVendorName,
+  licenseDirectories,
+  locationsOf,
+  notConfigured,
+  type SettingLocation,
+} from '../setting-locations.ts';
 import type { NodeClientOptions } from './node-options.ts';
 import { locate, parseSetting, type Setting } from './setting.ts';
 
@@ -33,16 +39,16 @@ export function findSettings(options: NodeClientOptions, transports: TransportCh
   const directories =
     localLicenses && vendorKey !== undefined && isVendorName(vendor) ? licenseDirectories(vendor) : [];
   const own = ownSetting(options, transports);
-  const places = own.length > 0 || vendor === undefined ? [] : placesOf(vendor);
-  const inPlace = (place: Place) =>
-    found(() => [parseSetting(place.read(), place.name, place.directory)], place, transports);
-  const settings = [...own, ...places.flatMap(inPlace)];
+  const locations = own.length > 0 || vendor === undefined ? [] : locationsOf(vendor);
+  const settingsIn = (location: SettingLocation) =>
+    found(() => [parseSetting(location.read(), location.name, location.directory)], location, transports);
+  const settings = [...own, ...locations.flatMap(settingsIn)];
   const [first] = settings;
   if (first?.error && !first.isGeneral && (own.length > 0 || !directories.some(hasLicenseFile))) throw first.error;
   if (first === undefined && directories.length === 0 && trial === undefined)
     throw vendor === undefined
       ? invalid('servers', 'Pass "vendor", or "servers" with an entry.')
-      : notConfigured(places);
+      : notConfigured(locations);
   if (vendorKey !== undefined)
     return { directories, settings, trial: settings.every(({ isGeneral }) => isGeneral) ? trial : undefined };
   if (first?.paths.length !== 0) throw invalid('vendorKey', "A license file needs the vendor's public key.");
@@ -65,7 +71,7 @@ function ownSetting({ servers = [], serversOrigin }: NodeClientOptions, transpor
 /** Parses and checks one setting. The result is empty if the setting has no entry. */
 function found(
   parse: () => readonly Setting[],
-  { name, isGeneral, directory }: Partial<Place>,
+  { name, isGeneral, directory }: Partial<SettingLocation>,
   { transportFor }: TransportChoice,
 ): readonly FoundSetting[] {
   const setting = orError(() => {

@@ -4,7 +4,7 @@ import { errorMessage, isLicError, LicError, type Runtime } from '@lic/interface
 import { mustBe } from '../../options/arguments.ts';
 import { makeMachineDirectory, makeUserDirectory } from '../directories.ts';
 import { fileLicenseStore } from '../file-stores.ts';
-import { isVendorName, licenseDirectories } from '../setting-places.ts';
+import { isVendorName, licenseDirectories } from '../setting-locations.ts';
 import { checkLicenses, type LicenseChecks } from './check-licenses.ts';
 import { readLicenseFiles } from './license-files.ts';
 

@@ -8,7 +8,7 @@ import { checkCall, checkedRequest, checkStore } from '../../options/arguments.t
 import type { CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import type { Activations } from '../activation/activations.ts';
-import { notConfigured, placesOf } from '../setting-places.ts';
+import { locationsOf, notConfigured } from '../setting-locations.ts';
 import type { AllSources, Source, SourceCalls } from './source.ts';
 import { combinedError, type Failures, isOutage, isUndecided, trialUse } from './source-failures.ts';
 import { SourceList, type SourceListParts } from './source-list.ts';
@@ -170,7 +170,7 @@ export class SourceOrder implements AllSources {
   #noSource({ needsServers }: Round<unknown>): LicError {
     const { vendor, directories, settings } = this.#parts;
     if (vendor !== undefined && settings.length === 0)
-      return notConfigured(placesOf(vendor), needsServers ? [] : directories);
+      return notConfigured(locationsOf(vendor), needsServers ? [] : directories);
     return new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');
   }
 }

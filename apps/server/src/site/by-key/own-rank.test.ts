@@ -1,7 +1,7 @@
 import { freeBasePort } from '@lic/support/free-ports';
 import { expect, it } from 'vitest';
 import { printedBy } from '../../testing/printed.ts';
-import { checkedPlace, clockOffsetMsMax, type PlaceOptions } from './own-place.ts';
+import { checkedRank, clockOffsetMsMax, type OwnRankOptions } from './own-rank.ts';
 
 const port = await freeBasePort();
 const [here, beside] = [`127.0.0.1:${port}`, `127.0.0.1:${port + 10}`];
@@ -9,14 +9,14 @@ const other = { vendor: 'globex', vendorKeys: [], servers: [{ addresses: [`tls:/
 
 it('finds this machine in the list by its addresses, or by --as', async () => {
   const servers = `192.0.2.1, ${here}, 2001:db8::1`;
-  expect(await checkedPlace({ servers, others: [], clockOffsetMs: clockOffsetMsMax })).toEqual({
+  expect(await checkedRank({ servers, others: [], clockOffsetMs: clockOffsetMsMax })).toEqual({
     servers: ['tls://192.0.2.1:7411', `tls://${here}`, 'tls://[2001:db8::1]:7411'],
     rank: 2,
   });
-  expect((await checkedPlace({ servers: `${here},${beside}`, as: `tls://${beside}`, others: [] })).rank).toBe(2);
+  expect((await checkedRank({ servers: `${here},${beside}`, as: `tls://${beside}`, others: [] })).rank).toBe(2);
 });
 
-it.each<[string, Partial<PlaceOptions>]>([
+it.each<[string, Partial<OwnRankOptions>]>([
   ['matches several', { servers: `${here},${beside}` }],
   ['matches several', { servers: `${here},${beside}`, as: '127.0.0.1' }],
   ['matches none', { servers: '192.0.2.1' }],
@@ -27,7 +27,7 @@ it.each<[string, Partial<PlaceOptions>]>([
   ["30 s from the vendor's", { clockOffsetMs: clockOffsetMsMax + 1 }],
 ])('refuses with "%s"', async (text, options) => {
   const { value, stdout } = await printedBy(() =>
-    checkedPlace({ servers: here, others: [], ...options }).then(() => '', String),
+    checkedRank({ servers: here, others: [], ...options }).then(() => '', String),
   );
   expect(stdout + value).toContain(text);
 });

@@ -16,13 +16,13 @@ import { checkUnused } from '../vendors/draft-vendor.ts';
 export const clockOffsetMsMax = 30_000;
 
 /** The addresses of a license's servers by rank, and which of them this machine is. */
-export interface Place {
+export interface OwnRank {
   readonly servers: string[];
   readonly rank: number;
 }
 
-/** What decides the place of this machine. */
-export interface PlaceOptions {
+/** What decides the rank of this machine. */
+export interface OwnRankOptions {
   readonly servers?: string | undefined;
   readonly as?: string | undefined;
   /** The servers of other vendors on this machine. */
@@ -32,7 +32,7 @@ export interface PlaceOptions {
 }
 
 /** Finds this machine in the list, and checks names, ports and the clock. Prints what fails, and throws `USAGE`. */
-export async function checkedPlace(options: PlaceOptions): Promise<Place> {
+export async function checkedRank(options: OwnRankOptions): Promise<OwnRank> {
   const { servers: list = options.as ?? hostname(), others, clockOffsetMs = 0 } = options;
   const servers = addressed(list, defaultPort(others));
   const addresses = servers.map(({ address }) => address);

@@ -12,10 +12,10 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 export const serverFileBytesMax = 65_536;
 
 /** A variable or file that may have a setting. */
-export interface Place {
+export interface SettingLocation {
   /** The variable's name or the file's path. */
   readonly name: string;
-  /** Whether the products of all vendors read this place. */
+  /** Whether the products of all vendors read this location. */
   readonly isGeneral: boolean;
   /** The file's directory. */
   readonly directory?: string;
@@ -26,8 +26,8 @@ export interface Place {
 export const isVendorName = (vendor: unknown): vendor is string =>
   typeof vendor === 'string' && /^[a-z\d][\w.-]*$/i.test(vendor);
 
-/** The places of a vendor's settings, in the order of their use. Throws `INVALID_ARGUMENT`. */
-export function placesOf(vendor: string, env: Environment = process.env): readonly Place[] {
+/** The locations of a vendor's settings, in the order of their use. Throws `INVALID_ARGUMENT`. */
+export function locationsOf(vendor: string, env: Environment = process.env): readonly SettingLocation[] {
   if (!isVendorName(vendor)) throw mustBe('vendor', "the vendor's name as in its licenses, such as 'acme'", vendor);
   const variables = [serversVariable(vendor), 'LIC_SERVERS'];
   return [
@@ -42,9 +42,9 @@ export function placesOf(vendor: string, env: Environment = process.env): readon
 }
 
 /** Builds the error that says where a setting goes. `directories` are the license directories that were searched. */
-export function notConfigured(places: readonly Place[], directories: readonly string[] = []): ClientError {
-  const files = places.filter(({ directory }) => directory !== undefined).map(({ name }) => name);
-  const variables = places.map(({ name }) => name).filter((name) => !files.includes(name));
+export function notConfigured(locations: readonly SettingLocation[], directories: readonly string[] = []): ClientError {
+  const files = locations.filter(({ directory }) => directory !== undefined).map(({ name }) => name);
+  const variables = locations.map(({ name }) => name).filter((name) => !files.includes(name));
   const license =
     directories.length === 0 ? '' : ` If you have a license file, put it into ${directories.join(' or ')}.`;
   return new ClientError(
