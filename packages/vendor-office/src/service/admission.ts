@@ -8,6 +8,8 @@ export const serviceLimits = {
   rate: { perSecond: 20, burst: 500 },
   /** The limits for requests in flight, in total and for each address. */
   open: { allMax: 2_048, perKeyMax: 256, busyPerKeyMax: 4 },
+  /** The size of the pieces in which an answer is sent. */
+  pieceBytes: 262_144,
   /** How long a stop waits for the requests in flight. */
   stopMsMax: 10_000,
 } as const;

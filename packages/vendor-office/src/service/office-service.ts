@@ -1,17 +1,15 @@
 import type { LicenseSigner } from '@lic/core';
-import { type HttpExchange, type HttpHandler, LicError, type Logger, silentLogger } from '@lic/interfaces';
-import { limits } from '@lic/overload';
-import { Hono } from 'hono/tiny';
+import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
 import type { Office } from '../office/office.ts';
 import { Activations } from '../sales/activations.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
-import { Admission, serviceLimits } from './admission.ts';
+import { HttpPort } from './http-port.ts';
 import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';
 import { answerForm } from './page.ts';
-import { pagePolicy, pageResponse } from './page-view.ts';
-import { type Refusal, refusalOf, refusalResponse } from './refusals.ts';
+import { pageResponse } from './page-view.ts';
+import { refusalOf } from './refusals.ts';
 import { desktopRoutes, serverRoutes, shopRoute } from './routes.ts';
 
 /** Options of {@link OfficeService.open}. */
@@ -35,20 +33,6 @@ export interface OfficeServiceOptions {
   readonly logger?: Logger;
 }
 
-/** The context of a route. */
-interface Call {
-  readonly exchange: HttpExchange;
-  /** Converts an error for the caller, and notes its code for the metrics. */
-  readonly refuse: (error: unknown) => Refusal;
-}
-
-const commonHeaders = {
-  'cache-control': 'no-store',
-  'content-security-policy': pagePolicy,
-  'referrer-policy': 'no-referrer',
-  'x-content-type-options': 'nosniff',
-};
-
 /**
  * The HTTP service of an office, for products, servers, a web shop and customers.
  *
@@ -56,19 +40,18 @@ const commonHeaders = {
  * docs/reference/office-service.md describes the routes.
  */
 export class OfficeService implements AsyncDisposable {
+  /** Answers one request. It is the `onRequest` of a transport's listener. */
+  readonly handle: HttpHandler;
   readonly #activations: Activations;
   readonly #logger: Logger;
-  readonly #admission: Admission;
-  readonly #app = new Hono<{ Bindings: Call }>();
+  readonly #port: HttpPort;
   readonly #metrics: RequestMetrics;
-  readonly #inFlight = new Map<HttpExchange, Promise<void>>();
   #closed: Promise<void> | undefined;
 
   private constructor(activations: Activations, options: OfficeServiceOptions) {
     const { office } = activations;
     this.#activations = activations;
     this.#logger = options.logger ?? silentLogger;
-    this.#admission = new Admission(office.store.runtime);
     this.#metrics = new RequestMetrics(office.store.runtime);
     const desk = new ServerDesk(activations);
     const shop = new Shop(office, (order, confirmation) => activations.order(order, confirmation));
@@ -79,15 +62,17 @@ export class OfficeService implements AsyncDisposable {
       healthRoute(office),
       metricsRoute(this.#metrics, shop, options.metricsReaders),
     ];
-    for (const route of routes) this.#app.on(route.method, route.path, ({ env }) => route.respond(env.exchange));
-    let document: object | undefined;
-    this.#app.get('/openapi.json', () => {
-      document ??= openApiOf(routes, options.version);
-      return Response.json(document);
+    this.#port = new HttpPort({
+      runtime: office.store.runtime,
+      logger: this.#logger,
+      refusalOf: (error) => refusalOf(error, this.#logger),
+      onAnswer: (path, code, durationMs) => this.#metrics.add(path, code, durationMs),
     });
-    this.#app.get('/', () => pageResponse({}));
-    this.#app.post('/', ({ env: { exchange, refuse } }) => answerForm(exchange, { activations, desk, refuse }));
-    this.#app.onError((error, { env }) => refusalResponse(env.refuse(error)));
+    for (const route of routes) this.#port.on(route.method, route.path, ({ exchange }) => route.respond(exchange));
+    this.#port.describe(() => openApiOf(routes, options.version));
+    this.#port.on('get', '/', () => pageResponse({}));
+    this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, desk, refuse }));
+    this.handle = this.#port.handle;
   }
 
   /**
@@ -103,16 +88,6 @@ export class OfficeService implements AsyncDisposable {
     return new OfficeService(activations, options);
   }
 
-  /** Answers one request. It is the `onRequest` of a transport's listener. */
-  readonly handle: HttpHandler = (exchange) => {
-    const answered = this.#answer(exchange).catch((error: unknown) => {
-      this.#logger.error('an answer could not be sent', { err: error });
-      exchange.abort();
-    });
-    this.#inFlight.set(exchange, answered);
-    void answered.then(() => this.#inFlight.delete(exchange));
-  };
-
   /**
    * Refuses further requests, finishes those in flight, and then lets another process serve the office. Requests that
    * take more than another 10 s are aborted.
@@ -127,53 +102,8 @@ export class OfficeService implements AsyncDisposable {
     return this.close();
   }
 
-  get #runtime() {
-    return this.#activations.office.store.runtime;
-  }
-
   async #close(): Promise<void> {
-    const overdue = this.#runtime.setTimer(serviceLimits.stopMsMax, () => {
-      for (const exchange of this.#inFlight.keys()) exchange.abort();
-    });
-    await Promise.all(this.#inFlight.values());
-    overdue.cancel();
+    await this.#port.close();
     await this.#activations.close();
-  }
-
-  async #answer(exchange: HttpExchange): Promise<void> {
-    const beganMs = this.#runtime.monotonic();
-    const [path = ''] = exchange.target.split('?');
-    const methods = this.#app.routes.filter((route) => route.path === path).map(({ method }) => method);
-    let code = 'OK';
-    const refuse = (error: unknown): Refusal => {
-      const refusal = refusalOf(error, this.#logger);
-      code = refusal.code;
-      return refusal;
-    };
-    const response = await this.#admission
-      .admit(exchange.address, () => this.#route({ exchange, refuse }, path, methods))
-      .catch((error: unknown) => refusalResponse(refuse(error)));
-    this.#metrics.add(methods.length === 0 ? 'other' : path, code, this.#runtime.monotonic() - beganMs);
-    if (response.status === 405) response.headers.set('allow', methods.join(', '));
-    await this.#send(response, exchange);
-  }
-
-  async #route(call: Call, path: string, methods: readonly string[]): Promise<Response> {
-    if (this.#closed !== undefined) throw new LicError('ACTIVATION_UNAVAILABLE', 'The service is stopping.');
-    if (methods.length === 0) throw new LicError('NOT_FOUND', 'There is no such path: /openapi.json lists all.');
-    // Node leaves out the body of an answer to HEAD.
-    const method = call.exchange.method === 'HEAD' ? 'GET' : call.exchange.method;
-    if (!methods.includes(method)) throw new LicError('METHOD_NOT_ALLOWED', `This path takes ${methods.join(' or ')}.`);
-    return this.#app.fetch(new Request(`http://lic${path}`, { method }), call);
-  }
-
-  async #send(response: Response, exchange: HttpExchange): Promise<void> {
-    const bytes = new Uint8Array(await response.arrayBuffer());
-    const headers = { ...commonHeaders, ...Object.fromEntries(response.headers), 'content-length': `${bytes.length}` };
-    exchange.begin(response.status, headers);
-    const unread = this.#runtime.setTimer(limits.http.pieceMsMax, () => exchange.abort(), { keepAlive: false });
-    await exchange.write(bytes);
-    unread.cancel();
-    exchange.end();
   }
 }
