@@ -14,6 +14,7 @@ import { Turns } from '../store/turns.ts';
 import { AnchorWatch } from './anchor-watch.ts';
 import { CustomerJournals } from './customer-journals.ts';
 import { ifMissing, moveDurably, replaceDurably, writeDurably } from './durable-files.ts';
+import { isInGit } from './in-git.ts';
 import { readBytes, readEntries, readIfPresent, withLines } from './journal-files.ts';
 import { JournalIndex } from './journal-index.ts';
 import { editionsJournal, journalFor, rootJournal, secretName, shardOf, workName } from './layout.ts';
@@ -130,6 +131,10 @@ export class OfficeDirectory extends OfficeStore {
   /** A directory without a service may be a clerk's clone, whose changes reach the service later. */
   isServed(): boolean {
     return servingProcess(this) !== undefined;
+  }
+
+  override mayBeClone(): boolean {
+    return !this.isServed() && isInGit(this.path);
   }
 
   /** Gives each customer a journal, and returns whether anything was left to do. Throws as {@link change} does. */

@@ -18,6 +18,7 @@ import { type Holding, type JournalEntry, type LicenseEntry, nameOf } from '../j
 import { headsOf, keyOf } from '../journal/forks.ts';
 import type { CustomerHistory, Journal } from '../journal/journal.ts';
 import { grantsNothing, idsToRevoke, revokedConcerns } from './cancellation.ts';
+import { cloneRemarks } from './clones.ts';
 import type { Concern } from './concern.ts';
 import { Editions } from './editions.ts';
 import { featuresFor, lastDayIn } from './features.ts';
@@ -77,6 +78,8 @@ export interface OfficeState {
   readonly older: readonly License[];
   /** The current time, as an instant in UTC. */
   readonly at: string;
+  /** Whether a service may run on another copy of the office. */
+  readonly mayBeClone?: boolean | undefined;
 }
 
 /** A plan, and what the journal records once it is signed. */
@@ -194,6 +197,7 @@ function review(draft: Compared): IssuePlan {
   const { steps, history, start, isCancelled, sale, licenses, before, after, losses, editions } = draft;
   const other = (message: string): Concern => ({ kind: 'other', message });
   const nowMs = Date.parse(draft.at);
+  const clone = cloneRemarks(draft);
   const concerns = [
     ...start.warnings.map(other),
     ...(history === undefined || isCancelled || startsAnew(steps) ? [] : revokedConcerns(steps, history, draft.today)),
@@ -205,13 +209,15 @@ function review(draft: Compared): IssuePlan {
     ...moveConcerns(draft),
     ...placeConcerns(history, sale),
     ...warningsOn(draft).map(other),
+    ...clone.concerns,
   ];
   const warnings = concerns.map(({ message }) => message);
   // Every product that can open a license without servers knows its terms.
   const refusals = new Set(
     licenses.flatMap(({ terms }) => (terms.servers.length === 0 ? [] : (refusalByReleases(terms) ?? []))),
   );
-  const notes = isCancelled ? start.notes : [...start.notes, ...draft.featureNotes, ...notesOn(draft), ...refusals];
+  const onSeats = isCancelled ? [] : [...draft.featureNotes, ...notesOn(draft), ...refusals];
+  const notes = [...start.notes, ...onSeats, ...clone.notes];
   const ends = { before: maintenanceDates(draft.had, editions), after: maintenanceDates(draft.holdings, editions) };
   const { customer, file } = draft.entry;
   const plan = { customer, file, licenses, before, after, losses, maintenance: ends, warnings, concerns, notes };

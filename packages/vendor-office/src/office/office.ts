@@ -287,7 +287,8 @@ export class Office {
     for (const entry of files.filter(({ signed, ids }) => signed === undefined && ids.length > 1))
       if (dayOf(entry.lastDay) >= dayOf(at) && !hasTwin(entry, files))
         older.push(...(await this.#read(entry)).licenses.keys());
-    return { ...planIssue(order, { catalog, journal, issued: [...last.keys()], older, at }), last, earlier: files };
+    const state = { catalog, journal, issued: [...last.keys()], older, at, mayBeClone: this.store.mayBeClone() };
+    return { ...planIssue(order, state), last, earlier: files };
   }
 
   /** Reads today's catalog. Throws `CATALOG_INVALID`. */

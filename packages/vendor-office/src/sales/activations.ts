@@ -120,10 +120,30 @@ export class Activations implements AsyncDisposable {
    * Signs a machine's next file. It takes no lock and writes nothing, except once after a restore, or after the vendor
    * has changed the places or lengthened the files.
    *
-   * @throws `LICENSE_KEY_UNKNOWN`, `MACHINE_RELEASED`, `SALE_ENDED`, `NO_PLACES` or `NO_COMMON_VENDOR_KEY`.
+   * @throws `LICENSE_KEY_UNKNOWN`, `MACHINE_RELEASED`, `SALE_ENDED`, `NO_PLACES` or `NO_COMMON_VENDOR_KEY`, or
+   * `ACTIVATION_UNAVAILABLE` instead of a shorter file while a restored sale awaits approval.
    */
   async refresh({ token, vendorKeys }: RefreshRequest): Promise<ActivationRecord> {
     const claim = claimOf(token, this.#secret);
+    const record = await this.#refresh(claim, vendorKeys).catch(async (error: unknown) => {
+      if (isLicError(error, 'SALE_ENDED') && dayOf(claim.fileUntil) >= dayOf(this.office.store.now()))
+        await this.#assertMayShorten(claim);
+      throw error;
+    });
+    if (claimOf(record.token, this.#secret).fileUntil < claim.fileUntil) await this.#assertMayShorten(claim);
+    return record;
+  }
+
+  /** A restore may have lost the renewal that a machine's file has. The machine keeps that file until a clerk decides. */
+  async #assertMayShorten({ machine }: Claim): Promise<void> {
+    if (await this.#restores.needsApproval(await readSale(this.office.store, machine.customer)))
+      throw new LicError(
+        'ACTIVATION_UNAVAILABLE',
+        "The vendor's records were restored from a backup, and are being checked. This machine keeps its license.",
+      );
+  }
+
+  async #refresh(claim: Claim, vendorKeys: readonly string[]): Promise<ActivationRecord> {
     const { customer } = claim.machine;
     const resume = (places: Places): Machine => {
       assertRunning(places.sale, places.at);

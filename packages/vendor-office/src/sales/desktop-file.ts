@@ -5,6 +5,7 @@ import { featuresFor, firstDayOf, graceEndOf, lastDayIn, poolOf } from '../issui
 import { expanded } from '../issuing/holdings/recorded.ts';
 import { localFeatures } from '../issuing/local-license.ts';
 import { sumPeriods } from '../issuing/periods.ts';
+import { bestTerms } from '../issuing/pools/best-terms.ts';
 import { poolsOf } from '../issuing/pools/pools.ts';
 import { paidUntil, type SaleState } from './sale.ts';
 
@@ -13,16 +14,19 @@ import { paidUntil, type SaleState } from './sale.ts';
  *
  * @throws `NEEDS_CLERK` if nothing begins by then.
  */
-export function desktopFile({ head, history, editions }: SaleState, at: string, lastDay: Day) {
+export function desktopFile({ head, sides, history, editions }: SaleState, at: string, lastDay: Day) {
   const [nowMs, today] = [Date.parse(at), dayOf(at)];
-  const sold = poolsOf(expanded(head, history.licenses, editions), { editions, today });
-  const entries = featuresFor(sold, head.stocks ?? [], today).entries.flatMap((one) =>
-    localFeatures([one], head, today),
-  );
-  const pools = new Map<string, LicenseFeature[]>();
-  for (const entry of entries) pools.set(poolOf(entry), [...(pools.get(poolOf(entry)) ?? []), entry]);
-  const features = [...pools.values()]
-    .map((pool) => currentEntry(pool, today))
+  const bySide = sides
+    .filter(({ sale }) => sale?.machines !== undefined)
+    .map((side) => {
+      const sold = poolsOf(expanded(side, history.licenses, editions), { editions, today });
+      return featuresFor(sold, side.stocks ?? [], today).entries.flatMap((one) => localFeatures([one], side, today));
+    });
+  const entries = bySide.flat();
+  const pools = byPool(entries);
+  const current = bySide.flatMap((side) => [...byPool(side).values()].map((pool) => currentEntry(pool, today)));
+  const features = [...byPool(current).values()]
+    .map((offers) => offers.reduce((a, b) => coveringBoth(a, b, today)))
     .flatMap((one) => (firstDayOf(one, today) <= lastDay ? endingBy(one, lastDay) : []));
   const changes = entries.flatMap((one) => [firstDayOf(one, today), dayOf(one.expiresAt) + 1]);
   const nextChange = Math.min(...changes.filter((day) => day > today));
@@ -46,6 +50,22 @@ export function desktopFile({ head, history, editions }: SaleState, at: string, 
     urgentAtMs,
   };
   return { features, times };
+}
+
+function byPool(entries: readonly LicenseFeature[]): Map<string, LicenseFeature[]> {
+  const pools = new Map<string, LicenseFeature[]>();
+  for (const entry of entries) pools.set(poolOf(entry), [...(pools.get(poolOf(entry)) ?? []), entry]);
+  return pools;
+}
+
+/** One entry that takes nothing from what either side of a fork grants of a pool. */
+function coveringBoth(a: LicenseFeature, b: LicenseFeature, today: Day): LicenseFeature {
+  const { startsAt } = firstDayOf(a, today) < firstDayOf(b, today) ? a : b;
+  const { startsAt: _, ...longer } = dayOf(a.expiresAt) > dayOf(b.expiresAt) ? a : b;
+  const count = a.count === 'uncounted' || b.count === 'uncounted' ? 'uncounted' : Math.max(a.count, b.count);
+  const entry: LicenseFeature = { ...bestTerms(longer, [a, b]), ...(startsAt !== undefined && { startsAt }), count };
+  if (count === 'uncounted') delete entry.overdraft;
+  return entry;
 }
 
 /**

@@ -15,13 +15,18 @@ import type { saleSchema } from './messages.ts';
  */
 export type Sale = z.infer<typeof saleSchema>;
 
+/** The prefix of a shop's references in the journal. It keeps a shop from repeating a clerk's sale to read its key. */
+export const shopPrefix = 'shop:';
+
 /** A customer's journal, as keys and activations need it. */
 export interface SaleState {
   readonly customer: string;
   readonly history: CustomerHistory;
   readonly editions: Editions;
-  /** The last order. In a fork it is the newest, so that refreshes go on. */
+  /** The last order. In a fork it is the newest, or for desktops {@link mostOf} the sides, so that refreshes go on. */
   readonly head: LicenseEntry;
+  /** The last order of each side of a fork, or else only `head`. */
+  readonly sides: readonly LicenseEntry[];
   /** The last `lic sell`, or else the first order. */
   readonly start: LicenseEntry;
   /** Whether the sale is for desktops or servers. Undefined for a trial and a single seat, which have no key. */
@@ -33,7 +38,8 @@ export interface SaleState {
 /** Extracts a customer's sale from the journal. Throws `UNKNOWN_CUSTOMER`. */
 export function saleIn(journal: Journal, customer: string): SaleState {
   const history = journal.customers.get(customer);
-  const head = history && headsOf(history.licenses).at(-1);
+  const sides = headsOf(history?.licenses ?? []);
+  const head = mostOf(sides) ?? sides.at(-1);
   if (history === undefined || head === undefined) throw unknownCustomer(customer);
   const { licenses, activity = [] } = history;
   const start = licenses.findLast(({ reasons }) => reasons.includes('sale')) ?? licenses[0] ?? head;
@@ -43,7 +49,17 @@ export function saleIn(journal: Journal, customer: string): SaleState {
   const [key] = activity
     .flatMap((one) => (one.type === 'key' && one.sale === keyOf(start) ? one : []))
     .sort((a, b) => b.number - a.number || (a.at + a.nonce < b.at + b.nonce ? 1 : -1));
-  return { customer, history, editions: new Editions({ products: {} }, journal), head, start, kind, key: kind && key };
+  const editions = new Editions({ products: {} }, journal);
+  return { customer, history, editions, head, sides, start, kind, key: kind && key };
+}
+
+/** The side for desktops that lasts longest, with the most machines of any side. Undefined if none is for desktops. */
+function mostOf(sides: readonly LicenseEntry[]): LicenseEntry | undefined {
+  const forDesktops = sides.filter(({ sale }) => sale?.machines !== undefined);
+  const longest = forDesktops.toSorted((a, b) => dayOf(a.lastDay) - dayOf(b.lastDay) || 0).at(-1);
+  if (longest?.sale === undefined || sides.length === 1) return longest;
+  const machines = Math.max(...forDesktops.map(({ sale }) => sale?.machines ?? 0));
+  return { ...longest, sale: { ...longest.sale, machines } };
 }
 
 /** The last day that was paid for, or null if something is permanent or nothing is left. */

@@ -11,7 +11,7 @@ import type { OfficeStore } from '../store/office-store.ts';
 import { hashOfKey } from './license-key.ts';
 import { Places } from './places.ts';
 import { Restores } from './restores.ts';
-import { paidUntil, type Sale, type SaleState, saleIn, whyEnded } from './sale.ts';
+import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } from './sale.ts';
 import { Secret } from './secret.ts';
 
 /** A sale that the journal records. */
@@ -79,8 +79,9 @@ export class Sales {
     const secret = await Secret.load(this.#office);
     return this.#store.change(
       async (journal) => {
-        const { key: old, start } = saleIn(journal, customer);
-        const nonce = old === undefined || replace ? this.#store.randomHex(16) : old.nonce;
+        const sale = saleIn(journal, customer);
+        const { key: old, start } = sale;
+        const nonce = (replace ? undefined : (old?.nonce ?? repeatableNonce(sale))) ?? this.#store.randomHex(16);
         const key = secret.licenseKey(nonce);
         const hash = hashOfKey(key);
         if (hash === old?.hash) return { entries: [], result: key };
@@ -150,6 +151,15 @@ export class Sales {
         if (await this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
     }
   }
+}
+
+/**
+ * The nonce of the first key of a shop's sale for desktops. The shop may repeat a sale that a restore has lost, and its
+ * buyer has that key already. A key for servers has no such nonce, because it would then give a second pool.
+ */
+function repeatableNonce({ customer, history, start, kind }: SaleState): string | undefined {
+  if (kind !== 'desktops' || start.reference?.startsWith(shopPrefix) !== true) return undefined;
+  return `sale ${history.licenses.filter(({ reasons }) => reasons.includes('sale')).length} of ${customer}`;
 }
 
 /** Reads one customer's journal. Throws `UNKNOWN_CUSTOMER`. */

@@ -5,6 +5,7 @@ import { nameSchema } from '../input/catalog.ts';
 import { type Order, textSchema } from '../input/order.ts';
 import { customerIdSchema, type LicenseEntry } from '../journal/entries.ts';
 import { standingOrders } from '../journal/forks.ts';
+import { shopPrefix } from '../sales/sale.ts';
 
 const reference = z.string().regex(/^[!-~]{1,100}$/, 'expected 1 to 100 characters of ASCII, without spaces');
 const date = z.iso.date('expected a date such as 2027-12-31');
@@ -46,9 +47,6 @@ export type ShopOrder = z.infer<typeof shopOrderSchema>;
  * it.
  */
 export type ShopAnswer = z.infer<typeof shopAnswerSchema>;
-
-/** The prefix of a shop's references in the journal. It keeps a shop from repeating a clerk's sale to read its key. */
-export const shopPrefix = 'shop:';
 
 /** The entry of the shop's order with this reference, also if it was taken back. */
 export function entryOf(shopReference: string, files: readonly LicenseEntry[]): LicenseEntry | undefined {

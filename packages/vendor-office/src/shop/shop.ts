@@ -5,17 +5,10 @@ import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { Office } from '../office/office.ts';
+import { shopPrefix } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
 import { ShopFiles, type WaitingOrder } from './shop-files.ts';
-import {
-  entryOf,
-  isLate,
-  officeOrder,
-  type ShopAnswer,
-  type ShopOrder,
-  shopOrderSchema,
-  shopPrefix,
-} from './shop-order.ts';
+import { entryOf, isLate, officeOrder, type ShopAnswer, type ShopOrder, shopOrderSchema } from './shop-order.ts';
 
 /**
  * The function with which a {@link Shop} records an order, as {@link Office.issue} does.

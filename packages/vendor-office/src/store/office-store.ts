@@ -145,6 +145,11 @@ export abstract class OfficeStore implements AsyncDisposable {
   /** Whether every service that signs for this office sees a change here at once. */
   abstract isServed(): boolean;
 
+  /** Whether this store may be a clerk's copy, whose changes reach a service only later. */
+  mayBeClone(): boolean {
+    return false;
+  }
+
   /** Throws `ORDER_INVALID` if older releases still use this store, because they would misread a sale. */
   assertMigrated(): void {}
 
