@@ -169,8 +169,10 @@ export const importOrder = {
     'statements',
     'office',
     'sales',
+    'copy',
     'servers',
     'shop',
+    'staff',
     'service',
   ],
   'packages/usage/src': [

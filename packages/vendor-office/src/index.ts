@@ -9,6 +9,7 @@
  */
 import * as internal from './internal.ts';
 
+export { type CopiedOffice, type CopyOptions, copyOffice } from './copy/copy-office.ts';
 export {
   type Customer,
   type CustomerFilter,

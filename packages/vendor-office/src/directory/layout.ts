@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { JournalEntry } from '../journal/entries.ts';
+import { customerIdSchema, entryFileSchema, type JournalEntry } from '../journal/entries.ts';
 
 // All paths are below the office directory.
 
@@ -21,6 +21,21 @@ export const workName = '.lic';
 export const layoutLine =
   '{"type":"layout","version":2,"note":"The entries are in journals/. Use lic 0.5.0 or later."}';
 
+/** The office's `.gitattributes`: a merge keeps both sides' journal lines, and puts no markers into a license. */
+export const mergeRules = `${rootJournal} merge=union\n*.lic merge=binary\n`;
+/** The office's `.gitignore`. */
+export const ignoreRules = '\n# Private keys\n*.key\n*.pem\n';
+
+/** The files that a migrated office has before its first order, apart from the catalog. */
+export const newOfficeFiles: Readonly<Record<string, string>> = {
+  '.gitattributes': mergeRules,
+  '.gitignore': `${ignoreRules}${secretName}\n`,
+  [`${workName}/.gitignore`]: '*\n',
+  [`${journalsName}/.gitattributes`]: '*.jsonl merge=union\n',
+  [editionsJournal]: '',
+  [rootJournal]: `${layoutLine}\n`,
+};
+
 /** The subdirectory with a customer's journal. */
 export function shardOf(customer: string): string {
   return createHash('sha256').update(customer.toLowerCase()).digest('hex').slice(0, 2);
@@ -32,6 +47,18 @@ export function shardOf(customer: string): string {
  */
 export function customerJournal(customer: string): string {
   return `${journalsName}/${shardOf(customer)}/${customer.toLowerCase()}.jsonl`;
+}
+
+/** The path of the journal of a customer, or of the editions for an empty name. Undefined for any other name. */
+export function journalNamed(name: string): string | undefined {
+  if (name === '') return editionsJournal;
+  return customerIdSchema.safeParse(name).success ? customerJournal(name) : undefined;
+}
+
+/** Whether an entry can name this file, and it is neither a journal nor the secret. */
+export function isEntryFile(file: string): boolean {
+  const [top = ''] = file.toLowerCase().split('/');
+  return entryFileSchema.safeParse(file).success && ![rootJournal, journalsName, secretName].includes(top);
 }
 
 /** The journal that an entry belongs in. */

@@ -9,21 +9,28 @@ import { syncDirectory } from '@lic/runtime/internal';
 import { type Journal, journalOf } from '../journal/journal.ts';
 import { lineOf } from '../journal/lines.ts';
 import { catalogName } from '../store/documents.ts';
-import { type JournalScope, type OfficeChange, OfficeStore, type RestoreWatch } from '../store/office-store.ts';
+import {
+  type JournalScope,
+  type OfficeChange,
+  OfficeStore,
+  type RestoreState,
+  type RestoreWatch,
+  type StoredItem,
+} from '../store/office-store.ts';
 import { Turns } from '../store/turns.ts';
 import { AnchorWatch } from './anchor-watch.ts';
 import { CustomerJournals } from './customer-journals.ts';
 import { ifMissing, moveDurably, replaceDurably, writeDurably } from './durable-files.ts';
+import { exportDirectory } from './export-directory.ts';
+import { importDirectory } from './import-directory.ts';
 import { isInGit } from './in-git.ts';
 import { readBytes, readEntries, readIfPresent, withLines } from './journal-files.ts';
 import { JournalIndex } from './journal-index.ts';
-import { editionsJournal, journalFor, rootJournal, secretName, shardOf, workName } from './layout.ts';
+import { editionsJournal, journalFor, mergeRules, rootJournal, secretName, shardOf, workName } from './layout.ts';
 import { acquireLock, type Lock } from './lock.ts';
 import { isMigrated, migrationSteps, type Replacement } from './migration.ts';
+import { MovedLine } from './moved-line.ts';
 import { lockService, servingProcess } from './service-lock.ts';
-
-/** The office's `.gitattributes`: a merge keeps both sides' journal lines, and puts no markers into a license. */
-const mergeRules = `${rootJournal} merge=union\n*.lic merge=binary\n`;
 
 /** The locks that the running code holds, by the absolute path of their office. A released lock is removed. */
 const heldLocks = new AsyncLocalStorage<Map<string, Lock>>();
@@ -47,6 +54,7 @@ export class OfficeDirectory extends OfficeStore {
   readonly #staging: string;
   readonly #stagedJournal: string;
   readonly #index: JournalIndex;
+  readonly #movedLine: MovedLine;
   /** This process's changes. Many contenders for the lock file would starve each other. */
   readonly #queue = new SerialQueue();
   /** Each customer has one change in the queue, so that a busy one delays another by one change. */
@@ -61,6 +69,7 @@ export class OfficeDirectory extends OfficeStore {
     this.runtime = runtime;
     this.#staging = join(path, workName, 'staged');
     this.#stagedJournal = join(this.#staging, rootJournal);
+    this.#movedLine = new MovedLine(path);
     this.#index = new JournalIndex(path, runtime);
   }
 
@@ -93,13 +102,15 @@ export class OfficeDirectory extends OfficeStore {
   }
 
   async read(document: string): Promise<Buffer | undefined> {
+    this.#movedLine.assertAbsent();
     const contents = readIfPresent(this.locate(document));
     if (contents === undefined) this.assertExists();
     return contents;
   }
 
   /** Reads a file that an entry of the journal names. A missing one throws Node's `ENOENT`. */
-  override readFile(file: string): Promise<string> {
+  override async readFile(file: string): Promise<string> {
+    this.#movedLine.assertAbsent();
     return readFile(this.locate(file), 'utf8');
   }
 
@@ -128,6 +139,25 @@ export class OfficeDirectory extends OfficeStore {
     return this.exclusively(() => lockService(this));
   }
 
+  /** Changes wait for the whole export, but readers do not. */
+  async export(
+    receive: (items: AsyncIterable<StoredItem>) => Promise<void>,
+    movedTo?: string,
+  ): Promise<RestoreState | undefined> {
+    this.assertExists();
+    return this.#locked(async (lock) => {
+      await receive(exportDirectory(this.path, lock));
+      if (movedTo === undefined) return undefined;
+      const state = await this.restoreWatch.read();
+      await this.#commit(lock, { file: rootJournal, contents: this.#movedLine.added(movedTo) });
+      return state;
+    });
+  }
+
+  import(items: AsyncIterable<StoredItem>): Promise<void> {
+    return importDirectory(this, items);
+  }
+
   /** A directory without a service may be a clerk's clone, whose changes reach the service later. */
   isServed(): boolean {
     return servingProcess(this) !== undefined;
@@ -153,8 +183,9 @@ export class OfficeDirectory extends OfficeStore {
     if (!/journal\.jsonl\s.*merge/.test(text)) await appendFile(path, `${text === '' ? '' : '\n'}${mergeRules}`);
   }
 
-  /** Throws `OFFICE_MISSING` unless the directory has a catalog. */
+  /** Throws `OFFICE_MISSING` unless the directory has a catalog, or `OFFICE_MOVED`. */
   assertExists(): void {
+    this.#movedLine.assertAbsent();
     if (existsSync(join(this.path, catalogName))) return;
     throw new LicError(
       'OFFICE_MISSING',
@@ -182,6 +213,8 @@ export class OfficeDirectory extends OfficeStore {
     const lock = await acquireLock(join(this.path, workName, 'locks'), this.runtime);
     const held = new Map(heldLocks.getStore()).set(resolve(this.path), lock);
     try {
+      // A move may have closed the office while this change waited.
+      this.#movedLine.assertAbsent();
       await mkdir(this.#staging, { recursive: true });
       const ignore = join(this.path, workName, '.gitignore');
       if ((await readFile(ignore, 'utf8').catch(() => '')) === '') await writeDurably(ignore, '*\n');

@@ -11,8 +11,12 @@ export const folders = {
   licenses: 'licenses',
   statements: 'statements',
   shop: 'shop',
+  /** The bytes of journals that a copy could not carry as lines. */
+  damaged: 'damaged',
   firstFiles: '.lic/first-files',
   registrations: '.lic/registrations',
+  staff: '.lic/staff',
+  changes: '.lic/changes',
   witnesses: '.lic/restores/customers',
 } as const;
 

@@ -13,9 +13,11 @@ export {
   lockWaitMs,
   type OfficeChange,
   OfficeStore,
+  officeMoved,
   type Restore,
   type RestoreState,
   type RestoreWatch,
   type StoredItem,
+  targetNotEmpty,
 } from './office-store.ts';
 export { Turns } from './turns.ts';

@@ -1,4 +1,4 @@
-import { LicError, type Runtime } from '@lic/interfaces';
+import { LicError, plain, type Runtime } from '@lic/interfaces';
 import type { JournalEntry } from '../journal/entries.ts';
 import type { Journal } from '../journal/journal.ts';
 
@@ -76,6 +76,22 @@ export type StoredItem =
       readonly lines: readonly string[];
     };
 
+/** The error of a store that a move has closed. */
+export function officeMoved(store: string, target: string): LicError {
+  return new LicError(
+    'OFFICE_MOVED',
+    `The office has moved from ${store} to ${plain(target)}. Name the new place with --office or LIC_OFFICE.`,
+  );
+}
+
+/** The error for a copy into a store that has something, which `found` describes. */
+export function targetNotEmpty(store: string, found: string): LicError {
+  return new LicError(
+    'USAGE',
+    `A copy needs an empty target, but ${store} has ${found}. Name another target, or empty this one if it has only an interrupted copy, or an office that has moved away.`,
+  );
+}
+
 /**
  * Where an office keeps all of its state: journals, which only grow, and documents, which are named like files.
  *
@@ -141,6 +157,24 @@ export abstract class OfficeStore implements AsyncDisposable {
    * @throws `OFFICE_BUSY` if the store allows only one service, and has one.
    */
   abstract serve(): Promise<() => Promise<void>>;
+
+  /**
+   * Calls `receive` with all journals and documents as they are at one moment. It may be slow, and changes may wait.
+   *
+   * With `movedTo`, no change runs meanwhile, and the store is closed for good once `receive` has resolved: all methods,
+   * in all processes, then throw {@link officeMoved}. Only then does it resolve to its last {@link RestoreState}, if any.
+   */
+  abstract export(
+    receive: (items: AsyncIterable<StoredItem>) => Promise<void>,
+    movedTo?: string,
+  ): Promise<RestoreState | undefined>;
+
+  /**
+   * Makes an empty store an office with these items, and without a {@link RestoreState}. If it fails, there is no office.
+   *
+   * @throws {@link targetNotEmpty}, before it waits for any lock of an office.
+   */
+  abstract import(items: AsyncIterable<StoredItem>): Promise<void>;
 
   /** Whether every service that signs for this office sees a change here at once. */
   abstract isServed(): boolean;

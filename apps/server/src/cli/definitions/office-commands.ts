@@ -163,6 +163,12 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   withOfficeOption(commands.command('migrate'))
     .description('give each customer a journal; lic 0.4.0 and earlier then refuse the office')
     .action(runs(office, 'migrate'));
+  commands
+    .command('copy <source> <target>')
+    .description('copy an office into an empty directory or PostgreSQL database; the copy counts as a restore')
+    .option('--move', 'close the source for good, so that the copy does not count as a restore')
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key; a customer without one gets one")
     .option('--replace', 'make a new key; the old one stops working, and activated machines go on')

@@ -1,0 +1,49 @@
+import { LicError } from '@lic/interfaces';
+import { type CopiedOffice, copyOffice, OfficeDirectory } from '@lic/vendor';
+import type { OfficeStore } from '@lic/vendor/store';
+import { plain, print, printError } from '../../output/print.ts';
+import { openStore } from './open-office.ts';
+
+/** Options of `lic office copy`. */
+export interface CopyCommandOptions {
+  readonly move?: boolean;
+  readonly json?: boolean;
+}
+
+/** `lic office copy SOURCE TARGET`. */
+export async function copy(from: string, to: string, { move = false, json }: CopyCommandOptions): Promise<number> {
+  await using source = await storeAt(from, 'source');
+  await using target = await storeAt(to, 'target');
+  const copied = await copyOffice(source, target, { move });
+  const warnings = await target.warnings();
+  if (json === true) {
+    print(JSON.stringify({ source: source.name, target: target.name, isMoved: move, ...copied, warnings }));
+    return 0;
+  }
+  const counts = `customers: ${copied.customers}, journal lines: ${copied.lines}, documents: ${copied.documents}`;
+  print(plain(`${move ? 'Moved' : 'Copied'} the office from ${source.name} to ${target.name} (${counts}).`));
+  for (const line of adviceOn(copied, source, move)) print(plain(line));
+  for (const warning of [...copied.notes, ...warnings]) printError(plain(`Warning: ${warning}`));
+  return 0;
+}
+
+/** Refuses a mistyped URL, which would otherwise become the name of a directory, with its password. */
+async function storeAt(place: string, role: string): Promise<OfficeStore> {
+  const store = await openStore(place);
+  if (!(store instanceof OfficeDirectory) || !/^$|^[\w+:]{2,}:\/|:.*@|password=/.test(place)) return store;
+  throw new LicError('USAGE', `The ${role} must be a directory, or a URL that begins with postgres://.`);
+}
+
+function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, isMoved: boolean): Generator<string> {
+  const secret = source.secretPath ?? 'FILE';
+  yield hasSecret
+    ? `The copy has neither the vendor's key nor the office's secret. Name the secret with --secret ${secret}.`
+    : "The copy does not have the vendor's key. The office has no secret yet; --secret FILE says where to create it.";
+  yield isRestore
+    ? 'The copy counts as a restore: new machines of its sales wait for lic office approve, and staff may need new tokens.'
+    : `The copy does not count as a restore${hasSecret ? '' : ', because the office has sold no license key'}.`;
+  if (!isMoved) yield 'The source stays open. Never serve both: each would give out all places.';
+  else yield 'The source is closed for good, and keeps its data for inspection. Restart its services on the target.';
+  if (isMoved && source instanceof OfficeDirectory)
+    yield 'If the source is in git, commit and push its journal.jsonl, which closes the clones too.';
+}

@@ -1,0 +1,108 @@
+import { resolve } from 'node:path';
+import { errorMessage, LicError } from '@lic/interfaces';
+import { parseLine } from '../journal/lines.ts';
+import { Secret } from '../sales/secret.ts';
+import { catalogName, fingerprintName, folders } from '../store/documents.ts';
+import type { OfficeStore, StoredItem } from '../store/office-store.ts';
+
+/** Options of {@link copyOffice}. */
+export interface CopyOptions {
+  /** Whether to close the source for good, so that the copy does not count as a restore. Default: false. */
+  readonly move?: boolean | undefined;
+}
+
+/** What {@link copyOffice} has copied. */
+export interface CopiedOffice {
+  /** The number of customers' journals. */
+  readonly customers: number;
+  /** The number of lines in all journals. */
+  readonly lines: number;
+  /** The number of documents: the catalog, license files, statements, waiting orders and so on. */
+  readonly documents: number;
+  /** Whether the office has a secret. No copy contains it. */
+  readonly hasSecret: boolean;
+  /** Whether new machines of the copy's sales wait for a clerk's approval, as after any restore. */
+  readonly isRestore: boolean;
+  /** Describes each damaged journal, which was copied as it is, and each key or secret that was left out. */
+  readonly notes: readonly string[];
+}
+
+interface Tally {
+  customers: number;
+  lines: number;
+  documents: number;
+  hasSecret: boolean;
+  readonly notes: string[];
+}
+
+/**
+ * Copies one moment of an office into an empty store, which then has all of it or no office.
+ *
+ * A move closes the source only when the target is complete, and the target counts as a restore until then. So no
+ * crash leaves two open offices that both count as the original.
+ *
+ * @throws `USAGE` if the target is not empty, `OFFICE_MISSING`, `OFFICE_MOVED`, `OFFICE_BUSY` or `JOURNAL_INVALID`.
+ */
+export async function copyOffice(
+  source: OfficeStore,
+  target: OfficeStore,
+  { move = false }: CopyOptions = {},
+): Promise<CopiedOffice> {
+  const tally: Tally = { customers: 0, lines: 0, documents: 0, hasSecret: false, notes: [] };
+  const movedTo = target.name.includes('://') ? target.name : resolve(target.name);
+  let isComplete = false;
+  const receive = async (items: AsyncIterable<StoredItem>): Promise<void> => {
+    const fingerprint = (await source.read(fingerprintName))?.toString().trim();
+    await target.import(inspected(items, tally, fingerprint));
+    isComplete = true;
+  };
+  try {
+    // Without a state, the target dates the restore at its first use, which is after all that it has missed.
+    const state = await source.export(receive, move ? movedTo : undefined);
+    if (state === undefined) return { ...tally, isRestore: tally.hasSecret };
+    const restore = state.restore && { ...state.restore, incarnation: undefined };
+    await target.exclusively(() => target.restoreWatch.write({ restore }));
+    return { ...tally, isRestore: restore?.isApproved === false };
+  } catch (cause) {
+    if (!isComplete || !move) throw cause;
+    throw new LicError(
+      'OFFICE_CHANGED',
+      `The move was interrupted: ${errorMessage(cause)}\nIf ${source.name} still opens, empty ${target.name} and repeat the move. If it says OFFICE_MOVED, use ${target.name}, which is complete but counts as a restore.`,
+      { cause },
+    );
+  }
+}
+
+/** Counts the items, notes damage, and leaves out keys and the secret, whatever their files are named. */
+async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, fingerprint: string | undefined) {
+  for await (const item of items) {
+    if ('journal' in item) {
+      if (item.journal !== '') tally.customers++;
+      tally.lines += item.lines.length;
+      tally.notes.push(...damageIn(item.lines, item.journal === '' ? 'of editions' : `of ${item.journal}`));
+    } else if (item.document !== catalogName && isConfidential(Buffer.from(item.contents).toString(), fingerprint)) {
+      tally.notes.push(`${item.document} was left out, because it holds a private key or the office's secret.`);
+      continue;
+    } else {
+      tally.documents++;
+      tally.hasSecret ||= item.document === fingerprintName;
+      if (item.document.startsWith(`${folders.damaged}/`))
+        tally.notes.push(`The copy's ${item.document} has the bytes of a journal that is misplaced or not text.`);
+    }
+    yield item;
+  }
+}
+
+function damageIn(lines: readonly string[], journal: string): string[] {
+  try {
+    for (const [at, line] of lines.entries()) if (line.trim() !== '') parseLine(line.trim(), at + 1, journal);
+    return [];
+  } catch (error) {
+    return [`${errorMessage(error)} The journal was copied as it is.`];
+  }
+}
+
+function isConfidential(text: string, fingerprint: string | undefined): boolean {
+  if (/^-----BEGIN [A-Z ]*PRIVATE KEY-----/m.test(text)) return true;
+  return /^[\da-f]{64}$/.test(text.trim()) && Secret.fingerprintOf(text.trim()) === fingerprint;
+}
