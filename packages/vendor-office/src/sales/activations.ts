@@ -1,5 +1,5 @@
 import { keyIdOf, type LicenseSigner, licenseFileText, parseTerms, signLicenseWith } from '@lic/core';
-import { isLicError, LicError } from '@lic/interfaces';
+import { isLicError, LicError, type Logger, silentLogger } from '@lic/interfaces';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
@@ -13,6 +13,7 @@ import { desktopFile } from './desktop-file.ts';
 import { hashOfKey, parseLicenseKey } from './license-key.ts';
 import type { ActivateRequest, ActivationRecord, DeactivateRequest, RefreshRequest } from './messages.ts';
 import type { Places } from './places.ts';
+import { Problems } from './problems.ts';
 import { Restores } from './restores.ts';
 import { assertRunning, type Sale, type SaleState, saleIn } from './sale.ts';
 import { placesOf, readSale, Sales } from './sales.ts';
@@ -25,10 +26,13 @@ export interface ActivationOptions {
   readonly signers: readonly (string | LicenseSigner)[];
   /** Declares a restore that the office can't notice, such as that of a virtual machine's snapshot. */
   readonly isRestored?: boolean | undefined;
+  /** The logger for activations and problems. Default: nothing is logged. */
+  readonly logger?: Logger | undefined;
 }
 
 interface Parts extends Pick<Activations, 'signers' | 'restoredAt' | 'close'> {
   readonly secret: Secret;
+  readonly logger: Logger;
 }
 
 /**
@@ -48,6 +52,8 @@ export class Activations implements AsyncDisposable {
    * not, or if a clerk had approved all sales before this service opened.
    */
   readonly restoredAt: string | undefined;
+  /** The problems that this service has noticed. */
+  readonly problems: Problems;
   /** Releases the service's lock, so that another process can serve the office. */
   readonly close: () => Promise<void>;
   readonly #secret: Secret;
@@ -59,6 +65,7 @@ export class Activations implements AsyncDisposable {
     this.signers = parts.signers;
     this.restoredAt = parts.restoredAt;
     this.close = parts.close;
+    this.problems = new Problems(parts.logger);
     this.#secret = parts.secret;
     this.#restores = new Restores(office.store);
   }
@@ -80,7 +87,7 @@ export class Activations implements AsyncDisposable {
       // The first search builds the index, which no customer should wait for.
       await store.journal({ customers: [], mentioning: [hashOfKey('')] });
       const restoredAt = restore?.isApproved === false ? restore.at : undefined;
-      return new Activations(office, { signers, secret, close, restoredAt });
+      return new Activations(office, { signers, secret, close, restoredAt, logger: options.logger ?? silentLogger });
     } catch (error) {
       await close();
       throw error;
@@ -191,10 +198,13 @@ export class Activations implements AsyncDisposable {
     return this.sales.sale(customer);
   }
 
-  /** Issues an order as {@link Office.issue} does, with the signer of the customer's last file or else the first. */
-  async order(order: Order, options: Pick<IssueOptions, 'confirmed'> = {}): Promise<IssuedFile> {
+  /**
+   * Issues an order as {@link Office.issue} does, with the signer of the customer's last file. If there is none, or the
+   * order has `rekey`, the first one signs.
+   */
+  async order(order: Order, options: Pick<IssueOptions, 'confirmed' | 'by' | 'review'> = {}): Promise<IssuedFile> {
     const { customers } = await this.office.store.journal({ customers: [order.customer] });
-    const keyId = customers.get(order.customer)?.licenses.at(-1)?.keyId;
+    const keyId = order.rekey === true ? undefined : customers.get(order.customer)?.licenses.at(-1)?.keyId;
     const signer = this.signers.find(({ publicKey }) => keyIdOf(publicKey) === keyId) ?? this.#signerFor();
     return this.office.issue(order, { ...options, signer });
   }

@@ -1,0 +1,50 @@
+import { type Logger, silentLogger } from '@lic/interfaces';
+
+/** What each kind of problem means, for the log and for clerks. */
+export const problemTexts = {
+  store: "the office's store can't be read",
+  merging: 'git is in the middle of a merge or rebase in the office',
+  catalog: 'the catalog is invalid',
+  secret: "the office's secret can't be read",
+  signer: 'a signer does not sign',
+  unwritable: "the office can't record changes",
+  damaged: 'a journal or a waiting order is damaged',
+  forked: 'a sale is forked, and needs lic issue --merge',
+  restored: 'the office was restored: new machines of older sales need lic office approve',
+} as const;
+
+/** Something that does not work in a service, or that waits for a clerk. */
+export interface Problem {
+  /** The kind of problem, as in the metric `lic_office_problems`. */
+  readonly kind: keyof typeof problemTexts;
+  /** The customer, or the id of a signer's key. It is empty if the problem is the whole office's. */
+  readonly subject: string;
+  /** What is wrong. It may name paths and commands, so it is only for the vendor. */
+  readonly message: string;
+}
+
+/** The problems that one service knows of now. It logs when each begins and ends. */
+export class Problems {
+  readonly #logger: Logger;
+  readonly #open = new Map<string, Problem>();
+
+  constructor(logger: Logger = silentLogger) {
+    this.#logger = logger;
+  }
+
+  /** Notes a problem. The call may be repeated. */
+  report(kind: Problem['kind'], subject = '', message: string = problemTexts[kind]): void {
+    if (!this.#open.has(`${kind} ${subject}`)) this.#logger.warn(problemTexts[kind], { kind, subject, reason: message });
+    this.#open.set(`${kind} ${subject}`, { kind, subject, message });
+  }
+
+  /** Ends a problem, if there is one. */
+  clear(kind: Problem['kind'], subject = ''): void {
+    if (this.#open.delete(`${kind} ${subject}`)) this.#logger.info('a problem has ended', { kind, subject });
+  }
+
+  /** The problems of one kind or of all, oldest first. */
+  list(kind?: Problem['kind']): Problem[] {
+    return [...this.#open.values()].filter((one) => kind === undefined || one.kind === kind);
+  }
+}
