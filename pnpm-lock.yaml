@@ -121,6 +121,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
+      '@lic/office-postgres':
+        specifier: workspace:*
+        version: link:../../packages/office-postgres
       '@lic/oidc':
         specifier: workspace:*
         version: link:../../packages/oidc
@@ -747,6 +750,28 @@ importers:
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/office-postgres:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../vendor-office
+      postgres:
+        specifier: 4.4.0
+        version: 4.4.0
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -3357,6 +3382,10 @@ packages:
     resolution: {integrity: sha512-RVHEU9/Pp1Fnjr/MpAJsZoADukCKhfIi15OunEYiGktIkYLkPVvC1sioWolGDS7XByMTx9m/IGbro0Js13zhnQ==}
     engines: {node: ^10 || ^12 || >=14}
 
+  postgres@4.4.0:
+    resolution: {integrity: sha512-OR7jbRWqjJO0XIKDPkNF7la2bG0ANYGYsrdOsU/CuaPmU+ACp8KsUrlrRlXA6BghcImnLswCI3NZABcdguKs6w==}
+    engines: {node: '>=18'}
+
   postject@1.0.0-alpha.6:
     resolution: {integrity: sha512-b9Eb8h2eVqNE8edvKdwqkrY6O7kAwmI8kcnBv1NScolYJbo59XUF0noFq+lxbC1yN20bmC0WBEbDC5H/7ASb0A==}
     engines: {node: '>=14.0.0'}
@@ -5708,6 +5737,8 @@ snapshots:
       nanoid: 3.3.20
       picocolors: 1.1.1
       source-map-js: 1.2.4
+
+  postgres@4.4.0: {}
 
   postject@1.0.0-alpha.6:
     dependencies:

@@ -5,16 +5,23 @@ import type { OfficeStore } from '@lic/vendor/store';
 export interface OfficeOptions {
   /** A directory, or a URL. */
   readonly office: string;
+}
+
+/** The options of a command that may need the office's secret. */
+export interface SecretOptions extends OfficeOptions {
   /** The path of the office's secret. */
   readonly secret?: string | undefined;
 }
 
 /** Opens the store at a place that a user has named. The caller closes it. */
-export function openStore(place: string): Promise<OfficeStore> {
-  return Promise.resolve(new OfficeDirectory(place));
+export async function openStore(place: string): Promise<OfficeStore> {
+  // A mistyped URL must not become a path, which messages would show with its password.
+  if (!/^postgres(?:ql)?:|^[\w+:]{2,}:\/\//i.test(place)) return new OfficeDirectory(place);
+  const { PostgresStore } = await import('@lic/office-postgres');
+  return new PostgresStore(place);
 }
 
 /** Opens the office that a command works in. The caller closes its store. */
-export async function openOffice({ office, secret }: OfficeOptions): Promise<Office> {
+export async function openOffice({ office, secret }: SecretOptions): Promise<Office> {
   return new Office(await openStore(office), { secret });
 }

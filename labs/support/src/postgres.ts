@@ -1,0 +1,218 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { appendFile, chown, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { execFileAsync, execFileSync, exitCodeOf } from './children.ts';
+import { freeBasePort } from './free-ports.ts';
+import { writeLdapCertificates } from './ldap-certificates.ts';
+import { TemporaryDirectory } from './temporary-directory.ts';
+import { until } from './waiting.ts';
+
+const home = '/usr/lib/postgresql';
+const programs = (existsSync(home) ? readdirSync(home) : [])
+  .filter((version) => Number(version) >= 15)
+  .map((version) => join(home, version, 'bin'))
+  .find((directory) => existsSync(join(directory, 'initdb')));
+
+/** The reason for skipping tests that need PostgreSQL; undefined if it is installed. */
+export const whyNoPostgres: string | undefined = programs === undefined ? "needs Debian's postgresql" : undefined;
+
+/** The password of `lic`, an ordinary role that owns each database. */
+export const postgresPassword = 'open-sesame';
+
+/** PostgreSQL refuses to run as root. */
+function account(): { uid?: number; gid?: number } {
+  const id = (flag: string): number => Number(execFileSync('id', [flag, 'nobody'], { encoding: 'utf8' }));
+  return process.getuid?.() === 0 ? { uid: id('-u'), gid: id('-g') } : {};
+}
+
+/** One server of a {@link PostgresCluster}. It listens only on a loopback port. */
+export class PostgresServer {
+  readonly port: number;
+  /** The data directory. */
+  readonly path: string;
+  readonly #options = { ...account(), cwd: '/', env: { LC_ALL: 'C' } };
+  #child: ChildProcess | undefined;
+  #log = '';
+
+  constructor(port: number, path: string) {
+    this.port = port;
+    this.path = path;
+  }
+
+  /** Runs a client such as `pg_dump` against this server, as the superuser, and resolves to its output. */
+  run(program: string, ...args: readonly string[]): Promise<string> {
+    return this.runLocally(program, '-h', '127.0.0.1', '-p', String(this.port), '-U', 'postgres', ...args);
+  }
+
+  /** Runs a program of PostgreSQL as the owner of the server's files. */
+  async runLocally(program: string, ...args: readonly string[]): Promise<string> {
+    return (await execFileAsync(join(programs ?? home, program), args, this.#options)).stdout.trim();
+  }
+
+  /** Runs SQL as the superuser, and resolves to its rows as lines. */
+  sql(text: string, database = 'postgres'): Promise<string> {
+    return this.run('psql', '-XAtq', '-v', 'ON_ERROR_STOP=1', '-d', database, '-c', text);
+  }
+
+  /** Starts the server, also after {@link kill}. */
+  async start(): Promise<void> {
+    // The server ends with the process that has started it, even if that is killed.
+    const args = ['--pdeathsig', 'QUIT', join(programs ?? home, 'postgres'), '-D', this.path, '-p', String(this.port)];
+    this.#child = spawn('/usr/bin/setpriv', args, { ...this.#options, stdio: ['ignore', 'ignore', 'pipe'] });
+    this.#child.stderr?.on('data', (chunk: Buffer) => {
+      this.#log = `${this.#log}${chunk.toString()}`.slice(-4000);
+    });
+    await until('PostgreSQL answers', () => this.sql('select 1'), { seen: () => this.#log });
+  }
+
+  /** Stops all of the server's processes, whose connections stay open. */
+  freeze(): void {
+    this.#signal('SIGSTOP');
+  }
+
+  /** Continues after {@link freeze}. */
+  thaw(): void {
+    this.#signal('SIGCONT');
+  }
+
+  /** Kills all of the server's processes at once. */
+  async kill(): Promise<void> {
+    const child = this.#child;
+    this.freeze();
+    this.#signal('SIGKILL');
+    this.#child = undefined;
+    if (child !== undefined) await exitCodeOf(child);
+    // A killed server leaves its segment of shared memory behind. The lock file has its id.
+    const lock = join(this.path, 'postmaster.pid');
+    const segment =
+      child && existsSync(lock) ? readFileSync(lock, 'utf8').split('\n')[6]?.trim().split(/\s+/)[1] : undefined;
+    if (segment !== undefined) await execFileAsync('ipcrm', ['-m', segment]).catch(() => {});
+  }
+
+  /** Makes a stand-by the primary, which has no stand-by of its own. */
+  async promote(): Promise<void> {
+    await this.sql('select pg_promote()');
+  }
+
+  /** Each backend has a process group of its own, so each gets the signal. */
+  #signal(signal: NodeJS.Signals): void {
+    const child = this.#child;
+    if (child?.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;
+    child.kill('SIGSTOP');
+    const backends = readFileSync(`/proc/${child.pid}/task/${child.pid}/children`, 'utf8').match(/\d+/g) ?? [];
+    for (const pid of backends) process.kill(Number(pid), signal);
+    child.kill(signal);
+  }
+}
+
+/** Options of {@link PostgresCluster.start}. */
+export interface PostgresOptions {
+  /** Lines for `postgresql.conf`. Without them, `fsync` is off: a killed process loses nothing by that. */
+  readonly settings?: Readonly<Record<string, string>>;
+  /** Whether the server offers TLS, with a certificate for 127.0.0.1 that `ca.pem` in the directory has signed. */
+  readonly hasTls?: boolean;
+}
+
+/** A throw-away PostgreSQL cluster. */
+export class PostgresCluster implements AsyncDisposable {
+  /** The server that was the primary at the start. */
+  readonly primary: PostgresServer;
+  readonly directory: TemporaryDirectory;
+  readonly #servers: PostgresServer[];
+  #databases = 0;
+
+  private constructor(directory: TemporaryDirectory, port: number) {
+    this.directory = directory;
+    this.primary = new PostgresServer(port, directory.at('primary'));
+    this.#servers = [this.primary];
+  }
+
+  static async start(options: PostgresOptions = {}): Promise<PostgresCluster> {
+    const cluster = new PostgresCluster(await TemporaryDirectory.make(), await freeBasePort());
+    await cluster.#initialize(options).catch(async (error: unknown) => {
+      await cluster[Symbol.asyncDispose]();
+      throw error;
+    });
+    return cluster;
+  }
+
+  /** The URL of a database, with all servers so far. */
+  url(database: string): string {
+    return `postgres://lic:${postgresPassword}@${this.#servers.map(({ port }) => `127.0.0.1:${port}`).join()}/${database}`;
+  }
+
+  /** Creates an empty database, and resolves to its {@link url}. */
+  async createDatabase(name = `office${++this.#databases}`): Promise<string> {
+    await this.primary.sql(`create database ${name} owner lic`);
+    return this.url(name);
+  }
+
+  /** Adds the stand-by. From then on, the primary answers a commit only when the stand-by has it. */
+  async addStandby(): Promise<PostgresServer> {
+    const standby = new PostgresServer(this.primary.port + 1, this.directory.at('standby'));
+    this.#servers.push(standby);
+    await this.primary.run(
+      'pg_basebackup',
+      '-D',
+      standby.path,
+      '--write-recovery-conf',
+      '--checkpoint=fast',
+      '--no-sync',
+    );
+    await standby.start();
+    await this.primary.sql(`alter system set synchronous_standby_names = '*'`);
+    await this.primary.sql('select pg_reload_conf()');
+    await until(
+      'the stand-by is synchronous',
+      async () => (await this.primary.sql('select sync_state from pg_stat_replication')) === 'sync',
+    );
+    return standby;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all(this.#servers.map((server) => server.kill()));
+    await this.directory[Symbol.asyncDispose]();
+  }
+
+  async #initialize({ settings, hasTls = false }: PostgresOptions): Promise<void> {
+    const [{ primary, directory }, { uid = -1, gid = -1 }] = [this, account()];
+    if (hasTls) await writeLdapCertificates(directory.path);
+    for (const name of hasTls ? ['.', 'key.pem'] : ['.']) await chown(directory.at(name), uid, gid);
+    await primary.runLocally(
+      'initdb',
+      '-D',
+      primary.path,
+      '-U',
+      'postgres',
+      '-E',
+      'UTF8',
+      '--auth=trust',
+      '--no-sync',
+      '--wal-segsize=1',
+    );
+    const all = {
+      listen_addresses: '127.0.0.1',
+      unix_socket_directories: '',
+      dynamic_shared_memory_type: 'mmap',
+      fsync: 'off',
+      ...(hasTls && {
+        ssl: 'on',
+        ssl_cert_file: directory.at('cert.pem'),
+        ssl_key_file: directory.at('key.pem'),
+        ssl_ca_file: directory.at('ca.pem'),
+      }),
+      ...settings,
+    };
+    const lines = Object.entries(all).map(([name, value]) => `${name} = '${value}'\n`);
+    await appendFile(join(primary.path, 'postgresql.conf'), lines.join(''));
+    const rules = [
+      'all postgres 127.0.0.1/32 trust',
+      'replication postgres 127.0.0.1/32 trust',
+      'all all 127.0.0.1/32 scram-sha-256',
+    ];
+    await writeFile(join(primary.path, 'pg_hba.conf'), rules.map((rule) => `host ${rule}\n`).join(''));
+    await primary.start();
+    await primary.sql(`create role lic login password '${postgresPassword}'`);
+  }
+}

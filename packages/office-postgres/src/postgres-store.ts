@@ -1,0 +1,170 @@
+import type { LicError, Runtime } from '@lic/interfaces';
+import { runtime as systemRuntime } from '@lic/runtime';
+import {
+  catalogName,
+  type Journal,
+  type JournalScope,
+  lineOf,
+  lockWaitMs,
+  type OfficeChange,
+  OfficeStore,
+  type RestoreWatch,
+  termsOf,
+} from '@lic/vendor/store';
+import { Database } from './database.ts';
+import { Journals, journalsOf } from './journals.ts';
+import { settingsOf } from './settings.ts';
+import { StampWatch } from './stamp-watch.ts';
+import { assertUsable, createTables, insertLines, keyOf, putDocument } from './tables.ts';
+
+/** Options of {@link PostgresStore}. */
+export interface PostgresStoreOptions {
+  /** The office's clock and randomness. Default: the platform's, which the connections always use. */
+  readonly runtime?: Runtime | undefined;
+  /** How long a change waits for others, in whole milliseconds. Default and maximum: a minute. */
+  readonly lockWaitMs?: number | undefined;
+  /** After how many whole milliseconds a frozen or vanished process loses its locks. Default: 20 000. */
+  readonly idleMs?: number | undefined;
+}
+
+/** The key of an advisory lock. The table's oid keeps the offices of one database apart. */
+const lockKey = (name: string): string => `hashtextextended(${name}, 'lic_office'::regclass::oid::bigint)`;
+
+/**
+ * An office's store in PostgreSQL 15 or newer, for any number of processes. Each change is one transaction.
+ *
+ * Its methods also throw `OFFICE_UNAVAILABLE` if the primary can't be used. A change may then be recorded or not.
+ */
+export class PostgresStore extends OfficeStore {
+  readonly name: string;
+  readonly runtime: Runtime;
+  readonly restoreWatch: RestoreWatch;
+  readonly #database: Database;
+  readonly #journals: Journals;
+
+  /** Refers to the office at a `postgres://` URL, without connecting yet. Throws `USAGE` if the URL is invalid. */
+  constructor(url: string, { runtime = systemRuntime, idleMs = 20_000, ...options }: PostgresStoreOptions = {}) {
+    super();
+    this.#database = new Database(settingsOf(url), { runtime, idleMs, lockWaitMs: options.lockWaitMs ?? lockWaitMs });
+    this.#journals = new Journals(this.#database);
+    this.name = this.#database.name;
+    this.runtime = runtime;
+    this.restoreWatch = new StampWatch(this.#database);
+  }
+
+  create(catalog: string): Promise<void> {
+    return this.#database.transaction(async () => {
+      await createTables(this.#database);
+      await putDocument(this.#database, catalogName, catalog);
+    });
+  }
+
+  journal(scope?: JournalScope): Promise<Journal> {
+    return this.#checked(scope === undefined ? this.#journals.all() : this.#journals.some(scope));
+  }
+
+  async *journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
+    await assertUsable(this.#database);
+    yield* this.#journals.pages(onDamaged);
+  }
+
+  change<Result>(decide: (journal: Journal) => Promise<OfficeChange<Result>>, scope?: JournalScope): Promise<Result> {
+    const database = this.#database;
+    return database.transaction(async () => {
+      // Each statement has its own snapshot, so the reads see all that the locks' last holders have committed.
+      const [locked, usable, journal] = [this.#lock(scope), assertUsable(database), this.journal(scope)];
+      await Promise.allSettled([locked, usable, journal]);
+      await locked;
+      await usable;
+      const change = await decide(await journal);
+      await this.#append(change);
+      await change.afterwards?.();
+      return change.result;
+    }, scope?.customers[0]?.toLowerCase() ?? scope?.mentioning?.[0]);
+  }
+
+  async read(document: string): Promise<Buffer | undefined> {
+    const text = 'select contents from lic_documents where folder = $1 and name = $2';
+    const [row] = await this.#checked(this.#database.query<{ contents: Buffer }>(text, ...keyOf(document)));
+    return row?.contents;
+  }
+
+  write(document: string, contents: string | Uint8Array | undefined): Promise<void> {
+    const put = (): Promise<void> => putDocument(this.#database, document, contents);
+    return this.#database.isInTransaction ? put() : this.exclusively(put);
+  }
+
+  async list(folder: string): Promise<string[]> {
+    const text = 'select name from lic_documents where folder = $1 order by name';
+    return (await this.#checked(this.#database.query<{ name: string }>(text, folder))).map(({ name }) => name);
+  }
+
+  locate(document: string): string {
+    return `${document} in ${this.name}`;
+  }
+
+  /** A database allows any number of services. */
+  async serve(): Promise<() => Promise<void>> {
+    await assertUsable(this.#database);
+    return () => Promise.resolve();
+  }
+
+  isServed(): boolean {
+    return true;
+  }
+
+  override async warnings(): Promise<string[]> {
+    const text = `select name from unnest($1) as name where current_setting(name) = 'off'`;
+    const rows = await this.#database.query<{ name: string }>(text, ['fsync', 'synchronous_commit']);
+    return rows.map(({ name }) => `${this.name} has ${name} off, so a crash can lose changes that were answered.`);
+  }
+
+  override close(): Promise<void> {
+    return this.#database.close();
+  }
+
+  /** Checks the tables while a read is in flight. A change has checked them already. */
+  async #checked<Result>(read: Promise<Result>): Promise<Result> {
+    read.catch(() => {});
+    if (!this.#database.isInTransaction) await assertUsable(this.#database);
+    return read;
+  }
+
+  /** Takes a scope's locks. All changes take them in one order, so that only nested changes can deadlock. */
+  #lock(scope: JournalScope | undefined): Promise<unknown> {
+    const lock = `select pg_advisory_xact_lock${scope === undefined ? '' : '_shared'}(${lockKey(`'everything'`)})`;
+    const locks = [this.#database.query(lock)];
+    if (scope === undefined) return Promise.all(locks);
+    const [journals, { mentioning = [], withSharers = false }] = [journalsOf(scope), scope];
+    if (journals.length > 0) locks.push(this.#lockEach('customer', journals));
+    if (mentioning.length > 0 || withSharers)
+      locks.push(this.#lockEach('term', mentioning, withSharers ? journals : []));
+    if (scope.customers.length + mentioning.length === 0) locks.push(this.#lockEach('office', ['']));
+    return Promise.all(locks);
+  }
+
+  /** Locks these names and the terms of these journals, in sorted order. */
+  #lockEach(kind: string, names: readonly string[], journals: readonly string[] = []): Promise<object[]> {
+    const text = `select pg_advisory_xact_lock(${lockKey('$1 || name')})
+      from (select unnest($2) collate "C" union select term from lic_terms where journal = any ($3) order by 1) as sorted (name)`;
+    return this.#database.query(text, `${kind} `, names, journals);
+  }
+
+  async #append({ entries, files = {} }: OfficeChange<unknown>): Promise<void> {
+    if (entries.length === 0) return;
+    const lines = entries.map((entry) => ({
+      journal: entry.type === 'edition' ? '' : entry.customer.toLowerCase(),
+      line: lineOf(entry),
+      terms: termsOf(entry),
+    }));
+    await Promise.all([
+      // A journal's lock makes its ids rise in the order of the commits. Editions have no order, and may be repeated.
+      this.#lockEach(
+        'customer',
+        lines.map(({ journal }) => journal).filter((journal) => journal !== ''),
+      ),
+      insertLines(this.#database, lines),
+      ...Object.entries(files).map(([file, contents]) => putDocument(this.#database, file, contents)),
+    ]);
+  }
+}
