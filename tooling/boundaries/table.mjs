@@ -76,6 +76,7 @@ export const mayImport = {
     'packages/consensus-etcd',
     'packages/core',
     'packages/interfaces',
+    'packages/office-postgres',
     'packages/overload',
     'packages/protocol',
     'packages/runtime',
@@ -163,6 +164,7 @@ export const importOrder = {
   'packages/vendor-office/src': [
     'journal',
     'store',
+    'store-suite',
     'directory',
     'input',
     'issuing',

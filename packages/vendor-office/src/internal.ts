@@ -1,4 +1,9 @@
 // Code that only the `lic` command uses. It may change in any version.
 export { secretName } from './directory/layout.ts';
+export { exampleCatalog } from './input/catalog.ts';
 export { withProof } from './servers/messages.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
+export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } from './staff/calls.ts';
+export type { CallContext } from './staff/declare-call.ts';
+export { catalogBytesMax } from './staff/office-calls.ts';
+export type { Role } from './staff/roles.ts';

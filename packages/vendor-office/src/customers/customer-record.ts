@@ -10,6 +10,8 @@ import { type Customer, customerOf } from './customer-list.ts';
 export interface HistoryItem {
   /** When the item was recorded, as an ISO 8601 time in UTC. */
   readonly at: string;
+  /** Who recorded the item, if that is known: a clerk, or `shop`. */
+  readonly by?: string | undefined;
   /** The kind of item. An order has the type `license`. */
   readonly type: 'license' | 'revocation' | 'statement';
   /** The name of an order's license file, such as `acme-0002`. A later order can pass it as `undo`. */
@@ -28,6 +30,8 @@ export interface HistoryItem {
 export interface CustomerRecord extends Customer, Pick<LicenseEntry, 'servers' | 'hostId'> {
   /** The customer's orders, revocations and statements, oldest first. */
   readonly history: readonly HistoryItem[];
+  /** The keys that clerks have replaced and the machines that they have released, oldest first. Absent if none. */
+  readonly actions?: readonly Pick<HistoryItem, 'at' | 'by' | 'text'>[];
 }
 
 /** Builds a customer's record from the journal. Throws `UNKNOWN_CUSTOMER`. */
@@ -39,9 +43,10 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
   const standing = new Set(standingOrders(licenses));
   const items: HistoryItem[] = [
     ...licenses.map((entry) => {
-      const { at, type, reference, note } = entry;
+      const { at, by, type, reference, note } = entry;
       return {
         at,
+        by,
         type,
         name: nameOf(entry),
         text: describeChange(entry, licenses),
@@ -50,18 +55,24 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
         isTakenBack: !standing.has(entry),
       };
     }),
-    ...revocations.map(({ at, type, licenses: ids, keys, reason }) => ({
+    ...revocations.map(({ at, by, type, licenses: ids, keys, reason }) => ({
       at,
+      by,
       type,
       text: `revoked: ${[...ids, ...keys].join(', ')}`,
       note: reason,
     })),
-    ...statements.map(({ at, type, file }) => ({ at, type, text: `filed: ${file}` })),
+    ...statements.map(({ at, by, type, file }) => ({ at, by, type, text: `filed: ${file}` })),
   ];
+  const actions = (history.activity ?? []).flatMap((entry) => {
+    if (entry.type === 'machine' || entry.by === undefined || (entry.type === 'key' && entry.number === 1)) return [];
+    return { at: entry.at, by: entry.by, text: entry.type === 'key' ? 'replaced the key' : `released: ${entry.id}` };
+  });
   return {
     ...customerOf(history, last, { editions: new Editions({ products: {} }, journal), today }),
     servers: last.servers,
     hostId: last.hostId,
     history: items.sort((a, b) => Date.parse(a.at) - Date.parse(b.at)),
+    ...(actions.length > 0 && { actions }),
   };
 }

@@ -76,7 +76,7 @@ function movedSeats(files: readonly LicenseEntry[], today: Day): string[] {
   });
 }
 
-const revocationSchema = z.strictObject({
+export const revocationSchema = z.strictObject({
   /** The customer whose licenses or server keys are revoked. */
   customer: customerIdSchema,
   /** The ids of the licenses to revoke. Each is revoked with the rest of its file, except what a later file keeps. */

@@ -98,8 +98,9 @@ export function editionOf(product: Product): string {
   return sha256Hex(canonicalize(product)).slice(0, 16);
 }
 
-/** The catalog of a new office. */
+/** The catalog of a new office. Throws `CATALOG_INVALID` if the vendor's name is not valid. */
 export function exampleCatalog(vendor: string): string {
+  checkInput(nameSchema, vendor, { code: 'CATALOG_INVALID', subject: "The vendor's name" });
   return `# What you sell. Replace these examples with your products.
 vendor: ${JSON.stringify(vendor)}
 # Bind each server to its machine.

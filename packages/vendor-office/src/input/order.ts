@@ -20,7 +20,7 @@ const machinesMax = 1000;
 
 const quantities = (least: number) => z.record(nameSchema, z.int().min(least).max(licenseLimits.countMax));
 
-const orderSchema = z.strictObject({
+export const orderSchema = z.strictObject({
   /** The vendor's name for the customer: letters, digits, dots, hyphens and underscores. */
   customer: customerIdSchema,
   /** The customer's name in the license. Default: as before, or else `customer`. */

@@ -13,8 +13,13 @@ const dateSchema = z.iso.date();
 /** The time of an entry: an instant in UTC. */
 const at = z.string().regex(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/, 'expected an instant in UTC such as 2026-12-31T12:00:00Z');
 
+/** Who made a change: a member of the staff, a user of the operating system, or `shop`. Absent up to 0.5.0. */
+const by = z.string().optional();
+
 /** A path below the office directory, with forward slashes. */
 const file = z.string().regex(/^\w[\w.-]*(?:\/\w[\w.-]*)*$/, 'expected a path below the office, with forward slashes');
+
+export { file as entryFileSchema };
 
 const holdingSchema = z.object({
   /** The product's name in the catalog. */
@@ -56,6 +61,8 @@ const licenseEntrySchema = z.object({
   type: z.literal('license'),
   /** When the order was recorded, as an ISO 8601 time in UTC. */
   at,
+  /** Who recorded the order, if that is known. */
+  by,
   /** The vendor's name for the customer. */
   customer: customerIdSchema,
   /** The file's sequence number among the customer's files, from 1. */
@@ -125,6 +132,7 @@ const licenseEntrySchema = z.object({
 const revocationEntrySchema = z.object({
   type: z.literal('revocation'),
   at,
+  by,
   customer: customerIdSchema,
   /** The ids of the revoked licenses. */
   licenses: z.array(z.string()),
@@ -137,6 +145,7 @@ const revocationEntrySchema = z.object({
 const statementEntrySchema = z.object({
   type: z.literal('statement'),
   at,
+  by,
   customer: customerIdSchema,
   file,
   /** The number of recoveries in the statement that no earlier statement has reported. */
@@ -147,6 +156,7 @@ const statementEntrySchema = z.object({
 const keyEntrySchema = z.object({
   type: z.literal('key'),
   at,
+  by,
   customer: customerIdSchema,
   /** The key of the entry that began the sale. */
   sale: z.string(),
@@ -180,6 +190,7 @@ export const machineEntrySchema = z.object({
 const releaseEntrySchema = z.object({
   type: z.literal('release'),
   at,
+  by,
   customer: customerIdSchema,
   id: z.string(),
   /** The last day on which a file of the machine can be valid. It is absent until the service has seen the release. */
@@ -215,6 +226,17 @@ export type KeyEntry = z.infer<typeof keyEntrySchema>;
 export type MachineEntry = z.infer<typeof machineEntrySchema>;
 /** The journal's record of a released desktop. */
 export type ReleaseEntry = z.infer<typeof releaseEntrySchema>;
+
+/** The option of a change that says who makes it. */
+export interface Author {
+  /** The name that the journal records with the change. Default: none. */
+  readonly by?: string | undefined;
+}
+
+/** Adds the author to a new entry. It is a part of the entry's key, so it can't be added later. */
+export function withAuthor<Entry extends object>(entry: Entry, { by: name }: Author): Entry {
+  return name === undefined ? entry : { ...entry, by: name };
+}
 
 /** The name of a license file, without its directory and extension. */
 export function nameOf({ customer, number }: Pick<LicenseEntry, 'customer' | 'number'>): string {

@@ -12,17 +12,16 @@ import {
   type RevokedList,
   RevokedListBuilder,
 } from '../customers/revocations.ts';
-import { rootJournal } from '../directory/layout.ts';
+import { ignoreRules, rootJournal } from '../directory/layout.ts';
 import { OfficeDirectory } from '../directory/office-directory.ts';
 import { dayOf } from '../input/calendar.ts';
-import { type Catalog, catalogIn, exampleCatalog, nameSchema } from '../input/catalog.ts';
-import { checkInput } from '../input/check-input.ts';
+import { type Catalog, catalogIn, exampleCatalog } from '../input/catalog.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
 import { signerOf, signFile } from '../issuing/sign-file.ts';
 import { assertNoFork, baseFile } from '../issuing/starting-point.ts';
-import type { LicenseEntry, RevocationEntry } from '../journal/entries.ts';
+import { type Author, type LicenseEntry, type RevocationEntry, withAuthor } from '../journal/entries.ts';
 import { hasTwin } from '../journal/forks.ts';
 import { type Journal, unknownCustomer } from '../journal/journal.ts';
 import { type CheckedStatement, fileStatement } from '../statements/file-statement.ts';
@@ -39,7 +38,7 @@ export interface OfficeOptions {
 }
 
 /** Options of {@link Office.issue}. */
-export interface IssueOptions {
+export interface IssueOptions extends Author {
   /**
    * The vendor's private key as unencrypted PKCS#8 PEM, or `{ publicKey, sign }` for a key that is kept elsewhere, such
    * as in an HSM. The office never stores it.
@@ -52,6 +51,17 @@ export interface IssueOptions {
   readonly confirmed?: boolean | IssuePlan | undefined;
   /** A callback that gets the customer's journal under the office's lock, and may throw to refuse the order. */
   readonly check?: (journal: Journal) => void;
+  /** Like `check`, but it runs once the order is planned, and also gets the plan and the entry to be recorded. */
+  readonly review?: (draft: {
+    /** The validated order. */
+    readonly order: Order;
+    /** What the order would do. */
+    readonly plan: IssuePlan;
+    /** What the journal would record. */
+    readonly entry: Omit<LicenseEntry, 'keyId'>;
+    /** The customer's journal before the order. */
+    readonly journal: Journal;
+  }) => void | Promise<void>;
 }
 
 /** A license file that the journal records. */
@@ -113,13 +123,13 @@ export class Office {
    * already.
    */
   static async create(path: string, options: OfficeOptions & { readonly vendor: string }): Promise<Office> {
-    const vendor = checkInput(nameSchema, options.vendor, { code: 'CATALOG_INVALID', subject: "The vendor's name" });
+    const text = exampleCatalog(options.vendor);
     await mkdir(path, { recursive: true });
     const catalog = join(path, catalogName);
-    await writeFile(catalog, exampleCatalog(vendor), { flag: 'wx' }).catch((error: unknown) => {
+    await writeFile(catalog, text, { flag: 'wx' }).catch((error: unknown) => {
       throw errorCode(error) === 'EEXIST' ? new LicError('USAGE', `${catalog} exists already.`) : error;
     });
-    await appendFile(join(path, '.gitignore'), '\n# Private keys\n*.key\n*.pem\n');
+    await appendFile(join(path, '.gitignore'), ignoreRules);
     const office = new Office(path, options);
     // An office that has only lost its catalog keeps its format.
     if (existsSync(join(path, rootJournal))) await office.directory.addMergeRules();
@@ -141,11 +151,13 @@ export class Office {
    * Previews an order: the customer's seats before and after it, with warnings and notes. The call changes nothing and
    * needs no key. It refuses an invalid order as {@link Office.issue} does.
    */
-  async plan(order: Order): Promise<IssuePlan> {
+  async plan(order: Order, options: Pick<IssueOptions, 'review'> = {}): Promise<IssuePlan> {
     const checked = checkOrder(order);
     const journal = await this.store.journal(scopeOf(checked));
     await this.#find(checked, journal);
-    return (await this.#plan(checked, journal)).plan;
+    const { plan, entry } = await this.#plan(checked, journal);
+    await options.review?.({ order: checked, plan, entry, journal });
+    return plan;
   }
 
   /**
@@ -179,7 +191,10 @@ export class Office {
       options.check?.(journal);
       const repeated = await this.#find(checked, journal);
       if (repeated !== undefined) return { entries: [], result: repeated };
-      const { plan, entry: unsigned, otherEntries, lastKeyId, last, earlier } = await this.#plan(checked, journal);
+      const { plan, lastKeyId, last, earlier, ...planned } = await this.#plan(checked, journal);
+      const unsigned = withAuthor(planned.entry, options);
+      const otherEntries = planned.otherEntries.map((one) => (one.type === 'edition' ? one : withAuthor(one, options)));
+      await options.review?.({ order: checked, plan, entry: unsigned, journal });
       if (unsigned.sale !== undefined) {
         checkConfirmed(plan, options.confirmed);
         const entry = { ...unsigned, keyId: '', signed: [] };
@@ -200,10 +215,11 @@ export class Office {
    * Lists the customers with their products and expiry dates, sorted by name. With a filter, the earliest expiry comes
    * first.
    *
+   * @param onDamaged Gets the error of each damaged journal, whose customer is left out. Without it, the first is thrown.
    * @throws `INVALID_ARGUMENT` if `filter.endingBy` is not a date.
    */
-  async customers(filter: CustomerFilter = {}): Promise<Customer[]> {
-    return listCustomers(this.store.journalParts(), dayOf(this.store.now()), filter);
+  async customers(filter: CustomerFilter = {}, onDamaged?: (error: LicError) => void): Promise<Customer[]> {
+    return listCustomers(this.store.journalParts(onDamaged), dayOf(this.store.now()), { ...filter, onDamaged });
   }
 
   /** Reads one customer's products, servers and history. Throws `UNKNOWN_CUSTOMER` if there is no such customer. */
@@ -245,13 +261,14 @@ export class Office {
    * @throws `NOT_CONFIRMED` if the customer may still use them (`details.warnings`); `ORDER_INVALID`;
    * `UNKNOWN_CUSTOMER`.
    */
-  async revoke(revocation: Revocation, { confirmed = false }: { readonly confirmed?: boolean | undefined } = {}) {
+  async revoke(revocation: Revocation, options: Author & { readonly confirmed?: boolean | undefined } = {}) {
     const checked = checkRevocation(revocation);
     const scope = { customers: [checked.customer], mentioning: checked.serverKeys };
     return this.store.change<RevocationEntry>(async (journal) => {
       const { entry, warnings } = planRevocation(checked, journal, this.store.now());
-      if (warnings.length > 0 && !confirmed) throw notConfirmed(warnings);
-      return { entries: [entry], result: entry };
+      if (warnings.length > 0 && !options.confirmed) throw notConfirmed(warnings);
+      const result = withAuthor(entry, options);
+      return { entries: [result], result };
     }, scope);
   }
 
@@ -263,12 +280,13 @@ export class Office {
    * @param source The statement's name in error messages, such as its file name.
    * @throws `STATEMENT_INVALID`, `STATEMENT_SIGNATURE`, `UNKNOWN_CUSTOMER` or `OFFICE_BUSY`. Nothing is filed then.
    */
-  async checkStatement(text: string | Uint8Array, source?: string): Promise<CheckedStatement> {
+  async checkStatement(text: string | Uint8Array, source?: string, { by }: Author = {}): Promise<CheckedStatement> {
     const statement = await readStatement(
       text,
       source === undefined ? 'The statement' : `The statement ${plain(source)}`,
     );
-    return fileStatement(statement, this.store, async (entry) => [...(await this.#read(entry)).licenses.keys()]);
+    const licensesOf = async (entry: LicenseEntry) => [...(await this.#read(entry)).licenses.keys()];
+    return fileStatement(statement, this.store, { licensesOf, by });
   }
 
   #journalOf(customer: string): Promise<Journal> {
@@ -346,9 +364,17 @@ function checkKey({ customer, rekey = false }: Order, keyId: string, lastKeyId: 
 function checkConfirmed(plan: IssuePlan, confirmed: IssueOptions['confirmed'] = false): void {
   if (confirmed === false && plan.warnings.length > 0) throw notConfirmed(plan.warnings, plan.concerns);
   if (typeof confirmed === 'boolean') return;
-  const essence = ({ licenses, warnings }: IssuePlan): string => JSON.stringify([licenses, warnings]);
-  if (essence(confirmed) !== essence(plan))
-    throw new LicError('OFFICE_CHANGED', 'The office has changed since the plan was confirmed. Nothing was issued.');
+  if (essenceOf(confirmed) !== essenceOf(plan)) throw planChanged();
+}
+
+/** The part of a plan that a confirmation is for. */
+export function essenceOf({ licenses, sale, warnings }: IssuePlan): string {
+  return JSON.stringify([licenses, sale?.machines, warnings]);
+}
+
+/** The error for a confirmation whose plan is out of date. */
+export function planChanged(): LicError {
+  return new LicError('OFFICE_CHANGED', 'The office has changed since the plan was confirmed. Nothing was issued.');
 }
 
 function notConfirmed(warnings: readonly string[], concerns?: IssuePlan['concerns']): LicError {

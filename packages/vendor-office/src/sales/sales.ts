@@ -4,7 +4,7 @@ import { customerOf, describeProducts } from '../customers/customer-list.ts';
 import { dayOf } from '../input/calendar.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
-import type { KeyEntry, LicenseEntry } from '../journal/entries.ts';
+import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -55,13 +55,13 @@ export class Sales {
    *
    * @throws `OFFICE_SECRET_MISSING`, and the errors of {@link Office.issue}.
    */
-  async sell(order: Order, options: Pick<IssueOptions, 'confirmed'> = {}): Promise<RecordedSale> {
+  async sell(order: Order, options: Pick<IssueOptions, 'confirmed' | 'by' | 'review'> = {}): Promise<RecordedSale> {
     const sale = checkOrder({ ...order, sale: true });
     await Secret.load(this.#office);
     return this.#store.exclusively(async () => {
       const { entry, plan } = await this.#office.issue(sale, options);
       if (plan !== undefined) await this.#restores.noteSale(order.customer);
-      return { key: await this.key(order.customer), entry, ...(plan !== undefined && { plan }) };
+      return { key: await this.key(order.customer, { by: options.by }), entry, ...(plan !== undefined && { plan }) };
     }, order.customer);
   }
 
@@ -72,10 +72,16 @@ export class Sales {
    *
    * @throws `UNKNOWN_CUSTOMER`, `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` for a trial.
    */
-  async key(customer: string, { replace = false }: { readonly replace?: boolean | undefined } = {}): Promise<string> {
+  async key(
+    customer: string,
+    {
+      replace = false,
+      ...options
+    }: Pick<IssueOptions, 'by' | 'review'> & { readonly replace?: boolean | undefined } = {},
+  ): Promise<string> {
     const { kind, head } = await readSale(this.#store, customer);
     if (head.trialDays !== undefined) throw orderInvalid(`${customer} has a trial. Sell a license with lic sell.`);
-    if (kind === undefined) return (await this.sell({ customer, machines: 1 })).key;
+    if (kind === undefined) return (await this.sell({ customer, machines: 1 }, options)).key;
     const secret = await Secret.load(this.#office);
     return this.#store.change(
       async (journal) => {
@@ -89,7 +95,7 @@ export class Sales {
           throw orderInvalid(`The key of ${customer} still works, but was made with a lost secret. Use --replace.`);
         const [at, number] = [this.#store.now(), (old?.number ?? 0) + 1];
         const entry: KeyEntry = { type: 'key', at, customer, sale: keyOf(start), number, nonce, hash };
-        return { entries: [entry], result: key };
+        return { entries: [withAuthor(entry, options)], result: key };
       },
       { customers: [customer] },
     );
@@ -122,7 +128,7 @@ export class Sales {
    *
    * @throws `UNKNOWN_CUSTOMER`, or `ORDER_INVALID` unless exactly one active machine matches.
    */
-  release(customer: string, machine: string): Promise<Sale['machines'][number] | undefined> {
+  release(customer: string, machine: string, options: Author = {}): Promise<Sale['machines'][number] | undefined> {
     return this.#store.change(
       async (journal) => {
         const places = await placesOf(this.#office, saleIn(journal, customer));
@@ -132,7 +138,8 @@ export class Sales {
             `${customer} has ${found ? 'more than one' : 'no'} active machine "${plain(machine)}". lic customers ${customer} lists the machines with their ids.`,
           );
         places.release(found, { isSeenByService: this.#store.isServed() });
-        return { entries: places.entries, result: places.list().find(({ hostId }) => hostId === found.hostId) };
+        const entries = places.entries.map((entry) => withAuthor(entry, options));
+        return { entries, result: places.list().find(({ hostId }) => hostId === found.hostId) };
       },
       { customers: [customer] },
     );

@@ -2,7 +2,7 @@ import { createHmac, timingSafeEqual } from 'node:crypto';
 import { LicError } from '@lic/interfaces';
 import { createSecretFile, keepOutOfGit, readSecretFile } from '../directory/secret-file.ts';
 import type { Office } from '../office/office.ts';
-import { fingerprintName } from '../store/documents.ts';
+import { fingerprintName, folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { licenseKeyOf } from './license-key.ts';
 import { Restores } from './restores.ts';
@@ -20,17 +20,20 @@ export class Secret {
    *
    * @throws `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` if the office is not migrated.
    */
-  static async load({ store, secretPath: path }: Office): Promise<Secret> {
+  static async load(office: Office): Promise<Secret> {
+    const { store } = office;
     const known = await fingerprintIn(store);
     store.assertMigrated();
-    if (path === undefined)
-      throw new LicError(
-        'OFFICE_SECRET_MISSING',
-        `${store.name} does not hold the office's secret. Name its file with --secret or LIC_OFFICE_SECRET.`,
-      );
+    const path = secretPathOf(office);
     await keepOutOfGit(path);
-    const fingerprint = known || (await store.exclusively(() => Secret.#create(store, path)));
+    if (known === '') await store.exclusively(() => Secret.#create(store, path));
     await new Restores(store).notice();
+    return Secret.read(office);
+  }
+
+  /** Reads the secret, and writes nothing. Throws `OFFICE_SECRET_MISSING`. */
+  static async read(office: Office): Promise<Secret> {
+    const [path, fingerprint] = [secretPathOf(office), await fingerprintIn(office.store)];
     const secret = new Secret(readSecretFile(path));
     if (secret.#fingerprint === fingerprint) return secret;
     throw new LicError(
@@ -39,11 +42,10 @@ export class Secret {
     );
   }
 
-  /** Gives the office a secret unless it has one by now, and returns the fingerprint. An existing file is adopted. */
-  static async #create(store: OfficeStore, path: string): Promise<string> {
-    const known = await fingerprintIn(store);
-    if (known !== '') return known;
-    await new Restores(store).notice({ isNew: true });
+  /** Gives the office a secret unless it has one by now. An existing file is adopted. */
+  static async #create(store: OfficeStore, path: string): Promise<void> {
+    if ((await fingerprintIn(store)) !== '') return;
+    await new Restores(store).notice({ isNew: await isNewOffice(store) });
     if (readSecretFile(path) === '') await createSecretFile(path, store.randomHex(32), store.runtime);
     const text = readSecretFile(path);
     if (!/^[\da-f]{64}$/.test(text))
@@ -51,9 +53,12 @@ export class Secret {
         'OFFICE_SECRET_MISSING',
         `${path} is not an office's secret. Name another file, or remove it.`,
       );
-    const fingerprint = new Secret(text).#fingerprint;
-    await store.write(fingerprintName, `${fingerprint}\n`);
-    return fingerprint;
+    await store.write(fingerprintName, `${new Secret(text).#fingerprint}\n`);
+  }
+
+  /** The fingerprint that an office records for the secret with this text. */
+  static fingerprintOf(text: string): string {
+    return new Secret(text).#fingerprint;
   }
 
   /** The license key for a nonce of the journal. */
@@ -87,7 +92,20 @@ export class Secret {
   }
 }
 
+function secretPathOf({ store, secretPath }: Office): string {
+  if (secretPath !== undefined) return secretPath;
+  throw new LicError(
+    'OFFICE_SECRET_MISSING',
+    `${store.name} does not hold the office's secret. Name its file with --secret or LIC_OFFICE_SECRET.`,
+  );
+}
+
 /** The fingerprint of the office's secret. It is empty if no copy of the office has ever had one. */
 async function fingerprintIn(store: OfficeStore): Promise<string> {
   return (await store.read(fingerprintName))?.toString().trim() ?? '';
+}
+
+/** Whether an office has nothing that a restore could bring back or lose: no secret yet, and no token of its staff. */
+export async function isNewOffice(store: OfficeStore): Promise<boolean> {
+  return (await fingerprintIn(store)) === '' && (await store.list(folders.staff)).length === 0;
 }

@@ -1,5 +1,5 @@
 import { LicError, tooManyRequests } from '@lic/interfaces';
-import { type Clock, ConcurrencyLimiter, LowPriorityScheduler, limits, TokenBucket } from '@lic/overload';
+import { type Clock, ConcurrencyLimiter, LowPriorityScheduler, limits, type Rate, TokenBucket } from '@lic/overload';
 
 /** The limits of the vendor's service. A whole company may activate at once from one address. */
 export const serviceLimits = {
@@ -16,14 +16,12 @@ export const serviceLimits = {
 
 /** Limits the rate and the concurrency of each address, so that a flood or a guesser stops nobody at another one. */
 export class Admission {
-  readonly #clock: Clock;
+  readonly #rates: AddressRates;
   readonly #scheduler: LowPriorityScheduler;
   readonly #open = new ConcurrencyLimiter(serviceLimits.open, tooManyRequests);
-  /** The token bucket of each network, least recently used first. */
-  readonly #buckets = new Map<string, TokenBucket>();
 
   constructor(clock: Clock) {
-    this.#clock = clock;
+    this.#rates = new AddressRates(clock, serviceLimits.rate);
     this.#scheduler = new LowPriorityScheduler(clock, 1);
   }
 
@@ -32,14 +30,33 @@ export class Admission {
    */
   async admit<Result>(address: string, request: () => Promise<Result>): Promise<Result> {
     const network = networkOf(address);
-    const bucket = this.#buckets.get(network) ?? new TokenBucket(serviceLimits.rate);
+    if (this.#rates.take(address))
+      return this.#open.admit(network, () => this.#scheduler.run(network, () => {}).then(request));
+    throw new LicError('BUSY', 'This address has sent too many requests. Try again shortly.', { retryable: true });
+  }
+}
+
+/** A rate limit for each address. */
+export class AddressRates {
+  readonly #clock: Clock;
+  readonly #rate: Rate;
+  /** The token bucket of each network, least recently used first. */
+  readonly #buckets = new Map<string, TokenBucket>();
+
+  constructor(clock: Clock, rate: Rate) {
+    this.#clock = clock;
+    this.#rate = rate;
+  }
+
+  /** Counts an event, and returns whether it is within the limit. */
+  take(address: string): boolean {
+    const network = networkOf(address);
+    const bucket = this.#buckets.get(network) ?? new TokenBucket(this.#rate);
     this.#buckets.delete(network);
     this.#buckets.set(network, bucket);
     const [oldest = network] = this.#buckets.keys();
     if (this.#buckets.size > limits.rates.addressesMax) this.#buckets.delete(oldest);
-    if (bucket.take(this.#clock.monotonic()))
-      return this.#open.admit(network, () => this.#scheduler.run(network, () => {}).then(request));
-    throw new LicError('BUSY', 'This address has sent too many requests. Try again shortly.', { retryable: true });
+    return bucket.take(this.#clock.monotonic());
   }
 }
 

@@ -3,9 +3,14 @@ import type * as z from 'zod';
 import { checkInput } from '../input/check-input.ts';
 import { serviceLimits } from './admission.ts';
 
+/** The token in a request's header `Authorization`. It is empty if there is none. */
+export function bearerToken({ headers }: HttpExchange): string {
+  return /^Bearer +(\S+)$/i.exec(headers['authorization'] ?? '')?.[1] ?? '';
+}
+
 /** Reads a request's body. Rejects with `BODY_TOO_LARGE` or `REQUEST_INVALID`. */
-export function readBody(exchange: HttpExchange): Promise<Uint8Array> {
-  return exchange.readBody({ bytesMax: serviceLimits.bodyBytesMax }).catch((error: unknown) => {
+export function readBody(exchange: HttpExchange, bytesMax: number = serviceLimits.bodyBytesMax): Promise<Uint8Array> {
+  return exchange.readBody({ bytesMax }).catch((error: unknown) => {
     throw errorCode(error) === 'BODY_TOO_LARGE' ? error : new LicError('REQUEST_INVALID', 'The request is incomplete.');
   });
 }

@@ -2,8 +2,10 @@ import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
 import type { Office } from '../office/office.ts';
 import { Activations } from '../sales/activations.ts';
+import type { Problem } from '../sales/problems.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
+import { boundedLogger } from './bounded-logger.ts';
 import { HttpPort } from './http-port.ts';
 import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';
@@ -11,6 +13,7 @@ import { answerForm } from './page.ts';
 import { pageResponse } from './page-view.ts';
 import { refusalOf } from './refusals.ts';
 import { desktopRoutes, serverRoutes, shopRoute } from './routes.ts';
+import { StaffPort } from './staff-port.ts';
 
 /** Options of {@link OfficeService.open}. */
 export interface OfficeServiceOptions {
@@ -29,7 +32,7 @@ export interface OfficeServiceOptions {
         has(address: string): boolean;
       }
     | undefined;
-  /** The logger for a shop's orders, restores and internal errors. Default: nothing is logged. */
+  /** The logger for activations, refusals, a shop's orders and problems. Default: nothing is logged. */
   readonly logger?: Logger;
 }
 
@@ -42,9 +45,12 @@ export interface OfficeServiceOptions {
 export class OfficeService implements AsyncDisposable {
   /** Answers one request. It is the `onRequest` of a transport's listener. */
   readonly handle: HttpHandler;
+  /** Answers one of the staff's calls. Give it a listener of its own, which the public can't reach. */
+  readonly handleStaff: HttpHandler;
   readonly #activations: Activations;
   readonly #logger: Logger;
   readonly #port: HttpPort;
+  readonly #staffPort: StaffPort;
   readonly #metrics: RequestMetrics;
   #closed: Promise<void> | undefined;
 
@@ -59,33 +65,38 @@ export class OfficeService implements AsyncDisposable {
       ...desktopRoutes(activations),
       ...serverRoutes(desk),
       shopRoute(shop, this.#logger),
-      healthRoute(office),
-      metricsRoute(this.#metrics, shop, options.metricsReaders),
+      healthRoute(activations),
+      metricsRoute(this.#metrics, { activations, shop }, options.metricsReaders),
     ];
     this.#port = new HttpPort({
       runtime: office.store.runtime,
       logger: this.#logger,
-      refusalOf: (error) => refusalOf(error, this.#logger),
+      refusalOf: (error, request) => refusalOf(error, this.#logger, request),
       onAnswer: (path, code, durationMs) => this.#metrics.add(path, code, durationMs),
     });
-    for (const route of routes) this.#port.on(route.method, route.path, ({ exchange }) => route.respond(exchange));
+    for (const route of routes) this.#port.on(route.method, route.path, ({ exchange, refuse }) => route.respond(exchange, refuse));
     this.#port.describe(() => openApiOf(routes, options.version));
     this.#port.on('get', '/', () => pageResponse({}));
     this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, desk, refuse }));
     this.handle = this.#port.handle;
+    this.#staffPort = new StaffPort(activations, { logger: this.#logger, version: options.version });
+    this.handleStaff = this.#staffPort.handle;
   }
 
   /**
-   * Starts to serve an office. Throws `OFFICE_BUSY` if another process serves it, and the errors of a damaged office.
+   * Starts to serve an office. Throws `OFFICE_BUSY` if another process serves it, and the errors of a wrong set-up.
    */
   static async open(office: Office, options: OfficeServiceOptions): Promise<OfficeService> {
-    const { signers, isRestored = false, logger } = options;
-    const activations = await Activations.open(office, { signers, isRestored });
-    const { restoredAt } = activations;
-    if (restoredAt !== undefined)
-      logger?.warn('the office was restored: new machines of older sales need lic office approve', { restoredAt });
-    for (const warning of await office.store.warnings()) logger?.warn(warning);
-    return new OfficeService(activations, options);
+    const { signers, isRestored = false } = options;
+    const logger = boundedLogger(options.logger ?? silentLogger, office.store.runtime);
+    const activations = await Activations.open(office, { signers, isRestored, logger });
+    for (const warning of await office.store.warnings()) logger.warn(warning);
+    return new OfficeService(activations, { ...options, logger });
+  }
+
+  /** Lists what does not work or waits for a clerk, as {@link Activations.check} does. */
+  problems(): Promise<Problem[]> {
+    return this.#activations.check();
   }
 
   /**
@@ -103,7 +114,7 @@ export class OfficeService implements AsyncDisposable {
   }
 
   async #close(): Promise<void> {
-    await this.#port.close();
+    await Promise.all([this.#port.close(), this.#staffPort.close()]);
     await this.#activations.close();
   }
 }

@@ -1,4 +1,6 @@
 import { contentOf, type Operation, openApiDocument } from '@lic/core/internal';
+import * as z from 'zod';
+import { type CallName, pathOfCall, staffCalls } from '../staff/calls.ts';
 import { refusalSchema, statuses } from './refusals.ts';
 import type { Route } from './routes.ts';
 
@@ -10,6 +12,21 @@ export function openApiOf(routes: readonly Route[], version: string): object {
   return openApiDocument({ info, servers: [{ url: '.' }] }, routes.map(operationOf), {
     securitySchemes: { shop: { type: 'http', scheme: 'bearer', description: 'From lic office shop-token.' } },
     responses: { Refused: { description: codes.join(', '), content: contentOf(refusalSchema) } },
+  });
+}
+
+/** The OpenAPI 3.1 document of the staff's calls. */
+export function staffOpenApiOf(version: string): object {
+  const info = { title: "lic: the staff's calls", version, description: 'Answers may gain fields.' };
+  const operations = Object.entries(staffCalls).map(([name, { summary, role, input, answer }]): Operation => {
+    const request = { security: [{ staff: [role] }], requestBody: { required: true, content: contentOf(input) } };
+    return { method: 'post', path: pathOfCall(name as CallName), summary, ...request, output: answer };
+  });
+  const error = refusalSchema.shape.error.extend({ details: z.looseObject({}).optional() });
+  const description = "The error of the command: 401, 403, 409, 413, 422, 429, or 503 if the fault is the office's.";
+  return openApiDocument({ info, servers: [{ url: '.' }] }, operations, {
+    securitySchemes: { staff: { type: 'http', scheme: 'bearer', description: 'From lic office staff add.' } },
+    responses: { Refused: { description, content: contentOf(z.object({ error })) } },
   });
 }
 

@@ -1,5 +1,6 @@
-import { type ErrorCode, isLicError, type Logger } from '@lic/interfaces';
+import { type ErrorCode, errorCode, isLicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
+import { customerOfError } from '../sales/problems.ts';
 
 /** The errors that a caller may read, with their statuses. Any other may name paths, orders or a signer's command. */
 export const statuses: Readonly<Record<string, number>> = {
@@ -31,22 +32,35 @@ export interface Refusal {
   readonly status: number;
   readonly code: string;
   readonly message: string;
+  /** The error's details. Only the staff gets them. */
+  readonly details?: object;
 }
 
-/** Converts an error for the caller. If the fault is the vendor's, only the log has its text. */
-export function refusalOf(error: unknown, logger: Logger): Refusal {
+/** What the log says of a refused request. The path is `other` unless a route has it, since it may contain a key. */
+export interface RefusedRequest {
+  readonly path: string;
+  readonly address: string;
+}
+
+/** Logs an error, and converts it for the caller. If the fault is the vendor's, only the log has its text. */
+export function refusalOf(error: unknown, logger: Logger, request?: RefusedRequest): Refusal {
+  const fields = { ...request, code: errorCode(error), customer: customerOfError.get(Object(error)) };
   const status = isLicError(error) ? statuses[error.code] : undefined;
-  if (isLicError(error) && status !== undefined) return { status, code: error.code, message: error.message };
-  logger.error('a request could not be answered', { err: error });
+  if (isLicError(error) && status !== undefined) {
+    // The message may quote the request.
+    logger.info('a request is refused', fields);
+    return { status, code: error.code, message: error.message };
+  }
+  logger.error('a request could not be answered', { ...fields, err: error });
   const message = "The vendor's service has a problem, which its log describes. Try again later.";
   return { status: 503, code: 'ACTIVATION_UNAVAILABLE', message };
 }
 
 /** The refusal in JSON. */
-export function refusalResponse({ status, code, message }: Refusal): Response {
+export function refusalResponse({ status, code, message, details }: Refusal): Response {
   const headers = {
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
     ...(status === 429 && { 'retry-after': '1' }),
   };
-  return Response.json({ error: { code, message } }, { status, headers });
+  return Response.json({ error: { code, message, details } }, { status, headers });
 }

@@ -11,7 +11,8 @@ import { serverCalls } from '../servers/messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
 import type { Shop } from '../shop/shop.ts';
 import { shopAnswerSchema, shopOrderSchema } from '../shop/shop-order.ts';
-import { checkBody, parseJson, readBody } from './body.ts';
+import { bearerToken, checkBody, parseJson, readBody } from './body.ts';
+import type { Refusal } from './refusals.ts';
 
 /** One operation. Both the router and the OpenAPI document are made from these. */
 export interface Route {
@@ -23,7 +24,8 @@ export interface Route {
   readonly answer?: z.ZodType;
   /** Whether the caller needs the shop's token. */
   readonly isForShop?: boolean;
-  respond(exchange: HttpExchange): Promise<Response>;
+  /** `refuse` counts and logs an error that the route answers by itself. */
+  respond(exchange: HttpExchange, refuse?: (error: unknown) => Refusal): Promise<Response>;
 }
 
 function post<Body extends z.ZodType>(
@@ -83,8 +85,7 @@ export function shopRoute(shop: Shop, logger: Logger): Route {
     ...route,
     isForShop: true,
     async respond(exchange) {
-      const [, token = ''] = /^Bearer +(\S+)$/i.exec(exchange.headers['authorization'] ?? '') ?? [];
-      if (await shop.isToken(token)) return route.respond(exchange);
+      if (await shop.isToken(bearerToken(exchange))) return route.respond(exchange);
       throw new LicError('UNAUTHORIZED', 'Send the token of lic office shop-token as "Authorization: Bearer TOKEN".');
     },
   };

@@ -2,16 +2,22 @@ import { parseBySchema, sha256Hex } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { folders, writeJson } from '../store/documents.ts';
+import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { type ShopOrder, shopOrderSchema } from './shop-order.ts';
 
 /** The most orders that may wait for a clerk. The shop has to repeat further ones later. */
 export const waitingOrdersMax = 1_000;
 
-const waitingSchema = z.object({ at: z.iso.datetime(), order: shopOrderSchema, reasons: z.array(z.string()) });
+export const waitingSchema = z.object({ at: z.iso.datetime(), order: shopOrderSchema, reasons: z.array(z.string()) });
 
 /** A shop's order that is not recorded yet, with the time of its arrival and the reasons why it waits. */
 export type WaitingOrder = z.infer<typeof waitingSchema>;
+
+/** Identifies a waiting order with its reasons, as a clerk has seen them. */
+export function digestOfWaiting({ order, reasons }: WaitingOrder): string {
+  return sha256Hex(JSON.stringify([order, reasons])).slice(0, 16);
+}
 
 const nameOf = ({ customer, reference }: ShopOrder): string =>
   `${customer}+${sha256Hex(`${customer} ${reference}`).slice(0, 16)}.json`;
@@ -42,8 +48,8 @@ export class ShopFiles {
     return (await this.#names()).length;
   }
 
-  /** The waiting orders of one customer or of all, the oldest first. Throws `JOURNAL_INVALID`. */
-  async waiting(customer?: string): Promise<WaitingOrder[]> {
+  /** The waiting orders of one customer or of all, the oldest first. Throws `JOURNAL_INVALID` without `onDamaged`. */
+  async waiting(customer?: string, onDamaged?: OnDamaged): Promise<WaitingOrder[]> {
     const all: WaitingOrder[] = [];
     for (const name of await this.#names()) {
       if (customer !== undefined && !name.startsWith(`${customer}+`)) continue;
@@ -53,7 +59,7 @@ export class ShopFiles {
         if (contents !== undefined) all.push(parseBySchema(waitingSchema, JSON.parse(contents.toString())));
       } catch (cause) {
         const problem = `${this.#store.locate(file)} is damaged. Restore or delete it`;
-        throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`);
+        skipDamaged(damageOf(name.replace(/\+.*/, ''), `${problem}: ${errorMessage(cause)}`), onDamaged);
       }
     }
     return all.sort((a, b) => a.at.localeCompare(b.at));

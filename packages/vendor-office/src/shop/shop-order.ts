@@ -48,6 +48,9 @@ export type ShopOrder = z.infer<typeof shopOrderSchema>;
  */
 export type ShopAnswer = z.infer<typeof shopAnswerSchema>;
 
+/** The author of the orders that the shop has recorded without a clerk. */
+export const shopAuthor = 'shop';
+
 /** The entry of the shop's order with this reference, also if it was taken back. */
 export function entryOf(shopReference: string, files: readonly LicenseEntry[]): LicenseEntry | undefined {
   return files.findLast((one) => one.reference === shopPrefix + shopReference);

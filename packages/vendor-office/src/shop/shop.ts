@@ -4,18 +4,29 @@ import { isLicError, LicError, plain } from '@lic/interfaces';
 import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
-import type { Office } from '../office/office.ts';
+import type { IssueOptions, Office } from '../office/office.ts';
 import { shopPrefix } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
-import { ShopFiles, type WaitingOrder } from './shop-files.ts';
-import { entryOf, isLate, officeOrder, type ShopAnswer, type ShopOrder, shopOrderSchema } from './shop-order.ts';
+import { digestOfWaiting, ShopFiles, type WaitingOrder } from './shop-files.ts';
+import {
+  entryOf,
+  isLate,
+  officeOrder,
+  type ShopAnswer,
+  type ShopOrder,
+  shopAuthor,
+  shopOrderSchema,
+} from './shop-order.ts';
 
 /**
  * The function with which a {@link Shop} records an order, as {@link Office.issue} does.
  *
  * It must supply a signer for customers who have servers.
  */
-export type IssueOrder = (order: Order, options: { readonly confirmed: boolean }) => Promise<unknown>;
+export type IssueOrder = (order: Order, options: Decider & { readonly confirmed: boolean }) => Promise<unknown>;
+
+/** Who decides an order: the shop, or the clerk who accepts it. */
+type Decider = Pick<IssueOptions, 'by' | 'review'>;
 
 type Outcome = ShopAnswer & { readonly reasons?: string[] };
 
@@ -74,9 +85,9 @@ export class Shop {
     return answer;
   }
 
-  /** Lists the waiting orders of one customer or of all, oldest first. */
-  waiting(customer?: string): Promise<WaitingOrder[]> {
-    return this.#files.waiting(customer);
+  /** Lists the waiting orders of one customer or of all, oldest first. With `onDamaged`, it skips damaged ones. */
+  waiting(customer?: string, onDamaged?: (error: LicError) => void): Promise<WaitingOrder[]> {
+    return this.#files.waiting(customer, onDamaged);
   }
 
   /** Counts the waiting orders without reading them. */
@@ -88,11 +99,18 @@ export class Shop {
    * Records a waiting order despite the warnings that {@link waiting} lists for it.
    *
    * @throws `ORDER_INVALID` if no such order waits, if it has other warnings now, or if it can't be recorded.
+   * `OFFICE_CHANGED` if `shown` is given, and is not the digest that the staff's call `orders` has for it now.
    */
-  async accept(customer: string, reference: string): Promise<ShopAnswer> {
+  async accept(
+    customer: string,
+    reference: string,
+    { shown, ...decider }: Decider & { readonly shown?: string | undefined } = {},
+  ): Promise<ShopAnswer> {
     const [waiting, { reasons, ...answer }] = await this.#office.store.exclusively(async () => {
       const named = await this.#named(customer, reference);
-      return [named, await this.#process(named, named.reasons)] as const;
+      if (shown !== undefined && shown !== digestOfWaiting(named))
+        throw new LicError('OFFICE_CHANGED', "The order's reasons have changed since they were shown. It still waits.");
+      return [named, await this.#process(named, named.reasons, decider)] as const;
     }, customer);
     if (reasons !== undefined) {
       const why = isDeepStrictEqual(reasons, waiting.reasons) ? "it can't be recorded" : 'its reasons have changed';
@@ -143,8 +161,12 @@ export class Shop {
   }
 
   /** Tries an order, and brings its file up to date. An order without reasons has no file yet. Needs the lock. */
-  async #process(waiting: WaitingOrder, accepted: readonly string[] = []): Promise<Outcome> {
-    const outcome = await this.#attempt(waiting.order, accepted);
+  async #process(
+    waiting: WaitingOrder,
+    accepted: readonly string[] = [],
+    decider: Decider = { by: shopAuthor },
+  ): Promise<Outcome> {
+    const outcome = await this.#attempt(waiting.order, accepted, decider);
     const { reasons } = outcome;
     if (reasons === undefined) await this.#files.remove(waiting.order);
     else if (waiting.reasons.length === 0) await this.#files.add({ ...waiting, reasons });
@@ -152,7 +174,7 @@ export class Shop {
     return outcome;
   }
 
-  async #attempt(order: ShopOrder, accepted: readonly string[]): Promise<Outcome> {
+  async #attempt(order: ShopOrder, accepted: readonly string[], decider: Decider): Promise<Outcome> {
     const files = await this.#filesOf(order.customer);
     const today = this.#office.store.now().slice(0, 10);
     if ((await this.#files.isDismissed(order)) || isLate(order, files, today)) return { state: 'ignored' };
@@ -162,11 +184,12 @@ export class Shop {
     const areAccepted = (): boolean => reasons.every((one) => accepted.includes(one));
     if (!areAccepted()) return { state: 'waiting', reasons };
     try {
-      return await this.#record(order, files, false);
+      return await this.#record(order, files, { ...decider, confirmed: false });
     } catch (error) {
       if (isLicError(error, 'NOT_CONFIRMED')) {
         reasons.push(...(error.details['warnings'] as readonly string[]));
-        return areAccepted() ? this.#record(order, files, true) : { state: 'waiting', reasons };
+        if (!areAccepted()) return { state: 'waiting', reasons };
+        return this.#record(order, files, { ...decider, confirmed: true });
       }
       // A clerk's mistake, such as a missing key, must not replace the order's reasons.
       if (accepted.length > 0 || !isLicError(error) || !obstacles.includes(error.code)) throw error;
@@ -175,11 +198,15 @@ export class Shop {
     }
   }
 
-  async #record(order: ShopOrder, files: readonly LicenseEntry[], confirmed: boolean): Promise<ShopAnswer> {
+  async #record(
+    order: ShopOrder,
+    files: readonly LicenseEntry[],
+    options: Parameters<IssueOrder>[1],
+  ): Promise<ShopAnswer> {
     const ordered = officeOrder(order, files);
     if (order.type === 'sale')
-      return { state: 'recorded', key: (await new Sales(this.#office).sell(ordered, { confirmed })).key };
-    await this.#issue(ordered, { confirmed });
+      return { state: 'recorded', key: (await new Sales(this.#office).sell(ordered, options)).key };
+    await this.#issue(ordered, options);
     return { state: 'recorded' };
   }
 }

@@ -3,7 +3,7 @@ import { errorMessage, LicError } from '@lic/interfaces';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';
 import { describeFork } from '../issuing/order-text.ts';
-import type { LicenseEntry, StatementEntry } from '../journal/entries.ts';
+import { type Author, type LicenseEntry, type StatementEntry, withAuthor } from '../journal/entries.ts';
 import { type CustomerHistory, customersWithServerKey, type Journal } from '../journal/journal.ts';
 import type { JournalScope, OfficeStore } from '../store/office-store.ts';
 import { findingsAgainstFiled } from './against-filed.ts';
@@ -36,7 +36,7 @@ export interface CheckedStatement {
 export function fileStatement(
   statement: Statement,
   store: OfficeStore,
-  licensesOf: (entry: LicenseEntry) => Promise<readonly License[]>,
+  { licensesOf, by }: Author & { readonly licensesOf: (entry: LicenseEntry) => Promise<readonly License[]> },
 ): Promise<CheckedStatement> {
   return store.change(async (journal) => {
     const { customer, licenses, statements } = signerOf(statement, journal);
@@ -64,7 +64,7 @@ export function fileStatement(
     if (repeated) return { entries: [], result };
     const recoveries = statement.recoveryLog.filter(({ at }) => !known.has(at)).length;
     const entry: StatementEntry = { type: 'statement', at: store.now(), customer, file, recoveries };
-    return { entries: [entry], files: { [file]: formatStatement(statement) }, result };
+    return { entries: [withAuthor(entry, { by })], files: { [file]: formatStatement(statement) }, result };
   }, scopeOf(statement));
 }
 

@@ -14,6 +14,7 @@ export const folders = {
   /** The bytes of journals that a copy could not carry as lines. */
   damaged: 'damaged',
   firstFiles: '.lic/first-files',
+  health: '.lic/health',
   registrations: '.lic/registrations',
   staff: '.lic/staff',
   changes: '.lic/changes',

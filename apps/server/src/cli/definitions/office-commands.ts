@@ -41,9 +41,16 @@ function month(text: string): string {
 /** Adds the option that names a vendor's office. */
 export const withOfficeOption = optionSet((command) =>
   command.addOption(
-    new Option('--office <dir>', "the vendor's office (LIC_OFFICE)").env('LIC_OFFICE').default('.', 'this directory'),
+    new Option('--office <dir>', "the vendor's office: a directory or a URL (LIC_OFFICE)")
+      .env('LIC_OFFICE')
+      .default('.', 'this directory'),
   ),
 );
+
+const secretOption = () =>
+  new Option('--secret <file>', "the office's secret (LIC_OFFICE_SECRET; default: office.secret in its directory)").env(
+    'LIC_OFFICE_SECRET',
+  );
 
 const office = () => import('../office/office.ts');
 const sales = () => import('../office/sales.ts');
@@ -73,6 +80,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--reference <text>', 'an order number; the same order again returns its key, another is refused')
     .option('--note <text>', "a remark for the customer's history")
     .option('-k, --key <file>', 'ignored, because a sale signs nothing')
+    .addOption(secretOption())
     .option('--dry-run', 'only show what would be sold')
     .option('--yes', 'sell despite warnings')
     .option('--json', 'one line of JSON')
@@ -172,6 +180,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key; a customer without one gets one")
     .option('--replace', 'make a new key; the old one stops working, and activated machines go on')
+    .addOption(secretOption())
     .option('--yes', "turn a single seat into a sale for one desktop, which can't be undone")
     .option('--json', 'one line of JSON')
     .action(runs(sales, 'key'));
@@ -189,6 +198,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--yes', 'revoke even what the customer may still use')
     .action(runs(office, 'revoke'));
   addServiceCommands(commands, runs);
+  addStaffCommands(commands, runs);
 }
 
 /** Declares the commands of `lic office` that run the vendor's service, and look after its shop. */
@@ -196,8 +206,10 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
   withOfficeOption(commands.command('serve'))
     .description("answer license keys, a shop's orders and the customers' page over HTTP")
     .option('--listen <host:port>', 'the address to listen on; port 0 selects a free one', '127.0.0.1:8080')
+    .option('--staff-listen <host:port>', "also answer the staff's calls, on this address")
     .requiredOption('-k, --key <file>', "the vendor's private key; with --signer, the public key (repeatable)", collect)
     .option('--signer <command>', 'a command that signs for the -k at the same position (repeatable)', collect)
+    .addOption(secretOption())
     .option('--tls-cert <file>', 'serve HTTPS with this certificate chain in PEM; SIGHUP rereads it')
     .option('--tls-key <file>', "that certificate's private key")
     .option('--trusted-proxy <range>', 'a proxy that may name the client (repeatable; default: loopback)', collect)
@@ -213,9 +225,44 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
   withOfficeOption(commands.command('orders [customer]'))
     .description("list the shop's orders that wait for a clerk, or decide one")
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
+    .option('--digest <digest>', 'accept it only if it still has this digest in the list of --json')
     .addOption(new Option('--dismiss <reference>', 'ignore it, also if the shop repeats it').conflicts('accept'))
     .option('-k, --key <file>', "for a customer with servers: the vendor's private key; with --signer, the public key")
     .option('--signer <command>', 'a command that signs, as in lic sign')
+    .addOption(secretOption())
     .option('--json', 'one line of JSON')
     .action(runs(shop, 'orders'));
+}
+
+/** Declares the commands of `lic office` for its catalog and its staff. */
+function addStaffCommands(commands: Command, runs: CommandLine['runs']): void {
+  withOfficeOption(commands.command('catalog').description('print the catalog, or replace it'))
+    .option('--replace <file>', 'validate this YAML text, and make it the catalog')
+    .option('--base <file>', 'replace the catalog only if it still has this text')
+    .action(runs(() => import('../office/catalog.ts'), 'catalog'));
+
+  const staff = () => import('../office/staff.ts');
+  const members = commands.command('staff').description("manage who may use the service's --staff-listen");
+  const role = new Option('--role <role>', 'what the member may do').choices([
+    'viewer',
+    'support',
+    'sales',
+    'admin',
+  ] as const);
+  withOfficeOption(members.command('add <name>').description("print a member's token; it replaces an earlier one"))
+    .addOption(role.makeOptionMandatory())
+    .option('--expires <when>', "the token's last day, such as 30d or 2027-12-31 (default: 90d)", daysOrDate)
+    .option('--json', 'one line of JSON')
+    .action(runs(staff, 'add'));
+  withOfficeOption(members.command('list').description('list the members with their roles'))
+    .option('--json', 'one line of JSON')
+    .action(runs(staff, 'list'));
+  withOfficeOption(members.command('remove <name>'))
+    .description('remove a member, whose token stops working at once')
+    .action(runs(staff, 'remove'));
+  withOfficeOption(commands.command('changes'))
+    .description("list who has changed the catalog, staff or shop's token, approved sales, or dismissed orders")
+    .option('--last <count>', 'how many changes to list (default: 100)', Number)
+    .option('--json', 'one line of JSON')
+    .action(runs(staff, 'changes'));
 }

@@ -2,6 +2,7 @@ import { LicError } from '@lic/interfaces';
 import { type CopiedOffice, copyOffice, OfficeDirectory } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
 import { plain, print, printError } from '../../output/print.ts';
+import { assertNotService } from './desk.ts';
 import { openStore } from './open-office.ts';
 
 /** Options of `lic office copy`. */
@@ -29,6 +30,7 @@ export async function copy(from: string, to: string, { move = false, json }: Cop
 
 /** Refuses a mistyped URL, which would otherwise become the name of a directory, with its password. */
 async function storeAt(place: string, role: string): Promise<OfficeStore> {
+  assertNotService(place, 'copy');
   const store = await openStore(place);
   if (!(store instanceof OfficeDirectory) || !/^$|^[\w+:]{2,}:\/|:.*@|password=/.test(place)) return store;
   throw new LicError('USAGE', `The ${role} must be a directory, or a URL that begins with postgres://.`);

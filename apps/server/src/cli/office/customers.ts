@@ -1,15 +1,8 @@
-import {
-  type Customer,
-  type CustomerRecord,
-  customersCsv,
-  describeProducts,
-  Office,
-  type Sale,
-  Sales,
-} from '@lic/vendor';
+import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
-import type { OfficeOptions } from './office.ts';
+import { type Desk, openDesk } from './desk.ts';
+import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { describeMachines } from './show-plan.ts';
 
@@ -26,19 +19,19 @@ export interface CustomersOptions extends OfficeOptions {
 
 /** `lic customers [NAME]`: lists the customers or what is revoked, or shows one. Exits with 1 after a fork. */
 export async function customers(name: string | undefined, options: CustomersOptions): Promise<number> {
-  const office = new Office(options.office);
-  const shown = name === undefined ? await showAll(office, options) : [await showOne(office, name, options)];
+  await using desk = await openDesk(options);
+  const shown = name === undefined ? await showAll(desk, options) : [await showOne(desk, name, options)];
   const forks = shown.flatMap(({ fork }) => fork ?? []);
   for (const fork of forks) printError(`Warning: ${fork}`);
   // The list of what is revoked is right despite a fork, so a product's build need not fail.
   return forks.length > 0 && options.revoked !== true ? 1 : 0;
 }
 
-async function showAll(office: Office, { ending, csv, revoked, json, out }: CustomersOptions): Promise<Customer[]> {
+async function showAll(desk: Desk, { ending, csv, revoked, json, out }: CustomersOptions): Promise<Customer[]> {
   if (out !== undefined) throw usageError('-o needs a customer: lic customers NAME -o FILE.');
   const isDate = typeof ending === 'string';
-  const list = await office.customers(isDate ? { endingBy: ending } : { endingDays: ending });
-  if (revoked === true) print(JSON.stringify(await office.revoked(), null, json === true ? 0 : 2));
+  const { customers: list } = await desk.call('customers', isDate ? { endingBy: ending } : { endingDays: ending });
+  if (revoked === true) print(JSON.stringify(await desk.call('revoked', {}), null, json === true ? 0 : 2));
   else if (json === true) printJson(list);
   else if (csv === true) writeOut(customersCsv(list));
   else if (list.length > 0) printList(list);
@@ -69,17 +62,16 @@ function printList(list: readonly Customer[]): void {
   );
 }
 
-async function showOne(office: Office, name: string, options: CustomersOptions): Promise<Customer> {
+async function showOne(desk: Desk, name: string, options: CustomersOptions): Promise<Customer> {
   const { ending, csv, revoked, json, out, yes } = options;
   if ((ending ?? revoked) !== undefined)
     throw usageError('--ending and --revoked are for all customers. Leave out the name.');
-  const record = await office.customer(name);
+  const { record, sale } = await desk.call('customer', { customer: name });
   if (out !== undefined) {
-    const { text } = await office.lastFile(name);
+    const { text } = await desk.call('lastFile', { customer: name });
     await checkLicenseOutput(out, { office: options.office, customer: name, yes });
     await writeOutput(out, text);
   }
-  const sale = record.sale && (await new Sales(office).sale(name));
   if (json === true) print(JSON.stringify({ ...record, machines: sale?.machines, needsApproval: sale?.needsApproval }));
   else if (csv === true) writeOut(customersCsv([record]));
   else if (out === undefined) printRecord(record, sale);
@@ -99,7 +91,7 @@ function printMachines(machines: Sale['machines']): void {
 }
 
 function printRecord(record: CustomerRecord, sale: Sale | undefined): void {
-  const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId, history } = record;
+  const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId } = record;
   const facts = {
     Customer: [licensee === customer ? customer : `${customer} (${licensee})`],
     State: [state],
@@ -114,17 +106,22 @@ function printRecord(record: CustomerRecord, sale: Sale | undefined): void {
     for (const [at, line] of lines.entries()) print(plain(`${(at === 0 ? label : '').padEnd(11)}${line}`));
   print('');
   if (sale !== undefined && sale.machines.length > 0) printMachines(sale.machines);
+  printHistory(record);
+}
+
+function printHistory({ history, actions = [] }: CustomerRecord): void {
+  const items: Omit<CustomerRecord['history'][number], 'type'>[] = [...history, ...actions];
+  // Releases up to 0.5.0 record no author.
+  const author = (text: string): string[] => (items.some(({ by }) => by !== undefined) ? [plain(text)] : []);
   printTable(
-    ['DATE', 'FILE', 'REFERENCE', 'WHAT'],
-    history.flatMap(({ at, name = '-', reference = '-', text, note, isTakenBack }) => {
-      const [first, ...more] = [...text.split('; '), ...(note === undefined ? [] : [`note: ${note}`])];
-      const row = [
-        at.slice(0, 10),
-        name,
-        plain(reference),
-        plain(`${isTakenBack === true ? '(taken back) ' : ''}${first}`),
-      ];
-      return [row, ...more.map((line) => ['', '', '', plain(`  ${line}`)])];
-    }),
+    ['DATE', ...author('BY'), 'FILE', 'REFERENCE', 'WHAT'],
+    items
+      .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
+      .flatMap(({ at, by = '-', name = '-', reference = '-', text, note, isTakenBack }) => {
+        const [first, ...more] = [...text.split('; '), ...(note === undefined ? [] : [`note: ${note}`])];
+        const what = plain(`${isTakenBack === true ? '(taken back) ' : ''}${first}`);
+        const row = [at.slice(0, 10), ...author(by), name, plain(reference), what];
+        return [row, ...more.map((line) => ['', ...author(''), '', '', plain(`  ${line}`)])];
+      }),
   );
 }

@@ -1,9 +1,10 @@
-import { type IssuedFile, type IssuePlan, Office, type Order } from '@lic/vendor';
+import type { IssuedFile, IssuePlan, Order } from '@lic/vendor';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { print, printError } from '../../output/print.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { usageError } from '../../system/usage-error.ts';
-import type { OfficeOptions } from './office.ts';
+import { type Desk, openDesk } from './desk.ts';
+import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
 import { readRequest } from './read-request.ts';
 import { showPlan } from './show-plan.ts';
@@ -26,7 +27,7 @@ export interface IssueOptions
 /** `lic issue CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */
 export async function issue(customer: string, options: IssueOptions): Promise<number> {
   const {
-    office: path,
+    office: _office,
     request = [],
     product,
     rehost,
@@ -45,31 +46,32 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
     requests: await Promise.all(request.map(readRequest)),
     rehost: rehost === undefined ? undefined : await readRequest(rehost),
   };
-  const office = new Office(path);
+  await using desk = await openDesk(options);
   if (out !== undefined) await checkLicenseOutput(out, { ...options, customer });
-  const repeated = await office.find(order);
-  if (repeated !== undefined) return deliver(repeated, options);
+  const { issued: repeated } = await desk.call('find', order);
+  if (repeated !== undefined) return deliver(repeated, options, desk);
 
   // An order that can't be issued is refused before somebody types a passphrase.
-  const plan = await office.plan(order);
-  const isSigned = plan.sale === undefined;
-  if (isSigned && key === undefined && dryRun !== true)
+  const planned = await desk.call('plan', order);
+  const isSigned = planned.plan.sale === undefined;
+  if (isSigned && key === undefined && !desk.isRemote && dryRun !== true)
     throw usageError("Name the vendor's key with -k FILE, or use --dry-run.");
   if (!isSigned && out !== undefined) throw usageError(`${customer} activates with a key, so there is no file for -o.`);
-  const issued = await carryOut(plan, options, async (confirmed) =>
-    office.issue(order, {
-      confirmed,
-      ...(isSigned && key !== undefined && { signer: await signerOf({ key, signer }) }),
-    }),
+  const issued = await carryOut(planned, options, async (confirmed) =>
+    desk.call(
+      'issue',
+      { ...order, confirmed },
+      isSigned && key !== undefined ? await signerOf({ key, signer }) : undefined,
+    ),
   );
-  return typeof issued === 'number' ? issued : deliver(issued, options);
+  return typeof issued === 'number' ? issued : deliver(issued, options, desk);
 }
 
 /** Shows a plan, and records it once its warnings are confirmed. Returns the exit code if nothing was recorded. */
 export async function carryOut<Result extends Pick<IssuedFile, 'plan'>>(
-  plan: IssuePlan,
+  { plan, digest }: { readonly plan: IssuePlan; readonly digest: string },
   options: IssueOptions,
-  record: (confirmed: IssuePlan | boolean | undefined) => Promise<Result>,
+  record: (confirmed: string | boolean | undefined) => Promise<Result>,
 ): Promise<Result | number> {
   const { dryRun, yes, json } = options;
   if (dryRun === true) return showUnissued(plan, options, 0);
@@ -79,7 +81,7 @@ export async function carryOut<Result extends Pick<IssuedFile, 'plan'>>(
     showPlan(plan);
     if (!(await isConfirmed())) return 2;
   }
-  const result = await record(mustAsk ? plan : yes);
+  const result = await record(mustAsk ? digest : yes);
   if (!mustAsk && json !== true && result.plan !== undefined) showPlan(result.plan);
   return result;
 }
@@ -97,9 +99,11 @@ function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2):
   return exitCode;
 }
 
-async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOptions): Promise<number> {
+async function deliver(issued: IssuedFile, options: IssueOptions, { hasFiles }: Desk): Promise<number> {
   const { out, json, dryRun, request } = options;
-  const where = out === undefined ? path : `${path}, with a copy in ${out}`;
+  const { text, entry, plan } = issued;
+  const path = hasFiles ? issued.path : '';
+  const where = `${path || entry.file}${out === undefined ? '' : `, with a copy in ${out}`}`;
   if (json === true)
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined)
@@ -123,6 +127,8 @@ async function deliver({ text, path, entry, plan }: IssuedFile, options: IssueOp
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
     print(`Issued ${where}. The customer runs: ${next} FILE`);
   }
+  if (!hasFiles && out === undefined && entry.sale === undefined)
+    printError(`Note: The file is in the office. To get the last one: lic customers ${entry.customer} -o FILE`);
   // After the result is printed, so that a failure here does not look as if nothing was issued.
   if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);
   return 0;

@@ -1,17 +1,26 @@
 import { join } from 'node:path';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import { Office } from '@lic/vendor';
+import type { PostgresStore } from '@lic/office-postgres';
+import { Office, OfficeDirectory } from '@lic/vendor';
+import { exampleCatalog } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
-
-/** The options of every command that works in a vendor's office. */
-export interface OfficeOptions {
-  readonly office: string;
-}
+import { assertNotService, openDesk } from './desk.ts';
+import { type OfficeOptions, openOffice, openStore } from './open-office.ts';
 
 /** `lic office init --vendor NAME`. */
 export async function init({ office, vendor }: OfficeOptions & { readonly vendor: string }): Promise<number> {
+  assertNotService(office, 'init');
+  await using store = await openStore(office);
+  if (!(store instanceof OfficeDirectory)) {
+    await (store as PostgresStore).create(exampleCatalog(vendor));
+    print(`Created an office in ${store.name}. To describe your products, edit the output of lic office catalog,`);
+    print(
+      'and pass it to lic office catalog --replace FILE. The first sale needs --secret FILE, and creates that file.',
+    );
+    return 0;
+  }
   await Office.create(office, { vendor });
   print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then issue a trial or sell a key:`);
   const where = office === (process.env['LIC_OFFICE'] ?? '.') ? '' : ` --office ${quoted(office)}`;
@@ -22,7 +31,10 @@ export async function init({ office, vendor }: OfficeOptions & { readonly vendor
 
 /** `lic office migrate`. */
 export async function migrate({ office }: OfficeOptions): Promise<number> {
-  if (await new Office(office).migrate()) {
+  assertNotService(office, 'migrate');
+  const opened = await openOffice({ office });
+  await using _ = opened.store;
+  if (await opened.migrate()) {
     print(`Each customer now has a journal in ${join(office, 'journals')}. lic 0.4.0 and earlier refuse this office.`);
     print('Commit it with the new files: git add --all && git commit');
   } else print('Each customer has a journal already. Nothing was changed.');
@@ -40,8 +52,9 @@ export interface RevokeOptions extends OfficeOptions {
 /** `lic office revoke CUSTOMER`. Exits with 2 if the customer could be locked out and `--yes` is missing. */
 export async function revoke(customer: string, options: RevokeOptions): Promise<number> {
   const revocation = { customer, licenses: options.license, serverKeys: options.serverKey, reason: options.reason };
+  await using desk = await openDesk(options);
   try {
-    const { licenses, keys } = await new Office(options.office).revoke(revocation, { confirmed: options.yes });
+    const { licenses, keys } = await desk.call('revoke', { ...revocation, confirmed: options.yes });
     print(plain(`Revoked ${[...licenses, ...keys].join(', ')}.`));
     print('Put the output of lic customers --revoked into the next release of your products.');
     return 0;

@@ -1,31 +1,27 @@
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
-import { Office, type Order, Sales } from '@lic/vendor';
-import { secretName } from '@lic/vendor/internal';
+import type { Order } from '@lic/vendor';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { openDesk } from './desk.ts';
 import { carryOut, type IssueOptions } from './issue.ts';
-import type { OfficeOptions } from './office.ts';
+import type { OfficeOptions, SecretOptions } from './open-office.ts';
 
 type SoldTerm = 'product' | 'for' | 'machines' | 'start' | 'maintenance' | 'termsOf' | 'licensee' | 'bindHosts';
 
 /** Options of `lic sell`. */
 export type SellOptions = Pick<
   IssueOptions,
-  SoldTerm | 'supersedes' | 'reference' | 'note' | 'office' | 'key' | 'dryRun' | 'yes' | 'json'
->;
+  SoldTerm | 'supersedes' | 'reference' | 'note' | 'key' | 'dryRun' | 'yes' | 'json'
+> &
+  SecretOptions;
 
 /** `lic sell CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */
 export async function sell(customer: string, options: SellOptions): Promise<number> {
-  const { office: path, product, key: _key, dryRun: _dryRun, yes: _yes, json, ...terms } = options;
+  const { office, secret, product, key: _key, dryRun: _dryRun, yes: _yes, json, ...terms } = options;
   const order: Order = { ...terms, customer, products: product, sale: true };
-  const office = new Office(path);
-  const sales = new Sales(office);
-  using _ = backupReminder(path);
-  const sold =
-    (await office.find(order)) === undefined
-      ? await carryOut(await office.plan(order), options, (confirmed) => sales.sell(order, { confirmed }))
-      : await sales.sell(order);
+  await using desk = await openDesk({ office, secret });
+  const record = (confirmed?: boolean | string) => desk.call('sell', { ...order, confirmed });
+  const { issued } = await desk.call('find', order);
+  const sold = issued === undefined ? await carryOut(await desk.call('plan', order), options, record) : await record();
   if (typeof sold === 'number') return sold;
   const { entry, plan } = sold;
   if (json === true) {
@@ -43,21 +39,16 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
 }
 
 /** Options of `lic office key`. */
-export interface KeyOptions extends OfficeOptions {
+export interface KeyOptions extends SecretOptions {
   readonly replace?: boolean;
   readonly yes?: boolean;
   readonly json?: boolean;
 }
 
 /** `lic office key CUSTOMER`. */
-export async function key(customer: string, { office, replace, yes, json }: KeyOptions): Promise<number> {
-  const { hostId, trialDays } = await new Office(office).customer(customer);
-  if (hostId !== undefined && trialDays === undefined && yes !== true)
-    throw usageError(
-      `${customer} has a single seat and no key. With a key, its product must activate to get renewals, and lic issue writes no more files. To give it one, add --yes.`,
-    );
-  using _ = backupReminder(office);
-  const text = await new Sales(new Office(office)).key(customer, { replace });
+export async function key(customer: string, { office, secret, replace, yes, json }: KeyOptions): Promise<number> {
+  await using desk = await openDesk({ office, secret });
+  const { key: text } = await desk.call(replace === true ? 'replaceKey' : 'key', { customer, confirmed: yes });
   print(json === true ? JSON.stringify({ ok: true, customer, key: text }) : text);
   if (replace === true)
     printError(`The old key no longer works. Machines that it has activated go on: see lic customers ${customer}.`);
@@ -66,7 +57,8 @@ export async function key(customer: string, { office, replace, yes, json }: KeyO
 
 /** `lic office release CUSTOMER MACHINE`. */
 export async function release(customer: string, machine: string, { office }: OfficeOptions): Promise<number> {
-  const held = await new Sales(new Office(office)).release(customer, machine);
+  await using desk = await openDesk({ office });
+  const { held } = await desk.call('release', { customer, machine });
   print(plain(`Released ${machine}.`));
   if (held === undefined) return 0;
   print(
@@ -83,21 +75,8 @@ export async function approve(
   { office, all = false }: OfficeOptions & { readonly all?: boolean },
 ): Promise<number> {
   if (all === (customer !== undefined)) throw usageError('Name either one customer, or --all.');
-  await new Sales(new Office(office)).approve(customer);
+  await using desk = await openDesk({ office });
+  await (customer === undefined ? desk.call('approveAll', {}) : desk.call('approve', { customer }));
   print(`New machines of ${customer ?? 'all customers'} can activate at a service on this copy of the office.`);
   return 0;
-}
-
-/** Asks for a backup at the end of a command that has created the secret. */
-function backupReminder(office: string): Disposable {
-  const path = join(office, secretName);
-  const isNew = !existsSync(path);
-  return {
-    [Symbol.dispose]() {
-      if (isNew && existsSync(path))
-        printError(
-          `Note: Created ${path}, from which all license keys are derived. Git ignores it, so back it up now.`,
-        );
-    },
-  };
 }

@@ -1,11 +1,10 @@
 import { createSecureContext } from 'node:tls';
 import { type LicenseSigner, parseAddressRanges } from '@lic/core';
-import { errorMessage, type Logger } from '@lic/interfaces';
+import { errorMessage, type HttpHandler, type Logger } from '@lic/interfaces';
 import { isLoopback } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { ws } from '@lic/transport-ws';
-import { Office } from '@lic/vendor';
 import { OfficeService } from '@lic/vendor/service';
 import { hostIn, isBindable } from '../../config/address.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
@@ -18,11 +17,13 @@ import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
-import type { OfficeOptions } from './office.ts';
+import { assertNotService } from './desk.ts';
+import { openOffice, type SecretOptions } from './open-office.ts';
 
 /** Options of `lic office serve`. */
-export interface ServeOptions extends OfficeOptions {
+export interface ServeOptions extends SecretOptions {
   readonly listen: string;
+  readonly staffListen?: string;
   readonly key: readonly string[];
   readonly signer?: readonly string[];
   readonly tlsCert?: string;
@@ -38,13 +39,21 @@ const signerMsMax = 20_000;
 
 /** `lic office serve`: runs until SIGTERM or SIGINT, or until its terminal closes. SIGHUP rereads the certificate. */
 export async function serve(options: ServeOptions): Promise<number> {
+  assertNotService(options.office, 'serve');
   const tls = new RenewableTls(await readTls(options));
   const hasTls = tls.listen !== undefined;
-  const address = addressOf(options, hasTls);
+  const isProtected = hasTls || options.trustedProxy !== undefined;
+  const address = addressOf('--listen', options.listen, { hasTls, isProtected });
+  const staffAddress =
+    options.staffListen === undefined
+      ? undefined
+      : addressOf('--staff-listen', options.staffListen, { hasTls, isProtected });
   const trustedProxies = rangesOf('--trusted-proxy', options.trustedProxy ?? ['127.0.0.0/8', '::1']);
   const metricsReaders = options.metricsFrom && rangesOf('--metrics-from', options.metricsFrom);
-  const office = new Office(options.office);
-  office.directory.assertExists();
+  const office = await openOffice(options);
+  await using store = office.store;
+  // A missing office is reported before somebody types a passphrase.
+  await office.catalog();
   const signers = await signersOf(options);
   const logger = createPinoLogger('info', backgroundOutput(2));
   const settings = { signers, logger, metricsReaders, version: productVersion, isRestored: options.restored };
@@ -55,24 +64,38 @@ export async function serve(options: ServeOptions): Promise<number> {
     if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
     else if (hasTls) void renew(tls, options, logger);
   });
-  const listener = await ws({ tls, trustedProxies })({ runtime, logger }).listen(address, {
-    onRequest: service.handle,
-    onConnection: (webSocket) => webSocket.abort(),
-  });
-  const url = listener.address.replace(/^ws/, 'http');
-  if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url }));
-  else print(`Serving the office's keys at ${url}`);
+  const listeners: { close(): Promise<void> }[] = [];
+  const closeListeners = async (): Promise<void> =>
+    void (await Promise.all(listeners.splice(0).map((one) => one.close())));
+  // The first listener must not keep the process alive if the second can't listen.
+  await using _ = { [Symbol.asyncDispose]: closeListeners };
+  const listen = async (at: string, onRequest: HttpHandler): Promise<string> => {
+    const transport = ws({ tls, trustedProxies })({ runtime, logger });
+    const listener = await transport.listen(at, { onRequest, onConnection: (webSocket) => webSocket.abort() });
+    listeners.push(listener);
+    return listener.address.replace(/^ws/, 'http');
+  };
+  const url = await listen(address, service.handle);
+  const staffUrl = staffAddress && (await listen(staffAddress, service.handleStaff));
+  if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl }));
+  else print(`Serving the office's keys at ${url}${staffUrl === undefined ? '' : `, and its staff at ${staffUrl}`}`);
   logger.info('the service stops', { signal: await interrupted.first });
   await service.close();
-  await listener.close();
+  await closeListeners();
+  await store.close();
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(0, runtime);
 }
 
-function addressOf({ listen, trustedProxy }: ServeOptions, hasTls: boolean): string {
+function addressOf(
+  option: string,
+  listen: string,
+  { hasTls, isProtected }: Record<'hasTls' | 'isProtected', boolean>,
+): string {
   const address = `${hasTls ? 'wss' : 'ws'}://${listen}`;
-  if (!isBindable(address)) throw usageError(`--listen needs HOST:PORT, such as 127.0.0.1:8080, not ${plain(listen)}.`);
-  if (hasTls || trustedProxy !== undefined || isLoopback(hostIn(address))) return address;
+  if (!isBindable(address))
+    throw usageError(`${option} needs HOST:PORT, such as 127.0.0.1:8080, not ${plain(listen)}.`);
+  if (isProtected || isLoopback(hostIn(address))) return address;
   throw usageError(
     `Keys would reach ${listen} without TLS. Add --tls-cert and --tls-key, or name your HTTPS proxy with --trusted-proxy.`,
   );

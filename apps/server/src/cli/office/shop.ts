@@ -1,19 +1,22 @@
-import { Office, Shop, type WaitingOrder } from '@lic/vendor';
+import type { WaitingOrder } from '@lic/vendor';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
-import type { OfficeOptions } from './office.ts';
+import { openDesk } from './desk.ts';
+import type { OfficeOptions, SecretOptions } from './open-office.ts';
 
 /** `lic office shop-token`. Standard output has only the token. */
 export async function shopToken({ office }: OfficeOptions): Promise<number> {
-  print(await new Shop(new Office(office)).newToken());
+  await using desk = await openDesk({ office });
+  print((await desk.call('shopToken', {})).token);
   printError("Give this token to your shop. It can't be shown again, and any earlier token no longer works.");
   return 0;
 }
 
 /** Options of `lic office orders`. */
-export interface OrdersOptions extends OfficeOptions {
+export interface OrdersOptions extends SecretOptions {
   readonly accept?: string;
+  readonly digest?: string;
   readonly dismiss?: string;
   readonly key?: string;
   readonly signer?: string;
@@ -22,18 +25,20 @@ export interface OrdersOptions extends OfficeOptions {
 
 /** `lic office orders [CUSTOMER]`. */
 export async function orders(customer: string | undefined, options: OrdersOptions): Promise<number> {
-  const { accept, dismiss, key, json = false } = options;
-  const office = new Office(options.office);
-  const signing = key === undefined ? {} : { signer: await signerOf({ key, signer: options.signer }) };
-  const shop = new Shop(office, (order, confirmation) => office.issue(order, { ...confirmation, ...signing }));
+  const { accept, digest, dismiss, key, json = false } = options;
+  if (digest !== undefined && accept === undefined) throw usageError('--digest needs --accept.');
+  await using desk = await openDesk(options);
+  const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
   if (reference === undefined) {
-    const waiting = await shop.waiting(customer);
+    const { waiting } = await desk.call('orders', { customer });
     print(json ? JSON.stringify({ ok: true, waiting }) : describe(waiting));
     return 0;
   }
   if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
-  const answer = await (accept === undefined ? shop.dismiss(customer, reference) : shop.accept(customer, reference));
+  const answer = await (accept === undefined
+    ? desk.call('dismissOrder', { customer, reference })
+    : desk.call('acceptOrder', { customer, reference, digest }, signer));
   if (json) print(JSON.stringify({ ok: true, ...answer }));
   else print(`The order is ${answer.state}.${answer.key === undefined ? '' : ` Its key is ${answer.key}`}`);
   return 0;

@@ -1,6 +1,5 @@
 import { formatStatement, incompleteReasons, parseBySchema, type Statement, statementSchema } from '@lic/core';
 import { errorCode, isLicError, LicError } from '@lic/interfaces';
-import { Office } from '@lic/vendor';
 import { readerLimits } from '../../daemon/usage-process.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
@@ -9,7 +8,8 @@ import { momentText } from '../../output/readable.ts';
 import { askAdmin, tokenMissing } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import { usageError } from '../../system/usage-error.ts';
-import type { OfficeOptions } from './office.ts';
+import { openDesk } from './desk.ts';
+import type { OfficeOptions } from './open-office.ts';
 import { checkOutput, writeOutput } from './output-file.ts';
 
 /** Options of `lic statement`. */
@@ -68,7 +68,8 @@ export async function checkStatement(
   file: string,
   { office, json }: OfficeOptions & { readonly json?: boolean },
 ): Promise<number> {
-  const checked = await new Office(office).checkStatement(await readText(file, fileKinds.statement), file);
+  await using desk = await openDesk({ office });
+  const checked = await desk.call('statement', { text: await readText(file, fileKinds.statement), source: file });
   const { customer, statement, path, repeated, findings, notes } = checked;
   const ok = findings.length === 0;
   if (json === true) print(JSON.stringify({ ok, ...checked }));

@@ -9,7 +9,7 @@ import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
 import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
 
-const requestMsMax = 30_000;
+const defaultLimits = { requestMsMax: 30_000, answerBytesMax };
 
 const refusalCodes = [
   'LICENSE_KEY_INVALID',
@@ -27,6 +27,7 @@ type Exchange = VendorRequest & { readonly runtime: Runtime; readonly signal: Ab
 /** Implements `postToVendor` (docs/reference/activation.md, Requests). */
 export async function post(request: VendorRequest): Promise<string> {
   const { signal, keepAlive, codes = [], runtime = platformRuntime } = request;
+  const { requestMsMax } = request.limits ?? defaultLimits;
   const url = checkedVendorUrl(request.url);
   signal?.throwIfAborted();
   const end = new AbortController();
@@ -51,18 +52,25 @@ export async function post(request: VendorRequest): Promise<string> {
       stop();
     });
   if (status === 200) return text;
-  throw refusalIn(text, [...refusalCodes, ...codes]) ?? unavailable(url, `the answer has the status ${status}`);
+  throw refusalIn(text, codes) ?? unavailable(url, `the answer has the status ${status}`);
 }
 
-function refusalIn(text: string, codes: readonly string[]): LicError | undefined {
+function refusalIn(text: string, codes: readonly string[] | 'all'): LicError | undefined {
   const { code = '', message, details } = Object(fieldsIn(text)['error']) as Partial<LicError>;
-  if (!codes.includes(code) || typeof message !== 'string') return undefined;
+  const isExpected = codes === 'all' ? code !== '' : [...refusalCodes, ...codes].includes(code);
+  if (!isExpected || typeof message !== 'string') return undefined;
   return new LicError(code, message, { details: { ...details } });
 }
 
 async function exchange(url: URL, options: Exchange): Promise<{ status: number | undefined; text: string }> {
   const socket = await open(url, options);
-  const headers = { Host: url.host, 'Content-Type': 'application/json', 'User-Agent': 'lic' };
+  const { token, limits = defaultLimits } = options;
+  const headers = {
+    Host: url.host,
+    'Content-Type': 'application/json',
+    'User-Agent': 'lic',
+    ...(token !== undefined && { Authorization: `Bearer ${token}` }),
+  };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     // A request with a socket of its own has no agent, which could follow a proxy variable.
     httpRequest({ method: 'POST', path: url.pathname, headers, createConnection: () => socket }, resolve)
@@ -74,7 +82,7 @@ async function exchange(url: URL, options: Exchange): Promise<{ status: number |
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > answerBytesMax) throw new Error(`the answer has more than ${answerBytesMax} bytes`);
+    if (bytes > limits.answerBytesMax) throw new Error(`the answer has more than ${limits.answerBytesMax} bytes`);
     chunks.push(chunk);
   }
   // An answer without a length ends with its socket.

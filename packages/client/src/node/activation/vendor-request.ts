@@ -24,8 +24,12 @@ export interface VendorRequest {
   readonly proxy?: VendorProxy | undefined;
   /** A signal that cancels the request. */
   readonly signal?: AbortSignal | undefined;
-  /** The codes of refusals that the caller expects besides those of docs/reference/activation.md. */
-  readonly codes?: readonly string[] | undefined;
+  /** The codes of refusals that the caller expects besides those of docs/reference/activation.md, or `all`. */
+  readonly codes?: readonly string[] | 'all' | undefined;
+  /** A bearer token. Default: none. */
+  readonly token?: string | undefined;
+  /** The longest wait and the largest answer. Default: those of docs/reference/activation.md. */
+  readonly limits?: { readonly requestMsMax: number; readonly answerBytesMax: number } | undefined;
   /** Whether the wait for the answer keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
   /** The clocks and timers to use, for tests on virtual time. Default: the platform's. */

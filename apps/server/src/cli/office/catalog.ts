@@ -1,0 +1,28 @@
+import { catalogBytesMax } from '@lic/vendor/internal';
+import { readText } from '../../files/read-file.ts';
+import { plain, print, writeOut } from '../../output/print.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { openDesk } from './desk.ts';
+import type { OfficeOptions } from './open-office.ts';
+
+const kind = { name: 'catalog', bytesMax: catalogBytesMax, missing: 'USAGE' };
+
+/** Options of `lic office catalog`. */
+export interface CatalogOptions extends OfficeOptions {
+  readonly replace?: string;
+  readonly base?: string;
+}
+
+/** `lic office catalog`: prints the catalog, or replaces it. */
+export async function catalog({ office, replace, base }: CatalogOptions): Promise<number> {
+  if (replace === undefined && base !== undefined) throw usageError('--base needs --replace.');
+  await using desk = await openDesk({ office });
+  if (replace === undefined) {
+    writeOut((await desk.call('catalog', {})).text);
+    return 0;
+  }
+  const texts = { text: await readText(replace, kind), base: base && (await readText(base, kind)) };
+  await desk.call('replaceCatalog', { ...texts, source: replace });
+  print(plain(`Replaced the catalog with ${replace}. Customers keep their products as they were sold.`));
+  return 0;
+}

@@ -1,0 +1,97 @@
+import { existsSync } from 'node:fs';
+import { checkedVendorUrl, postToVendor } from '@lic/client/internal';
+import type { LicenseSigner } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
+import { OfficeDirectory } from '@lic/vendor';
+import {
+  type CallContext,
+  type CallInput,
+  type CallName,
+  type CallResult,
+  pathOfCall,
+  runCall,
+} from '@lic/vendor/internal';
+import { printError } from '../../output/print.ts';
+import { userName } from '../../system/own-user.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { openOffice, type SecretOptions } from './open-office.ts';
+
+/** A call may wait a minute for the office's lock. The list of 50 000 customers has about 20 MB. */
+const remoteLimits = { requestMsMax: 300_000, answerBytesMax: 256 * 1024 * 1024 };
+
+/** Where a command makes the staff's calls: in its own process, or at the office's service. */
+export interface Desk extends AsyncDisposable {
+  /** Whether the service runs the calls, and signs. */
+  readonly isRemote: boolean;
+  /** Whether the office's files are on this machine. */
+  readonly hasFiles: boolean;
+  /** Makes a call. Only a call in this process needs a `signer`. */
+  call<Name extends CallName>(name: Name, input: CallInput<Name>, signer?: LicenseSigner): Promise<CallResult<Name>>;
+}
+
+interface DeskOptions extends SecretOptions {
+  /** The vendor's key, and the command that signs for it. */
+  readonly key?: string | undefined;
+  readonly signer?: string | undefined;
+}
+
+const isServiceUrl = (place: string): boolean => /^https?:\/\//i.test(place);
+
+/** Refuses the URL of a service, for a command that needs the office itself. */
+export function assertNotService(place: string, command: string): void {
+  if (isServiceUrl(place))
+    throw usageError(`lic office ${command} needs the office's directory or database, not the URL of its service.`);
+}
+
+/** Opens the desk of a command. The caller disposes of it. */
+export async function openDesk(options: DeskOptions): Promise<Desk> {
+  return isServiceUrl(options.office) ? remoteDesk(options) : await localDesk(options);
+}
+
+/** Whoever can open the office itself is an admin. */
+async function localDesk(options: SecretOptions): Promise<Desk> {
+  const clerk = { name: process.env['SUDO_USER'] || userName(), role: 'admin' } as const;
+  const office = await openOffice(options);
+  const { store, secretPath } = office;
+  const lacksSecret = secretPath !== undefined && !existsSync(secretPath);
+  const hasFiles = store instanceof OfficeDirectory;
+  return {
+    isRemote: false,
+    hasFiles,
+    call(name, input, signer) {
+      const order: CallContext['order'] = (one, rest) => office.issue(one, { ...rest, ...(signer && { signer }) });
+      return runCall(name, input, { office, clerk, order });
+    },
+    [Symbol.asyncDispose]() {
+      if (lacksSecret && existsSync(secretPath)) {
+        const why = secretPath === store.secretPath ? 'Git ignores it' : 'The office has no copy of it';
+        printError(`Note: Created ${secretPath}, from which all license keys are derived. ${why}, so back it up now.`);
+      }
+      return store.close();
+    },
+  };
+}
+
+function remoteDesk({ office, key, signer }: DeskOptions): Desk {
+  const url = checkedVendorUrl(office);
+  if ((key ?? signer) !== undefined)
+    throw usageError("The office's service signs with its own keys. Leave out -k and --signer.");
+  const token = process.env['LIC_OFFICE_TOKEN']?.trim() ?? '';
+  if (!/^[!-~]+$/.test(token))
+    throw usageError("Set LIC_OFFICE_TOKEN to your token for the office's service, from lic office staff add.");
+  return {
+    isRemote: true,
+    hasFiles: false,
+    async call<Name extends CallName>(name: Name, body: CallInput<Name>) {
+      const request = { url, path: pathOfCall(name), body, token, codes: 'all', limits: remoteLimits } as const;
+      try {
+        return JSON.parse(await postToVendor(request)) as CallResult<Name>;
+      } catch (cause) {
+        if (!(cause instanceof SyntaxError || isLicError(cause, 'NOT_FOUND'))) throw cause;
+        const message = `${url} does not know the call ${name}. Is it the address of lic office serve --staff-listen?`;
+        throw new LicError('NOT_FOUND', message, { cause });
+      }
+    },
+    [Symbol.asyncDispose]: () => Promise.resolve(),
+  };
+}

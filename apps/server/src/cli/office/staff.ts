@@ -1,0 +1,57 @@
+import type { Role } from '@lic/vendor/internal';
+import { plain, print, printError, printTable } from '../../output/print.ts';
+import { openDesk } from './desk.ts';
+import type { OfficeOptions } from './open-office.ts';
+
+type Options = OfficeOptions & { readonly json?: boolean };
+
+/** `lic office staff add NAME`. Standard output has only the token. */
+export async function add(
+  name: string,
+  { office, json, role, expires }: Options & { readonly role: Role; readonly expires?: number | string },
+): Promise<number> {
+  await using desk = await openDesk({ office });
+  const member = await desk.call('addStaff', { name, role, expires });
+  print(json === true ? JSON.stringify({ ok: true, ...member }) : member.token);
+  printError(
+    `Give this token to ${name}, for LIC_OFFICE_TOKEN. It works until ${member.expires} and can't be shown again. Any earlier token of ${name} no longer works.`,
+  );
+  return 0;
+}
+
+/** `lic office staff list`. */
+export async function list({ office, json }: Options): Promise<number> {
+  await using desk = await openDesk({ office });
+  const { staff } = await desk.call('staff', {});
+  const states = { active: 'active', expired: 'expired', restored: 'ended by a restore' };
+  if (json === true) print(JSON.stringify({ ok: true, staff }));
+  else if (staff.length === 0) print('No staff yet. Add somebody with: lic office staff add NAME --role ROLE');
+  else
+    printTable(
+      ['NAME', 'ROLE', 'UNTIL', 'TOKEN'],
+      staff.map(({ name, role, expires, state }) => [plain(name), role, expires, states[state]]),
+    );
+  return 0;
+}
+
+/** `lic office staff remove NAME`. */
+export async function remove(name: string, { office }: OfficeOptions): Promise<number> {
+  await using desk = await openDesk({ office });
+  await desk.call('removeStaff', { name });
+  print(`Removed ${name}, whose token no longer works.`);
+  return 0;
+}
+
+/** `lic office changes`. */
+export async function changes({ office, json, last }: Options & { readonly last?: number }): Promise<number> {
+  await using desk = await openDesk({ office });
+  const { changes: all } = await desk.call('changes', { last });
+  if (json === true) print(JSON.stringify({ ok: true, changes: all }));
+  else if (all.length === 0) print('No changes yet.');
+  else
+    printTable(
+      ['TIME', 'BY', 'WHAT'],
+      all.map(({ at, by, text }) => [at, plain(by), plain(text)]),
+    );
+  return 0;
+}

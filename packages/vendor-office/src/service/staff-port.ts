@@ -1,0 +1,76 @@
+import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
+import { isLoopback } from '@lic/interfaces/internal';
+import { limits } from '@lic/overload';
+import type { Activations } from '../sales/activations.ts';
+import { assertMayCall, type CallName, pathOfCall, runCall, staffCalls } from '../staff/calls.ts';
+import type { Declaration } from '../staff/declare-call.ts';
+import type { Clerk } from '../staff/roles.ts';
+import { Staff } from '../staff/staff.ts';
+import { AddressRates } from './admission.ts';
+import { bearerToken, parseJson, readBody } from './body.ts';
+import { HttpPort } from './http-port.ts';
+import { staffOpenApiOf } from './openapi.ts';
+import { type Refusal, refusalOf, statuses } from './refusals.ts';
+
+/** The errors that are no fault of the caller. */
+const faults = /^(?:OFFICE_(?!CHANGED|FORKED)|JOURNAL_|SIGNER_)/;
+
+/** Serves the table of the staff's calls over HTTP, to those who have a token. */
+export class StaffPort extends HttpPort {
+  readonly #activations: Activations;
+  readonly #logger: Logger;
+  readonly #failures: AddressRates;
+
+  constructor(activations: Activations, { logger, version }: { readonly logger: Logger; readonly version: string }) {
+    const { runtime } = activations.office.store;
+    super({ runtime, logger, refusalOf: (error) => staffRefusalOf(error, logger) });
+    this.#activations = activations;
+    this.#logger = logger;
+    this.#failures = new AddressRates(runtime, limits.failedAttempts.answers);
+    for (const name of Object.keys(staffCalls) as CallName[])
+      this.on('post', pathOfCall(name), async ({ exchange }) => {
+        const clerk = await this.#identify(exchange);
+        assertMayCall(clerk, name);
+        const input = parseJson(await readBody(exchange, staffCalls[name].bodyBytesMax));
+        return Response.json(await this.#call(name, input, clerk));
+      });
+    this.describe(() => staffOpenApiOf(version));
+  }
+
+  /** Makes a call with the service's signers, and logs a change. */
+  async #call(name: CallName, input: unknown, clerk: Clerk): Promise<object> {
+    const activations = this.#activations;
+    const order: Activations['order'] = (...args) => activations.order(...args);
+    const result = await runCall(name, input, { office: activations.office, clerk, order });
+    const { isChange }: Declaration = staffCalls[name];
+    const { customer, reference, name: member } = input as Readonly<Record<string, unknown>>;
+    if (isChange)
+      this.#logger.info('a clerk has made a call', { call: name, by: clerk.name, customer, reference, member });
+    return result;
+  }
+
+  /** A valid token always passes, so wrong ones can't lock out the clerks who share their address. */
+  async #identify(exchange: HttpExchange): Promise<Clerk> {
+    const { address, isEncrypted } = exchange;
+    if (!isEncrypted && !isLoopback(address))
+      throw new LicError('FORBIDDEN', "The staff's port needs HTTPS. A proxy says so with X-Forwarded-Proto: https.");
+    try {
+      return await new Staff(this.#activations.office.store).identify(bearerToken(exchange));
+    } catch (error) {
+      if (!isLicError(error, 'UNAUTHORIZED')) throw error;
+      if (!this.#failures.take(address))
+        throw new LicError('BUSY', 'This token is not valid, and too many requests had a wrong one.');
+      this.#logger.warn("a clerk's token was refused", { address });
+      throw error;
+    }
+  }
+}
+
+/** A clerk reads the errors that a command in the office would print, except a signer's, which may quote its PIN. */
+function staffRefusalOf(error: unknown, logger: Logger): Refusal {
+  if (!isLicError(error)) return refusalOf(error, logger);
+  const { code, message, details } = error;
+  if (!faults.test(code)) return { status: statuses[code] ?? 422, code, message, details };
+  const hidden = refusalOf(error, logger);
+  return code === 'SIGNER_FAILED' ? { ...hidden, code } : { status: 503, code, message, details };
+}

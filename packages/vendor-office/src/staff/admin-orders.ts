@@ -1,0 +1,70 @@
+import type { Catalog } from '../input/catalog.ts';
+import type { Order } from '../input/order.ts';
+import type { LicenseEntry } from '../journal/entries.ts';
+import { headsOf, keyOf } from '../journal/forks.ts';
+import type { CustomerHistory } from '../journal/journal.ts';
+
+/** The fields of an order that the role `sales` may set. Any other needs an admin, also one that is added later. */
+const salesFields: ReadonlySet<string> = new Set<keyof Order>([
+  ...(['customer', 'licensee', 'reference', 'note', 'requests', 'hostId', 'sale', 'machines', 'trial'] as const),
+  ...(['products', 'for', 'start', 'renew', 'add', 'maintenance', 'reduce', 'seats', 'edition', 'termsOf'] as const),
+  ...(['update', 'cancel', 'undo', 'bindHosts'] as const),
+]);
+
+/** The journal's reasons for the orders that the role `sales` may undo. */
+const undoable = ['first', 'sale', 'trial', 'renew', 'add', 'reduce', 'maintenance', 'machines', 'update', 'cancel'];
+
+/** A longer trial without a host id would be a license that is bound to nothing. */
+const unboundTrialDaysMax = 90;
+
+/** An order with its outcome. */
+export interface PlannedOrder {
+  readonly order: Order;
+  /** What the journal would record. */
+  readonly entry: Omit<LicenseEntry, 'keyId'>;
+  readonly history: CustomerHistory | undefined;
+  readonly catalog: Pick<Catalog, 'products'>;
+}
+
+/** Names the part of an order that only an admin may order. Undefined if the role `sales` suffices. Pure. */
+export function adminPartOf(planned: PlannedOrder): string | undefined {
+  return field(planned) ?? product(planned) ?? machines(planned) ?? correction(planned);
+}
+
+function field({ order }: PlannedOrder): string | undefined {
+  if (order.bindHosts === false) return 'Unbinding hosts';
+  const isSet = (value: unknown): boolean => value !== undefined && value !== false;
+  const [name] = Object.entries(order).find(([one, value]) => isSet(value) && !salesFields.has(one)) ?? [];
+  return name && `An order with --${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+}
+
+/** The office itself still sells a discontinued product to a customer who has it. */
+function product({ order, catalog }: PlannedOrder): string | undefined {
+  const ordered = [order.products, order.add].flatMap((quantities) => Object.entries(quantities ?? {}));
+  const [name] = ordered.find(([one, quantity]) => quantity > 0 && !Object.hasOwn(catalog.products, one)) ?? [];
+  return name && `Selling ${name}, which the catalog no longer has,`;
+}
+
+/** Compares the outcome, since many orders can move a license: an undo, or a new one after a cancellation. */
+function machines({ order, entry, history }: PlannedOrder): string | undefined {
+  if (entry.hostId === undefined && (order.trial ?? 0) > unboundTrialDaysMax)
+    return `A trial of more than ${unboundTrialDaysMax} days on any machine`;
+  const bound = history?.licenses.findLast(
+    ({ servers, hostId, trialDays }) => trialDays === undefined && (servers.length > 0 || hostId !== undefined),
+  );
+  // A single seat may get a key, and its machine then keeps a place.
+  if (bound === undefined || (bound.servers.length === 0 && entry.sale?.machines !== undefined)) return undefined;
+  const textOf = ({ servers, hostId }: PlannedOrder['entry']): string =>
+    JSON.stringify([hostId, servers.map((one) => [one.key, one.address, one.hostId])]);
+  return textOf(bound) === textOf(entry) ? undefined : "Changing a customer's servers or machine";
+}
+
+function correction({ order, entry, history }: PlannedOrder): string | undefined {
+  const { licenses = [], revocations = [] } = history ?? {};
+  const undone = licenses.filter((one) => entry.takesBack?.includes(keyOf(one))).flatMap(({ reasons }) => reasons);
+  const reason = undone.find((one) => !undoable.includes(one));
+  if (reason !== undefined) return `Undoing an order of the kind ${reason}`;
+  const { ids = [], holdings = [] } = headsOf(licenses).at(-1) ?? {};
+  const isRevoked = holdings.length > 0 && revocations.some((one) => one.licenses.some((id) => ids.includes(id)));
+  return isRevoked && order.cancel !== true ? 'Issuing a revoked license again' : undefined;
+}

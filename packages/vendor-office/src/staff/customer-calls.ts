@@ -1,0 +1,137 @@
+import { statementLimits } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import * as z from 'zod';
+import { revocationSchema } from '../customers/revocations.ts';
+import { saleSchema } from '../sales/messages.ts';
+import { Sales } from '../sales/sales.ts';
+import { logChange } from './change-log.ts';
+import { type CallContext, call, fieldsBytesMax, nothingSchema, objectOfType } from './declare-call.ts';
+import { optionsFor } from './order-calls.ts';
+
+const named = z.strictObject({ customer: z.string() });
+
+const keyInputSchema = named.extend({
+  confirmed: z.boolean().optional().describe('Turns a single seat into a sale for one desktop.'),
+});
+
+const keyCall = {
+  role: 'support',
+  isChange: true,
+  input: keyInputSchema,
+  answer: z.object({ key: z.string() }),
+} as const;
+
+/** The calls that show customers, and look after their keys, machines and statements. */
+export const customerCalls = {
+  customers: call({
+    summary: 'List the customers, or those who need a renewal',
+    role: 'viewer',
+    input: z.strictObject({ endingDays: z.int().min(0).optional(), endingBy: z.string().optional() }),
+    answer: z.object({ customers: z.array(objectOfType('Customer')) }),
+    run: async (filter, { office }) => ({ customers: await office.customers(filter) }),
+  }),
+  customer: call({
+    summary: "Show a customer's products, machines and history",
+    role: 'viewer',
+    input: named,
+    answer: z.object({ record: objectOfType('CustomerRecord'), sale: saleSchema.optional() }),
+    async run({ customer }, { office }) {
+      const record = await office.customer(customer);
+      return { record, sale: record.sale && (await new Sales(office).sale(customer)) };
+    },
+  }),
+  revoked: call({
+    summary: "List what a product's next release should refuse",
+    role: 'viewer',
+    input: z.strictObject({}),
+    answer: z.object({ licenses: z.array(z.string()), serverKeys: z.array(z.string()) }),
+    run: (_, { office }) => office.revoked(),
+  }),
+  lastFile: call({
+    summary: "Get a customer's last license file",
+    role: 'support',
+    input: named,
+    answer: objectOfType('IssuedFile'),
+    run: ({ customer }, { office }) => office.lastFile(customer),
+  }),
+  key: call({
+    ...keyCall,
+    summary: "Show a customer's license key; a customer without one gets one",
+    run: (input, context) => licenseKey(input, context, { replace: false }),
+  }),
+  replaceKey: call({
+    ...keyCall,
+    summary: "Replace a customer's license key",
+    run: (input, context) => licenseKey(input, context, { replace: true }),
+  }),
+  release: call({
+    summary: "Release a desktop's place, by its name or id",
+    role: 'support',
+    isChange: true,
+    input: named.extend({ machine: z.string() }),
+    answer: z.object({ held: saleSchema.shape.machines.element.optional() }),
+    run: async ({ customer, machine }, { office, clerk }) => ({
+      held: await new Sales(office).release(customer, machine, { by: clerk.name }),
+    }),
+  }),
+  statement: call({
+    summary: "Verify and file a customer's statement",
+    role: 'sales',
+    isChange: true,
+    input: z.strictObject({ text: z.string(), source: z.string().optional() }),
+    // As a string in JSON, each quote and line end takes two bytes.
+    bodyBytesMax: 2 * statementLimits.bytesMax + fieldsBytesMax,
+    answer: objectOfType('CheckedStatement'),
+    run: ({ text, source }, { office, clerk }) => office.checkStatement(text, source, { by: clerk.name }),
+  }),
+  approve: call({
+    summary: "Let a customer's new machines activate after a restore",
+    role: 'admin',
+    isChange: true,
+    input: named,
+    answer: nothingSchema,
+    run: ({ customer }, { office, clerk }) =>
+      office.store.exclusively(async () => {
+        await new Sales(office).approve(customer);
+        await logChange(office.store, { by: clerk.name, text: `approved ${customer}` });
+        return {};
+      }, customer),
+  }),
+  approveAll: call({
+    summary: "Let all customers' new machines activate after a restore",
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject({}),
+    answer: nothingSchema,
+    async run(_, { office, clerk }) {
+      // The approval is several changes, so the record comes first.
+      await logChange(office.store, { by: clerk.name, text: 'approved all customers' });
+      await new Sales(office).approve();
+      return {};
+    },
+  }),
+  revoke: call({
+    summary: 'Revoke licenses or server keys',
+    role: 'admin',
+    isChange: true,
+    input: revocationSchema.extend({ confirmed: z.boolean().optional() }),
+    invalid: { code: 'ORDER_INVALID', subject: 'The revocation' },
+    answer: objectOfType('RevocationEntry'),
+    run: ({ confirmed, ...revocation }, { office, clerk }) => office.revoke(revocation, { confirmed, by: clerk.name }),
+  }),
+};
+
+async function licenseKey(
+  { customer, confirmed }: z.infer<typeof keyInputSchema>,
+  context: CallContext,
+  { replace }: { readonly replace: boolean },
+): Promise<{ key: string }> {
+  const { hostId, trialDays } = await context.office.customer(customer);
+  if (hostId !== undefined && trialDays === undefined && confirmed !== true)
+    throw new LicError(
+      'USAGE',
+      `${customer} has a single seat and no key. With a key, its product must activate to get renewals, and lic issue writes no more files. To give it one, add --yes.`,
+    );
+  // The key of a single seat takes an order, and so the role for one.
+  return { key: await new Sales(context.office).key(customer, { ...optionsFor(context), replace }) };
+}

@@ -1,0 +1,128 @@
+import { sha256Hex } from '@lic/core';
+import { decodeText, LicError } from '@lic/interfaces';
+import * as z from 'zod';
+import { dateOf, dayOf } from '../input/calendar.ts';
+import { parseCatalog } from '../input/catalog.ts';
+import { Shop } from '../shop/shop.ts';
+import { catalogName } from '../store/documents.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { changeSchema, lastChanges, logChange } from './change-log.ts';
+import { type CallContext, call, fieldsBytesMax, nothingSchema } from './declare-call.ts';
+import { roles } from './roles.ts';
+import { memberNameSchema, memberSchema, Staff } from './staff.ts';
+
+/** The largest catalog that a call can replace, in bytes. */
+export const catalogBytesMax = 4 * 1024 * 1024;
+
+const tokenDays = { usual: 90, max: 3_660 };
+
+/** The calls for the catalog, the shop's token and the staff. */
+export const officeCalls = {
+  catalog: call({
+    summary: "Read the catalog's YAML text",
+    role: 'viewer',
+    input: z.strictObject({}),
+    answer: z.object({ text: z.string() }),
+    run: async (_, { office }) => ({ text: await catalogText(office.store) }),
+  }),
+  replaceCatalog: call({
+    summary: 'Validate and replace the catalog',
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject({
+      text: z.string(),
+      source: z.string().default('text').describe("The text's name in messages."),
+      base: z.string().optional().describe('The text that was edited. If the catalog differs from it, it is kept.'),
+    }),
+    // As a string in JSON, each of the two texts may take twice its size.
+    bodyBytesMax: 4 * catalogBytesMax + fieldsBytesMax,
+    answer: nothingSchema,
+    run({ text, source, base }, context) {
+      const { store } = context.office;
+      parseCatalog(text, source);
+      return logged(context, `replaced the catalog; its SHA-256 is ${sha256Hex(text)}`, async () => {
+        if (base !== undefined && linesOf(base) !== linesOf(await catalogText(store)))
+          throw new LicError('OFFICE_CHANGED', 'The catalog has changed since it was read. Nothing was replaced.');
+        await store.write(catalogName, text);
+        return {};
+      });
+    },
+  }),
+  shopToken: call({
+    summary: "Generate the shop's token, which replaces the last one",
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject({}),
+    answer: z.object({ token: z.string() }),
+    run: (_, context) =>
+      logged(context, "replaced the shop's token", async () => ({ token: await new Shop(context.office).newToken() })),
+  }),
+  staff: call({
+    summary: 'List the staff',
+    role: 'admin',
+    input: z.strictObject({}),
+    answer: z.object({ staff: z.array(memberSchema) }),
+    run: async (_, { office }) => ({ staff: await new Staff(office.store).list() }),
+  }),
+  addStaff: call({
+    summary: "Generate a member's token, which replaces an earlier one",
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject({
+      name: memberNameSchema,
+      role: z.enum(roles),
+      expires: z
+        .union([z.int().min(1).max(tokenDays.max), z.iso.date()], `expected 1 to ${tokenDays.max} days, or a date`)
+        .default(tokenDays.usual)
+        .describe("The token's last day, or the days until then."),
+    }),
+    answer: memberSchema.omit({ state: true }).extend({ token: z.string() }),
+    run({ name, role, expires }, context) {
+      const { store } = context.office;
+      const today = dayOf(store.now());
+      const days = typeof expires === 'number' ? expires : dayOf(expires) - today;
+      if (days < 0 || days > tokenDays.max)
+        throw new LicError('INVALID_ARGUMENT', `A token's last day must be within the next ${tokenDays.max} days.`);
+      const member = { name, role, expires: dateOf(today + days) };
+      return logged(context, `added ${name} as ${role} until ${member.expires}`, async () => ({
+        ...member,
+        token: await new Staff(store).add(member),
+      }));
+    },
+  }),
+  removeStaff: call({
+    summary: 'Remove a member, whose token stops working at once',
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject({ name: memberNameSchema }),
+    answer: nothingSchema,
+    run: ({ name }, context) =>
+      logged(context, `removed ${name}`, () => new Staff(context.office.store).remove(name).then(() => ({}))),
+  }),
+  changes: call({
+    summary: "List the last changes that no customer's history has",
+    role: 'admin',
+    input: z.strictObject({ last: z.int().min(1).default(100) }),
+    answer: z.object({ changes: z.array(changeSchema) }),
+    run: async ({ last }, { office }) => ({ changes: await lastChanges(office.store, last) }),
+  }),
+};
+
+/** Makes a change under the office's lock, and records who has made it. */
+function logged<Result>({ office, clerk }: CallContext, text: string, work: () => Promise<Result>): Promise<Result> {
+  return office.store.exclusively(async () => {
+    const result = await work();
+    await logChange(office.store, { by: clerk.name, text });
+    return result;
+  });
+}
+
+/** Reads the catalog without parsing it, so that an invalid one can be corrected. */
+async function catalogText(store: OfficeStore): Promise<string> {
+  return decodeText((await store.read(catalogName)) ?? Buffer.alloc(0), 'The catalog').text;
+}
+
+/** A form and a shell on Windows change the line ends. */
+function linesOf(text: string): string {
+  return text.replaceAll('\r\n', '\n').trimEnd();
+}

@@ -1,0 +1,125 @@
+import { licenseLimits, sha256Hex } from '@lic/core';
+import * as z from 'zod';
+import { orderSchema } from '../input/order.ts';
+import { requestBytesMax } from '../input/request.ts';
+import type { IssuePlan } from '../issuing/plan-issue.ts';
+import { essenceOf, type IssueOptions, planChanged } from '../office/office.ts';
+import { Sales } from '../sales/sales.ts';
+import { Shop } from '../shop/shop.ts';
+import { digestOfWaiting, waitingSchema } from '../shop/shop-files.ts';
+import { shopAnswerSchema } from '../shop/shop-order.ts';
+import { adminPartOf } from './admin-orders.ts';
+import { logChange } from './change-log.ts';
+import { type CallContext, call, fieldsBytesMax, objectOfType } from './declare-call.ts';
+import { assertRole, hasRole } from './roles.ts';
+
+const digestSchema = z.string().regex(/^[\da-f]{16}$/, 'expected a digest of 16 hexadecimal digits');
+
+const confirmedOrderSchema = orderSchema.extend({
+  confirmed: z
+    .union([z.boolean(), digestSchema], 'expected true, or the digest of a plan')
+    .optional()
+    .describe('The digest of the plan that was shown. true accepts any warnings.'),
+});
+
+const ordering = {
+  role: 'sales',
+  invalid: { code: 'ORDER_INVALID', subject: 'The order' },
+  // An order has a request for each server, and one for a rehost.
+  bodyBytesMax: (licenseLimits.serversMax + 1) * requestBytesMax + fieldsBytesMax,
+} as const;
+
+const waitingName = { customer: z.string(), reference: z.string() };
+
+/** The calls that plan and record orders, also those of the shop. */
+export const orderCalls = {
+  plan: call({
+    ...ordering,
+    summary: 'Preview an order, with the digest that confirms this plan',
+    input: orderSchema,
+    answer: z.object({ plan: objectOfType('IssuePlan'), digest: digestSchema }),
+    async run(order, context) {
+      const plan = await context.office.plan(order, optionsFor(context));
+      return { plan, digest: digestOf(plan) };
+    },
+  }),
+  find: call({
+    ...ordering,
+    summary: "Find what was issued for an order's reference",
+    input: orderSchema,
+    answer: z.object({ issued: objectOfType('IssuedFile').optional() }),
+    run: async (order, { office }) => ({ issued: await office.find(order) }),
+  }),
+  issue: call({
+    ...ordering,
+    summary: "Record an order, and sign the customer's next file",
+    isChange: true,
+    input: confirmedOrderSchema.omit({ sale: true }),
+    answer: objectOfType('IssuedFile'),
+    run: ({ confirmed, ...order }, context) => context.order(order, optionsFor(context, confirmed)),
+  }),
+  sell: call({
+    ...ordering,
+    summary: 'Record a sale, and get its license key',
+    isChange: true,
+    input: confirmedOrderSchema,
+    answer: objectOfType('RecordedSale'),
+    run: ({ confirmed, ...order }, context) => new Sales(context.office).sell(order, optionsFor(context, confirmed)),
+  }),
+  orders: call({
+    summary: "List the shop's orders that wait for a clerk",
+    role: 'viewer',
+    input: z.strictObject({ customer: z.string().optional() }),
+    answer: z.object({ waiting: z.array(waitingSchema.extend({ digest: digestSchema })) }),
+    async run({ customer }, { office }) {
+      const waiting = await new Shop(office).waiting(customer);
+      return { waiting: waiting.map((one) => ({ ...one, digest: digestOfWaiting(one) })) };
+    },
+  }),
+  acceptOrder: call({
+    summary: 'Record a waiting order despite its reasons; with a digest, only if they are still the same',
+    role: 'sales',
+    isChange: true,
+    input: z.strictObject({ ...waitingName, digest: digestSchema.optional() }),
+    answer: shopAnswerSchema,
+    run: ({ customer, reference, digest }, context) =>
+      new Shop(context.office, context.order).accept(customer, reference, { ...optionsFor(context), shown: digest }),
+  }),
+  dismissOrder: call({
+    summary: 'Ignore a waiting order, also if the shop repeats it',
+    role: 'sales',
+    isChange: true,
+    input: z.strictObject(waitingName),
+    answer: shopAnswerSchema,
+    run: ({ customer, reference }, { office, clerk }) =>
+      office.store.exclusively(async () => {
+        const answer = await new Shop(office).dismiss(customer, reference);
+        await logChange(office.store, { by: clerk.name, text: `dismissed the order ${reference} of ${customer}` });
+        return answer;
+      }, customer),
+  }),
+};
+
+/** The options that name an order's author, and check its role and its confirmation under the office's lock. */
+export function optionsFor(
+  { office, clerk }: CallContext,
+  confirmed: boolean | string = false,
+): Pick<IssueOptions, 'by' | 'confirmed' | 'review'> {
+  return {
+    by: clerk.name,
+    confirmed: confirmed !== false,
+    async review({ order, plan, entry, journal }) {
+      assertRole(clerk, 'sales', 'An order');
+      const history = journal.customers.get(order.customer);
+      const part = hasRole(clerk, 'admin')
+        ? undefined
+        : adminPartOf({ order, entry, history, catalog: await office.catalog() });
+      if (part !== undefined) assertRole(clerk, 'admin', part);
+      if (typeof confirmed === 'string' && confirmed !== digestOf(plan)) throw planChanged();
+    },
+  };
+}
+
+function digestOf(plan: IssuePlan): string {
+  return sha256Hex(essenceOf(plan)).slice(0, 16);
+}

@@ -1,0 +1,100 @@
+import { sha256Hex } from '@lic/core';
+import { LicError, plain } from '@lic/interfaces';
+import * as z from 'zod';
+import { customerIdSchema } from '../journal/entries.ts';
+import { Restores } from '../sales/restores.ts';
+import { isNewOffice } from '../sales/secret.ts';
+import { shopAuthor } from '../shop/shop-order.ts';
+import { folders, readJson, writeJson } from '../store/documents.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { type Clerk, roles } from './roles.ts';
+
+/** The name of a member of the staff. Like a customer's, it names a file. */
+export const memberNameSchema = customerIdSchema.refine(
+  (name) => name.toLowerCase() !== shopAuthor,
+  `expected another name than ${shopAuthor}, which marks the shop's orders`,
+);
+
+const storedSchema = z.object({
+  name: z.string(),
+  role: z.enum(roles),
+  /** The token's last day, in UTC. */
+  expires: z.iso.date(),
+  hash: z.string(),
+  /** The id of the last restore when the token was made. */
+  restoreId: z.string().optional(),
+});
+
+type Stored = z.infer<typeof storedSchema>;
+
+/** A member of the staff, with the state of the token. */
+export const memberSchema = storedSchema
+  .pick({ name: true, role: true, expires: true })
+  .extend({ state: z.enum(['active', 'expired', 'restored']) });
+
+type Member = z.infer<typeof memberSchema>;
+
+const documentOf = (name: string): string => `${folders.staff}/${name.toLowerCase()}.json`;
+
+/** The members of an office's staff, each with one token. Nothing is cached, so a change counts in all processes. */
+export class Staff {
+  readonly #store: OfficeStore;
+
+  constructor(store: OfficeStore) {
+    this.#store = store;
+  }
+
+  /** Generates a member's token, which replaces an earlier one. The caller holds the office's lock. */
+  async add(member: Omit<Member, 'state'>): Promise<string> {
+    const restore = await new Restores(this.#store).notice({ isNew: await isNewOffice(this.#store) });
+    const token = `lic-staff-${member.name}-${this.#store.randomHex(32)}`;
+    // A backup with the earlier token must not pass for the present office.
+    await this.#store.restoreWatch.advance();
+    await writeJson(this.#store, documentOf(member.name), {
+      ...member,
+      hash: sha256Hex(token),
+      restoreId: restore?.id,
+    });
+    return token;
+  }
+
+  /** Removes a member. The caller holds the office's lock. Throws `INVALID_ARGUMENT` if there is none. */
+  async remove(name: string): Promise<void> {
+    if ((await this.#store.read(documentOf(name))) === undefined)
+      throw new LicError('INVALID_ARGUMENT', `The staff has no member ${plain(name)}. See lic office staff list.`);
+    await this.#store.restoreWatch.advance();
+    await this.#store.write(documentOf(name), undefined);
+  }
+
+  /** Lists the members by name. */
+  async list(): Promise<Member[]> {
+    const members: Member[] = [];
+    for (const name of (await this.#store.list(folders.staff)).sort()) {
+      const stored = await readJson(this.#store, `${folders.staff}/${name}`, storedSchema);
+      if (stored !== undefined) members.push(await this.#memberOf(stored));
+    }
+    return members;
+  }
+
+  /** Finds the owner of a token. Only hashes are compared, so timing reveals no token. Throws `UNAUTHORIZED`. */
+  async identify(token: string): Promise<Clerk> {
+    const { data: named } = memberNameSchema.safeParse(/^lic-staff-(.+)-[\da-f]{64}$/.exec(token)?.[1]);
+    const stored = named === undefined ? undefined : await readJson(this.#store, documentOf(named), storedSchema);
+    if (stored?.hash !== sha256Hex(token)) throw unauthorized('The office does not know this token.');
+    const { name, role, expires, state } = await this.#memberOf(stored);
+    if (state === 'active') return { name, role };
+    throw unauthorized(
+      state === 'expired' ? `The token's last day was ${expires}.` : 'A restore of the office has ended all tokens.',
+    );
+  }
+
+  async #memberOf({ name, role, expires, restoreId }: Stored): Promise<Member> {
+    const known = await this.#store.restoreWatch.read();
+    if (known === undefined || known.restore?.id !== restoreId) return { name, role, expires, state: 'restored' };
+    return { name, role, expires, state: this.#store.now().slice(0, 10) > expires ? 'expired' : 'active' };
+  }
+}
+
+function unauthorized(why: string): LicError {
+  return new LicError('UNAUTHORIZED', `${why} An admin makes a new one with lic office staff add.`);
+}
