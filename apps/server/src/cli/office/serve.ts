@@ -78,7 +78,7 @@ export async function serve(options: ServeOptions): Promise<number> {
   const url = await listen(address, service.handle);
   const staffUrl = staffAddress && (await listen(staffAddress, service.handleStaff));
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl }));
-  else print(`Serving the office's keys at ${url}${staffUrl === undefined ? '' : `, and its staff at ${staffUrl}`}`);
+  else print(`Serving the office's keys at ${url}${staffUrl === undefined ? '' : `\nThe staff's URL is ${staffUrl}`}`);
   logger.info('the service stops', { signal: await interrupted.first });
   await service.close();
   await closeListeners();
