@@ -16,6 +16,7 @@ import { sumPeriods } from '../issuing/periods.ts';
 import type { Holding, LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory, Journal } from '../journal/journal.ts';
+import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
 
 /** The days for which expired maintenance is still listed as due. After that, it counts as dropped. */
 const overdueDays = 90;
@@ -98,7 +99,7 @@ export interface CustomerFilter {
 export async function listCustomers(
   parts: AsyncIterable<Journal>,
   today: Day,
-  { endingDays, endingBy }: CustomerFilter,
+  { endingDays, endingBy, onDamaged }: CustomerFilter & { readonly onDamaged?: OnDamaged | undefined },
 ): Promise<Customer[]> {
   checkInput(z.iso.date('expected a date such as 2027-12-31').optional(), endingBy, {
     code: 'INVALID_ARGUMENT',
@@ -111,7 +112,12 @@ export async function listCustomers(
     parsed.set(journal.editions, editions);
     for (const history of journal.customers.values()) {
       const last = headsOf(history.licenses).at(-1);
-      if (last !== undefined) customers.push(customerOf(history, last, { editions, today }));
+      try {
+        if (last !== undefined) customers.push(customerOf(history, last, { editions, today }));
+      } catch (error) {
+        const { customer } = history;
+        skipDamaged(error, onDamaged && (({ message }) => onDamaged(damageOf(customer, `${customer}: ${message}`))));
+      }
     }
   }
   customers.sort((a, b) => (a.customer < b.customer ? -1 : 1));

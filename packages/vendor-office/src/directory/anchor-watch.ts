@@ -39,11 +39,17 @@ export class AnchorWatch implements RestoreWatch {
   async write({ restore }: RestoreState): Promise<void> {
     const [path, anchor] = [join(this.#directory.path, home), `anchor-${this.#directory.randomHex(8)}`];
     await mkdir(path, { recursive: true });
-    await writeDurably(join(path, anchor), '');
-    const text = JSON.stringify({ anchor, stamp: this.#stamp(anchor), restore });
-    await replaceDurably(this.#directory, stateFile, `${text}\n`);
-    for (const name of await readdir(path))
-      if (name.startsWith('anchor-') && name !== anchor) await rm(join(path, name));
+    try {
+      await writeDurably(join(path, anchor), '');
+      const text = JSON.stringify({ anchor, stamp: this.#stamp(anchor), restore });
+      await replaceDurably(this.#directory, stateFile, `${text}\n`);
+    } finally {
+      // If a full disk has refused a new restore, no anchor stays, so the directory counts as a copy from now on.
+      const state = await readJson(this.#directory, stateFile, stateSchema);
+      const kept = state?.restore?.id === restore?.id ? state?.anchor : undefined;
+      for (const name of await readdir(path))
+        if (name.startsWith('anchor-') && name !== kept) await rm(join(path, name));
+    }
   }
 
   async advance(): Promise<void> {

@@ -1,9 +1,11 @@
-import { isLicError, type LicError } from '@lic/interfaces';
-import { customerIdSchema, type JournalEntry } from '../journal/entries.ts';
+import { join } from 'node:path';
+import type { LicError } from '@lic/interfaces';
+import { customerIdSchema, type JournalEntry, type LicenseEntry } from '../journal/entries.ts';
 import { type CustomerHistory, type Journal, journalOf } from '../journal/journal.ts';
 import { termsOf } from '../journal/lines.ts';
+import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
 import type { JournalScope } from '../store/office-store.ts';
-import { journalsIn, readCustomerEntries, shardsIn } from './journal-files.ts';
+import { journalsIn, parseLines, readBytes, readCustomerEntries, shardsIn } from './journal-files.ts';
 import type { JournalIndex } from './journal-index.ts';
 import { customerJournal, editionsJournal, journalFor } from './layout.ts';
 
@@ -16,6 +18,8 @@ export class CustomerJournals {
   /** The root journal's entries, by the journal that they belong in. */
   readonly #unmoved = new Map<string, JournalEntry[]>();
   #editions: Journal['editions'];
+  /** The error of a line of the editions that can't be read. It matters only to those who hold a missing edition. */
+  #editionsDamage: LicError | undefined;
 
   constructor(office: string, rootEntries: readonly JournalEntry[]) {
     this.#office = office;
@@ -27,7 +31,8 @@ export class CustomerJournals {
   }
 
   /** Each customer's journal in turn. With `onDamaged`, a damaged one is reported there and skipped. */
-  async *each(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
+  async *each(onDamaged?: OnDamaged): AsyncGenerator<Journal> {
+    if (this.#editionsDamage !== undefined) skipDamaged(this.#editionsDamage, onDamaged);
     const unread = new Set(this.#unmoved.keys());
     for (const shard of await shardsIn(this.#office))
       for (const file of await journalsIn(this.#office, shard)) {
@@ -35,8 +40,7 @@ export class CustomerJournals {
         try {
           yield this.#journalOf(this.#entriesOf(file));
         } catch (error) {
-          if (onDamaged === undefined || !isLicError(error, 'JOURNAL_INVALID')) throw error;
-          onDamaged(error);
+          skipDamaged(error, onDamaged);
         }
       }
     for (const file of unread) yield this.#journalOf(this.#entriesOf(file));
@@ -63,12 +67,26 @@ export class CustomerJournals {
     return this.#journalOf([...entries, ...others.flatMap((file) => this.#entriesOf(file))]);
   }
 
+  /** The errors of the editions, and of the journals that the index knows to be damaged. */
+  async damage(index: JournalIndex): Promise<LicError[]> {
+    const errors = this.#editionsDamage === undefined ? [] : [this.#editionsDamage];
+    for (const file of await index.damaged())
+      try {
+        this.#entriesOf(file);
+      } catch (error) {
+        skipDamaged(error, (damage) => errors.push(damage));
+      }
+    return errors;
+  }
+
   #journalOf(entries: readonly JournalEntry[]): Journal {
+    const lacksEdition = (entry: JournalEntry): entry is LicenseEntry =>
+      entry.type === 'license' && entry.holdings.some(({ edition }) => !this.#editions.has(edition));
     // Another process may have sold a new edition since the editions were read.
-    const hasNewEdition = entries.some(
-      (entry) => entry.type === 'license' && entry.holdings.some(({ edition }) => !this.#editions.has(edition)),
-    );
-    if (hasNewEdition) this.#editions = this.#readEditions();
+    if (entries.some(lacksEdition)) this.#editions = this.#readEditions();
+    const lacking = this.#editionsDamage && entries.find(lacksEdition)?.customer;
+    if (lacking !== undefined)
+      throw damageOf(lacking, `An edition of ${lacking} is missing. ${this.#editionsDamage?.message}`);
     return { customers: journalOf(entries).customers, editions: this.#editions };
   }
 
@@ -77,6 +95,11 @@ export class CustomerJournals {
   }
 
   #readEditions(): Journal['editions'] {
-    return journalOf(this.#entriesOf(editionsJournal)).editions;
+    const path = join(this.#office, editionsJournal);
+    const lines = parseLines(readBytes(path), path, { onDamaged: (error) => (this.#editionsDamage ??= error) });
+    const entries = Array.from(lines, ({ entry }) => entry);
+    // A customer's line here would be missing from that customer's journal, so the strict reading refuses it.
+    if (entries.some(({ type }) => type !== 'edition')) readCustomerEntries(this.#office, editionsJournal);
+    return journalOf([...entries, ...(this.#unmoved.get(editionsJournal) ?? [])]).editions;
   }
 }

@@ -1,13 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { join } from 'node:path';
-import { LicError } from '@lic/interfaces';
+import { basename, join } from 'node:path';
+import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import type { JournalEntry } from '../journal/entries.ts';
 import { conflictMarker, parseLine } from '../journal/lines.ts';
+import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
 import { ifMissing } from './durable-files.ts';
 import { customerJournal, journalsName, layoutLine } from './layout.ts';
 
 const newline = 0x0a;
+
+interface ParseOptions {
+  readonly skipsConflictMarkers?: boolean;
+  readonly onDamaged?: OnDamaged;
+}
+
+/** Whether a line is the layout's, or a start of it that no entry has. */
+const isLayoutLine = (line: string): boolean => line.startsWith('{"type":"la') && layoutLine.startsWith(line);
 
 /** Reads a file. The call is synchronous, which takes a fraction of the CPU time for small files. */
 export function readIfPresent(path: string): Buffer | undefined {
@@ -34,14 +43,22 @@ export function withLines(journal: Buffer, lines: readonly string[]): Buffer {
  *
  * @throws `JOURNAL_INVALID`, with the number of the first invalid line.
  */
-export function* parseLines(journal: Buffer, path: string, { skipsConflictMarkers = false } = {}) {
+export function* parseLines(
+  journal: Buffer,
+  path: string,
+  { skipsConflictMarkers = false, onDamaged }: ParseOptions = {},
+) {
   for (let start = 0, number = 1; start < journal.length; number++) {
     const end = journal.indexOf(newline, start);
     const bytes = journal.subarray(start, end === -1 ? undefined : end);
     start += bytes.length + 1;
     const line = bytes.toString().trim();
-    if (line === '' || line === layoutLine || (skipsConflictMarkers && conflictMarker.test(line))) continue;
-    yield { entry: parseLine(line, number, path), bytes };
+    if (line === '' || isLayoutLine(line) || (skipsConflictMarkers && conflictMarker.test(line))) continue;
+    try {
+      yield { entry: parseLine(line, number, path), bytes };
+    } catch (error) {
+      skipDamaged(error, onDamaged);
+    }
   }
 }
 
@@ -52,6 +69,15 @@ export function readEntries(path: string, journal = readBytes(path)): JournalEnt
 
 /** As {@link readEntries}, but it also refuses an entry that a look-up of its customer would not find. */
 export function readCustomerEntries(office: string, file: string): JournalEntry[] {
+  try {
+    return readOwnEntries(office, file);
+  } catch (error) {
+    if (!['JOURNAL_INVALID', 'EACCES', 'EIO'].includes(errorCode(error))) throw error;
+    throw damageOf(basename(file, '.jsonl'), errorMessage(error));
+  }
+}
+
+function readOwnEntries(office: string, file: string): JournalEntry[] {
   const path = join(office, file);
   const entries = readEntries(path);
   for (const customer of new Set(entries.flatMap((entry) => (entry.type === 'edition' ? [] : entry.customer))))

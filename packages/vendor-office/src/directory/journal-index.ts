@@ -1,13 +1,17 @@
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import type { Runtime } from '@lic/interfaces';
 import { termsOf } from '../journal/lines.ts';
+import { folders } from '../store/documents.ts';
+import { skipDamaged } from '../store/faults.ts';
 import { journalsIn, readCustomerEntries, shardsIn } from './journal-files.ts';
 import { journalsName, workName } from './layout.ts';
 
 /** The stamp of a file that must be read again. */
 const unsettled = '?';
+/** What the row of a damaged journal has among its hashes. */
+const damagedMark = '<damaged>';
 
 /**
  * Finds the journals that mention a term. It is a cache outside git that needs no lock, and may be deleted at any time.
@@ -27,10 +31,17 @@ export class JournalIndex {
     this.#runtime = runtime;
   }
 
-  /** All journals with one of these terms, and rarely another one. Throws `JOURNAL_INVALID`. */
+  /** All journals with one of these terms, and rarely another one. */
   async search(terms: readonly string[]): Promise<string[]> {
-    if (terms.length === 0) return [];
-    const hashes = [...new Set(terms)].map(hashOf);
+    return terms.length === 0 ? [] : this.#find([...new Set(terms)].map(hashOf));
+  }
+
+  /** The journals that were damaged when they were last read. */
+  damaged(): Promise<string[]> {
+    return this.#find([damagedMark]);
+  }
+
+  async #find(hashes: readonly string[]): Promise<string[]> {
     const files: string[] = [];
     for (const shard of await shardsIn(this.#office)) {
       const rows = await this.#rows(shard);
@@ -59,7 +70,17 @@ export class JournalIndex {
     const rows = table.subarray(0, table.lastIndexOf('\n') + 1);
     const [length, stamp] = table.toString('utf8', rows.length).split('\t');
     if (length !== String(rows.length)) return this.#update(shard, '');
-    return stamp === this.#stamp(`${journalsName}/${shard}`) ? rows : this.#update(shard, rows.toString());
+    // An editor may repair a journal in place, which leaves the directory's stamp as it is.
+    const damaged = rows.includes(damagedMark)
+      ? rows
+          .toString()
+          .split('\n')
+          .filter((row) => row.includes(damagedMark))
+      : [];
+    const isRepaired = damaged.map((row) => row.split('\t', 2)).some(([file = '', old]) => old !== this.#stamp(file));
+    return stamp === this.#stamp(`${journalsName}/${shard}`) && !isRepaired
+      ? rows
+      : this.#update(shard, rows.toString());
   }
 
   async #update(shard: string, oldRows: string): Promise<Buffer> {
@@ -67,11 +88,12 @@ export class JournalIndex {
     try {
       const startMs = attempt(() => this.#create(draft));
       const directoryStamp = this.#stamp(`${journalsName}/${shard}`, startMs);
-      const known = new Map(oldRows.split('\n').map((row) => [row.split('\t', 2).join('\t'), row]));
+      const known = new Map(oldRows.split('\n').map((row) => [row.split('\t', 1)[0], row.split('\t').slice(1)]));
       const lines = (await journalsIn(this.#office, shard)).map((file) => {
         const stamp = this.#stamp(file, startMs);
-        const head = `${file}\t${stamp}`;
-        return `${(stamp === unsettled ? undefined : known.get(head)) ?? [head, ...this.#hashesIn(file)].join('\t')}\n`;
+        const [oldStamp, ...old] = known.get(file) ?? [];
+        const hashes = stamp !== unsettled && stamp === oldStamp ? old : this.#hashesIn(file, old);
+        return `${[file, stamp, ...hashes].join('\t')}\n`;
       });
       const rows = Buffer.from(lines.join(''));
       if (startMs !== undefined)
@@ -103,8 +125,22 @@ export class JournalIndex {
     return ctimeMs < startMs ? `${ino} ${size} ${mtimeMs - ctimeMs} ${ctimeMs}` : unsettled;
   }
 
-  #hashesIn(file: string): string[] {
-    return [...new Set(readCustomerEntries(this.#office, file).flatMap(termsOf))].map(hashOf);
+  /** A damaged journal keeps its `old` hashes, and gets those of each string in it and in its customer's licenses. */
+  #hashesIn(file: string, old: readonly string[]): string[] {
+    try {
+      return [...new Set(readCustomerEntries(this.#office, file).flatMap(termsOf))].map(hashOf);
+    } catch (error) {
+      skipDamaged(error, () => {});
+      const paths = [join(this.#office, file), ...(attempt(() => this.#licensesOf(basename(file, '.jsonl'))) ?? [])];
+      const strings = new Set(paths.flatMap((path) => attempt(() => readFileSync(path, 'utf8').split('"')) ?? []));
+      return [...new Set([damagedMark, ...old, ...Array.from(strings, hashOf)])];
+    }
+  }
+
+  #licensesOf(lowerCaseName: string): string[] {
+    const all = join(this.#office, folders.licenses);
+    const own = readdirSync(all).filter((name) => name.toLowerCase() === lowerCaseName);
+    return own.flatMap((name) => readdirSync(join(all, name)).map((license) => join(all, name, license)));
   }
 }
 

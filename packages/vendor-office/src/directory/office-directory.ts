@@ -2,13 +2,14 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { LicError, type Runtime } from '@lic/interfaces';
+import { errorCode, LicError, type Runtime } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { runtime as systemRuntime } from '@lic/runtime';
 import { syncDirectory } from '@lic/runtime/internal';
 import { type Journal, journalOf } from '../journal/journal.ts';
 import { lineOf } from '../journal/lines.ts';
 import { catalogName } from '../store/documents.ts';
+import { officeMerging, unlessDiskFull } from '../store/faults.ts';
 import {
   type JournalScope,
   type OfficeChange,
@@ -22,15 +23,15 @@ import { AnchorWatch } from './anchor-watch.ts';
 import { CustomerJournals } from './customer-journals.ts';
 import { ifMissing, moveDurably, replaceDurably, writeDurably } from './durable-files.ts';
 import { exportDirectory } from './export-directory.ts';
+import { isInGit, unfinishedGitOperation } from './git-state.ts';
 import { importDirectory } from './import-directory.ts';
-import { isInGit } from './in-git.ts';
 import { readBytes, readEntries, readIfPresent, withLines } from './journal-files.ts';
 import { JournalIndex } from './journal-index.ts';
 import { editionsJournal, journalFor, mergeRules, rootJournal, secretName, shardOf, workName } from './layout.ts';
 import { acquireLock, type Lock } from './lock.ts';
 import { isMigrated, migrationSteps, type Replacement } from './migration.ts';
 import { MovedLine } from './moved-line.ts';
-import { lockService, servingProcess } from './service-lock.ts';
+import { ServiceLock, servingProcess } from './service-lock.ts';
 
 /** The locks that the running code holds, by the absolute path of their office. A released lock is removed. */
 const heldLocks = new AsyncLocalStorage<Map<string, Lock>>();
@@ -59,6 +60,8 @@ export class OfficeDirectory extends OfficeStore {
   readonly #queue = new SerialQueue();
   /** Each customer has one change in the queue, so that a busy one delays another by one change. */
   readonly #turns = new Turns();
+  /** Present while this instance serves the office. */
+  #service: ServiceLock | undefined;
 
   /** Refers to the office at `path`, without reading it yet. `runtime` defaults to the platform's. */
   constructor(path: string, runtime: Runtime = systemRuntime) {
@@ -73,19 +76,28 @@ export class OfficeDirectory extends OfficeStore {
     this.#index = new JournalIndex(path, runtime);
   }
 
-  async journal(scope?: JournalScope): Promise<Journal> {
-    this.assertExists();
-    const journal = await this.#read(scope);
-    await this.#completeCommitted();
-    return journal;
+  journal(scope?: JournalScope): Promise<Journal> {
+    return this.#outsideMerge(async () => {
+      this.assertExists();
+      const journal = await this.#read(scope);
+      await this.#completeCommitted();
+      return journal;
+    });
   }
 
   async *journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
     this.assertExists();
     if (this.#hasCustomerJournals()) {
+      this.#assertNoMerge();
       yield* new CustomerJournals(this.path, readEntries(join(this.path, rootJournal))).each(onDamaged);
-      await this.#completeCommitted();
+      await this.#outsideMerge(() => this.#completeCommitted());
     } else yield await this.journal();
+  }
+
+  override damage(): Promise<LicError[]> {
+    return this.#outsideMerge(async () =>
+      this.#hasCustomerJournals() ? new CustomerJournals(this.path, []).damage(this.#index) : [],
+    );
   }
 
   async change<Result>(
@@ -94,24 +106,26 @@ export class OfficeDirectory extends OfficeStore {
   ): Promise<Result> {
     this.assertExists();
     return this.#locked(async (lock) => {
-      const change = await decide(await this.#read(scope));
+      const change = await decide(await this.#outsideMerge(() => this.#read(scope)));
       await this.#append(lock, change);
       await change.afterwards?.();
       return change.result;
     }, scope?.customers[0]);
   }
 
-  async read(document: string): Promise<Buffer | undefined> {
-    this.#movedLine.assertAbsent();
-    const contents = readIfPresent(this.locate(document));
-    if (contents === undefined) this.assertExists();
-    return contents;
+  read(document: string): Promise<Buffer | undefined> {
+    return this.#outsideMerge(async () => {
+      this.#movedLine.assertAbsent();
+      const contents = readIfPresent(this.locate(document));
+      if (contents === undefined) this.assertExists();
+      return contents;
+    });
   }
 
   /** Reads a file that an entry of the journal names. A missing one throws Node's `ENOENT`. */
   override async readFile(file: string): Promise<string> {
     this.#movedLine.assertAbsent();
-    return readFile(this.locate(file), 'utf8');
+    return this.#outsideMerge(() => readFile(this.locate(file), 'utf8'));
   }
 
   async write(document: string, contents: string | Uint8Array | undefined): Promise<void> {
@@ -119,6 +133,7 @@ export class OfficeDirectory extends OfficeStore {
     const path = this.locate(document);
     await this.#locked(async (lock) => {
       lock.assertHeld();
+      this.#assertNoMerge();
       if (contents !== undefined) await replaceDurably(this, document, contents);
       else if (existsSync(path)) await rm(path).then(() => syncDirectory(dirname(path)));
     });
@@ -126,7 +141,9 @@ export class OfficeDirectory extends OfficeStore {
 
   async list(folder: string): Promise<string[]> {
     this.assertExists();
-    const found = await readdir(this.locate(folder), { withFileTypes: true }).catch(ifMissing([]));
+    const found = await this.#outsideMerge(() =>
+      readdir(this.locate(folder), { withFileTypes: true }).catch(ifMissing([])),
+    );
     return found.filter((one) => !one.isDirectory()).map(({ name }) => name);
   }
 
@@ -135,8 +152,15 @@ export class OfficeDirectory extends OfficeStore {
   }
 
   /** A directory allows one service. It can't see one on another machine, or in another container. */
-  serve(): Promise<() => Promise<void>> {
-    return this.exclusively(() => lockService(this));
+  async serve(): Promise<() => Promise<void>> {
+    this.assertExists();
+    const service = new ServiceLock(this);
+    await this.#locked(() => service.take()).catch(unlessDiskFull);
+    this.#service = service;
+    return () => {
+      if (this.#service === service) this.#service = undefined;
+      return service.release();
+    };
   }
 
   /** Changes wait for the whole export, but readers do not. */
@@ -146,6 +170,8 @@ export class OfficeDirectory extends OfficeStore {
   ): Promise<RestoreState | undefined> {
     this.assertExists();
     return this.#locked(async (lock) => {
+      const mark = unfinishedGitOperation(this.path);
+      if (mark !== undefined) throw officeMerging(mark);
       await receive(exportDirectory(this.path, lock));
       if (movedTo === undefined) return undefined;
       const state = await this.restoreWatch.read();
@@ -202,6 +228,21 @@ export class OfficeDirectory extends OfficeStore {
     );
   }
 
+  /**
+   * A service must not act on files that git is about to replace: paid keys are missing from them, and an abort deletes
+   * what is added. Clerks may, since they resolve the conflicts.
+   */
+  #assertNoMerge(): void {
+    const mark = this.#service && unfinishedGitOperation(this.path);
+    if (mark !== undefined) throw officeMerging(mark);
+  }
+
+  /** Reads between two calls of `#assertNoMerge`. The second one's error replaces that of the reading. */
+  async #outsideMerge<Result>(read: () => Promise<Result>): Promise<Result> {
+    this.#assertNoMerge();
+    return read().finally(() => this.#assertNoMerge());
+  }
+
   /** Runs `work` under the lock, which the caller may hold already. */
   #locked<Result>(work: (lock: Lock) => Promise<Result>, customer = ''): Promise<Result> {
     const held = heldLocks.getStore()?.get(resolve(this.path));
@@ -218,6 +259,7 @@ export class OfficeDirectory extends OfficeStore {
       await mkdir(this.#staging, { recursive: true });
       const ignore = join(this.path, workName, '.gitignore');
       if ((await readFile(ignore, 'utf8').catch(() => '')) === '') await writeDurably(ignore, '*\n');
+      await this.#service?.take();
       await this.#settle();
       return await heldLocks.run(held, work, lock);
     } finally {
@@ -232,6 +274,7 @@ export class OfficeDirectory extends OfficeStore {
     const lines = entries.map(lineOf);
     const appendTo = (file: string): Promise<void> =>
       this.#commit(lock, { file, contents: withLines(readBytes(join(this.path, file)), lines) }, files);
+    this.#assertNoMerge();
     await this.addMergeRules();
     if (!this.#hasCustomerJournals()) {
       await appendTo(rootJournal);
@@ -271,13 +314,18 @@ export class OfficeDirectory extends OfficeStore {
     for (const [file, contents] of Object.entries(files))
       await writeDurably(join(this.#staging, encodeURIComponent(file)), contents);
     lock.assertHeld();
+    this.#assertNoMerge();
     await moveDurably(this.#stagedJournal, join(this.path, journal.file), this.runtime);
     await this.#settle();
   }
 
   /** Completes a change that was interrupted after its commit, so that each file of the journal exists. */
   async #completeCommitted(): Promise<void> {
-    if ((await this.#stagedFiles()).length > 0 && !existsSync(this.#stagedJournal)) await this.#locked(async () => {});
+    if ((await this.#stagedFiles()).length === 0 || existsSync(this.#stagedJournal)) return;
+    // A file that can't be moved must not stop the readers of all other customers.
+    await this.#locked(async () => {}).catch(
+      (error: unknown) => errorCode(error) === 'EACCES' || unlessDiskFull(error),
+    );
   }
 
   /** Discards the staged files of an uncommitted change, or moves those of a committed one into place. */

@@ -18,18 +18,39 @@ export function servingProcess(directory: Location): number | undefined {
   return inode === inodeOf(directory) && isRunning(Number(pid), birth) ? Number(pid) : undefined;
 }
 
-/**
- * Makes this process the directory's only service, until it ends or calls the result. The caller holds the office's
- * lock. Throws `OFFICE_BUSY`.
- */
-export async function lockService(directory: Location): Promise<() => Promise<void>> {
-  const [path, other] = [lockPath(directory), servingProcess(directory)];
-  if (other !== undefined)
+/** A process's claim to be a directory's only service. On a full disk, its lock file may come only later. */
+export class ServiceLock {
+  readonly #directory: Location;
+  #isHeld = false;
+
+  /** Throws `OFFICE_BUSY` if the directory has a service. */
+  constructor(directory: Location) {
+    this.#directory = directory;
+    this.#assertFree();
+  }
+
+  /** Writes the lock file, unless it has done so. The caller holds the office's lock. Throws `OFFICE_BUSY`. */
+  async take(): Promise<void> {
+    if (this.#isHeld) return;
+    this.#assertFree();
+    const text = `${process.pid}\n${birthOf(process.pid)}\n${inodeOf(this.#directory)}\n`;
+    await writeFile(lockPath(this.#directory), text);
+    this.#isHeld = true;
+  }
+
+  /** Removes the lock file, if it is this claim's. */
+  async release(): Promise<void> {
+    if (!this.#isHeld) return;
+    this.#isHeld = false;
+    await rm(lockPath(this.#directory), { force: true });
+  }
+
+  #assertFree(): void {
+    const other = servingProcess(this.#directory);
+    if (other === undefined) return;
     throw new LicError(
       'OFFICE_BUSY',
-      `Process ${other} serves this office already. Stop it first, or remove ${path} if it is another program.`,
+      `Process ${other} serves this office already. Stop it first, or remove ${lockPath(this.#directory)} if it is another program.`,
     );
-  await writeFile(path, `${process.pid}\n${birthOf(process.pid)}\n${inodeOf(directory)}\n`);
-  let released: Promise<void> | undefined;
-  return () => (released ??= rm(path, { force: true }));
+  }
 }

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Readable } from 'node:stream';
 import { keyIdOf, type License, type LicenseSigner, parseLicense, splitLicenses } from '@lic/core';
 import { decodeText, errorCode, errorMessage, LicError, plain, type Runtime } from '@lic/interfaces';
 import { type Customer, type CustomerFilter, listCustomers } from '../customers/customer-list.ts';
@@ -117,13 +118,21 @@ export class Office {
   }
 
   /**
-   * Creates an office with an example catalog, and makes git ignore private keys in it.
+   * Creates an office with an example catalog, in an empty store, or in a directory, where git then ignores private keys.
    *
-   * @throws `CATALOG_INVALID` if `options.vendor` is not a valid name, or `USAGE` if the directory has a catalog
-   * already.
+   * @throws `CATALOG_INVALID` if `options.vendor` is not a valid name, or `USAGE` if there is a catalog already.
    */
-  static async create(path: string, options: OfficeOptions & { readonly vendor: string }): Promise<Office> {
+  static async create(
+    path: string | OfficeStore,
+    options: OfficeOptions & { readonly vendor: string },
+  ): Promise<Office> {
     const text = exampleCatalog(options.vendor);
+    if (typeof path !== 'string') {
+      if (await path.read(catalogName).catch(() => undefined))
+        throw new LicError('USAGE', `${path.locate(catalogName)} exists already.`);
+      await path.import(Readable.from([{ document: catalogName, contents: Buffer.from(text) }]));
+      return new Office(path, options);
+    }
     await mkdir(path, { recursive: true });
     const catalog = join(path, catalogName);
     await writeFile(catalog, text, { flag: 'wx' }).catch((error: unknown) => {

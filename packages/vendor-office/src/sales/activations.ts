@@ -10,14 +10,16 @@ import type { Journal } from '../journal/journal.ts';
 import { forever, type Machine } from '../journal/machines.ts';
 import type { IssuedFile, IssueOptions, Office } from '../office/office.ts';
 import { desktopFile } from './desktop-file.ts';
+import { Health } from './health.ts';
 import { hashOfKey, parseLicenseKey } from './license-key.ts';
 import type { ActivateRequest, ActivationRecord, DeactivateRequest, RefreshRequest } from './messages.ts';
-import type { Places } from './places.ts';
-import { Problems } from './problems.ts';
+import { Places } from './places.ts';
+import { type Problem, Problems } from './problems.ts';
 import { Restores } from './restores.ts';
 import { assertRunning, type Sale, type SaleState, saleIn } from './sale.ts';
 import { placesOf, readSale, Sales } from './sales.ts';
-import { Secret } from './secret.ts';
+import { SigningTurns } from './signing-turns.ts';
+import { Startup } from './startup.ts';
 import { type Claim, claimOf, tokenOf, unknownToken } from './token.ts';
 
 /** Options of {@link Activations.open}. */
@@ -30,10 +32,12 @@ export interface ActivationOptions {
   readonly logger?: Logger | undefined;
 }
 
-interface Parts extends Pick<Activations, 'signers' | 'restoredAt' | 'close'> {
-  readonly secret: Secret;
+interface Parts extends Pick<Activations, 'signers' | 'close'> {
+  readonly startup: Startup;
   readonly logger: Logger;
 }
+
+type Outcome<Result> = { readonly value: Result } | { readonly error: unknown };
 
 /**
  * The activation service without HTTP: it exchanges an office's license keys and machine tokens for licenses.
@@ -56,42 +60,55 @@ export class Activations implements AsyncDisposable {
   readonly problems: Problems;
   /** Releases the service's lock, so that another process can serve the office. */
   readonly close: () => Promise<void>;
-  readonly #secret: Secret;
+  readonly #startup: Startup;
+  readonly #health: Health;
+  readonly #signingTurns: SigningTurns;
+  readonly #logger: Logger;
   readonly #restores: Restores;
 
   private constructor(office: Office, parts: Parts) {
     this.office = office;
     this.sales = new Sales(office);
     this.signers = parts.signers;
-    this.restoredAt = parts.restoredAt;
+    this.restoredAt = parts.startup.restoredAt;
     this.close = parts.close;
     this.problems = new Problems(parts.logger);
-    this.#secret = parts.secret;
+    this.#startup = parts.startup;
+    this.#health = new Health(this, parts.startup);
+    this.#signingTurns = new SigningTurns(office.store.runtime);
+    this.#logger = parts.logger;
     this.#restores = new Restores(office.store);
   }
 
   /**
-   * Opens an office for activations. A directory allows only one service at a time.
+   * Opens an office for activations. A directory allows only one service at a time. A full disk, git's merge or a
+   * damaged journal does not prevent that: {@link check} lists them.
    *
    * @throws `OFFICE_BUSY` if another service has it open, `OFFICE_SECRET_MISSING` or `CATALOG_INVALID`.
    */
   static async open(office: Office, options: ActivationOptions): Promise<Activations> {
-    const { store } = office;
+    const { isRestored = false, logger = silentLogger } = options;
     const signers = await Promise.all(options.signers.map(signerOf));
-    const close = await store.serve();
+    const close = await office.store.serve();
     try {
-      await office.catalog();
-      const secret = await Secret.load(office);
-      const isDeclared = options.isRestored === true;
-      const restore = await new Restores(store).notice({ isDeclared });
-      // The first search builds the index, which no customer should wait for.
-      await store.journal({ customers: [], mentioning: [hashOfKey('')] });
-      const restoredAt = restore?.isApproved === false ? restore.at : undefined;
-      return new Activations(office, { signers, secret, close, restoredAt, logger: options.logger ?? silentLogger });
+      const startup = new Startup(office, { isRestored });
+      await startup.begin();
+      const activations = new Activations(office, { signers, close, startup, logger });
+      await activations.#health.checkReading();
+      return activations;
     } catch (error) {
       await close();
       throw error;
     }
+  }
+
+  /**
+   * Tests the store and the signers, and lists all {@link problems}. It takes at most 3 s, and however often it is
+   * called, it signs and writes at most every 10 s.
+   */
+  async check(): Promise<Problem[]> {
+    await this.#health.check();
+    return this.problems.list();
   }
 
   /**
@@ -131,19 +148,21 @@ export class Activations implements AsyncDisposable {
    * `ACTIVATION_UNAVAILABLE` instead of a shorter file while a restored sale awaits approval.
    */
   async refresh({ token, vendorKeys }: RefreshRequest): Promise<ActivationRecord> {
-    const claim = claimOf(token, this.#secret);
+    const secret = await this.#startup.secret();
+    const claim = claimOf(token, secret);
     const record = await this.#refresh(claim, vendorKeys).catch(async (error: unknown) => {
       if (isLicError(error, 'SALE_ENDED') && dayOf(claim.fileUntil) >= dayOf(this.office.store.now()))
         await this.#assertMayShorten(claim);
-      throw error;
+      return this.problems.rethrow(claim.machine.customer, error);
     });
-    if (claimOf(record.token, this.#secret).fileUntil < claim.fileUntil) await this.#assertMayShorten(claim);
+    if (claimOf(record.token, secret).fileUntil < claim.fileUntil) await this.#assertMayShorten(claim);
     return record;
   }
 
   /** A restore may have lost the renewal that a machine's file has. The machine keeps that file until a clerk decides. */
   async #assertMayShorten({ machine }: Claim): Promise<void> {
-    if (await this.#restores.needsApproval(await readSale(this.office.store, machine.customer)))
+    const sale = await readSale(this.office.store, machine.customer);
+    if (this.#startup.isRestoreUnrecorded || (await this.#restores.needsApproval(sale)))
       throw new LicError(
         'ACTIVATION_UNAVAILABLE',
         "The vendor's records were restored from a backup, and are being checked. This machine keeps its license.",
@@ -151,7 +170,6 @@ export class Activations implements AsyncDisposable {
   }
 
   async #refresh(claim: Claim, vendorKeys: readonly string[]): Promise<ActivationRecord> {
-    const { customer } = claim.machine;
     const resume = (places: Places): Machine => {
       assertRunning(places.sale, places.at);
       const next = places.unrevoked(places.extend(places.resume(claim.machine, dayOf(claim.fileUntil)), places.rules));
@@ -162,13 +180,30 @@ export class Activations implements AsyncDisposable {
         "This machine's license was revoked. Activate it again with the license key.",
       );
     };
+    const signInTurn = (places: Places, machine: Machine): Promise<ActivationRecord> =>
+      this.#signingTurns.run(machine, () => this.#sign(places, machine, vendorKeys));
+    const places = (await this.#readPlaces(claim)).settle();
+    const machine = places.entries.length === 0 ? resume(places) : undefined;
+    if (machine !== undefined && places.entries.length === 0) return signInTurn(places, machine);
+    return this.#change(
+      claim,
+      (locked) => this.#sign(locked, resume(locked), vendorKeys),
+      async (error) => {
+        // The promise holds without a record if the journal has the machine, with files as long as this one. A release
+        // that is recorded later is only held for longer.
+        const recorded = withRecordedDays(await this.#readPlaces(claim), claim.machine).settle();
+        const known = resume(recorded);
+        if (recorded.entries.some(({ type }) => type === 'machine')) throw error;
+        return signInTurn(recorded, known);
+      },
+    );
+  }
+
+  async #readPlaces(claim: Claim): Promise<Places> {
     // The time is read first, so that the file is no newer than a release that this reading misses.
     const at = this.office.store.now();
-    const journal = await this.office.store.journal({ customers: [customer] });
-    const places = (await placesOf(this.office, saleOfClaim(journal, claim), at)).settle();
-    const machine = places.entries.length === 0 ? resume(places) : undefined;
-    if (machine !== undefined && places.entries.length === 0) return this.#sign(places, machine, vendorKeys);
-    return this.#change(claim, (locked) => this.#sign(locked, resume(locked), vendorKeys));
+    const journal = await this.office.store.journal({ customers: [claim.machine.customer] });
+    return placesOf(this.office, saleOfClaim(journal, claim), at);
   }
 
   /**
@@ -177,7 +212,7 @@ export class Activations implements AsyncDisposable {
    * @throws `LICENSE_KEY_UNKNOWN` for an unknown token, or `NEEDS_CLERK` if the machine was activated offline.
    */
   async deactivate({ token }: DeactivateRequest): Promise<{ isReleased: true }> {
-    const claim = claimOf(token, this.#secret);
+    const claim = claimOf(token, await this.#startup.secret());
     await this.#change(claim, (places) => releaseOwn(places, places.byId(claim.machine.id) ?? claim.machine));
     return { isReleased: true };
   }
@@ -250,8 +285,8 @@ export class Activations implements AsyncDisposable {
     return this.close();
   }
 
-  #activate(request: ActivateRequest, { isOffline }: { readonly isOffline: boolean }): Promise<ActivationRecord> {
-    return this.#change(request.key, async (places) => {
+  async #activate(request: ActivateRequest, { isOffline }: { readonly isOffline: boolean }): Promise<ActivationRecord> {
+    const [record, { customer, id, name }] = await this.#change(request.key, async (places) => {
       const { sale, rules } = places;
       if (sale.head.sale?.vendor !== request.vendor) throw unknownKey();
       assertRunning(sale, places.at);
@@ -261,20 +296,47 @@ export class Activations implements AsyncDisposable {
       if (known === undefined) await this.#assertApproved(sale);
       const machine = known ?? places.admit(request, this.office.store.randomHex(6));
       const lengths = { days: rules.days, wholeUntil: isOffline ? (sale.head.lastDay ?? forever) : undefined };
-      return this.#sign(places, places.unrevoked(places.extend(machine, lengths)), request.vendorKeys);
+      const signed = await this.#sign(places, places.unrevoked(places.extend(machine, lengths)), request.vendorKeys);
+      return [signed, machine] as const;
     });
+    this.#logger.info('a machine is activated', {
+      customer,
+      machine: id,
+      name,
+      licenseId: record.licenseId,
+      isOffline,
+    });
+    return record;
   }
 
   /**
    * Runs `decide` under the lock, for the sale of a key or token. If it throws, as a signer may, only the releases that
-   * clerks have ordered are recorded.
+   * clerks have ordered are recorded. `unrecorded` gives the result if the store fails.
    */
-  async #change<Result>(proof: string | Claim, decide: (places: Places) => Result | Promise<Result>): Promise<Result> {
-    const isKey = typeof proof === 'string';
-    const customer = isKey ? await this.#customerOf(proof, 'desktops') : proof.machine.customer;
-    const outcome = await this.office.store.change<{ value: Result } | { error: unknown }>(
+  async #change<Result>(
+    proof: string | Claim,
+    decide: (places: Places) => Result | Promise<Result>,
+    unrecorded: (error: unknown) => Promise<Result> = (error) => Promise.reject(error),
+  ): Promise<Result> {
+    const customer = typeof proof === 'string' ? await this.#customerOf(proof, 'desktops') : proof.machine.customer;
+    const outcome = await this.#record(customer, proof, decide).catch((error: unknown) =>
+      unrecorded(error).then(
+        (value) => ({ value }),
+        (last: unknown) => ({ error: last }),
+      ),
+    );
+    return 'error' in outcome ? this.problems.rethrow(customer, outcome.error) : outcome.value;
+  }
+
+  async #record<Result>(
+    customer: string,
+    proof: string | Claim,
+    decide: (places: Places) => Result | Promise<Result>,
+  ): Promise<Outcome<Result>> {
+    await this.#startup.complete();
+    return this.office.store.change<Outcome<Result>>(
       async (journal) => {
-        const sale = isKey ? saleOfKey(journal, proof, 'desktops') : saleOfClaim(journal, proof);
+        const sale = typeof proof === 'string' ? saleOfKey(journal, proof, 'desktops') : saleOfClaim(journal, proof);
         const places = (await placesOf(this.office, sale)).settle();
         const settled = [...places.entries];
         try {
@@ -289,8 +351,6 @@ export class Activations implements AsyncDisposable {
       },
       { customers: [customer] },
     );
-    if ('error' in outcome) throw outcome.error;
-    return outcome.value;
   }
 
   async #remember(customer: string): Promise<void> {
@@ -307,7 +367,7 @@ export class Activations implements AsyncDisposable {
     const terms = parseTerms({ vendor: sale.head.sale?.vendor, licensee, servers: [], hostId, features });
     const license = licenseFileText(await signLicenseWith(signer, { id: licenseId, terms, issuedAt: at }));
     const fileUntil = dateOf(Math.min(lastDayIn(features), dayOf(forever)));
-    const token = tokenOf({ sale: keyOf(sale.start), fileUntil, machine }, this.#secret);
+    const token = tokenOf({ sale: keyOf(sale.start), fileUntil, machine }, await this.#startup.secret());
     return { license, licenseId, keyId: keyIdOf(signer.publicKey), hostId, licensee, token, ...times };
   }
 
@@ -332,8 +392,24 @@ export class Activations implements AsyncDisposable {
 
   async #customerOf(key: string, kind: Sale['kind'] | undefined): Promise<string> {
     const mentioning = [hashOfKey(parseLicenseKey(key))];
-    return saleOfKey(await this.office.store.journal({ customers: [], mentioning }), key, kind).customer;
+    await this.#startup.complete();
+    const journal = await this.office.store.journal({ customers: [], mentioning });
+    if (journal.customers.size === 0) await this.#assertNoLostKeys();
+    return saleOfKey(journal, key, kind).customer;
   }
+
+  /** A damaged journal may have lost the line of any key, so meanwhile no key is called unknown. */
+  async #assertNoLostKeys(): Promise<void> {
+    const damage = (await this.office.store.damage()).find(({ details }) => 'customer' in details);
+    if (damage !== undefined) throw damage;
+  }
+}
+
+/** The same places, under which a machine's files are no longer than the journal says. */
+function withRecordedDays(places: Places, { hostId }: Machine): Places {
+  const { sale, rules, at } = places;
+  const { days = rules.days } = places.active().find((one) => one.hostId === hostId) ?? {};
+  return new Places(sale, { ...rules, days: Math.min(days, rules.days) }, at);
 }
 
 function saleOfKey(journal: Journal, key: string, kind: Sale['kind'] | undefined): SaleState {

@@ -1,4 +1,4 @@
-import { type Logger, silentLogger } from '@lic/interfaces';
+import { isLicError, type Logger, silentLogger } from '@lic/interfaces';
 
 /** What each kind of problem means, for the log and for clerks. */
 export const problemTexts = {
@@ -23,6 +23,9 @@ export interface Problem {
   readonly message: string;
 }
 
+/** The customer whose request an error has ended, for the log. Only the vendor may learn the name. */
+export const customerOfError = new WeakMap<object, string>();
+
 /** The problems that one service knows of now. It logs when each begins and ends. */
 export class Problems {
   readonly #logger: Logger;
@@ -34,8 +37,16 @@ export class Problems {
 
   /** Notes a problem. The call may be repeated. */
   report(kind: Problem['kind'], subject = '', message: string = problemTexts[kind]): void {
-    if (!this.#open.has(`${kind} ${subject}`)) this.#logger.warn(problemTexts[kind], { kind, subject, reason: message });
+    if (!this.#open.has(`${kind} ${subject}`))
+      this.#logger.warn(problemTexts[kind], { kind, subject, reason: message });
     this.#open.set(`${kind} ${subject}`, { kind, subject, message });
+  }
+
+  /** Notes that a customer's request has failed, reports a damaged journal, and throws the error again. */
+  rethrow(customer: string, error: unknown): never {
+    if (error instanceof Error) customerOfError.set(error, customer);
+    if (isLicError(error, 'JOURNAL_INVALID')) this.report('damaged', customer.toLowerCase(), error.message);
+    throw error;
   }
 
   /** Ends a problem, if there is one. */

@@ -3,7 +3,7 @@ import { limits } from '@lic/overload';
 import { Hono } from 'hono/tiny';
 import { Admission, serviceLimits } from './admission.ts';
 import { pagePolicy } from './page-view.ts';
-import { type Refusal, refusalResponse } from './refusals.ts';
+import { type Refusal, type RefusedRequest, refusalResponse } from './refusals.ts';
 
 /** The context of a route. */
 export interface Call {
@@ -17,7 +17,7 @@ export interface HttpPortOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;
   /** Decides what a caller learns of an error. */
-  readonly refusalOf: (error: unknown) => Refusal;
+  readonly refusalOf: (error: unknown, request: RefusedRequest) => Refusal;
   /** Is told of each answer. The path is `other` unless a route has it. */
   readonly onAnswer?: (path: string, code: string, durationMs: number) => void;
 }
@@ -82,16 +82,17 @@ export class HttpPort {
     const beganMs = runtime.monotonic();
     const [path = ''] = exchange.target.split('?');
     const methods = this.#app.routes.filter((route) => route.path === path).map(({ method }) => method);
+    const knownPath = methods.length === 0 ? 'other' : path;
     let code = 'OK';
     const refuse = (error: unknown): Refusal => {
-      const refusal = refusalOf(error);
+      const refusal = refusalOf(error, { path: knownPath, address: exchange.address });
       code = refusal.code;
       return refusal;
     };
     const response = await this.#admission
       .admit(exchange.address, () => this.#route({ exchange, refuse }, path, methods))
       .catch((error: unknown) => refusalResponse(refuse(error)));
-    onAnswer?.(methods.length === 0 ? 'other' : path, code, runtime.monotonic() - beganMs);
+    onAnswer?.(knownPath, code, runtime.monotonic() - beganMs);
     if (response.status === 405) response.headers.set('allow', methods.join(', '));
     await this.#send(response, exchange);
   }

@@ -2,7 +2,9 @@ import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
 import { type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
-import type { Office } from '../office/office.ts';
+import type { Activations } from '../sales/activations.ts';
+import { canRefresh } from '../sales/health.ts';
+import { type Problem, problemTexts } from '../sales/problems.ts';
 import type { Shop } from '../shop/shop.ts';
 import type { Route } from './routes.ts';
 
@@ -21,8 +23,8 @@ export class RequestMetrics {
     this.#byLabels.set(key, { labels: [path, code], count: count + 1, seconds: seconds + durationMs / 1_000 });
   }
 
-  /** The counts and the number of waiting orders, in Prometheus's text format. */
-  text(waitingOrders: number): Promise<string> {
+  /** The counts, the problems and the number of waiting orders if it is known, in Prometheus's text format. */
+  text(problems: readonly Problem[], waitingOrders: number | undefined): Promise<string> {
     const sums = (name: string, help: string, field: 'count' | 'seconds'): Family<void> => ({
       name,
       help,
@@ -33,24 +35,46 @@ export class RequestMetrics {
       sums('lic_office_requests_total', 'Answers, by path and error code.', 'count'),
       sums('lic_office_request_seconds_total', 'The time until those answers.', 'seconds'),
       single('lic_office_waiting_orders', 'Orders that wait for a clerk.', () => waitingOrders),
+      {
+        name: 'lic_office_problems',
+        help: 'What does not work or waits for a clerk, by kind.',
+        labels: ['kind'],
+        samples: () =>
+          Object.keys(problemTexts).map((kind) => [problems.filter((one) => one.kind === kind).length, kind]),
+      } satisfies Family<void>,
     ];
     return inSlices(this.#runtime, writeFamilies(families, undefined));
   }
 }
 
-/** The route `/health`. It fails if the catalog can't be read, because every activation needs it. */
-export function healthRoute(office: Office): Route {
+/** The route `/health`. It fails only if the service can't refresh, so that a balancer keeps one that can. */
+export function healthRoute(activations: Activations): Route {
   return {
     method: 'get',
     path: '/health',
-    summary: 'Check that the service can read its office',
-    answer: z.object({ ok: z.literal(true) }),
-    respond: () => office.catalog().then(() => Response.json({ ok: true })),
+    summary: 'Check that the service can refresh, and list what does not work',
+    answer: z.object({ ok: z.literal(true), problems: z.array(z.string()).optional() }),
+    async respond(_exchange, refuse) {
+      const found = await activations.check();
+      // Forks and restores wait for a clerk. They are no faults of the process, and concern no stranger.
+      const problems = [...new Set(found.map(({ kind }) => kind))].filter(
+        (kind) => !['forked', 'restored'].includes(kind),
+      );
+      if (canRefresh(found, activations.signers))
+        return Response.json({ ok: true, ...(problems.length > 0 && { problems }) });
+      const [code, message] = ['ACTIVATION_UNAVAILABLE', "The service can't refresh licenses. Its log says why."];
+      refuse?.(new LicError(code, message));
+      return Response.json({ error: { code, message }, problems }, { status: 503 });
+    },
   };
 }
 
 /** The route `/metrics`. It shows how much the vendor sells, so it is not public. */
-export function metricsRoute(requests: RequestMetrics, shop: Shop, readers?: { has(address: string): boolean }): Route {
+export function metricsRoute(
+  requests: RequestMetrics,
+  { activations, shop }: { readonly activations: Activations; readonly shop: Shop },
+  readers?: { has(address: string): boolean },
+): Route {
   const mayRead = ({ address, isConfidential }: HttpExchange): boolean => {
     const isForwarded = isConfidential !== undefined;
     return readers?.has(address) ?? (!isForwarded && isLoopback(address));
@@ -61,7 +85,13 @@ export function metricsRoute(requests: RequestMetrics, shop: Shop, readers?: { h
     summary: 'Read the metrics for Prometheus',
     async respond(exchange) {
       if (!mayRead(exchange)) throw new LicError('FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
-      const text = await requests.text(await shop.countWaiting());
+      const problems = await activations.check();
+      // A store that can't be read may also hang.
+      const canCount = !problems.some(({ kind }) => kind === 'store');
+      const text = await requests.text(
+        problems,
+        canCount ? await shop.countWaiting().catch(() => undefined) : undefined,
+      );
       return new Response(text, { headers: { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' } });
     },
   };

@@ -96,7 +96,7 @@ export function targetNotEmpty(store: string, found: string): LicError {
  * Where an office keeps all of its state: journals, which only grow, and documents, which are named like files.
  *
  * A store has no rules of licensing. Its readers need no lock, and see every change that has resolved, in any process.
- * Its methods throw `OFFICE_MISSING` if the store has no office. `@lic/vendor/store` has the compliance suite.
+ * Its methods throw `OFFICE_MISSING` if the store has no office. `@lic/vendor/store-suite` has the compliance suite.
  */
 export abstract class OfficeStore implements AsyncDisposable {
   /** The store's name in messages. It has no password. */
@@ -186,6 +186,14 @@ export abstract class OfficeStore implements AsyncDisposable {
 
   /** Throws `ORDER_INVALID` if older releases still use this store, because they would misread a sale. */
   assertMigrated(): void {}
+
+  /**
+   * The errors of the damaged journals that the store knows without reading all. Each has its `details.customer`, unless
+   * it is the editions'. A search may miss such a customer's terms, so a store whose index keeps them need list none.
+   */
+  damage(): Promise<LicError[]> {
+    return Promise.resolve([]);
+  }
 
   /** Describes the settings under which this store can lose a change that has resolved. */
   warnings(): Promise<string[]> {

@@ -1,0 +1,124 @@
+import { keyIdOf, type LicenseSigner } from '@lic/core';
+import { errorMessage, isLicError, type LicError } from '@lic/interfaces';
+import type { Office } from '../office/office.ts';
+import { ShopFiles } from '../shop/shop-files.ts';
+import { folders } from '../store/documents.ts';
+import { isMerging, skipDamaged } from '../store/faults.ts';
+import { Probe, type ProbeTimes } from './probe.ts';
+import type { Problem, Problems } from './problems.ts';
+import type { Startup } from './startup.ts';
+
+/** The probe of what each refresh reads. Concurrent checks share one reading. */
+const reading: ProbeTimes = { waitMs: 2_000, timeoutMs: 2_000, restMs: 0 };
+/** The probes that sign, write or search. Anybody can ask for a check, so they rest. */
+const costly: ProbeTimes = { waitMs: 1_000, timeoutMs: 20_000, restMs: 10_000 };
+
+/** What a probe signs. It is not JSON, so its signature is that of no license. */
+const probeMessage = new TextEncoder().encode('lic: a check that this signer works');
+
+const readingKinds: readonly Problem['kind'][] = ['merging', 'catalog', 'secret', 'store'];
+
+interface Service {
+  readonly office: Office;
+  readonly signers: readonly LicenseSigner[];
+  readonly problems: Problems;
+}
+
+/** Whether a service with these problems can refresh. It needs its store, and one of its signers. */
+export function canRefresh(problems: readonly Problem[], signers: readonly LicenseSigner[]): boolean {
+  const failed = problems.filter(({ kind }) => kind === 'signer').map(({ subject }) => subject);
+  const canSign = signers.some(({ publicKey }) => !failed.includes(keyIdOf(publicKey)));
+  return canSign && !problems.some(({ kind }) => readingKinds.includes(kind));
+}
+
+/** Finds a service's problems by trying what its requests do, on any store. */
+export class Health {
+  readonly #service: Service;
+  readonly #startup: Startup;
+  readonly #probes = new Map<string, Probe>();
+
+  constructor(service: Service, startup: Startup) {
+    this.#service = service;
+    this.#startup = startup;
+  }
+
+  /** Brings the problems up to date. It takes at most 3 s, even if the store or a signer hangs. */
+  async check(): Promise<void> {
+    const signatures = this.#service.signers.map((signer) =>
+      this.#try('signer', keyIdOf(signer.publicKey), async () => signer.sign(probeMessage)),
+    );
+    await this.checkReading(() => this.#try('unwritable', '', () => this.#write()));
+    await Promise.all(signatures);
+  }
+
+  /** As {@link check}, without a signature or a write. `further` runs too if the store can be read. */
+  async checkReading(further?: () => Promise<void>): Promise<void> {
+    const { problems } = this.#service;
+    await this.#probe('reading', reading).run(
+      () => this.#read(),
+      (error) => {
+        for (const kind of readingKinds) this.#conclude(kind, '', kind === kindOf(error) ? error : undefined);
+      },
+    );
+    if (problems.list().some(({ kind }) => kind === 'store' || kind === 'merging')) return;
+    // A search that fails leaves the known damage as it is.
+    const searched = this.#probe('damage', costly).run(
+      () => this.#findDamage(),
+      () => {},
+    );
+    await Promise.all([searched, further?.()]);
+  }
+
+  async #read(): Promise<void> {
+    const { office } = this.#service;
+    await office.store.journal({ customers: [] });
+    await office.catalog();
+    await this.#startup.secret();
+    const state = await office.store.restoreWatch.read();
+    if (state === undefined || state.restore?.isApproved === false || this.#startup.isRestoreUnrecorded)
+      this.#conclude('restored', '', `The restore was noticed at ${state?.restore?.at ?? office.store.now()}.`);
+    else this.#conclude('restored', '', undefined);
+  }
+
+  async #write(): Promise<void> {
+    const { store } = this.#service.office;
+    await this.#startup.complete();
+    await store.write(`${folders.health}/probe`, store.now());
+  }
+
+  async #findDamage(): Promise<void> {
+    const { office, problems } = this.#service;
+    const found = new Map<string, LicError>();
+    const note = (error: LicError): void => void found.set(String(error.details['customer'] ?? ''), error);
+    (await office.store.damage()).forEach(note);
+    await new ShopFiles(office.store).waiting(undefined, note);
+    // Requests report the damage that the store does not know of.
+    for (const { subject } of problems.list('damaged').filter((one) => !found.has(one.subject)))
+      await office.store.journal({ customers: [subject] }).then(
+        () => problems.clear('damaged', subject),
+        (error: unknown) => skipDamaged(error, () => {}),
+      );
+    for (const [customer, error] of found) this.#conclude('damaged', customer, error);
+  }
+
+  #try(kind: Problem['kind'], subject: string, test: () => Promise<unknown>): Promise<void> {
+    return this.#probe(`${kind} ${subject}`, costly).run(test, (error) => this.#conclude(kind, subject, error));
+  }
+
+  #probe(name: string, times: ProbeTimes): Probe {
+    const probe = this.#probes.get(name) ?? new Probe(this.#service.office.store.runtime, times);
+    this.#probes.set(name, probe);
+    return probe;
+  }
+
+  #conclude(kind: Problem['kind'], subject: string, error: unknown): void {
+    if (error === undefined) this.#service.problems.clear(kind, subject);
+    else this.#service.problems.report(kind, subject, errorMessage(error));
+  }
+}
+
+function kindOf(error: unknown): Problem['kind'] {
+  if (isMerging(error)) return 'merging';
+  if (isLicError(error, 'CATALOG_INVALID')) return 'catalog';
+  return isLicError(error, 'OFFICE_SECRET_MISSING') ? 'secret' : 'store';
+}

@@ -1,0 +1,58 @@
+import { isLicError } from '@lic/interfaces';
+import type { Office } from '../office/office.ts';
+import { isMerging, unlessDiskFull } from '../store/faults.ts';
+import { hashOfKey } from './license-key.ts';
+import { Restores } from './restores.ts';
+import { Secret } from './secret.ts';
+
+/**
+ * What a service does once, before its first change. A full disk, git's merge or a damaged root journal only postpones
+ * that, and refreshes don't wait for it.
+ */
+export class Startup {
+  /** When the office noticed a restore that awaited approval at the start. */
+  restoredAt: string | undefined;
+  /** Whether a restore was declared, and is not recorded yet. */
+  isRestoreUnrecorded: boolean;
+  readonly #office: Office;
+  #secret: Secret | undefined;
+  #completed: Promise<void> | undefined;
+
+  constructor(office: Office, { isRestored }: { readonly isRestored: boolean }) {
+    this.#office = office;
+    this.isRestoreUnrecorded = isRestored;
+  }
+
+  /** Makes the first attempt. It throws only for a mistake in the set-up, such as a wrong secret. */
+  async begin(): Promise<void> {
+    await this.complete().catch((error: unknown) => {
+      if (!isMerging(error) && !isLicError(error, 'JOURNAL_INVALID')) unlessDiskFull(error);
+    });
+  }
+
+  /** Completes the start, unless that has succeeded before. Until then, the caller must hold no lock. */
+  complete(): Promise<void> {
+    this.#completed ??= this.#run().catch((error: unknown) => {
+      this.#completed = undefined;
+      throw error;
+    });
+    return this.#completed;
+  }
+
+  /** The office's secret. The call writes nothing. */
+  async secret(): Promise<Secret> {
+    this.#secret ??= await Secret.read(this.#office);
+    return this.#secret;
+  }
+
+  async #run(): Promise<void> {
+    const { store } = this.#office;
+    await this.#office.catalog();
+    this.#secret = await Secret.load(this.#office);
+    const restore = await new Restores(store).notice({ isDeclared: this.isRestoreUnrecorded });
+    this.isRestoreUnrecorded = false;
+    this.restoredAt = restore?.isApproved === false ? restore.at : undefined;
+    // The first search builds the index, which no customer should wait for.
+    await store.journal({ customers: [], mentioning: [hashOfKey('')] });
+  }
+}
