@@ -1,21 +1,23 @@
 import type { LicError, Runtime } from '@lic/interfaces';
 import { runtime as systemRuntime } from '@lic/runtime';
 import {
-  catalogName,
   type Journal,
   type JournalScope,
   lineOf,
   lockWaitMs,
   type OfficeChange,
   OfficeStore,
+  type RestoreState,
   type RestoreWatch,
+  type StoredItem,
   termsOf,
 } from '@lic/vendor/store';
+import { exportTables, importTables } from './copy.ts';
 import { Database } from './database.ts';
 import { Journals, journalsOf } from './journals.ts';
 import { settingsOf } from './settings.ts';
 import { StampWatch } from './stamp-watch.ts';
-import { assertUsable, createTables, insertLines, keyOf, putDocument } from './tables.ts';
+import { assertUsable, insertLines, keyOf, putDocument } from './tables.ts';
 
 /** Options of {@link PostgresStore}. */
 export interface PostgresStoreOptions {
@@ -50,13 +52,6 @@ export class PostgresStore extends OfficeStore {
     this.name = this.#database.name;
     this.runtime = runtime;
     this.restoreWatch = new StampWatch(this.#database);
-  }
-
-  create(catalog: string): Promise<void> {
-    return this.#database.transaction(async () => {
-      await createTables(this.#database);
-      await putDocument(this.#database, catalogName, catalog);
-    });
   }
 
   journal(scope?: JournalScope): Promise<Journal> {
@@ -107,6 +102,29 @@ export class PostgresStore extends OfficeStore {
   async serve(): Promise<() => Promise<void>> {
     await assertUsable(this.#database);
     return () => Promise.resolve();
+  }
+
+  /** A backup reads one snapshot, and blocks nobody. A move blocks changes, but no readers. */
+  export(
+    receive: (items: AsyncIterable<StoredItem>) => Promise<void>,
+    movedTo?: string,
+  ): Promise<RestoreState | undefined> {
+    const database = this.#database;
+    // The key is no customer's name, so this process's changes don't queue behind the export.
+    return database.transaction(async () => {
+      if (movedTo === undefined) await database.query('set transaction isolation level repeatable read, read only');
+      else await this.#lock(undefined);
+      await assertUsable(database);
+      await receive(exportTables(database));
+      if (movedTo === undefined) return undefined;
+      const state = await this.restoreWatch.read();
+      await database.query('update lic_office set moved_to = $1', movedTo);
+      return state;
+    }, ' export');
+  }
+
+  import(items: AsyncIterable<StoredItem>): Promise<void> {
+    return this.#database.transaction(() => importTables(this.#database, items));
   }
 
   isServed(): boolean {

@@ -1,11 +1,12 @@
 import { LicError } from '@lic/interfaces';
+import { officeMoved } from '@lic/vendor/store';
 import type { Database } from './database.ts';
 
 const schemaVersion = 1;
 
 const definitions = [
   // The only row. `restore` is valid only where `stamp` is: see `StampWatch`.
-  'create table lic_office (version integer primary key, stamp text, restore jsonb)',
+  'create table lic_office (version integer primary key, stamp text, restore jsonb, moved_to text)',
   // `journal` is the customer's name in lower case, or empty for the editions.
   `create table lic_lines (
      journal text collate "C", id bigint generated always as identity, line text not null, primary key (journal, id))`,
@@ -34,11 +35,14 @@ export async function createTables(database: Database): Promise<void> {
   await Promise.all(definitions.map((definition) => database.query(definition)));
 }
 
-/** Precedes each read, and follows each change's locks. Throws `OFFICE_MISSING`, or `OFFICE_UNAVAILABLE` for newer tables. */
+/** Precedes each read, and follows each change's locks. Throws if the office is missing, has moved, or is too new. */
 export async function assertUsable(database: Database): Promise<void> {
-  const [office] = await database.query<{ version: number }>('select version from lic_office');
+  const [office] = await database.query<{ version: number; moved_to: string | null }>(
+    'select version, moved_to from lic_office',
+  );
   if (office === undefined)
     throw new LicError('OFFICE_MISSING', `${database.name} has an office's tables, but not its data.`);
+  if (office.moved_to !== null) throw officeMoved(database.name, office.moved_to);
   if (office.version > schemaVersion)
     throw new LicError(
       'OFFICE_UNAVAILABLE',

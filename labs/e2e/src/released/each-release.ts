@@ -53,6 +53,11 @@ export function describeLastWithoutHistories(define: DefineTests): void {
   describeReleases(between('0.4.0', '0.4.0'), define);
 }
 
+/** Defines tests of 0.5.0, whose office has a service but no other store than a directory. */
+export function describeDirectoryOnlyService(define: DefineTests): void {
+  describeReleases(between('0.5.0', '0.5.0'), define);
+}
+
 /** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
 function describeReleases(subjects: readonly Release[], define: DefineTests): void {
   const chosen = subjects.filter((release) => selectedReleases.includes(release));

@@ -9,6 +9,7 @@ import { Office } from '../office/office.ts';
 import { Activations } from '../sales/activations.ts';
 import { Restores } from '../sales/restores.ts';
 import { Sales } from '../sales/sales.ts';
+import { Staff } from '../staff/staff.ts';
 import type { OfficeStore, StoredItem } from '../store/office-store.ts';
 import { crashingDisk } from '../testing/crashing-disk.ts';
 import { requestOf, salesOffice, vendorKeys } from '../testing/sales-office.ts';
@@ -73,6 +74,24 @@ describe('a copy', () => {
     const service = await serve(target, sample);
     const { key } = await service.sales.sell({ customer: 'acme', products: { graceful: 1 }, for: '1y', machines: 1 });
     expect(await service.activate(requestOf(key, 'one'))).toMatchObject({ licensee: 'acme' });
+  });
+
+  it('ends the tokens of the staff, even without a secret, and a move keeps them', slow, async () => {
+    await using sample = await SampleOffice.make();
+    const [{ store }, copy, moved] = [sample.office, await emptyStore(sample), await emptyStore(sample)];
+    const member = { name: 'ann', role: 'admin', expires: '2027-01-01' } as const;
+    const token = await store.exclusively(() => new Staff(store).add(member));
+    expect(await copyOffice(store, copy)).toMatchObject({ hasSecret: false, isRestore: true });
+    await expect(new Staff(copy).identify(token)).rejects.toMatchObject(refusal('UNAUTHORIZED', 'restore'));
+    await copyOffice(store, moved, { move: true });
+    expect(await new Staff(moved).identify(token)).toMatchObject({ name: 'ann' });
+  });
+
+  it('is refused while git is in the middle of a merge', async () => {
+    await using sample = await SampleOffice.make();
+    put(sample.directory.at('.git/MERGE_HEAD'), '');
+    const copied = copyOffice(sample.office.store, await emptyStore(sample));
+    await expect(copied).rejects.toMatchObject(refusal('OFFICE_BUSY', 'merge or rebase'));
   });
 
   it('keeps the bytes of unknown lines, of damaged journals and of the files that they name', slow, async () => {

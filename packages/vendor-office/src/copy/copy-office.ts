@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { parseLine } from '../journal/lines.ts';
-import { Secret } from '../sales/secret.ts';
+import { isNewOffice, Secret } from '../sales/secret.ts';
 import { catalogName, fingerprintName, folders } from '../store/documents.ts';
 import type { OfficeStore, StoredItem } from '../store/office-store.ts';
 
@@ -59,7 +59,7 @@ export async function copyOffice(
   try {
     // Without a state, the target dates the restore at its first use, which is after all that it has missed.
     const state = await source.export(receive, move ? movedTo : undefined);
-    if (state === undefined) return { ...tally, isRestore: tally.hasSecret };
+    if (state === undefined) return { ...tally, isRestore: !(await isNewOffice(target)) };
     const restore = state.restore && { ...state.restore, incarnation: undefined };
     await target.exclusively(() => target.restoreWatch.write({ restore }));
     return { ...tally, isRestore: restore?.isApproved === false };

@@ -28,11 +28,11 @@ export async function copy(from: string, to: string, { move = false, json }: Cop
   return 0;
 }
 
-/** Refuses a mistyped URL, which would otherwise become the name of a directory, with its password. */
+/** Refuses an empty name, and a connection string that would become the name of a directory, with its password. */
 async function storeAt(place: string, role: string): Promise<OfficeStore> {
   assertNotService(place, 'copy');
   const store = await openStore(place);
-  if (!(store instanceof OfficeDirectory) || !/^$|^[\w+:]{2,}:\/|:.*@|password=/.test(place)) return store;
+  if (!(store instanceof OfficeDirectory) || !/^$|^[^/\\]{2,}:.*@|\/\/.*:.*@|password=/.test(place)) return store;
   throw new LicError('USAGE', `The ${role} must be a directory, or a URL that begins with postgres://.`);
 }
 
@@ -42,8 +42,8 @@ function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, 
     ? `The copy has neither the vendor's key nor the office's secret. Name the secret with --secret ${secret}.`
     : "The copy does not have the vendor's key. The office has no secret yet; --secret FILE says where to create it.";
   yield isRestore
-    ? 'The copy counts as a restore: new machines of its sales wait for lic office approve, and staff may need new tokens.'
-    : `The copy does not count as a restore${hasSecret ? '' : ', because the office has sold no license key'}.`;
+    ? 'The copy counts as a restore: new machines of its sales wait for lic office approve, and older staff tokens end.'
+    : `The copy does not count as a restore${isMoved ? '' : ', because the office has neither license keys nor staff'}.`;
   if (!isMoved) yield 'The source stays open. Never serve both: each would give out all places.';
   else yield 'The source is closed for good, and keeps its data for inspection. Restart its services on the target.';
   if (isMoved && source instanceof OfficeDirectory)
