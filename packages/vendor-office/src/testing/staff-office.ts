@@ -17,7 +17,9 @@ export function send(handle: HttpHandler | undefined, request: Partial<HttpExcha
         isRead = true;
         return Buffer.from(JSON.stringify(body));
       },
-      begin: (code) => void (status = code),
+      begin(code) {
+        status = code;
+      },
       write: async (piece) => void pieces.push(piece),
       end() {
         const text = Buffer.concat(pieces).toString();

@@ -49,7 +49,7 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
   await using desk = await openDesk(options);
   if (out !== undefined) await checkLicenseOutput(out, { ...options, customer });
   const { issued: repeated } = await desk.call('find', order);
-  if (repeated !== undefined) return deliver(repeated, options, desk);
+  if (repeated !== undefined) return await deliver(repeated, options, desk);
 
   // An order that can't be issued is refused before somebody types a passphrase.
   const planned = await desk.call('plan', order);
@@ -64,7 +64,7 @@ export async function issue(customer: string, options: IssueOptions): Promise<nu
       isSigned && key !== undefined ? await signerOf({ key, signer }) : undefined,
     ),
   );
-  return typeof issued === 'number' ? issued : deliver(issued, options, desk);
+  return typeof issued === 'number' ? issued : await deliver(issued, options, desk);
 }
 
 /** Shows a plan, and records it once its warnings are confirmed. Returns the exit code if nothing was recorded. */
