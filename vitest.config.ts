@@ -7,10 +7,11 @@ import { SlowFirst } from './tooling/vitest/slow-first.ts';
 // Tests read the sources of every package, so they need no build.
 const conditions = ['@lic/source', 'module', 'node', 'development|production'];
 
-/** These start servers or etcd as processes of their own, and mostly wait for them. */
+/** These start servers, etcd or PostgreSQL as processes of their own, and mostly wait for them. */
 const endToEnd = [
   'labs/e2e/src/**',
   'packages/consensus-etcd/**',
+  'packages/office-postgres/**',
   'labs/conformance/**',
   'labs/fault-lab/**',
   'labs/support/**',

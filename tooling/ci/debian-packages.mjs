@@ -1,6 +1,7 @@
 // A script of `install.mjs`. It runs before anything is installed, so it imports only Node's built-in modules.
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
 
 /** The Debian package for each command that some tests need. Without the command, those tests are skipped. */
 const debianPackages = {
@@ -85,6 +86,8 @@ const installDebianPackages = () => {
     wanted.push('samba', 'samba-ad-provision', 'samba-dsdb-modules', 'samba-vfs-modules');
   if (!existsSync('/usr/share/java/junit-platform-console.jar')) wanted.push('junit5');
   if (!existsSync('/usr/share/java/tomcat10-catalina.jar')) wanted.push('libtomcat10-java');
+  const lacksPostgres = !existsSync('/usr/lib/postgresql/15/bin/initdb');
+  if (lacksPostgres) wanted.push('postgresql-15');
   if (wanted.length === 0) return;
   console.log(`Installing ${wanted.join(', ')} for the tests`);
   // slapd and glewlwyd would ask for passwords.
@@ -95,9 +98,17 @@ const installDebianPackages = () => {
   const policy = '/usr/sbin/policy-rc.d';
   const addsPolicy = process.getuid?.() === 0 && !existsSync(policy);
   if (addsPolicy) writeFileSync(policy, '#!/bin/sh\nexit 101\n', { mode: 0o755 });
+  // PostgreSQL's package would also create a cluster for the system.
+  const noCluster = '/etc/postgresql-common/createcluster.d/lic-tests.conf';
+  const addsNoCluster = process.getuid?.() === 0 && lacksPostgres;
+  if (addsNoCluster) {
+    mkdirSync(dirname(noCluster), { recursive: true });
+    writeFileSync(noCluster, 'create_main_cluster = false\n');
+  }
   if (apt('update') !== 0 || apt('install', '--no-install-recommends', ...wanted) !== 0)
     console.error(`Installing ${wanted.join(', ')} failed: the tests that need it will be skipped, which fails them.`);
   if (addsPolicy) rmSync(policy);
+  if (addsNoCluster) rmSync(noCluster);
 };
 
 installDebianPackages();

@@ -42,7 +42,7 @@ export class PostgresServer {
 
   /** Runs a client such as `pg_dump` against this server, as the superuser, and resolves to its output. */
   run(program: string, ...args: readonly string[]): Promise<string> {
-    return this.runLocally(program, '-h', '127.0.0.1', '-p', String(this.port), '-U', 'postgres', ...args);
+    return this.runLocally(program, ...this.#login, ...args);
   }
 
   /** Runs a program of PostgreSQL as the owner of the server's files. */
@@ -53,6 +53,11 @@ export class PostgresServer {
   /** Runs SQL as the superuser, and resolves to its rows as lines. */
   sql(text: string, database = 'postgres'): Promise<string> {
     return this.run('psql', '-XAtq', '-v', 'ON_ERROR_STOP=1', '-d', database, '-c', text);
+  }
+
+  /** Runs SQL as the superuser, and blocks this process meanwhile. */
+  sqlSync(text: string): void {
+    execFileSync(join(programs ?? home, 'psql'), [...this.#login, '-X', '-c', text], this.#options);
   }
 
   /** Starts the server, also after {@link kill}. */
@@ -93,6 +98,10 @@ export class PostgresServer {
   /** Makes a stand-by the primary, which has no stand-by of its own. */
   async promote(): Promise<void> {
     await this.sql('select pg_promote()');
+  }
+
+  get #login(): string[] {
+    return ['-h', '127.0.0.1', '-p', String(this.port), '-U', 'postgres'];
   }
 
   /** Each backend has a process group of its own, so each gets the signal. */

@@ -19,7 +19,7 @@ export interface Limits {
 interface Transaction {
   readonly sql: postgres.ReservedSql;
   /** The first error of the database. All later statements get it, also after the transaction's end. */
-  failure?: unknown;
+  failure?: Error;
   isOver?: boolean;
 }
 
@@ -59,7 +59,7 @@ export class Database {
     const transaction = this.#current;
     if (transaction === undefined) return this.#primary.use(({ reads }) => send(reads));
     if (transaction.failure !== undefined) throw transaction.failure;
-    return send(transaction.sql).catch((error: unknown) => {
+    return send(transaction.sql).catch((error: Error) => {
       transaction.failure ??= error;
       throw transaction.failure;
     });
@@ -85,7 +85,10 @@ export class Database {
     return transaction?.isOver === true && transaction.failure === undefined ? undefined : transaction;
   }
 
-  #begin(deadlineMs: number): Promise<Transaction> {
+  async #begin(deadlineMs: number): Promise<Transaction> {
+    // Without this limit, a long queue would wait for a silent server once for each of its changes.
+    if (systemRuntime.monotonic() > deadlineMs)
+      throw new LicError('OFFICE_BUSY', 'Earlier changes took too long. Nothing was changed: try again.');
     return this.#primary.use(async ({ changes }) => {
       const sql = await this.#primary.watch(changes.reserve());
       const [waitMs, { idleMs }] = [Math.max(1, Math.ceil(deadlineMs - systemRuntime.monotonic())), this.#limits];
@@ -108,7 +111,7 @@ export class Database {
     const beatLater = (): Timer =>
       systemRuntime.setTimer(idleMs / 4, () => {
         if (!isInTime()) return;
-        this.#context.run(transaction, () => this.query('select').catch(() => {}));
+        this.#context.run(transaction, () => this.query('select')).catch(() => {});
         heartbeat = beatLater();
       });
     let heartbeat = beatLater();
@@ -124,7 +127,8 @@ export class Database {
         );
       if (transaction.failure !== undefined) throw transaction.failure;
       // The server answers a commit with a rollback if a statement has failed that nobody has waited for.
-      if ((await this.#primary.watch(sql.unsafe('commit'))).command !== 'COMMIT') throw transaction.failure;
+      if ((await this.#primary.watch(sql.unsafe('commit'))).command !== 'COMMIT')
+        throw new LicError('OFFICE_UNAVAILABLE', `${this.name} has rolled the change back. Try again.`);
       return result;
     } catch (error) {
       await this.#primary.watch(sql.unsafe('rollback')).catch(() => {});

@@ -1,4 +1,4 @@
-import { isLicError, LicError } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError } from '@lic/interfaces';
 import {
   customerIdSchema,
   type Journal,
@@ -27,10 +27,16 @@ export function journalsOf({ customers }: JournalScope): string[] {
   return customers.filter((name) => customerIdSchema.safeParse(name).success).map((name) => name.toLowerCase());
 }
 
+interface Editions {
+  readonly editions: Journal['editions'];
+  /** The error of the first unreadable line. It stops only the customers who hold an edition that is missing. */
+  readonly damage: LicError | undefined;
+}
+
 /** Reads and parses journals. */
 export class Journals {
   readonly #database: Database;
-  #cached: { readonly stamp: string; readonly editions: Journal['editions'] } | undefined;
+  #cached: (Editions & { readonly stamp: string }) | undefined;
 
   constructor(database: Database) {
     this.#database = database;
@@ -39,29 +45,34 @@ export class Journals {
   /** The journals of a scope as one. */
   async some(scope: JournalScope): Promise<Journal> {
     const named = journalsOf(scope);
-    const { lines, editions } = await this.#read(
+    const { lines, ...known } = await this.#read(
       inScope,
       named,
       scope.mentioning ?? [],
       scope.withSharers ? named : [],
     );
-    return { customers: journalOf([...lines].flatMap((one) => this.#parse(...one))).customers, editions };
+    const { customers } = journalOf([...lines].flatMap((one) => this.#parse(...one, known)));
+    return { customers, editions: known.editions };
   }
 
   /** All journals, a page at a time. With `onDamaged`, a damaged one is reported there and skipped. */
   async *pages(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
+    const skip = (error: unknown): [] => {
+      if (onDamaged === undefined || !isLicError(error, 'JOURNAL_INVALID')) throw error;
+      onDamaged(error);
+      return [];
+    };
     for (let last: string | undefined = ''; last !== undefined; ) {
-      const { lines, editions } = await this.#read(inPage, last);
+      const { lines, ...known } = await this.#read(inPage, last);
+      if (last === '' && known.damage !== undefined) skip(known.damage);
       const entries = [...lines].flatMap((one) => {
         try {
-          return this.#parse(...one);
+          return this.#parse(...one, known);
         } catch (error) {
-          if (onDamaged === undefined || !isLicError(error, 'JOURNAL_INVALID')) throw error;
-          onDamaged(error);
-          return [];
+          return skip(error);
         }
       });
-      yield { customers: journalOf(entries).customers, editions };
+      yield { customers: journalOf(entries).customers, editions: known.editions };
       last = [...lines.keys()].at(-1);
     }
   }
@@ -79,10 +90,7 @@ export class Journals {
     };
   }
 
-  async #read(
-    condition: string,
-    ...values: Value[]
-  ): Promise<{ lines: Map<string, string[]>; editions: Journal['editions'] }> {
+  async #read(condition: string, ...values: Value[]): Promise<Editions & { lines: Map<string, string[]> }> {
     const [first, ...rows] = await this.#database.query<{ journal: string; line: string }>(
       `select '' as journal, 0 as id, (${editionsStamp}) as line
        union all select journal, id, line from lic_lines where journal <> '' and ${condition} order by journal, id`,
@@ -90,30 +98,43 @@ export class Journals {
     );
     const lines = new Map<string, string[]>();
     for (const { journal, line } of rows) if (lines.get(journal)?.push(line) === undefined) lines.set(journal, [line]);
-    return { lines, editions: await this.#editions(first?.line ?? '') };
+    return { lines, ...(await this.#editions(first?.line ?? '')) };
   }
 
-  async #editions(stamp: string): Promise<Journal['editions']> {
-    if (this.#cached?.stamp === stamp) return this.#cached.editions;
-    const rows = await this.#database.query<{ line: string }>(
-      `select line from lic_lines where journal = '' order by id`,
-    );
-    const { editions } = journalOf(
-      this.#parse(
-        '',
-        rows.map(({ line }) => line),
-      ),
-    );
-    this.#cached = { stamp, editions };
-    return editions;
+  async #editions(stamp: string): Promise<Editions> {
+    // A repair in place need not change the stamp.
+    if (this.#cached?.stamp === stamp && this.#cached.damage === undefined) return this.#cached;
+    const text = `select line from lic_lines where journal = '' order by id`;
+    let damage: LicError | undefined;
+    const entries = (await this.#database.query<{ line: string }>(text)).flatMap(({ line }, index) => {
+      try {
+        return this.#entryOf('', line, index);
+      } catch (error) {
+        damage ??= new LicError('JOURNAL_INVALID', errorMessage(error));
+        return [];
+      }
+    });
+    this.#cached = { stamp, editions: journalOf(entries).editions, damage };
+    return this.#cached;
   }
 
-  #parse(journal: string, lines: readonly string[]): JournalEntry[] {
+  #parse(journal: string, lines: readonly string[], { editions, damage }: Editions): JournalEntry[] {
+    try {
+      const entries = lines.flatMap((line, index) => this.#entryOf(journal, line, index));
+      const isLacking = (entry: JournalEntry): boolean =>
+        entry.type === 'license' && entry.holdings.some(({ edition }) => !editions.has(edition));
+      if (damage === undefined || !entries.some(isLacking)) return entries;
+      throw new Error(`An edition of ${journal} is missing. ${damage.message}`);
+    } catch (error) {
+      throw new LicError('JOURNAL_INVALID', errorMessage(error), { details: { customer: journal } });
+    }
+  }
+
+  #entryOf(journal: string, line: string, index: number): JournalEntry | [] {
+    if (line.trim() === '') return [];
     const name = `of ${journal || 'the editions'} in ${this.#database.name}`;
-    const entries = lines.flatMap((line, index) => (line.trim() === '' ? [] : parseLine(line.trim(), index + 1, name)));
-    for (const entry of entries)
-      if (entry.type !== 'edition' && entry.customer.toLowerCase() !== journal)
-        throw new LicError('JOURNAL_INVALID', `The journal ${name} has lines of ${entry.customer}.`);
-    return entries;
+    const entry = parseLine(line.trim(), index + 1, name);
+    if (entry.type === 'edition' || entry.customer.toLowerCase() === journal) return entry;
+    throw new LicError('JOURNAL_INVALID', `The journal ${name} has lines of ${entry.customer}.`);
   }
 }

@@ -72,7 +72,10 @@ export class Primary {
     this.#timer = oldest && runtime.setTimer(tickMs, () => this.#tick(), { keepAlive: false });
     if (oldest === undefined || oldest.waitedMs % (2 * tickMs) !== 0) return;
     if (oldest.waitedMs >= statementMsMax) void this.#drop();
-    else this.#find().catch(() => oldest.waitedMs >= silenceMsMax && this.#pending.has(oldest) && this.#drop());
+    else
+      this.#find().catch(() => {
+        if (oldest.waitedMs >= silenceMsMax && this.#pending.has(oldest)) void this.#drop();
+      });
   }
 
   #find(): Promise<Pools> {
@@ -96,7 +99,7 @@ export class Primary {
         void sql.end({ timeout: 1 });
       }
     });
-    const found = await Promise.any(answers).catch(({ errors }: AggregateError): unknown[] => errors);
+    const found = await Promise.any(answers).catch(({ errors }: { errors: unknown[] }) => errors);
     if (this.#isClosed) throw new LicError('OFFICE_UNAVAILABLE', `The store ${this.#settings.name} is closed.`);
     if (Array.isArray(found)) {
       // A server that has no connection left still serves those that it has.

@@ -37,7 +37,7 @@ export interface Settings {
  * sends unknown parameters to the server, whose errors quote them. No error here quotes the URL.
  */
 export function settingsOf(url: string, env: Parameters = process.env): Settings {
-  const defaults = Object.entries(variables).map(([name, variable]) => [name, env[variable] || undefined]);
+  const defaults = Object.entries(variables).map(([name, variable]) => [name, env[variable] || undefined] as const);
   const given: Parameters = { ...Object.fromEntries(defaults), ...parametersOf(url) };
   const { host = 'localhost', port = '', dbname, channel_binding: binding = 'prefer', options } = given;
   const [names, ports, timeout] = [host.split(','), port.split(','), Number(given.connect_timeout ?? 3)];

@@ -1,6 +1,5 @@
 // Code that only the `lic` command uses. It may change in any version.
 export { secretName } from './directory/layout.ts';
-export { exampleCatalog } from './input/catalog.ts';
 export { withProof } from './servers/messages.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
 export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } from './staff/calls.ts';

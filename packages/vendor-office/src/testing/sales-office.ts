@@ -2,7 +2,7 @@ import { keyIdOf, parseLicense, sha256Hex } from '@lic/core';
 import type { Order } from '../input/order.ts';
 import { type ActivationOptions, Activations } from '../sales/activations.ts';
 import type { ActivateRequest, ActivationRecord } from '../sales/messages.ts';
-import { products, SampleOffice, vendorKey } from './sample-office.ts';
+import { products, SampleOffice, type SampleOptions, vendorKey } from './sample-office.ts';
 
 export const vendorKeys = [keyIdOf(vendorKey.publicKey)];
 
@@ -18,8 +18,8 @@ export function requestOf(key: string, name: string): ActivateRequest {
 export const featuresIn = ({ license }: Pick<ActivationRecord, 'license'>) => parseLicense(license).features;
 
 /** A served office that has sold a key to `acme`: by default for one desktop, until 2027-01-10. */
-export async function salesOffice(order: Partial<Order> = {}, activation: object = {}, seed?: number) {
-  const sample = await SampleOffice.make({ seed });
+export async function salesOffice(order: Partial<Order> = {}, activation: object = {}, sampleOptions?: SampleOptions) {
+  const sample = await SampleOffice.make(sampleOptions);
   await sample.sell(products, { activation });
   const open = (options: Partial<ActivationOptions> = {}) =>
     Activations.open(sample.office, { signers: [vendorKey.privateKeyPem], ...options });

@@ -10,6 +10,7 @@ import {
   seatTimelines,
   splitLicenses,
 } from '@lic/core';
+import type { Runtime } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { seededRandom } from '@lic/testkit';
@@ -18,6 +19,7 @@ import { customerJournal, editionsJournal } from '../directory/layout.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
 import { type IssuedFile, type IssueOptions, Office } from '../office/office.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 
 /** The same key pair in every run. */
 export const keyPairOf = (name: string) => ed25519Scheme.generate(seededRandom(name).bytes(32));
@@ -61,9 +63,11 @@ export const refusal = (code: string, text: string) => ({ code, message: expect.
 export const licensesIn = ({ text }: Pick<IssuedFile, 'text'>): License[] =>
   splitLicenses(text).map((one) => parseLicense(one));
 
-interface SampleOptions {
+export interface SampleOptions {
   readonly isMigrated?: boolean;
   readonly seed?: number | undefined;
+  /** Opens an empty store for the office. The directory then has only the secret. */
+  readonly openStore?: ((runtime: Runtime) => OfficeStore | Promise<OfficeStore>) | undefined;
 }
 
 /** An office with a settable date, and the triad of its customer `acme`. */
@@ -72,7 +76,7 @@ export class SampleOffice implements AsyncDisposable {
   /** The licenses in force at the customer's. */
   loaded: readonly License[] = [];
   readonly directory: TemporaryDirectory;
-  readonly office: Office;
+  office: Office;
 
   private constructor(directory: TemporaryDirectory) {
     this.directory = directory;
@@ -80,12 +84,16 @@ export class SampleOffice implements AsyncDisposable {
   }
 
   /** A seed determines the office's secret, nonces and ids. Without one, each office has its own. */
-  static async make({ isMigrated = true, seed }: SampleOptions = {}): Promise<SampleOffice> {
+  static async make({ isMigrated = true, seed, openStore }: SampleOptions = {}): Promise<SampleOffice> {
     const sample = new SampleOffice(await TemporaryDirectory.make());
+    if (openStore !== undefined) {
+      const store = await openStore(sample.office.store.runtime);
+      sample.office = await Office.create(store, { vendor: 'vendor', secret: sample.office.secretPath });
+    }
     if (seed !== undefined) {
       // The runtime's randomness also names temporary files, whose number depends on the file system's clock.
       const random = seededRandom(seed);
-      sample.office.directory.randomHex = (bytes) => Buffer.from(random.bytes(bytes)).toString('hex');
+      sample.office.store.randomHex = (bytes) => Buffer.from(random.bytes(bytes)).toString('hex');
     }
     await sample.sell(products);
     if (isMigrated) await sample.office.migrate();
@@ -104,6 +112,8 @@ export class SampleOffice implements AsyncDisposable {
   sell(features: Readonly<Record<string, readonly object[]>>, settings: object = {}): Promise<void> {
     const entries = Object.entries(features).map(([name, list]) => [name, { features: list }] as const);
     const catalog = { vendor: 'vendor', ...settings, products: Object.fromEntries(entries) };
+    const { store } = this.office;
+    if (store.name !== this.directory.path) return store.write('catalog.yaml', JSON.stringify(catalog));
     return writeFile(this.directory.at('catalog.yaml'), JSON.stringify(catalog));
   }
 
@@ -151,7 +161,8 @@ export class SampleOffice implements AsyncDisposable {
     );
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.directory[Symbol.asyncDispose]();
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.office.store.close();
+    await this.directory[Symbol.asyncDispose]();
   }
 }

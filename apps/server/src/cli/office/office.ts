@@ -1,8 +1,6 @@
 import { join } from 'node:path';
 import { errorMessage, isLicError } from '@lic/interfaces';
-import type { PostgresStore } from '@lic/office-postgres';
 import { Office, OfficeDirectory } from '@lic/vendor';
-import { exampleCatalog } from '@lic/vendor/internal';
 import { plain, print, printError } from '../../output/print.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
@@ -14,7 +12,7 @@ export async function init({ office, vendor }: OfficeOptions & { readonly vendor
   assertNotService(office, 'init');
   await using store = await openStore(office);
   if (!(store instanceof OfficeDirectory)) {
-    await (store as PostgresStore).create(exampleCatalog(vendor));
+    await Office.create(store, { vendor });
     print(`Created an office in ${store.name}. To describe your products, edit the output of lic office catalog,`);
     print(
       'and pass it to lic office catalog --replace FILE. The first sale needs --secret FILE, and creates that file.',

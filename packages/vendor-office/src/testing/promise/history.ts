@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
 import { featureGraceEndMs, parseLicense } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import fc from 'fast-check';
@@ -7,7 +7,7 @@ import { dateOf, dayAt, dayOf } from '../../input/calendar.ts';
 import type { Order } from '../../input/order.ts';
 import { crashingDisk } from '../crashing-disk.ts';
 import { hostOf, requestOf, salesOffice } from '../sales-office.ts';
-import { products } from '../sample-office.ts';
+import { products, type SampleOffice, type SampleOptions } from '../sample-office.ts';
 import { PlacesModel } from './model.ts';
 
 const weights = {
@@ -38,24 +38,42 @@ interface Token {
 
 type Shop = Awaited<ReturnType<typeof salesOffice>>;
 
+/** The store that histories are played on. */
+interface StoreUnderTest extends Pick<SampleOptions, 'openStore'> {
+  /** The store fails after this many steps, and the number is then negative. */
+  readonly crash: { stepsLeft: number };
+  /** The lines of `acme`. */
+  readJournal(sample: SampleOffice): Promise<string>;
+  restoreJournal(sample: SampleOffice, backup: string): Promise<void>;
+}
+
+const directory = (): StoreUnderTest => ({
+  crash: crashingDisk(),
+  readJournal: (sample) => readFile(sample.journalPath(), 'utf8'),
+  restoreJournal: (sample, backup) => writeFile(sample.journalPath(), backup),
+});
+
 /**
  * Plays a random history of one sale for each seed. Returns the kinds of outcome that have occurred, and each history's
  * answers, followed by its journal.
  */
-export async function playHistories(seeds: readonly number[]): Promise<{ seen: Set<string>; traces: unknown[][] }> {
-  const [disk, seen] = [crashingDisk(), new Set<string>()];
+export async function playHistories(
+  seeds: readonly number[],
+  store = directory(),
+): Promise<{ seen: Set<string>; traces: unknown[][] }> {
+  const seen = new Set<string>();
   const traces: unknown[][] = [];
   for (const seed of seeds) {
-    await using shop = await salesOffice(sold, {}, seed);
-    const history = new History(shop, { disk, seed, seen });
+    await using shop = await salesOffice(sold, {}, { seed, openStore: store.openStore });
+    const history = new History(shop, { store, seed, seen });
     await history.play();
-    traces.push([...history.answers, readFileSync(shop.sample.journalPath(), 'utf8')]);
+    traces.push([...history.answers, await store.readJournal(shop.sample)]);
   }
   return { seen, traces };
 }
 
 interface Run {
-  readonly disk: { stepsLeft: number };
+  readonly store: StoreUnderTest;
   readonly seed: number;
   readonly seen: Set<string>;
 }
@@ -142,7 +160,7 @@ class History {
     },
     rekey: async () => {
       this.#shop.key = await this.#shop.sales.key('acme', { replace: true });
-      this.#backUp();
+      await this.#backUp();
     },
   };
 
@@ -160,22 +178,22 @@ class History {
       'ok',
       async () => (await this.#shop.order({ ...order, reference: `order ${this.#step}.` })).entry,
     );
-    this.#backUp();
+    await this.#backUp();
   }
 
   /** A clerk enters lost orders again, so the backup has them all. */
-  #backUp(): void {
-    this.#backup = readFileSync(this.#shop.sample.journalPath(), 'utf8');
+  async #backUp(): Promise<void> {
+    this.#backup = await this.#run.store.readJournal(this.#shop.sample);
   }
 
   /** Sometimes the first attempt crashes. The caller repeats it, and must get what the model says without a crash. */
   async #expect<Result>(expected: string, call: () => Promise<Result>): Promise<Result | undefined> {
-    const { disk, seen } = this.#run;
+    const [{ crash }, { seen }] = [this.#run.store, this.#run];
     if (this.#below(4) === 0) {
-      disk.stepsLeft = this.#below(30);
+      crash.stepsLeft = this.#below(30);
       await call().catch(() => {});
-      const hasCrashed = disk.stepsLeft < 0;
-      disk.stepsLeft = Infinity;
+      const hasCrashed = crash.stepsLeft < 0;
+      crash.stepsLeft = Infinity;
       if (hasCrashed) await this.#shop.restart().then(() => seen.add('crash'));
     }
     const [outcome, result] = await call().then(
@@ -208,7 +226,7 @@ class History {
   async #restore(): Promise<void> {
     const [shop, model] = [this.#shop, this.#model];
     this.#step = `seed ${this.#run.seed}, after the restore`;
-    writeFileSync(shop.sample.journalPath(), this.#backup);
+    await this.#run.store.restoreJournal(shop.sample, this.#backup);
     await shop.restart({ isRestored: true });
     for (const left = [...this.#tokens]; left.length > 0; ) {
       const [{ token = '' } = {}] = left.splice(this.#below(left.length), 1);
@@ -227,7 +245,7 @@ class History {
         token.lastDay >= model.today
       )
         await this.#expect('ok', () => shop.refresh(token));
-    if (readFileSync(shop.sample.journalPath(), 'utf8').includes('isRecovered')) this.#run.seen.add('recovered');
+    if ((await this.#run.store.readJournal(shop.sample)).includes('isRecovered')) this.#run.seen.add('recovered');
   }
 
   #below(count: number): number {

@@ -1,0 +1,144 @@
+import { Activations, Office, Sales, Shop } from '@lic/vendor';
+import postgres from 'postgres';
+import { expect, it, onTestFinished } from 'vitest';
+import { withProof } from '../../vendor-office/src/servers/messages.ts';
+import { ServerDesk } from '../../vendor-office/src/servers/server-desk.ts';
+import { playHistories } from '../../vendor-office/src/testing/promise/history.ts';
+import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
+import { keyPairOf, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
+import { PostgresStore } from './index.ts';
+import { cuttingProxy } from './testing/cutting-proxy.ts';
+import { describePostgres } from './testing/describe-postgres.ts';
+import { create, databaseOf, open } from './testing/sample-store.ts';
+
+const signers = [vendorKey.privateKeyPem];
+const sale = { customer: 'acme', products: { compare: 1 }, for: '1y' };
+
+describePostgres('an office in PostgreSQL', (cluster) => {
+  /** A new office. Each call of `another` opens it as a further process would. */
+  async function sharedOffice() {
+    const url = await cluster().createDatabase();
+    const sample = await SampleOffice.make({ openStore: (runtime) => new PostgresStore(url, { runtime }) });
+    onTestFinished(() => sample[Symbol.asyncDispose]());
+    const { store, secretPath: secret } = sample.office;
+    const another = (): Office => new Office(open(url, { runtime: store.runtime }), { secret });
+    return { url, another, serve: (isRestored = false) => Activations.open(another(), { signers, isRestored }) };
+  }
+
+  it('never has more hosts with a valid file than machines sold plus early moves', { timeout: 300_000 }, async () => {
+    const [url, proxy] = [await cluster().createDatabase(), await cuttingProxy(cluster().primary.port)];
+    const sql = postgres(url, { onnotice: false });
+    onTestFinished(() => sql.end());
+    const seeds = Array.from({ length: process.env.LIC_LONG === '1' ? 100 : 3 }, (_, at) => at + 1);
+    const { seen } = await playHistories(seeds, {
+      crash: proxy,
+      async openStore(runtime) {
+        await sql.unsafe('drop schema public cascade; create schema public');
+        return new PostgresStore(`${url}?port=${proxy.port}&sslmode=disable`, { runtime });
+      },
+      readJournal: async () =>
+        (await sql`select line from lic_lines where journal = 'acme' order by id`)
+          .map(({ line }) => line as string)
+          .join('\n'),
+      async restoreJournal(_, backup) {
+        await sql`delete from lic_lines where id in (select id from lic_lines where journal = 'acme' order by id offset ${backup.split('\n').length})`;
+      },
+    });
+    expect([...seen]).toEqual(expect.arrayContaining(['ok', 'crash', 'recovered', 'NO_PLACES', 'NEEDS_CLERK']));
+  });
+
+  it('never gives two pools, whoever registers at whichever service', async () => {
+    const { serve } = await sharedOffice();
+    const services = await Promise.all([serve(), serve()]);
+    const desks = services.map((one) => new ServerDesk(one));
+    for (let round = 0; round < 8; round++) {
+      const customer = `c${round}`;
+      const { key } = await services[0].sales.sell({ ...sale, customer });
+      const register = async (n: number, servers: string[]) => {
+        const [run, hostId] = [String(n).padStart(16, '0'), `host:m${String(n).repeat(16)}`];
+        const body = { licSetup: 1, key, servers, rank: (n % servers.length) + 1, hostId, run } as const;
+        return desks[n % 2]?.register(await withProof('register', body, await keyPairOf(`${customer} ${n}`)));
+      };
+      const triad = (name: string) => [1, 2, 3].map((rank) => `tls://${name}${rank}.example.com:7411`);
+      const lists = [0, 1, 2, 3, 4, 5].map((n) =>
+        round % 2 === 0 ? triad(n < 3 ? 'a' : 'b') : triad(`s${n}`).slice(2),
+      );
+      const licenses = new Set<string | undefined>();
+      const race = lists.map((servers, n) =>
+        register(n, servers).then((answer) => licenses.add(answer?.issued?.license)),
+      );
+      for (const one of await Promise.allSettled(race))
+        if (one.status === 'rejected') expect(one.reason).toMatchObject({ code: 'NEEDS_CLERK' });
+      // Two triads can replace each other's registrations, so the first tries again.
+      for (const n of [0, 1, 2])
+        licenses.add((await register(n, lists[n] ?? []).catch(() => undefined))?.issued?.license);
+      licenses.delete(undefined);
+      expect(licenses.size).toBe(1);
+    }
+  });
+
+  it("ends with the same seats and one key, however a shop's orders are repeated at two services", async () => {
+    const { another } = await sharedOffice();
+    const [office, other] = [another(), another()];
+    const events = [
+      { ...sale, type: 'sale', reference: 's', machines: 2 },
+      { type: 'addOn', reference: 'a', products: { compare: 2 } },
+      { type: 'renewal', reference: 'r1', until: '2028-01-10' },
+      { type: 'renewal', reference: 'r2', until: '2029-01-10' },
+    ] as const;
+    const rounds = [0, 1, 2, 3, 4, 5, 6, 7].map(async (round) => {
+      const [customer, order] = [`c${round}`, [...events.slice(round % 4), ...events.slice(0, round % 4)]];
+      const post = (to: Office, list: typeof order) => list.map((event) => new Shop(to).post({ ...event, customer }));
+      const answers = await Promise.all([
+        ...post(office, order),
+        ...post(other, round < 4 ? order : order.toReversed()),
+      ]);
+      const key = await new Sales(office).key(customer);
+      expect(answers.flatMap((answer) => answer.key ?? [])).toEqual([key, key]);
+      expect(await new Sales(other).sale(customer)).toMatchObject({ products: 'compare=3', paidUntil: '2029-01-10' });
+    });
+    await Promise.all(rounds);
+    expect(await new Shop(office).waiting()).toEqual([]);
+  });
+
+  it('records the restore that two services declare once, and a running third sees it', async () => {
+    const { serve } = await sharedOffice();
+    const running = await serve();
+    const { key } = await running.sales.sell({ ...sale, machines: 3 });
+    await running.activate(requestOf(key, 'first'));
+    await Promise.all([serve(true), serve(true)]);
+    await expect(running.activate(requestOf(key, 'second'))).rejects.toMatchObject({ code: 'NEEDS_CLERK' });
+    await running.sales.approve('acme');
+    await serve(true);
+    await running.activate(requestOf(key, 'second'));
+
+    await cluster().primary.kill();
+    await cluster().primary.start();
+    await serve(true);
+    await expect(running.activate(requestOf(key, 'third'))).rejects.toMatchObject({ code: 'NEEDS_CLERK' });
+  });
+
+  it('takes a dump and a template for copies, but not a restart or a vacuum', async () => {
+    const { primary, directory } = cluster();
+    const [url, target, dump] = [
+      await cluster().createDatabase(),
+      await cluster().createDatabase(),
+      directory.at('dump'),
+    ];
+    const first = await create(url);
+    await first.exclusively(() => first.restoreWatch.write({}));
+    await first.close();
+    await primary.sql(`create database cloned template ${databaseOf(url)}`);
+    await primary.run('pg_dump', '-Fc', '-f', dump, databaseOf(url));
+    await primary.run('pg_restore', '-d', databaseOf(target), dump);
+    for (const copy of [target, cluster().url('cloned')]) expect(await open(copy).restoreWatch.read()).toBeUndefined();
+
+    await primary.sql('vacuum full lic_office', databaseOf(url));
+    await primary.kill();
+    await primary.start();
+    const running = open(url);
+    expect(await running.restoreWatch.read()).toEqual({});
+    await primary.run('pg_restore', '--clean', '-d', databaseOf(url), dump);
+    expect(await running.restoreWatch.read()).toBeUndefined();
+  });
+});

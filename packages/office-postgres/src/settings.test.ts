@@ -1,0 +1,62 @@
+import { inspect } from 'node:util';
+import { expect, it } from 'vitest';
+import { settingsOf } from './settings.ts';
+
+it('reads hosts, credentials and parameters, and asks for the primary whatever the URL says', () => {
+  const { name, hosts } = settingsOf(
+    'postgresql://ann:p%2F@ss@db1,[::1]:6432/lic?target_session_attrs=standby&options=-c%20a=b+c',
+    {},
+  );
+  const each = {
+    user: 'ann',
+    password: 'p/@ss',
+    database: 'lic',
+    ssl: 'prefer',
+    target_session_attrs: 'primary',
+    connection: { options: '-c a=b+c' },
+  };
+  expect(name).toBe('postgres://db1,[::1]:6432/lic');
+  expect(hosts).toMatchObject([
+    { ...each, host: ['db1'], port: 5432 },
+    { ...each, host: ['::1'], port: 6432 },
+  ]);
+});
+
+it('takes what the URL lacks from the variables', () => {
+  const env = { PGHOST: 'a,/run/b', PGPORT: '1,2', PGDATABASE: 'other', PGPASSWORD: 'p', PGSSLMODE: 'verify-full' };
+  expect(settingsOf('postgres:///lic', env)).toMatchObject({
+    name: 'postgres://a:1,%2Frun%2Fb:2/lic',
+    hosts: [{ password: 'p', ssl: { rejectUnauthorized: true } }, { ssl: false }],
+  });
+  expect(settingsOf('postgres://c:3?password=q&sslmode=disable', env).hosts).toMatchObject([
+    { port: 3, database: 'other', password: 'q', ssl: false },
+  ]);
+});
+
+it.each([
+  'postgres:/ann:sesame@db/lic',
+  'jdbc:postgresql://db/lic?password=sesame',
+  'postgres://ann:sesame/lic',
+  'postgres://ann:sesame/x@db/lic',
+  'postgres://ann:1/sesame@db/lic',
+  'postgres://ann:1?sesame@db/lic',
+  'postgres://ann:sesame%@db/lic',
+  'postgres://db/lic&password=sesame',
+  'postgres://db/lic?user=ann?password=sesame',
+  'postgres://db/lic?password=x&sesame',
+  'postgres://db/lic?pasword=sesame',
+  'postgres://ann:sesame@db/lic?sslmode=verify',
+  'postgres://ann:sesame@db/lic?sslmode=require&sslrootcert=system',
+  'postgres://ann:sesame@db/lic?sslmode=require&sslrootcert=/missing',
+  'postgres://ann:sesame@db/lic?connect_timeout=soon',
+  'postgres://ann:sesame@a,b,c/lic?port=1,2',
+])('refuses %s without showing the password', (url) => {
+  let error: unknown;
+  try {
+    settingsOf(url, {});
+  } catch (thrown) {
+    error = thrown;
+  }
+  expect(error).toMatchObject({ code: 'USAGE' });
+  expect(inspect(error, { showHidden: true })).not.toContain('sesame');
+});
