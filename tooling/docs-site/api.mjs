@@ -20,6 +20,7 @@ const modules = {
   'lic/vendor': { from: entryPoints.vendor, first: ['Office', 'Order', 'Sales', 'Shop'] },
   '@lic/vendor/service': { from: ['@lic/vendor/service'], first: ['OfficeService'] },
   '@lic/vendor/store': { from: ['@lic/vendor/store'], first: ['OfficeStore'] },
+  '@lic/office-postgres': { from: ['@lic/office-postgres'], first: ['PostgresStore'] },
 };
 
 /** The page of each import path, relative to the output directory. */

@@ -25,7 +25,7 @@ export const componentsOf = (directories) => {
 /** The license texts of packages, as one text. @param {readonly Component[]} components */
 export const noticesOf = (components) => {
   const sections = components.map(({ name, version, license, directory }) => {
-    const files = readdirSync(directory).filter((file) => /^(licen[cs]e|notice|copying)/i.test(file));
+    const files = readdirSync(directory).filter((file) => /^((un)?licen[cs]e|notice|copying)/i.test(file));
     const texts = files.map((file) => readFileSync(join(directory, file), 'utf8').trim());
     return [`== ${name} ${version} (${license ?? 'see the text'})`, ...texts].join('\n\n');
   });

@@ -3,7 +3,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { publishedDirectories } from '../packages.mjs';
 import { sha256Of } from './files.mjs';
-import { componentsOf, writeSbom } from './sbom.mjs';
+import { componentsOf, noticesOf, writeSbom } from './sbom.mjs';
 
 /** The first version of each package without a known vulnerability, and the latest advisory for older ones. */
 const fixedIn = {
@@ -34,6 +34,11 @@ it('no published package depends on a version with a known vulnerability', () =>
 it('no published package depends on a test tool', () => {
   const names = componentsOf(publishedDirectories()).map(({ name }) => name);
   expect(names.filter((name) => /playwright|axe-core|vitest|fast-check|smtp-server/.test(name))).toEqual([]);
+});
+
+it('the notices have a license text whose file is named UNLICENSE', () => {
+  const driver = componentsOf(publishedDirectories()).filter(({ name }) => name === 'postgres');
+  expect(noticesOf(driver)).toContain('released into the public domain');
 });
 
 it('the bill of materials names every package with its license, and the origin of Node and of C code', async () => {
