@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { ed25519Scheme, statementLimits } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { ws } from '@lic/transport-ws';
 import { Office, Sales, Shop } from '@lic/vendor';
@@ -150,4 +151,21 @@ it('keeps the secret where --secret says, and asks for its backup', async () => 
   vi.stubEnv('LIC_OFFICE_SECRET', secret);
   const { stdout, stderr } = await run('office key solo');
   expect([sold.stdout.includes(`License key: ${stdout}`), stderr]).toEqual([true, '']);
+});
+
+it('creates an office in PostgreSQL, whose first sale ends no token', async ({ skip }) => {
+  skip(whyNoPostgres !== undefined, whyNoPostgres);
+  await using cluster = await PostgresCluster.start();
+  vi.stubEnv('LIC_OFFICE', await cluster.createDatabase());
+  vi.stubEnv('LIC_OFFICE_SECRET', cluster.directory.at('office.secret'));
+  for (const line of [
+    'office init --vendor acme',
+    'office staff add ann --role sales',
+    'sell solo --product studio=1 --for 1y',
+  ])
+    expect(await run(line)).toMatchObject({ code: 0 });
+  expect((await run('office catalog')).stdout).toContain('vendor: "acme"');
+  expect((await run('office staff list')).stdout).toMatch(/ann +sales .* active/);
+  expect((await run('office changes')).stdout).toContain('added ann as sales');
+  expect((await run('office init --vendor other')).code).not.toBe(0);
 });
