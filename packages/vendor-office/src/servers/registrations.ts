@@ -23,7 +23,7 @@ export type Registration = z.infer<typeof registrationSchema>;
 /** The address of the registered machine itself. */
 export const addressOf = ({ servers, rank }: Registration): string => servers[rank - 1] ?? '';
 
-const placeOf = (one: Registration): string => endpointOf(addressOf(one));
+const ownEndpoint = (one: Registration): string => endpointOf(addressOf(one));
 const listOf = ({ servers }: Registration): string => servers.map(endpointOf).join();
 
 /**
@@ -35,24 +35,25 @@ export function withRegistration(all: readonly Registration[], added: Registrati
   if (known?.replacedBy !== undefined)
     throw new LicError(
       'REGISTRATION_REPLACED',
-      known.replacedBy === placeOf(known)
+      known.replacedBy === ownEndpoint(known)
         ? `A later lic setup has registered as ${known.replacedBy}. If this is the right machine, run the command again.`
         : `${known.replacedBy} has registered with the same identity key. If that machine is a clone of this one, delete identity.key here, and run the command again.`,
     );
   if (known !== undefined) return all;
-  const isReplaced = (one: Registration): boolean => one.identity === added.identity || placeOf(one) === placeOf(added);
-  const earlier = all.map((one) => (isReplaced(one) ? { replacedBy: placeOf(added), ...one } : one));
+  const isReplaced = (one: Registration): boolean =>
+    one.identity === added.identity || ownEndpoint(one) === ownEndpoint(added);
+  const earlier = all.map((one) => (isReplaced(one) ? { replacedBy: ownEndpoint(added), ...one } : one));
   return [...earlier, added].slice(-registrationsMax);
 }
 
 /** The machines of a registration's list by rank, and a text for each that is missing. */
 export function rollCall(all: readonly Registration[], own: Registration) {
   const [present, missing]: [Registration[], string[]] = [[], []];
-  for (const place of own.servers.map(endpointOf)) {
-    const found = all.find((one) => one.replacedBy === undefined && placeOf(one) === place);
-    if (found === undefined) missing.push(place);
+  for (const endpoint of own.servers.map(endpointOf)) {
+    const found = all.find((one) => one.replacedBy === undefined && ownEndpoint(one) === endpoint);
+    if (found === undefined) missing.push(endpoint);
     else if (listOf(found) === listOf(own)) present.push(found);
-    else missing.push(`${place} (which has registered with another list: --servers ${listOf(found)})`);
+    else missing.push(`${endpoint} (which has registered with another list: --servers ${listOf(found)})`);
   }
   return { present, missing };
 }
