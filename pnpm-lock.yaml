@@ -394,6 +394,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
+      '@lic/office-postgres':
+        specifier: workspace:*
+        version: link:../../packages/office-postgres
       '@lic/overload':
         specifier: workspace:*
         version: link:../../packages/overload
