@@ -41,8 +41,8 @@ export {
   refreshRequestSchema,
   saleSchema,
 } from './sales/messages.ts';
-export type { Sale } from './sales/sale.ts';
 export type { Problem, Problems } from './sales/problems.ts';
+export type { Sale } from './sales/sale.ts';
 export { type RecordedSale, Sales } from './sales/sales.ts';
 export { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from './servers/messages.ts';
 export { type IssueOrder, Shop } from './shop/shop.ts';

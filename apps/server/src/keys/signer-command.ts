@@ -4,6 +4,7 @@ import { keyIdOf, type LicenseSigner, schemeFor } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { runtime } from '@lic/runtime';
+import { isActingAsOwner } from '../system/as-owner.ts';
 
 /** Far above the 1024 bytes of the longest signature in base64. */
 const outputBytesMax = 65_536;
@@ -37,7 +38,9 @@ function signatureIn(output: Buffer): Uint8Array {
 
 async function outputOf(command: string, input: Uint8Array, leftMs: number): Promise<Buffer> {
   if (leftMs <= 0) throw failure(command, 'it takes too long');
-  const child = spawn(command, { shell: true, stdio: ['pipe', 'pipe', 'inherit'] });
+  // The command is root's, also while this process acts as an office's owner.
+  const account = isActingAsOwner() ? { uid: 0, gid: process.getgid?.() } : {};
+  const child = spawn(command, { ...account, shell: true, stdio: ['pipe', 'pipe', 'inherit'] });
   const ended = once(child, 'close');
   if (leftMs !== Infinity) {
     const overdue = runtime.setTimer(leftMs, () => {

@@ -1,4 +1,5 @@
 import type { LicenseSigner } from '@lic/core';
+import { asInvoker } from '../system/as-owner.ts';
 import { usageError } from '../system/usage-error.ts';
 import { readVendorKey } from './key-files.ts';
 import { commandSigner } from './signer-command.ts';
@@ -13,9 +14,9 @@ export interface SignerOptions {
 
 /** The signer that the options name. Prompts for the passphrase if the key has one. */
 export async function signerOf({ key, signer }: SignerOptions, signerMsMax?: number): Promise<LicenseSigner> {
-  if (signer === undefined) return readSigningKey(key);
+  if (signer === undefined) return asInvoker(() => readSigningKey(key));
   if (signer.trim() === '') throw usageError('--signer needs a command.');
-  const publicKey = await readVendorKey(key);
+  const publicKey = await asInvoker(() => readVendorKey(key));
   if (!publicKey.includes('\n')) return commandSigner(signer, publicKey, signerMsMax);
   throw usageError(`${key} has several public keys: name the one that the signer signs with.`);
 }

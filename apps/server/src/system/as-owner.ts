@@ -21,6 +21,28 @@ export async function actAsOwnerOf(path: string): Promise<Disposable> {
   };
 }
 
+/** Whether root has started this process, and it acts as another account now. */
+export function isActingAsOwner(): boolean {
+  return process.getuid?.() === 0 && process.geteuid?.() !== 0;
+}
+
+/**
+ * Suspends {@link actAsOwnerOf} during `work`, which uses what root has named on the command line, such as a key file.
+ * That affects the whole process, so calls may be nested, but must not overlap otherwise.
+ */
+export async function asInvoker<Result>(work: () => Promise<Result>): Promise<Result> {
+  if (!isActingAsOwner()) return work();
+  const [uid = 0, gid = 0] = [process.geteuid?.(), process.getegid?.()];
+  process.seteuid?.(0);
+  process.setegid?.(process.getgid?.() ?? 0);
+  try {
+    return await work();
+  } finally {
+    process.setegid?.(gid);
+    process.seteuid?.(uid);
+  }
+}
+
 /** Like {@link actAsOwnerOf}, but the process and its children can never become root again. */
 export async function becomeOwnerOf(path: string): Promise<void> {
   const { uid, gid } = await stat(path);

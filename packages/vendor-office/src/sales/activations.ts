@@ -316,7 +316,9 @@ export class Activations implements AsyncDisposable {
   async #change<Result>(
     proof: string | Claim,
     decide: (places: Places) => Result | Promise<Result>,
-    unrecorded: (error: unknown) => Promise<Result> = (error) => Promise.reject(error),
+    unrecorded: (error: unknown) => Promise<Result> = async (error) => {
+      throw error;
+    },
   ): Promise<Result> {
     const customer = typeof proof === 'string' ? await this.#customerOf(proof, 'desktops') : proof.machine.customer;
     const outcome = await this.#record(customer, proof, decide).catch((error: unknown) =>

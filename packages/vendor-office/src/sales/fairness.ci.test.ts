@@ -73,8 +73,10 @@ it('a concurrent signer signs for many customers at once', async () => {
   const tokens: string[] = [];
   for (const customer of 'abcdefgh') tokens.push(await served.tokenOf(await served.sell(customer)));
   using _ = { [Symbol.dispose]: served.release };
-  await served.send(tokens);
+  const answers = await served.send(tokens);
   await expect.poll(() => served.state.waiting.length).toBe(8);
+  served.release();
+  expect((await Promise.all(answers)).map(({ status }) => status)).toEqual(tokens.map(() => 200));
 });
 
 it('a customer does not wait behind the 115 activations of a lab', async () => {

@@ -89,7 +89,10 @@ export class Health {
   async #findDamage(): Promise<void> {
     const { office, problems } = this.#service;
     const found = new Map<string, LicError>();
-    const note = (error: LicError): void => void found.set(String(error.details['customer'] ?? ''), error);
+    const note = (error: LicError): void => {
+      const { customer } = error.details;
+      found.set(typeof customer === 'string' ? customer : '', error);
+    };
     (await office.store.damage()).forEach(note);
     await new ShopFiles(office.store).waiting(undefined, note);
     // Requests report the damage that the store does not know of.

@@ -74,7 +74,8 @@ export class OfficeService implements AsyncDisposable {
       refusalOf: (error, request) => refusalOf(error, this.#logger, request),
       onAnswer: (path, code, durationMs) => this.#metrics.add(path, code, durationMs),
     });
-    for (const route of routes) this.#port.on(route.method, route.path, ({ exchange, refuse }) => route.respond(exchange, refuse));
+    for (const route of routes)
+      this.#port.on(route.method, route.path, ({ exchange, refuse }) => route.respond(exchange, refuse));
     this.#port.describe(() => openApiOf(routes, options.version));
     this.#port.on('get', '/', () => pageResponse({}));
     this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, desk, refuse }));

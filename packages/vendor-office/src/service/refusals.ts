@@ -44,7 +44,8 @@ export interface RefusedRequest {
 
 /** Logs an error, and converts it for the caller. If the fault is the vendor's, only the log has its text. */
 export function refusalOf(error: unknown, logger: Logger, request?: RefusedRequest): Refusal {
-  const fields = { ...request, code: errorCode(error), customer: customerOfError.get(Object(error)) };
+  const customer = error instanceof Error ? customerOfError.get(error) : undefined;
+  const fields = { ...request, code: errorCode(error), customer };
   const status = isLicError(error) ? statuses[error.code] : undefined;
   if (isLicError(error) && status !== undefined) {
     // The message may quote the request.

@@ -27,8 +27,12 @@ export const customerCalls = {
     summary: 'List the customers, or those who need a renewal',
     role: 'viewer',
     input: z.strictObject({ endingDays: z.int().min(0).optional(), endingBy: z.string().optional() }),
-    answer: z.object({ customers: z.array(objectOfType('Customer')) }),
-    run: async (filter, { office }) => ({ customers: await office.customers(filter) }),
+    answer: z.object({ customers: z.array(objectOfType('Customer')), damaged: z.array(z.string()).optional() }),
+    async run(filter, { office }) {
+      const damaged: string[] = [];
+      const customers = await office.customers(filter, ({ message }) => damaged.push(message));
+      return { customers, ...(damaged.length > 0 && { damaged }) };
+    },
   }),
   customer: call({
     summary: "Show a customer's products, machines and history",

@@ -70,10 +70,17 @@ export const orderCalls = {
     summary: "List the shop's orders that wait for a clerk",
     role: 'viewer',
     input: z.strictObject({ customer: z.string().optional() }),
-    answer: z.object({ waiting: z.array(waitingSchema.extend({ digest: digestSchema })) }),
+    answer: z.object({
+      waiting: z.array(waitingSchema.extend({ digest: digestSchema })),
+      damaged: z.array(z.string()).optional(),
+    }),
     async run({ customer }, { office }) {
-      const waiting = await new Shop(office).waiting(customer);
-      return { waiting: waiting.map((one) => ({ ...one, digest: digestOfWaiting(one) })) };
+      const damaged: string[] = [];
+      const waiting = await new Shop(office).waiting(customer, ({ message }) => damaged.push(message));
+      return {
+        waiting: waiting.map((one) => ({ ...one, digest: digestOfWaiting(one) })),
+        ...(damaged.length > 0 && { damaged }),
+      };
     },
   }),
   acceptOrder: call({

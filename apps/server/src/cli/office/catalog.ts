@@ -1,6 +1,7 @@
 import { catalogBytesMax } from '@lic/vendor/internal';
 import { readText } from '../../files/read-file.ts';
 import { plain, print, writeOut } from '../../output/print.ts';
+import { asInvoker } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
@@ -21,7 +22,10 @@ export async function catalog({ office, replace, base }: CatalogOptions): Promis
     writeOut((await desk.call('catalog', {})).text);
     return 0;
   }
-  const texts = { text: await readText(replace, kind), base: base && (await readText(base, kind)) };
+  const texts = await asInvoker(async () => ({
+    text: await readText(replace, kind),
+    base: base && (await readText(base, kind)),
+  }));
   await desk.call('replaceCatalog', { ...texts, source: replace });
   print(plain(`Replaced the catalog with ${replace}. Customers keep their products as they were sold.`));
   return 0;

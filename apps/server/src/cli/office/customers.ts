@@ -1,4 +1,5 @@
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
+import type { CallResult } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type Desk, openDesk } from './desk.ts';
@@ -17,27 +18,34 @@ export interface CustomersOptions extends OfficeOptions {
   readonly json?: boolean;
 }
 
-/** `lic customers [NAME]`: lists the customers or what is revoked, or shows one. Exits with 1 after a fork. */
+/** `lic customers [NAME]`: lists the customers or what is revoked, or shows one. Exits with 1 after a fork or damage. */
 export async function customers(name: string | undefined, options: CustomersOptions): Promise<number> {
   await using desk = await openDesk(options);
-  const shown = name === undefined ? await showAll(desk, options) : [await showOne(desk, name, options)];
-  const forks = shown.flatMap(({ fork }) => fork ?? []);
-  for (const fork of forks) printError(`Warning: ${fork}`);
-  // The list of what is revoked is right despite a fork, so a product's build need not fail.
-  return forks.length > 0 && options.revoked !== true ? 1 : 0;
+  const { customers: shown, damaged = [] } =
+    name === undefined ? await showAll(desk, options) : { customers: [await showOne(desk, name, options)] };
+  const warnings = [...shown.flatMap(({ fork }) => fork ?? []), ...damaged.map((message) => plain(message))];
+  for (const warning of warnings) printError(`Warning: ${warning}`);
+  // The list of what is revoked is right despite a fork, so a product's build need not fail. Damage fails it.
+  return warnings.length > 0 && options.revoked !== true ? 1 : 0;
 }
 
-async function showAll(desk: Desk, { ending, csv, revoked, json, out }: CustomersOptions): Promise<Customer[]> {
+async function showAll(
+  desk: Desk,
+  { ending, csv, revoked, json, out }: CustomersOptions,
+): Promise<CallResult<'customers'>> {
   if (out !== undefined) throw usageError('-o needs a customer: lic customers NAME -o FILE.');
   const isDate = typeof ending === 'string';
-  const { customers: list } = await desk.call('customers', isDate ? { endingBy: ending } : { endingDays: ending });
+  const { customers: list, damaged } = await desk.call(
+    'customers',
+    isDate ? { endingBy: ending } : { endingDays: ending },
+  );
   if (revoked === true) print(JSON.stringify(await desk.call('revoked', {}), null, json === true ? 0 : 2));
   else if (json === true) printJson(list);
   else if (csv === true) writeOut(customersCsv(list));
-  else if (list.length > 0) printList(list);
+  else if (list.length > 0 || damaged !== undefined) printList(list);
   else if (ending === undefined) print('No customers yet.');
   else print(`No license ends ${isDate ? `by ${ending}` : `within ${ending} days`}.`);
-  return list;
+  return { customers: list, ...(damaged && { damaged }) };
 }
 
 /** Prints in pieces, because one string and its copies would take more memory than the list does. */

@@ -1,5 +1,6 @@
-import { Office, OfficeDirectory } from '@lic/vendor';
+import { Office } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
+import { openDirectory } from './owned-directory.ts';
 
 /** The options of every command that works in a vendor's office. */
 export interface OfficeOptions {
@@ -16,7 +17,7 @@ export interface SecretOptions extends OfficeOptions {
 /** Opens the store at a place that a user has named. The caller closes it. */
 export async function openStore(place: string): Promise<OfficeStore> {
   // A mistyped URL must not become a path, which messages would show with its password.
-  if (!/^postgres(?:ql)?:|^[\w+:]{2,}:\/\//i.test(place)) return new OfficeDirectory(place);
+  if (!/^postgres(?:ql)?:|^[\w+:]{2,}:\/\//i.test(place)) return openDirectory(place);
   const { PostgresStore } = await import('@lic/office-postgres');
   return new PostgresStore(place);
 }

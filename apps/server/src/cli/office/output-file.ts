@@ -5,6 +5,7 @@ import { errorCode, errorMessage, isLicError, LicError, plain } from '@lic/inter
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
+import { asInvoker } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 const beginnings = {
@@ -17,7 +18,7 @@ const beginnings = {
 export async function checkOutput(path: string, kind: keyof typeof beginnings): Promise<void> {
   if (!existsSync(dirname(path))) throw usageError(`${path} can't be written: there is no such directory.`);
   if (!existsSync(path)) return;
-  const text = await readText(path, fileKinds[kind]);
+  const text = await asInvoker(() => readText(path, fileKinds[kind]));
   if (text !== '' && !beginnings[kind].test(text))
     throw usageError(`${path} exists and is not a ${kind}. Choose another path.`);
 }
@@ -41,7 +42,7 @@ export async function checkLicenseOutput(
   if (resolve(path).startsWith(resolve(office, 'licenses') + sep))
     throw usageError(`${path} is among the office's own license files. Choose another path.`);
   if (yes === true || !existsSync(path)) return;
-  const other = licensesIn(await readText(path, fileKinds.license)).find(
+  const other = licensesIn(await asInvoker(() => readText(path, fileKinds.license))).find(
     ({ id }) => id.replace(/-\d{4,}(?:\.\d+)?$/, '') !== customer && !supersedes.includes(id),
   );
   if (other === undefined) return;
@@ -64,7 +65,7 @@ function licensesIn(text: string): License[] {
 
 /** Writes the file that `--out` names. */
 export async function writeOutput(path: string, text: string): Promise<void> {
-  await replaceFile(path, text).catch((cause: unknown) => {
+  await asInvoker(() => replaceFile(path, text)).catch((cause: unknown) => {
     throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
   });
 }

@@ -6,6 +6,7 @@ import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';
+import { catalogName } from '@lic/vendor/store';
 import { hostIn, isBindable } from '../../config/address.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
@@ -13,6 +14,7 @@ import { readPem } from '../../files/read-file.ts';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { backgroundOutput } from '../../output/background-output.ts';
 import { plain, print } from '../../output/print.ts';
+import { asInvoker } from '../../system/as-owner.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { hasTerminal } from '../../system/terminal.ts';
@@ -52,8 +54,8 @@ export async function serve(options: ServeOptions): Promise<number> {
   const metricsReaders = options.metricsFrom && rangesOf('--metrics-from', options.metricsFrom);
   const office = await openOffice(options);
   await using store = office.store;
-  // A missing office is reported before somebody types a passphrase.
-  await office.catalog();
+  // A missing office is reported before somebody types a passphrase. The catalog may have git's conflict markers.
+  await store.read(catalogName);
   const signers = await signersOf(options);
   const logger = createPinoLogger('info', backgroundOutput(2));
   const settings = { signers, logger, metricsReaders, version: productVersion, isRestored: options.restored };
@@ -71,7 +73,9 @@ export async function serve(options: ServeOptions): Promise<number> {
   await using _ = { [Symbol.asyncDispose]: closeListeners };
   const listen = async (at: string, onRequest: HttpHandler): Promise<string> => {
     const transport = ws({ tls, trustedProxies })({ runtime, logger });
-    const listener = await transport.listen(at, { onRequest, onConnection: (webSocket) => webSocket.abort() });
+    const listener = await asInvoker(() =>
+      transport.listen(at, { onRequest, onConnection: (webSocket) => webSocket.abort() }),
+    );
     listeners.push(listener);
     return listener.address.replace(/^ws/, 'http');
   };
@@ -129,7 +133,7 @@ async function readTls({ tlsCert, tlsKey }: ServeOptions): Promise<TlsSettings> 
 
 async function renew(tls: RenewableTls, options: ServeOptions, logger: Logger): Promise<void> {
   try {
-    tls.renew(await readTls(options));
+    tls.renew(await asInvoker(() => readTls(options)));
     logger.info('the certificate was reread');
   } catch (error) {
     logger.error('the old certificate stays in use', { reason: errorMessage(error) });

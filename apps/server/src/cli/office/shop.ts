@@ -23,7 +23,7 @@ export interface OrdersOptions extends SecretOptions {
   readonly json?: boolean;
 }
 
-/** `lic office orders [CUSTOMER]`. */
+/** `lic office orders [CUSTOMER]`. Exits with 1 if an order is damaged. */
 export async function orders(customer: string | undefined, options: OrdersOptions): Promise<number> {
   const { accept, digest, dismiss, key, json = false } = options;
   if (digest !== undefined && accept === undefined) throw usageError('--digest needs --accept.');
@@ -31,9 +31,10 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
   if (reference === undefined) {
-    const { waiting } = await desk.call('orders', { customer });
-    print(json ? JSON.stringify({ ok: true, waiting }) : describe(waiting));
-    return 0;
+    const { waiting, damaged = [] } = await desk.call('orders', { customer });
+    print(json ? JSON.stringify({ ok: damaged.length === 0, waiting }) : describe(waiting));
+    for (const message of damaged) printError(plain(`Warning: ${message}`));
+    return damaged.length === 0 ? 0 : 1;
   }
   if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
   const answer = await (accept === undefined

@@ -7,6 +7,7 @@ import { plain, print, printError, printTable, style } from '../../output/print.
 import { momentText } from '../../output/readable.ts';
 import { askAdmin, tokenMissing } from '../../remote/requests.ts';
 import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import { asInvoker } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
@@ -69,7 +70,8 @@ export async function checkStatement(
   { office, json }: OfficeOptions & { readonly json?: boolean },
 ): Promise<number> {
   await using desk = await openDesk({ office });
-  const checked = await desk.call('statement', { text: await readText(file, fileKinds.statement), source: file });
+  const text = await asInvoker(() => readText(file, fileKinds.statement));
+  const checked = await desk.call('statement', { text, source: file });
   const { customer, statement, path, repeated, findings, notes } = checked;
   const ok = findings.length === 0;
   if (json === true) print(JSON.stringify({ ok, ...checked }));

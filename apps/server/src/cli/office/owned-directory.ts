@@ -1,0 +1,32 @@
+import { existsSync, lstatSync, readdirSync, type Stats, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { OfficeDirectory } from '@lic/vendor';
+import { plain, printError } from '../../output/print.ts';
+import { actAsOwnerOf } from '../../system/as-owner.ts';
+import { quoted } from '../../system/shell-words.ts';
+
+/** What commands create in an office. Any other file of root, such as a key, may be there on purpose. */
+const ownNames = ['office.secret', 'journals', 'licenses', 'statements', 'shop', '.lic', '.lic/restores'];
+
+/**
+ * Opens an office's directory. Root acts as its owner until it is closed, because the owner's service could not write
+ * into directories that root has created.
+ */
+export async function openDirectory(path: string): Promise<OfficeDirectory> {
+  if (process.geteuid?.() !== 0 || !existsSync(path) || statSync(path).uid === 0) return new OfficeDirectory(path);
+  warnOfRootsFiles(path);
+  const account = await actAsOwnerOf(path);
+  return Object.assign(new OfficeDirectory(path), { close: async (): Promise<void> => account[Symbol.dispose]() });
+}
+
+/** It repairs nothing, because the owner could put one of root's private files in such a place. */
+function warnOfRootsFiles(office: string): void {
+  const statsOf = (path: string): Stats | undefined => lstatSync(path, { throwIfNoEntry: false });
+  const withEntries = (path: string): string[] =>
+    statsOf(path)?.isDirectory() === true ? [path, ...readdirSync(path).map((name) => join(path, name))] : [path];
+  const found = ownNames.flatMap((name) => withEntries(join(office, name))).find((path) => statsOf(path)?.uid === 0);
+  if (found === undefined) return;
+  const { uid, gid } = statSync(office);
+  const repair = `sudo chown -R ${uid}:${gid} ${quoted(office)}`;
+  printError(plain(`Warning: ${found} belongs to root, so commands and the service may fail. To repair: ${repair}`));
+}

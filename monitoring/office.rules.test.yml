@@ -1,0 +1,41 @@
+# promtool test rules office.rules.test.yml
+rule_files: [office.rules.yml, lic.rules.yml]
+tests:
+  - name: a healthy service under a stranger's flood, with a short merge and a short wait
+    interval: 1m
+    input_series:
+      - { series: 'up{job="office", instance="a"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="a", kind="signer"}', values: "0+0x70" }
+      - { series: 'lic_office_problems{job="office", instance="a", kind="merging"}', values: "0+0x69 1" }
+      - { series: 'lic_office_waiting_orders{job="office", instance="a"}', values: "0+0x40 1x29" }
+      - { series: 'lic_office_requests_total{job="office", instance="a", code="NEEDS_CLERK"}', values: "0+900x70" }
+      - {
+          series: 'lic_office_requests_total{job="office", instance="a", code="ACTIVATION_UNAVAILABLE"}',
+          values: "0+900x70",
+        }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples: []
+
+  - name: one service is down, and two others have problems
+    interval: 1m
+    input_series:
+      - { series: 'up{job="office", instance="a"}', values: "0+0x70" }
+      - { series: 'lic_office_problems{job="office", instance="b", kind="unwritable"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="c", kind="signer"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="b", kind="damaged"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="b", kind="forked"}', values: "2x70" }
+      - { series: 'lic_office_problems{job="office", instance="c", kind="forked"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="b", kind="restored"}', values: "1x70" }
+      - { series: 'lic_office_waiting_orders{job="office", instance="b"}', values: "3x70" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 70m
+        exp_samples:
+          - { labels: '{alertname="LicOfficeDown"}', value: 1 }
+          - { labels: '{alertname="LicOfficeFailing"}', value: 2 }
+          - { labels: '{alertname="LicOfficeDamaged"}', value: 1 }
+          - { labels: '{alertname="LicOfficeSaleForked"}', value: 1 }
+          - { labels: '{alertname="LicOfficeRestored"}', value: 1 }
+          - { labels: '{alertname="LicOfficeOrdersWait"}', value: 1 }

@@ -1,0 +1,50 @@
+# Rules for a vendor's service, lic office serve. Name its job "office": lic.rules.yml takes "lic-…" for a triad.
+# No rule counts refusals, because anybody can cause those.
+groups:
+  - name: lic-office
+    rules:
+      - alert: LicOfficeDown
+        expr: up{job="office"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: The office's service {{ $labels.instance }} does not answer.
+          description: Desktops work until their files end. Read the service's log.
+
+      - alert: LicOfficeFailing
+        expr: lic_office_problems{kind=~"store|merging|catalog|secret|signer|unwritable"} > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} refuses activations or refreshes, because of the problem {{ $labels.kind }}."
+          description: The service's log has the cause.
+
+      - alert: LicOfficeDamaged
+        expr: max by (job) (lic_office_problems{kind="damaged"}) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: A journal or a waiting order is damaged, so its customer is not served.
+          description: lic customers and lic office orders name it.
+
+      - alert: LicOfficeSaleForked
+        expr: max by (job) (lic_office_problems{kind="forked"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: Two copies of the office have changed one sale.
+          description: lic customers names it. Run lic issue CUSTOMER --merge.
+
+      - alert: LicOfficeRestored
+        expr: max by (job) (lic_office_problems{kind="restored"}) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: The office was restored, so new machines of older sales wait for a clerk.
+          description: Repeat the lost orders, and run lic office approve --all.
+
+      - alert: LicOfficeOrdersWait
+        expr: max by (job) (lic_office_waiting_orders) > 0
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: Orders of the shop wait for a clerk.
+          description: lic office orders lists them.
