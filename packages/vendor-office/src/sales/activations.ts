@@ -203,6 +203,7 @@ export class Activations implements AsyncDisposable {
     // The time is read first, so that the file is no newer than a release that this reading misses.
     const at = this.office.store.now();
     const journal = await this.office.store.journal({ customers: [claim.machine.customer] });
+    this.problems.noteForks(journal);
     return placesOf(this.office, saleOfClaim(journal, claim), at);
   }
 
@@ -396,6 +397,7 @@ export class Activations implements AsyncDisposable {
     const mentioning = [hashOfKey(parseLicenseKey(key))];
     await this.#startup.complete();
     const journal = await this.office.store.journal({ customers: [], mentioning });
+    this.problems.noteForks(journal);
     if (journal.customers.size === 0) await this.#assertNoLostKeys();
     return saleOfKey(journal, key, kind).customer;
   }

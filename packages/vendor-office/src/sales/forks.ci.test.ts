@@ -59,6 +59,20 @@ it("a fork releases no machine, and gives each the larger count and both sides' 
   expect(readFileSync(shop.sample.journalPath(), 'utf8')).not.toContain('"release"');
 });
 
+it('a fork raises an alarm at the first request, which ends with the merge', async () => {
+  await using shop = await salesOffice();
+  const record = await shop.activate('pc');
+  await using clone = await cloneOf(shop);
+  await shop.order({ renew: '1y' });
+  await clone.issue({ machines: 2 });
+  clone.push();
+  await shop.refresh(record);
+  expect(shop.service.problems.list()).toMatchObject([{ kind: 'forked', subject: 'acme' }]);
+  await shop.order({ merge: true });
+  await shop.refresh(record);
+  expect(shop.service.problems.list()).toEqual([]);
+});
+
 it('a clone advises the service, and asks only before it could give a second pool', async () => {
   await using shop = await salesOffice({ machines: undefined });
   await shop.sample.first({ compare: 1 }, { customer: 'keyless', requests: machines.slice(2) });

@@ -102,6 +102,8 @@ export class Health {
         (error: unknown) => skipDamaged(error, () => {}),
       );
     for (const [customer, error] of found) this.#conclude('damaged', customer, error);
+    for (const { subject } of problems.list('forked'))
+      problems.noteForks(await office.store.journal({ customers: [subject] }));
   }
 
   #try(kind: Problem['kind'], subject: string, test: () => Promise<unknown>): Promise<void> {

@@ -1,4 +1,6 @@
 import { isLicError, type Logger, silentLogger } from '@lic/interfaces';
+import { describeFork } from '../issuing/order-text.ts';
+import type { Journal } from '../journal/journal.ts';
 
 /** What each kind of problem means, for the log and for clerks. */
 export const problemTexts = {
@@ -47,6 +49,15 @@ export class Problems {
     if (error instanceof Error) customerOfError.set(error, customer);
     if (isLicError(error, 'JOURNAL_INVALID')) this.report('damaged', customer.toLowerCase(), error.message);
     throw error;
+  }
+
+  /** Reports the customers of a journal that are forked, and ends that problem for the others. */
+  noteForks({ customers }: Journal): void {
+    for (const { customer, licenses } of customers.values()) {
+      const fork = describeFork(licenses);
+      if (fork === undefined) this.clear('forked', customer);
+      else this.report('forked', customer, fork);
+    }
   }
 
   /** Ends a problem, if there is one. */

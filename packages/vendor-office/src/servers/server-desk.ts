@@ -64,10 +64,11 @@ export class ServerDesk {
 
   /** Returns the last file to a server that it names. Throws `REQUEST_INVALID`, `NEEDS_CLERK` or `SALE_ENDED`. */
   async pull(body: ServerBody<'pull'>): Promise<ServerAnswer<'pull'>> {
-    const { office, sales } = this.#activations;
+    const { office, sales, problems } = this.#activations;
     await checkProof('pull', body);
     if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
       throw new LicError('REQUEST_INVALID', "This machine's clock is more than an hour from the vendor's.");
+    problems.noteForks(await this.#store.journal({ customers: [body.customer] }));
     const sale = await sales.sale(body.customer).catch((error: unknown) => {
       if (!isLicError(error, 'UNKNOWN_CUSTOMER') && !isLicError(error, 'ORDER_INVALID')) throw error;
     });
