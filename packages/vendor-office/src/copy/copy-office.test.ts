@@ -152,6 +152,8 @@ describe('a directory as the target', () => {
     symlinkSync(sample.directory.path, `${target.path}-link`, 'junction');
     const moved = copyOffice(source, new OfficeDirectory(`${target.path}-link`), { move: true });
     await expect(moved).rejects.toMatchObject(refusal('USAGE', 'has an office'));
+    const file = new OfficeDirectory(source.locate('catalog.yaml'));
+    await expect(copyOffice(source, file)).rejects.toMatchObject(refusal('USAGE', 'is not a directory'));
     // An earlier office's state would make the copy count as an original.
     put(target.locate('.lic/restores/state.json'), '{}');
     await expect(copyOffice(source, target)).rejects.toMatchObject(refusal('USAGE', 'has .lic/restores'));

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { open, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -49,6 +49,7 @@ async function namesIn(path: string): Promise<string[]> {
 }
 
 async function assertEmpty(path: string): Promise<void> {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile()) throw new LicError('USAGE', `${path} is not a directory.`);
   const found = (await namesIn(path)).filter((name) => !harmless.has(name));
   if (found.length > 0) throw targetNotEmpty(path, found.includes(catalogName) ? 'an office' : plain(found[0] ?? ''));
 }

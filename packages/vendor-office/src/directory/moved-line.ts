@@ -28,7 +28,7 @@ export class MovedLine {
     if (at !== -1) {
       const [to = '"another place"'] =
         /^"(?:[^"\\\n]|\\.)*"/.exec(root.toString('utf8', at + 1 + lineStart.length)) ?? [];
-      throw officeMoved(this.#office, JSON.parse(to));
+      throw officeMoved(this.#office, String(JSON.parse(to)));
     }
     this.#openStamp = stamp;
   }
