@@ -70,6 +70,19 @@ describePostgres(
 );
 
 describe.skipIf(whyNoPostgres !== undefined)(`a failover (${whyNoPostgres ?? 'real servers'})`, () => {
+  it('answers a change that writes nothing only once the stand-by has all that it has read', async () => {
+    await using cluster = await PostgresCluster.start();
+    const standby = await cluster.addStandby();
+    const store = await create(await cluster.createDatabase());
+    standby.freeze();
+    const repeat = store.exclusively(() => Promise.resolve('answered'), 'acme');
+    const waits = `select count(*) from pg_stat_activity where wait_event = 'SyncRep'`;
+    const waiting = until('the commit waits', async () => (await cluster.primary.sql(waits)) === '1' && 'waiting');
+    expect(await Promise.race([repeat, waiting])).toBe('waiting');
+    standby.thaw();
+    expect(await repeat).toBe('answered');
+  });
+
   it.each(['kill', 'freeze'] as const)(
     'after a %s ends open calls, and loses nothing that was answered',
     async (fault) => {

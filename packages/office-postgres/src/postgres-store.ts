@@ -74,6 +74,11 @@ export class PostgresStore extends OfficeStore {
       const change = await decide(await journal);
       await this.#append(change);
       await change.afterwards?.();
+      // A repeated request writes nothing, and may have read a commit that a restart has kept from the stand-by. Only a
+      // transaction that has written to the log waits for the stand-by.
+      await database.query(
+        `select pg_logical_emit_message(true, 'lic', '') where pg_current_xact_id_if_assigned() is null`,
+      );
       return change.result;
     }, scope?.customers[0]?.toLowerCase() ?? scope?.mentioning?.[0]);
   }

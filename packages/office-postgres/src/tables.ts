@@ -38,10 +38,11 @@ export async function createTables(database: Database): Promise<void> {
 /** Precedes each read, and follows each change's locks. Throws if the office is missing, has moved, or is too new. */
 export async function assertUsable(database: Database): Promise<void> {
   const [office] = await database.query<{ version: number; moved_to: string | null }>(
-    'select version, moved_to from lic_office',
+    // pg_restore adds the keys after all rows.
+    `select version, moved_to from lic_office where to_regclass('lic_terms_pkey') is not null`,
   );
   if (office === undefined)
-    throw new LicError('OFFICE_MISSING', `${database.name} has an office's tables, but not its data.`);
+    throw new LicError('OFFICE_MISSING', `${database.name} has an office's tables, but not all of its data.`);
   if (office.moved_to !== null) throw officeMoved(database.name, office.moved_to);
   if (office.version > schemaVersion)
     throw new LicError(

@@ -102,6 +102,8 @@ describe('a copy', () => {
     const cutOff = Buffer.from('{"type":"license","note":"\xc3\0\0', 'latin1');
     put(sample.journalPath('cut'), cutOff);
     put(`${dirname(sample.journalPath())}/acme copy.jsonl`, 'misplaced\n');
+    const move = copyOffice(sample.office.store, await emptyStore(sample), { move: true });
+    await expect(move).rejects.toMatchObject(refusal('JOURNAL_INVALID', 'Nothing was moved'));
     const target = await emptyStore(sample);
 
     const { notes } = await copyOffice(sample.office.store, target);

@@ -53,7 +53,7 @@ export async function copyOffice(
   let isComplete = false;
   const receive = async (items: AsyncIterable<StoredItem>): Promise<void> => {
     const fingerprint = (await source.read(fingerprintName))?.toString().trim();
-    await target.import(inspected(items, tally, fingerprint));
+    await target.import(inspected(items, tally, { fingerprint, move }));
     isComplete = true;
   };
   try {
@@ -73,13 +73,21 @@ export async function copyOffice(
   }
 }
 
+interface Inspection {
+  readonly fingerprint: string | undefined;
+  readonly move: boolean;
+}
+
 /** Counts the items, notes damage, and leaves out keys and the secret, whatever their files are named. */
-async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, fingerprint: string | undefined) {
+async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, { fingerprint, move }: Inspection) {
   for await (const item of items) {
     if ('journal' in item) {
       if (item.journal !== '') tally.customers++;
       tally.lines += item.lines.length;
-      tally.notes.push(...damageIn(item.lines, item.journal === '' ? 'of editions' : `of ${item.journal}`));
+      const damage = damageIn(item.lines, item.journal === '' ? 'of editions' : `of ${item.journal}`);
+      // Only the source can be repaired with all that finds the journal's key.
+      if (damage !== undefined && move) throw new LicError('JOURNAL_INVALID', `${damage} Nothing was moved.`);
+      if (damage !== undefined) tally.notes.push(`${damage} The journal was copied as it is.`);
     } else if (item.document !== catalogName && isConfidential(Buffer.from(item.contents).toString(), fingerprint)) {
       tally.notes.push(`${item.document} was left out, because it holds a private key or the office's secret.`);
       continue;
@@ -93,12 +101,12 @@ async function* inspected(items: AsyncIterable<StoredItem>, tally: Tally, finger
   }
 }
 
-function damageIn(lines: readonly string[], journal: string): string[] {
+function damageIn(lines: readonly string[], journal: string): string | undefined {
   try {
     for (const [at, line] of lines.entries()) if (line.trim() !== '') parseLine(line.trim(), at + 1, journal);
-    return [];
+    return undefined;
   } catch (error) {
-    return [`${errorMessage(error)} The journal was copied as it is.`];
+    return errorMessage(error);
   }
 }
 

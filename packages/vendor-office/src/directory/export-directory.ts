@@ -2,7 +2,9 @@ import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { catalogName, fingerprintName, folders, isDocumentName } from '../store/documents.ts';
+import { officeMerging } from '../store/faults.ts';
 import type { StoredItem } from '../store/office-store.ts';
+import { unfinishedGitOperation } from './git-state.ts';
 import { journalsIn, readBytes, shardsIn } from './journal-files.ts';
 import { editionsJournal, isEntryFile, journalNamed, journalsName } from './layout.ts';
 import type { Lock } from './lock.ts';
@@ -14,6 +16,7 @@ import { migrationSteps } from './migration.ts';
  * Lines of the root journal appear where a migration would put them. Throws `JOURNAL_INVALID` if it is damaged.
  */
 export async function* exportDirectory(office: string, lock: Lock): AsyncGenerator<StoredItem> {
+  assertGitAtRest(office);
   const migrated = new Map(Array.from(migrationSteps(office), ({ file, contents }) => [file, Buffer.from(contents)]));
   const files = new Set([editionsJournal]);
   if (isA('directory', join(office, journalsName)))
@@ -33,6 +36,13 @@ export async function* exportDirectory(office: string, lock: Lock): AsyncGenerat
     for (const document of names)
       if (isA('file', join(office, document))) yield { document, contents: readBytes(join(office, document)) };
   lock.assertHeld();
+  // Git does not take the office's lock.
+  assertGitAtRest(office);
+}
+
+function assertGitAtRest(office: string): void {
+  const mark = unfinishedGitOperation(office);
+  if (mark !== undefined) throw officeMerging(mark);
 }
 
 /** A journal's lines. If they can't represent the file, since it is misplaced or not text, it becomes a document. */

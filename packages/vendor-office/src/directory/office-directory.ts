@@ -170,8 +170,6 @@ export class OfficeDirectory extends OfficeStore {
   ): Promise<RestoreState | undefined> {
     this.assertExists();
     return this.#locked(async (lock) => {
-      const mark = unfinishedGitOperation(this.path);
-      if (mark !== undefined) throw officeMerging(mark);
       await receive(exportDirectory(this.path, lock));
       if (movedTo === undefined) return undefined;
       const state = await this.restoreWatch.read();

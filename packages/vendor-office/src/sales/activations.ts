@@ -30,9 +30,11 @@ export interface ActivationOptions {
   readonly isRestored?: boolean | undefined;
   /** The logger for activations and problems. Default: nothing is logged. */
   readonly logger?: Logger | undefined;
+  /** A search for damage outside the journals, such as {@link Shop.waiting}, which {@link Activations.check} runs. */
+  readonly findDamage?: ((onDamaged: (error: LicError) => void) => Promise<unknown>) | undefined;
 }
 
-interface Parts extends Pick<Activations, 'signers' | 'close'> {
+interface Parts extends Pick<Activations, 'signers' | 'close'>, Pick<ActivationOptions, 'findDamage'> {
   readonly startup: Startup;
   readonly logger: Logger;
 }
@@ -74,7 +76,7 @@ export class Activations implements AsyncDisposable {
     this.close = parts.close;
     this.problems = new Problems(parts.logger);
     this.#startup = parts.startup;
-    this.#health = new Health(this, parts.startup);
+    this.#health = new Health(this, parts.startup, parts.findDamage);
     this.#signingTurns = new SigningTurns(office.store.runtime);
     this.#logger = parts.logger;
     this.#restores = new Restores(office.store);
@@ -87,13 +89,13 @@ export class Activations implements AsyncDisposable {
    * @throws `OFFICE_BUSY` if another service has it open, `OFFICE_SECRET_MISSING` or `CATALOG_INVALID`.
    */
   static async open(office: Office, options: ActivationOptions): Promise<Activations> {
-    const { isRestored = false, logger = silentLogger } = options;
+    const { isRestored = false, logger = silentLogger, findDamage } = options;
     const signers = await Promise.all(options.signers.map(signerOf));
     const close = await office.store.serve();
     try {
       const startup = new Startup(office, { isRestored });
       await startup.begin();
-      const activations = new Activations(office, { signers, close, startup, logger });
+      const activations = new Activations(office, { signers, close, startup, logger, findDamage });
       await activations.#health.checkReading();
       return activations;
     } catch (error) {
@@ -109,6 +111,11 @@ export class Activations implements AsyncDisposable {
   async check(): Promise<Problem[]> {
     await this.#health.check();
     return this.problems.list();
+  }
+
+  /** Records a declared restore that the start had to postpone, as on a full disk. Throws while it still can't. */
+  async recordRestore(): Promise<void> {
+    if (this.#startup.isRestoreUnrecorded) await this.#startup.complete();
   }
 
   /**
@@ -277,6 +284,7 @@ export class Activations implements AsyncDisposable {
           throw new LicError('NEEDS_CLERK', message, { cause });
         });
       await this.#remember(customer);
+      this.#logger.info('a key has got its servers', { customer, file: issued.entry.file });
       return { ...issued, vendorKey: signer.publicKey, isFirstEver };
     }, customer);
   }
@@ -361,7 +369,9 @@ export class Activations implements AsyncDisposable {
   }
 
   async #sign({ sale, rules, at }: Places, machine: Machine, vendorKeys: readonly string[]): Promise<ActivationRecord> {
-    const signer = this.#signerFor(vendorKeys);
+    const failed = this.problems.list('signer').map(({ subject }) => subject);
+    const working = this.signers.filter(({ publicKey }) => !failed.includes(keyIdOf(publicKey)));
+    const signer = working.find((one) => vendorKeys.includes(keyIdOf(one.publicKey))) ?? this.#signerFor(vendorKeys);
     const { licenseId, hostId, wholeUntil = at } = machine;
     const { licensee } = sale.head;
     // A product uses the newest file with an id, so a short one would end a file for the whole term.

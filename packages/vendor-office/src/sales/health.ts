@@ -1,7 +1,6 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
 import { errorMessage, isLicError, type LicError } from '@lic/interfaces';
 import type { Office } from '../office/office.ts';
-import { ShopFiles } from '../shop/shop-files.ts';
 import { folders } from '../store/documents.ts';
 import { isMerging, skipDamaged } from '../store/faults.ts';
 import { Probe, type ProbeTimes } from './probe.ts';
@@ -17,6 +16,8 @@ const costly: ProbeTimes = { waitMs: 1_000, timeoutMs: 20_000, restMs: 10_000 };
 const probeMessage = new TextEncoder().encode('lic: a check that this signer works');
 
 const readingKinds: readonly Problem['kind'][] = ['merging', 'catalog', 'secret', 'store'];
+
+type DamageSearch = (onDamaged: (error: LicError) => void) => Promise<unknown>;
 
 interface Service {
   readonly office: Office;
@@ -35,9 +36,11 @@ export function canRefresh(problems: readonly Problem[], signers: readonly Licen
 export class Health {
   readonly #service: Service;
   readonly #startup: Startup;
+  readonly #findOtherDamage: DamageSearch | undefined;
   readonly #probes = new Map<string, Probe>();
 
-  constructor(service: Service, startup: Startup) {
+  constructor(service: Service, startup: Startup, findOtherDamage?: DamageSearch) {
+    this.#findOtherDamage = findOtherDamage;
     this.#service = service;
     this.#startup = startup;
   }
@@ -94,7 +97,7 @@ export class Health {
       found.set(typeof customer === 'string' ? customer : '', error);
     };
     (await office.store.damage()).forEach(note);
-    await new ShopFiles(office.store).waiting(undefined, note);
+    await this.#findOtherDamage?.(note);
     // Requests report the damage that the store does not know of.
     for (const { subject } of problems.list('damaged').filter((one) => !found.has(one.subject)))
       await office.store.journal({ customers: [subject] }).then(

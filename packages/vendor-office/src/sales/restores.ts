@@ -30,7 +30,7 @@ export class Restores {
 
   /**
    * Records a restore if this store is a copy, or if one is declared, and returns the last restore. A new office has
-   * nothing to forget. Several processes that declare one restore record it once.
+   * nothing to forget. Several processes that declare one restore before its approval record it once.
    */
   async notice({ isNew = false, isDeclared = false } = {}): Promise<Restore | undefined> {
     const [store, watch] = [this.#store, this.#store.restoreWatch];
@@ -38,7 +38,8 @@ export class Restores {
     if (known !== undefined) return known.restore;
     return store.exclusively(async () => {
       const [state, incarnation] = [await watch.read(), await watch.incarnation()];
-      const isRecorded = incarnation !== undefined && state?.restore?.incarnation === incarnation;
+      const pending = state?.restore?.isApproved === false ? state.restore : undefined;
+      const isRecorded = incarnation !== undefined && pending?.incarnation === incarnation;
       if (state !== undefined && (!isDeclared || isRecorded)) return state.restore;
       const noticed = { id: store.randomHex(8), at: store.now(), isApproved: false, incarnation };
       const restore = isNew && !isDeclared ? undefined : noticed;

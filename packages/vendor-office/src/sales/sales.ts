@@ -1,5 +1,5 @@
 import { parseLicense, splitLicenses } from '@lic/core';
-import { plain } from '@lic/interfaces';
+import { type LicError, plain } from '@lic/interfaces';
 import { customerOf, describeProducts } from '../customers/customer-list.ts';
 import { dayOf } from '../input/calendar.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
@@ -7,6 +7,7 @@ import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
+import { skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { hashOfKey } from './license-key.ts';
 import { Places } from './places.ts';
@@ -147,16 +148,23 @@ export class Sales {
 
   /**
    * Lets a customer's new machines activate again after the office was restored. Without `customer`, it approves all
-   * customers. An approval counts only in this copy of the office. Throws `UNKNOWN_CUSTOMER`.
+   * customers. An approval counts only in this copy of the office.
+   *
+   * @throws `UNKNOWN_CUSTOMER`, or `JOURNAL_INVALID` once all other customers are approved.
    */
   async approve(customer?: string): Promise<void> {
     if (customer !== undefined)
       return this.#store.exclusively((journal) => this.#restores.approve(saleIn(journal, customer)), customer);
-    for (const name of await this.#restores.approveRestore()) {
-      const journal = await this.#store.journal({ customers: [name] });
-      for (const one of journal.customers.keys())
-        if (await this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
-    }
+    const damage: LicError[] = [];
+    for (const name of await this.#restores.approveRestore())
+      await this.#approveLostLines(name).catch((error: unknown) => skipDamaged(error, (one) => damage.push(one)));
+    if (damage[0] !== undefined) throw damage[0];
+  }
+
+  async #approveLostLines(name: string): Promise<void> {
+    const journal = await this.#store.journal({ customers: [name] });
+    for (const one of journal.customers.keys())
+      if (await this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
 import type { Office } from '../office/office.ts';
-import { Activations } from '../sales/activations.ts';
+import { type ActivationOptions, Activations } from '../sales/activations.ts';
 import type { Problem } from '../sales/problems.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
@@ -90,7 +90,8 @@ export class OfficeService implements AsyncDisposable {
   static async open(office: Office, options: OfficeServiceOptions): Promise<OfficeService> {
     const { signers, isRestored = false } = options;
     const logger = boundedLogger(options.logger ?? silentLogger, office.store.runtime);
-    const activations = await Activations.open(office, { signers, isRestored, logger });
+    const findDamage: ActivationOptions['findDamage'] = (onDamaged) => new Shop(office).waiting(undefined, onDamaged);
+    const activations = await Activations.open(office, { signers, isRestored, logger, findDamage });
     for (const warning of await office.store.warnings()) logger.warn(warning);
     return new OfficeService(activations, { ...options, logger });
   }

@@ -10,7 +10,7 @@ import { AddressRates } from './admission.ts';
 import { bearerToken, parseJson, readBody } from './body.ts';
 import { HttpPort } from './http-port.ts';
 import { staffOpenApiOf } from './openapi.ts';
-import { type Refusal, refusalOf, statuses } from './refusals.ts';
+import { type Refusal, type RefusedRequest, refusalOf, statuses } from './refusals.ts';
 
 /** The errors that are no fault of the caller. */
 const faults = /^(?:OFFICE_(?!CHANGED|FORKED)|JOURNAL_|SIGNER_)/;
@@ -23,7 +23,7 @@ export class StaffPort extends HttpPort {
 
   constructor(activations: Activations, { logger, version }: { readonly logger: Logger; readonly version: string }) {
     const { runtime } = activations.office.store;
-    super({ runtime, logger, refusalOf: (error) => staffRefusalOf(error, logger) });
+    super({ runtime, logger, refusalOf: (error, request) => staffRefusalOf(error, logger, request) });
     this.#activations = activations;
     this.#logger = logger;
     this.#failures = new AddressRates(runtime, limits.failedAttempts.answers);
@@ -54,6 +54,7 @@ export class StaffPort extends HttpPort {
     const { address, isEncrypted } = exchange;
     if (!isEncrypted && !isLoopback(address))
       throw new LicError('FORBIDDEN', "The staff's port needs HTTPS. A proxy says so with X-Forwarded-Proto: https.");
+    await this.#activations.recordRestore();
     try {
       return await new Staff(this.#activations.office.store).identify(bearerToken(exchange));
     } catch (error) {
@@ -67,9 +68,10 @@ export class StaffPort extends HttpPort {
 }
 
 /** A clerk reads the errors that a command in the office would print, except a signer's, which may quote its PIN. */
-function staffRefusalOf(error: unknown, logger: Logger): Refusal {
+function staffRefusalOf(error: unknown, logger: Logger, request: RefusedRequest): Refusal {
   if (!isLicError(error)) return refusalOf(error, logger);
   const { code, message, details } = error;
+  if (code === 'FORBIDDEN') logger.warn("a clerk's call was refused", { ...request, reason: message });
   if (!faults.test(code)) return { status: statuses[code] ?? 422, code, message, details };
   const hidden = refusalOf(error, logger);
   return code === 'SIGNER_FAILED' ? { ...hidden, code } : { status: 503, code, message, details };

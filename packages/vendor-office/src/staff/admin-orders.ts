@@ -59,12 +59,13 @@ function machines({ order, entry, history }: PlannedOrder): string | undefined {
   return textOf(bound) === textOf(entry) ? undefined : "Changing a customer's servers or machine";
 }
 
-function correction({ order, entry, history }: PlannedOrder): string | undefined {
+function correction({ entry, history }: PlannedOrder): string | undefined {
   const { licenses = [], revocations = [] } = history ?? {};
   const undone = licenses.filter((one) => entry.takesBack?.includes(keyOf(one))).flatMap(({ reasons }) => reasons);
   const reason = undone.find((one) => !undoable.includes(one));
   if (reason !== undefined) return `Undoing an order of the kind ${reason}`;
   const { ids = [], holdings = [] } = headsOf(licenses).at(-1) ?? {};
   const isRevoked = holdings.length > 0 && revocations.some((one) => one.licenses.some((id) => ids.includes(id)));
-  return isRevoked && order.cancel !== true ? 'Issuing a revoked license again' : undefined;
+  // A cancellation too, since the next order would not meet the revocation.
+  return isRevoked ? 'An order for a revoked license' : undefined;
 }

@@ -121,7 +121,8 @@ it('leaves to an admin each order that changes servers, also indirectly', async 
   const { entry } = await office.local('lastFile', { customer: 'acme' });
   await office.local('revoke', { customer: 'acme', licenses: entry.ids, confirmed: true });
   await isForbidden({ renew: '1y' }, 'revoked');
-  await isIssued({ cancel: true });
+  await isForbidden({ cancel: true }, 'revoked');
+  await isIssued({ cancel: true }, 'admin');
   await isForbidden({ ...year, requests: [await machine(5)] }, 'servers');
   await isIssued(year);
 

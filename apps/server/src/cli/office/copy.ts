@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { type CopiedOffice, copyOffice, OfficeDirectory } from '@lic/vendor';
+import { type CopiedOffice, copyOffice } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
 import { plain, print, printError } from '../../output/print.ts';
 import { assertNotService } from './desk.ts';
@@ -28,12 +28,11 @@ export async function copy(from: string, to: string, { move = false, json }: Cop
   return 0;
 }
 
-/** Refuses an empty name, and a connection string that would become the name of a directory, with its password. */
-async function storeAt(place: string, role: string): Promise<OfficeStore> {
+function storeAt(place: string, role: string): Promise<OfficeStore> {
   assertNotService(place, 'copy');
-  const store = await openStore(place);
-  if (!(store instanceof OfficeDirectory) || !/^$|^[^/\\]{2,}:.*@|\/\/.*:.*@|password=/.test(place)) return store;
-  throw new LicError('USAGE', `The ${role} must be a directory, or a URL that begins with postgres://.`);
+  if (place === '')
+    throw new LicError('USAGE', `The ${role} must be a directory, or a URL that begins with postgres://.`);
+  return openStore(place);
 }
 
 function* adviceOn({ hasSecret, isRestore }: CopiedOffice, source: OfficeStore, isMoved: boolean): Generator<string> {

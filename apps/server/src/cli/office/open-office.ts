@@ -1,5 +1,6 @@
 import { Office } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
+import { usageError } from '../../system/usage-error.ts';
 import { openDirectory } from './owned-directory.ts';
 
 /** The options of every command that works in a vendor's office. */
@@ -16,10 +17,14 @@ export interface SecretOptions extends OfficeOptions {
 
 /** Opens the store at a place that a user has named. The caller closes it. */
 export async function openStore(place: string): Promise<OfficeStore> {
+  if (/^postgres(?:ql)?:|^[\w+:]{2,}:\/\//i.test(place)) {
+    const { PostgresStore } = await import('@lic/office-postgres');
+    return new PostgresStore(place);
+  }
   // A mistyped URL must not become a path, which messages would show with its password.
-  if (!/^postgres(?:ql)?:|^[\w+:]{2,}:\/\//i.test(place)) return openDirectory(place);
-  const { PostgresStore } = await import('@lic/office-postgres');
-  return new PostgresStore(place);
+  if (/^[^/\\]{2,}:.*@|\/\/.*:.*@|password=/.test(place))
+    throw usageError('An office must be a directory, or a URL that begins with postgres://.');
+  return openDirectory(place);
 }
 
 /** Opens the office that a command works in. The caller closes its store. */

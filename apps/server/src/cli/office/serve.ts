@@ -71,7 +71,10 @@ export async function serve(options: ServeOptions): Promise<number> {
     void (await Promise.all(listeners.splice(0).map((one) => one.close())));
   // The first listener must not keep the process alive if the second can't listen.
   await using _ = { [Symbol.asyncDispose]: closeListeners };
-  const listen = async (at: string, onRequest: HttpHandler): Promise<string> => {
+  // The process may be root while it binds a port, so requests wait for the last one.
+  let early: (() => void)[] | undefined = [];
+  const listen = async (at: string, handle: HttpHandler): Promise<string> => {
+    const onRequest: HttpHandler = (exchange) => (early ? void early.push(() => handle(exchange)) : handle(exchange));
     const transport = ws({ tls, trustedProxies })({ runtime, logger });
     const listener = await asInvoker(() =>
       transport.listen(at, { onRequest, onConnection: (webSocket) => webSocket.abort() }),
@@ -81,6 +84,8 @@ export async function serve(options: ServeOptions): Promise<number> {
   };
   const url = await listen(address, service.handle);
   const staffUrl = staffAddress && (await listen(staffAddress, service.handleStaff));
+  for (const answer of early) answer();
+  early = undefined;
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl }));
   else print(`Serving the office's keys at ${url}${staffUrl === undefined ? '' : `\nThe staff's URL is ${staffUrl}`}`);
   logger.info('the service stops', { signal: await interrupted.first });

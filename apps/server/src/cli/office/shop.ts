@@ -45,12 +45,12 @@ export async function orders(customer: string | undefined, options: OrdersOption
   return 0;
 }
 
-function describe(waiting: readonly WaitingOrder[]): string {
+function describe(waiting: readonly (WaitingOrder & { readonly digest: string })[]): string {
   if (waiting.length === 0) return 'No order waits.';
-  const lines = waiting.flatMap(({ at, order: { customer, reference, type, ...terms }, reasons }) => [
-    `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}`,
+  const lines = waiting.flatMap(({ at, order: { customer, reference, type, ...terms }, reasons, digest }) => [
+    `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
     ...reasons.map((reason) => `  ${reason}`),
   ]);
-  const advice = 'To decide: lic office orders CUSTOMER --accept REFERENCE, or --dismiss REFERENCE';
+  const advice = 'To decide: lic office orders CUSTOMER --accept REFERENCE --digest DIGEST, or --dismiss REFERENCE';
   return [...lines.map((line) => plain(line)), '', advice].join('\n');
 }
