@@ -11,13 +11,12 @@ import { plans } from './plans.ts';
 import { renderDocs, renderedFiles, saveRun, storedRun } from './report/docs.ts';
 import { assertQuiet, assertShippedNode, commitMeasured, machineFacts } from './report/machine.ts';
 import { Report } from './report/report.ts';
-import { withFailoversOf } from './report/run.ts';
+import { withFailoversOf, withServiceOf } from './report/run.ts';
 import { negotiatedTlsGroup } from './report/tls-group.ts';
 
 async function main(): Promise<void> {
-  const { plan, writesDocs, rendersOnly, only, isOnlyFailovers, json, against, clients, clientBuild } = parseOptions(
-    process.argv.slice(2),
-  );
+  const options = parseOptions(process.argv.slice(2));
+  const { plan, writesDocs, rendersOnly, only, json, against, clients, clientBuild } = options;
   if (rendersOnly) return renderDocs();
   const [machine, commit] = [machineFacts(), commitMeasured()];
   if (plan === 'docs') {
@@ -45,7 +44,8 @@ async function main(): Promise<void> {
   }
   if (!writesDocs) return;
   const run = { machine, tlsGroup, commit, plan, rows: report.rows };
-  const whole = isOnlyFailovers ? withFailoversOf(storedRun(), run) : run;
+  const merge = (options.isOnlyFailovers && withFailoversOf) || (options.isOnlyService && withServiceOf);
+  const whole = merge ? merge(storedRun(), run) : run;
   // This throws if a part was skipped, before the stored run is replaced.
   renderedFiles(whole);
   saveRun(whole);

@@ -1,88 +1,98 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { keyIdOf } from '@lic/core';
+import { builtRelease, whyNotBuilt } from '@lic/support/build-release';
 import { execFileAsync } from '@lic/support/children';
-import { askHttp } from '@lic/support/http-client';
-import { LicProcess, lic } from '@lic/support/lic-process';
-import { cpuMs, peakResidentBytes } from '@lic/support/process-usage';
+import { lic } from '@lic/support/lic-process';
+import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
+import { peakResidentBytes } from '@lic/support/process-usage';
 import { spread } from '@lic/support/quantiles';
+import { releases } from '@lic/support/releases';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { until } from '@lic/support/waiting';
 import { type Report, shownNumber } from '../report/report.ts';
 import { copyCustomer } from './generated-office.ts';
+import { atOnce, MeasuredService, type Site } from './measured-service.ts';
 import type { OfficePlan } from './office-costs.ts';
 
-const atOnce = 100;
 /** A product gives up after this time. */
 const answerMsMax = 30_000;
+/** The last release whose service had only a directory. */
+const baseline = releases.find(({ version }) => version === '0.5.0');
 
-/** Measures simultaneous sales, activations and refreshes at `lic office serve` on a large office. */
+/** The names of the services in the report. */
+export const services = { released: 'service 0.5.0', directory: 'service', database: 'service on PostgreSQL' } as const;
+
+/**
+ * Measures simultaneous sales, activations and refreshes at `lic office serve` on a large office. This build on a
+ * directory, this build on PostgreSQL and 0.5.0 take turns.
+ */
 export async function measureActivations({ customers, rounds }: OfficePlan, report: Report): Promise<void> {
   await using directory = await TemporaryDirectory.make();
   const office = directory.at('office');
   const run = async (command: string): Promise<string> => {
-    const options = { cwd: directory.path, env: { ...process.env, LIC_OFFICE: office } };
+    const options = { cwd: directory.path, env: { ...process.env, LIC_OFFICE: office }, timeout: 900_000 };
     return (await execFileAsync(process.execPath, [lic, ...command.split(' ')], options)).stdout.trim();
   };
   await run('keygen -o .');
   await run('office init --vendor acme');
   await run('sell original --product studio=1 --for 1y --machines 2');
   copyCustomer(office, 'original', customers - 1);
-  const token = await run('office shop-token');
-  const vendorKeys = [keyIdOf(readFileSync(directory.at('vendor.pub'), 'utf8').trim())];
-  const size = `${shownNumber(customers)} customers`;
-  const add = (what: string, unit: string, values: readonly number[]): void =>
-    report.add({ of: 'service', what: `${what}, ${size}`, unit, ...spread(values) });
-
-  const startedMs = performance.now();
-  const place = ['--office', office, '--listen', '127.0.0.1:0'];
-  await using service = new LicProcess('office', 'serve', ...place, '-k', directory.at('vendor.key'));
-  await until('the index is built', () => service.lines.length > 0, { boundMs: 900_000 });
-  const url = (await service.line('Serving')).replace(/.* /, '');
-  add('the first start, which builds the index', 'ms', [performance.now() - startedMs]);
-
-  /** Posts all bodies at once. Each round has its own address behind a proxy, and so its own rate limit. */
-  const postAll = async (path: string, round: number, bodies: readonly object[]) => {
-    const headers = { 'x-forwarded-for': `192.0.2.${round}`, connection: 'close' };
-    const [beganMs, cpuBeforeMs] = [performance.now(), cpuMs(service.pid)];
-    const all = await Promise.all(bodies.map((body) => askHttp(url + path, { body, headers, token })));
-    const refused = all.find(({ status }) => status !== 200);
-    if (refused !== undefined) throw new Error(`${path} has refused: ${JSON.stringify(refused.body)}`);
-    const answers = all.map(({ body }) => body as Readonly<Record<'key' | 'token', string>>);
-    return { answers, ms: performance.now() - beganMs, cpuMs: cpuMs(service.pid) - cpuBeforeMs };
+  const site: Site = {
+    key: directory.at('vendor.key'),
+    vendorKeys: [keyIdOf(readFileSync(directory.at('vendor.pub'), 'utf8').trim())],
+    shopToken: await run('office shop-token'),
   };
-  const sale = { type: 'sale', reference: '1', products: { studio: 1 }, for: '1y', machines: rounds };
-  const orders = Array.from({ length: atOnce }, (_, number) => ({ ...sale, customer: `buyer-${number}` }));
-  const sales = await postAll('/v1/orders', 0, orders);
-  const bursts: Record<'sales' | 'activations' | 'refreshes', (typeof sales)[]> = {
-    sales: [sales],
-    activations: [],
-    refreshes: [],
-  };
+
+  await using cluster = whyNoPostgres ? undefined : await PostgresCluster.start({ settings: { fsync: 'on' } });
+  const database = await cluster?.createDatabase();
+  if (database === undefined) report.note(`PostgreSQL is skipped: it ${whyNoPostgres}`);
+  else await run(`office copy ${office} ${database}`);
+  const release = baseline && whyNotBuilt(baseline.commit) === undefined && (await builtRelease(baseline.commit));
+  if (release) cpSync(office, directory.at('released'), { recursive: true });
+
+  await using own = await MeasuredService.start(lic, site, ['--office', office]);
+  const secret = ['--secret', join(office, 'office.secret')];
+  await using pooled = database ? await MeasuredService.start(lic, site, ['--office', database, ...secret]) : undefined;
+  await using old = release
+    ? await MeasuredService.start(release.lic, site, ['--office', directory.at('released')])
+    : undefined;
+  const all = Object.entries({ [services.released]: old, [services.directory]: own, [services.database]: pooled });
+
+  for (const [, service] of all) await service?.sell(rounds);
   let changedFiles = 0;
-  for (let round = 1; round <= rounds; round++) {
-    const machine = { hostId: `host:m${String(round).padStart(16, '0')}`, cardsVary: false, name: `pc${round}` };
-    const requests = sales.answers.map(({ key }) => ({
-      licActivation: 1,
-      vendor: 'acme',
-      key,
-      vendorKeys,
-      ...machine,
-    }));
-    const activations = await postAll('/v1/activate', round, requests);
-    bursts.activations.push(activations);
-    const before = new Set(versionsIn(office));
-    const refreshes = activations.answers.map((record) => ({ token: record.token, vendorKeys }));
-    bursts.refreshes.push(await postAll('/v1/refresh', round, refreshes));
-    changedFiles += versionsIn(office).filter((version) => !before.has(version)).length;
-  }
-  for (const [name, all] of Object.entries(bursts)) {
-    const what = `${atOnce} ${name} at once`;
-    const [times, cpuTimes] = [all.map(({ ms }) => ms), all.map((burst) => burst.cpuMs)];
-    report.compare({ what: `${what}: the last answer, ${size}`, unit: 'ms' }, spread(times), { below: answerMsMax });
-    add(`${what}: CPU time`, 'ms', cpuTimes);
-  }
+  for (let round = 1; round <= rounds; round++)
+    for (const [, service] of all) {
+      await service?.activate(round);
+      const before = service === own ? new Set(versionsIn(office)) : undefined;
+      await service?.refresh(round);
+      if (before !== undefined) changedFiles += versionsIn(office).filter((version) => !before.has(version)).length;
+    }
+
+  const size = `${shownNumber(customers)} customers`;
+  for (const [of, service] of all) if (service !== undefined) reportOn(service, { of, size, report });
   report.compare({ what: 'files and directories that refreshes change' }, spread([changedFiles]), { atMost: 0 });
+  const slowest = spread(own.bursts.activations.map(({ ms }) => ms));
+  report.compare({ what: `the last of ${atOnce} activations, ${size}`, unit: 'ms' }, slowest, { below: answerMsMax });
+  if (pooled === undefined) return;
+  const memory = spread([peakResidentBytes(pooled.pid) / 1e6]);
+  report.compare({ what: `a service on PostgreSQL, ${size}: memory`, unit: 'MB' }, memory, { atMost: 250 });
+  const ratios = old?.bursts.activations.map(({ ms }, round) => (pooled.bursts.activations[round]?.ms ?? NaN) / ms);
+  if (ratios !== undefined)
+    report.compare({ what: `${atOnce} activations on PostgreSQL ÷ 0.5.0, ${size}` }, spread(ratios), { atMost: 1 / 3 });
+}
+
+function reportOn(
+  service: MeasuredService,
+  { of, size, report }: { readonly of: string; readonly size: string; readonly report: Report },
+): void {
+  const add = (what: string, unit: string, values: readonly number[]): void =>
+    report.add({ of, what: `${what}, ${size}`, unit, ...spread(values) });
+  add('the first start', 'ms', [service.startMs]);
+  for (const [name, bursts] of Object.entries(service.bursts)) {
+    const [times, cpuTimes] = [bursts.map(({ ms }) => ms), bursts.map(({ cpuMs }) => cpuMs)];
+    add(`${atOnce} ${name} at once: the last answer`, 'ms', times);
+    add(`${atOnce} ${name} at once: CPU time`, 'ms', cpuTimes);
+  }
   add('peak memory', 'MB', [peakResidentBytes(service.pid) / 1e6]);
 }
 

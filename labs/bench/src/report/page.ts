@@ -1,6 +1,7 @@
 import { barePrograms } from '../clients/bare-programs.ts';
 import { loopback, regions } from '../failover/networks.ts';
 import { failoverName } from '../failover/report.ts';
+import { services } from '../office/activations.ts';
 import { plans } from '../plans.ts';
 import { contenders } from './charts.ts';
 import { table, withPart } from './markdown.ts';
@@ -27,9 +28,11 @@ export function withTables(page: string, run: Run): string {
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
 
-function origin({ commit, failoverCommit, plan, machine, tlsGroup }: Run): string {
+function origin({ commit, failoverCommit, serviceCommit, plan, machine, tlsGroup }: Run): string {
   const { processors, model, memoryGiB, kernel, node, etcd } = machine;
-  const later = failoverCommit === undefined ? '' : ` (kills and freezes: ${failoverCommit})`;
+  const parts = Object.entries({ 'kills and freezes': failoverCommit, 'the service': serviceCommit });
+  const commits = parts.flatMap(([part, one]) => (one === undefined ? [] : `${part}: ${one}`));
+  const later = commits.length === 0 ? '' : ` (${commits.join('; ')})`;
   const text = `Commit ${commit}${later}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
   return plan === 'tiny' ? `**This is a trial run with \`--tiny\`: its figures mean nothing.** ${text}` : text;
 }
@@ -159,12 +162,17 @@ function office(run: Run): string {
 
 function service(run: Run): string {
   const size = officeSize(run);
+  const row = (name: string, what: string): string[] => [
+    name,
+    ...Object.values(services).map((of) => figure(run, { of, what: `${what}, ${size}` })),
+  ];
   return table(
-    ['100 at once', 'last answer after', 'CPU time of the service'],
-    ['sales', 'activations', 'refreshes'].map((name) => [
-      name,
-      figure(run, { what: `100 ${name} at once: the last answer, ${size}` }),
-      figure(run, { of: 'service', what: `100 ${name} at once: CPU time, ${size}` }),
-    ]),
+    ['', '0.5.0, directory', 'directory', 'PostgreSQL'],
+    [
+      ...['sales', 'activations', 'refreshes'].map((name) =>
+        row(`100 ${name}`, `100 ${name} at once: the last answer`),
+      ),
+      row('peak memory', 'peak memory'),
+    ],
   );
 }

@@ -10,6 +10,8 @@ export interface Run {
   readonly commit: string;
   /** The commit of the failovers, if they were measured in a later run. */
   readonly failoverCommit?: string;
+  /** The commit of the vendor's service, if it was measured in a later run. */
+  readonly serviceCommit?: string;
   readonly plan: PlanName;
   readonly rows: readonly Result[];
 }
@@ -18,6 +20,12 @@ export interface Run {
 export function withFailoversOf(run: Run, later: Run): Run {
   const others = run.rows.filter(({ what }) => !/^(kill -9|silent cut) → /.test(what));
   return { ...run, failoverCommit: later.commit, rows: [...others, ...later.rows] };
+}
+
+/** Replaces the figures of the vendor's service in a run with those of a later one. */
+export function withServiceOf(run: Run, later: Run): Run {
+  const isOfService = ({ of, what }: Result): boolean => /service|activations|refreshes|sales/.test(`${of} ${what}`);
+  return { ...run, serviceCommit: later.commit, rows: [...run.rows.filter((row) => !isOfService(row)), ...later.rows] };
 }
 
 /** Selects rows. `of` defaults to the triad, and any other missing field matches every row. */
