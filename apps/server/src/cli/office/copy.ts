@@ -1,5 +1,5 @@
 import { LicError } from '@lic/interfaces';
-import { type CopiedOffice, copyOffice } from '@lic/vendor';
+import { type CopiedOffice, copyOffice, OfficeDirectory } from '@lic/vendor';
 import type { OfficeStore } from '@lic/vendor/store';
 import { plain, print, printError } from '../../output/print.ts';
 import { assertNotService } from './desk.ts';
