@@ -176,6 +176,7 @@ export const importOrder = {
     'servers',
     'shop',
     'staff',
+    'staff-page',
     'service',
   ],
   'packages/usage/src': [

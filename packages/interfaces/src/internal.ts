@@ -1,6 +1,7 @@
 // Code that only lic's own packages use. It may change in any version.
 export { asideName } from './aside-name.ts';
 export { type DraftFileSystem, replaceAtomically } from './atomic-replacement.ts';
+export { claimAt, nameIn, whyNoRole } from './claims.ts';
 export { isLoopback, isLoopbackUrl } from './loopback.ts';
 export { type Family, type Sample, single, writeFamilies } from './prometheus/family.ts';
 export { Histogram } from './prometheus/histogram.ts';

@@ -67,14 +67,14 @@ export class Secret {
   }
 
   /** Encodes a JSON value as an authenticated token, which anyone can read but nobody can change. */
-  seal(value: unknown): string {
-    return this.#token(Buffer.from(JSON.stringify(value)).toString('base64url'));
+  seal(value: unknown, purpose = 'token'): string {
+    return this.#token(Buffer.from(JSON.stringify(value)).toString('base64url'), purpose);
   }
 
-  /** The value of a token, or undefined if this secret has not sealed it. */
-  unseal(token: string): unknown {
+  /** The value of a token, or undefined if this secret has not sealed it for this purpose. */
+  unseal(token: string, purpose = 'token'): unknown {
     const [body = ''] = token.split('.');
-    const [given, expected] = [Buffer.from(token), Buffer.from(this.#token(body))];
+    const [given, expected] = [Buffer.from(token), Buffer.from(this.#token(body, purpose))];
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined;
     return JSON.parse(Buffer.from(body, 'base64url').toString());
   }
@@ -83,8 +83,8 @@ export class Secret {
     return this.#mac('fingerprint').toString('hex', 0, 8);
   }
 
-  #token(body: string): string {
-    return `${body}.${this.#mac(`token ${body}`).toString('base64url', 0, 18)}`;
+  #token(body: string, purpose: string): string {
+    return `${body}.${this.#mac(`${purpose} ${body}`).toString('base64url', 0, 18)}`;
   }
 
   #mac(text: string): Buffer {

@@ -3,4 +3,6 @@
  *
  * @packageDocumentation
  */
+
+export type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';
 export { OfficeService, type OfficeServiceOptions } from './office-service.ts';

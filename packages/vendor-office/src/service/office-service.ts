@@ -5,6 +5,7 @@ import { type ActivationOptions, Activations } from '../sales/activations.ts';
 import type { Problem } from '../sales/problems.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
+import type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';
 import { boundedLogger } from './bounded-logger.ts';
 import { HttpPort } from './http-port.ts';
 import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
@@ -34,6 +35,8 @@ export interface OfficeServiceOptions {
     | undefined;
   /** The logger for activations, refusals, a shop's orders and problems. Default: nothing is logged. */
   readonly logger?: Logger;
+  /** Lets the staff sign in to its page through an identity provider. Default: only with tokens. */
+  readonly signIn?: StaffSignInOptions | undefined;
 }
 
 /**
@@ -80,7 +83,7 @@ export class OfficeService implements AsyncDisposable {
     this.#port.on('get', '/', () => pageResponse({}));
     this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, desk, refuse }));
     this.handle = this.#port.handle;
-    this.#staffPort = new StaffPort(activations, { logger: this.#logger, version: options.version });
+    this.#staffPort = new StaffPort(activations, { ...options, logger: this.#logger });
     this.handleStaff = this.#staffPort.handle;
   }
 

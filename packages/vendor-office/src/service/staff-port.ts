@@ -6,6 +6,7 @@ import { assertMayCall, type CallName, pathOfCall, runCall, staffCalls } from '.
 import type { Declaration } from '../staff/declare-call.ts';
 import type { Clerk } from '../staff/roles.ts';
 import { Staff } from '../staff/staff.ts';
+import { type SessionOptions, Sessions } from '../staff-page/sessions.ts';
 import { AddressRates } from './admission.ts';
 import { bearerToken, parseJson, readBody } from './body.ts';
 import { HttpPort } from './http-port.ts';
@@ -15,21 +16,29 @@ import { type Refusal, type RefusedRequest, refusalOf, statuses } from './refusa
 /** The errors that are no fault of the caller. */
 const faults = /^(?:OFFICE_(?!CHANGED|FORKED)|JOURNAL_|SIGNER_)/;
 
+interface StaffPortOptions extends Pick<SessionOptions, 'logger' | 'signIn'> {
+  readonly version: string;
+}
+
 /** Serves the table of the staff's calls over HTTP, to those who have a token. */
 export class StaffPort extends HttpPort {
   readonly #activations: Activations;
   readonly #logger: Logger;
   readonly #failures: AddressRates;
+  readonly #sessions: Sessions;
 
-  constructor(activations: Activations, { logger, version }: { readonly logger: Logger; readonly version: string }) {
+  constructor(activations: Activations, { logger, version, signIn }: StaffPortOptions) {
     const { runtime } = activations.office.store;
     super({ runtime, logger, refusalOf: (error, request) => staffRefusalOf(error, logger, request) });
     this.#activations = activations;
     this.#logger = logger;
     this.#failures = new AddressRates(runtime, limits.failedAttempts.answers);
+    this.#sessions = new Sessions(activations.office, { logger, signIn, guard: (...args) => this.#guard(...args) });
     for (const name of Object.keys(staffCalls) as CallName[])
       this.on('post', pathOfCall(name), async ({ exchange }) => {
-        const clerk = await this.#identify(exchange);
+        const clerk = await this.#guard(exchange, () =>
+          new Staff(activations.office.store).identify(bearerToken(exchange)),
+        );
         assertMayCall(clerk, name);
         const input = parseJson(await readBody(exchange, staffCalls[name].bodyBytesMax));
         return Response.json(await this.#call(name, input, clerk));
@@ -50,13 +59,13 @@ export class StaffPort extends HttpPort {
   }
 
   /** A valid token always passes, so wrong ones can't lock out the clerks who share their address. */
-  async #identify(exchange: HttpExchange): Promise<Clerk> {
+  async #guard<Result>(exchange: HttpExchange, attempt: () => Promise<Result>): Promise<Result> {
     const { address, isEncrypted } = exchange;
     if (!isEncrypted && !isLoopback(address))
       throw new LicError('FORBIDDEN', "The staff's port needs HTTPS. A proxy says so with X-Forwarded-Proto: https.");
     await this.#activations.recordRestore();
     try {
-      return await new Staff(this.#activations.office.store).identify(bearerToken(exchange));
+      return await attempt();
     } catch (error) {
       if (!isLicError(error, 'UNAUTHORIZED')) throw error;
       if (!this.#failures.take(address))

@@ -77,10 +77,15 @@ export class Staff {
   }
 
   /** Finds the owner of a token. Only hashes are compared, so timing reveals no token. Throws `UNAUTHORIZED`. */
-  async identify(token: string): Promise<Clerk> {
-    const { data: named } = memberNameSchema.safeParse(/^lic-staff-(.+)-[\da-f]{64}$/.exec(token)?.[1]);
+  identify(token: string): Promise<Clerk> {
+    return this.identifyByHash(/^lic-staff-(.+)-[\da-f]{64}$/.exec(token)?.[1], sha256Hex(token));
+  }
+
+  /** Does the same for a session, whose seal proves that its owner has shown the token with this hash. */
+  async identifyByHash(member: string | undefined, hash: string): Promise<Clerk> {
+    const { data: named } = memberNameSchema.safeParse(member);
     const stored = named === undefined ? undefined : await readJson(this.#store, documentOf(named), storedSchema);
-    if (stored?.hash !== sha256Hex(token)) throw unauthorized('The office does not know this token.');
+    if (stored?.hash !== hash) throw unauthorized('The office does not know this token.');
     const { name, role, expires, state } = await this.#memberOf(stored);
     if (state === 'active') return { name, role };
     throw unauthorized(

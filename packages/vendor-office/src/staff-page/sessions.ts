@@ -1,0 +1,111 @@
+import { sha256Hex } from '@lic/core';
+import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
+import * as z from 'zod';
+import type { Office } from '../office/office.ts';
+import { Restores } from '../sales/restores.ts';
+import { type Clerk, roles } from '../staff/roles.ts';
+import { Staff } from '../staff/staff.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { ProviderSignIn, type StaffSignInOptions } from './provider-sign-in.ts';
+import { type CookieKind, SessionCookie } from './session-cookie.ts';
+
+/** Options of {@link Sessions}. */
+export interface SessionOptions {
+  readonly logger: Logger;
+  readonly signIn?: StaffSignInOptions | undefined;
+  /** Runs an attempt to identify somebody under the port's rules: HTTPS, and the limit on failures. */
+  guard<Result>(exchange: HttpExchange, attempt: () => Promise<Result>): Promise<Result>;
+}
+
+const sessionSchema = z.union([
+  z.object({ name: z.string(), tokenHash: z.string() }),
+  z.object({ name: z.string(), role: z.enum(roles), digest: z.string(), restoreId: z.string().optional() }),
+]);
+
+type Session = z.infer<typeof sessionSchema>;
+
+const sessionKind: CookieKind<Session> = { purpose: 'session', schema: sessionSchema, lifetimeMs: 10 * 3_600_000 };
+
+/** The sessions of the staff's page. Redirects are relative, so that a proxy may serve the page below a path. */
+export class Sessions {
+  /** Whether people can sign in through an identity provider, by a link to `sign-in/start`. */
+  readonly hasProvider: boolean;
+  readonly #store: OfficeStore;
+  readonly #options: SessionOptions;
+  readonly #cookie: SessionCookie;
+  readonly #provider: ProviderSignIn | undefined;
+
+  constructor(office: Office, options: SessionOptions) {
+    this.#store = office.store;
+    this.#options = options;
+    this.#cookie = new SessionCookie(office);
+    this.#provider = options.signIn && new ProviderSignIn(options.signIn, this.#cookie, office.store);
+    this.hasProvider = this.#provider !== undefined;
+  }
+
+  /** Who has sent a request, or undefined without a valid session. Throws `FORBIDDEN` if HTTPS is missing. */
+  clerkOf(exchange: HttpExchange): Promise<Clerk | undefined> {
+    return this.#options.guard(exchange, async () => {
+      const session = await this.#cookie.read(exchange, sessionKind);
+      return session && this.#resume(session);
+    });
+  }
+
+  /** Throws `FORBIDDEN` unless the browser says that the page itself has sent a form. `SameSite` trusts other ports. */
+  assertSameOrigin({ headers, isEncrypted }: HttpExchange): void {
+    const { 'sec-fetch-site': site, origin, host } = headers;
+    if (site === undefined ? origin === `${isEncrypted ? 'https' : 'http'}://${host}` : site === 'same-origin') return;
+    throw new LicError('FORBIDDEN', "This form was not sent from the office's page, or the browser is too old.");
+  }
+
+  /** Answers `POST /sign-in`. Throws `UNAUTHORIZED`, `BUSY` or `FORBIDDEN`. */
+  async signIn(token: string, exchange: HttpExchange): Promise<Response> {
+    this.assertSameOrigin(exchange);
+    const { name, role } = await this.#options.guard(exchange, () => new Staff(this.#store).identify(token.trim()));
+    const cookie = await this.#cookie.write(exchange, sessionKind, { name, tokenHash: sha256Hex(token.trim()) });
+    this.#options.logger.info('a clerk has signed in', { by: name, role, address: exchange.address });
+    return redirect('./', cookie);
+  }
+
+  /** Answers `POST /sign-out`. Throws `FORBIDDEN`. */
+  signOut(exchange: HttpExchange): Response {
+    this.assertSameOrigin(exchange);
+    return redirect('./', this.#cookie.clear(exchange));
+  }
+
+  /** Answers `GET /sign-in/start`. A link on another site only leads to the page, since a provider may ask nothing. */
+  async startSignIn(exchange: HttpExchange): Promise<Response> {
+    const provider = this.#provider;
+    if (provider === undefined || exchange.headers['sec-fetch-site']?.endsWith('-site')) return redirect('../');
+    const { url, cookie } = await this.#options.guard(exchange, () => provider.start(exchange));
+    return redirect(url, cookie);
+  }
+
+  /** Answers `GET /sign-in/done`. Throws as {@link ProviderSignIn.finish} does, or `BUSY`. */
+  async finishSignIn(exchange: HttpExchange): Promise<Response> {
+    const provider = this.#provider;
+    if (provider === undefined) return redirect('../');
+    const { name, role, subject } = await this.#options.guard(exchange, () => provider.finish(exchange));
+    const restoreId = (await new Restores(this.#store).notice())?.id;
+    const cookie = await this.#cookie.write(exchange, sessionKind, { name, role, digest: provider.digest, restoreId });
+    this.#options.logger.info('a clerk has signed in', { by: name, role, subject, address: exchange.address });
+    return redirect('../', cookie);
+  }
+
+  /** The store is asked at each request, so that the end of a token or a restore counts at once. */
+  async #resume(session: Session): Promise<Clerk | undefined> {
+    if ('tokenHash' in session)
+      return new Staff(this.#store).identifyByHash(session.name, session.tokenHash).catch((error: unknown) => {
+        if (isLicError(error, 'UNAUTHORIZED')) return undefined;
+        throw error;
+      });
+    const { name, role, digest, restoreId } = session;
+    const known = await this.#store.restoreWatch.read();
+    const isValid = known !== undefined && known.restore?.id === restoreId && digest === this.#provider?.digest;
+    return isValid ? { name, role } : undefined;
+  }
+}
+
+function redirect(location: string, cookie?: string): Response {
+  return new Response(null, { status: 303, headers: { location, ...(cookie && { 'set-cookie': cookie }) } });
+}
