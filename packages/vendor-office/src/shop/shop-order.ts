@@ -30,6 +30,18 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
   z.strictObject({ type: z.literal('renewal'), ...common, until: date, products: products(0).optional() }),
   z.strictObject({ type: z.literal('addOn'), ...common, products: products(1), for: termSchema.optional() }),
   z.strictObject({ type: z.literal('refund'), ...common, of: reference }),
+  z
+    .strictObject({
+      type: z.literal('subscription'),
+      ...common,
+      products: products(1),
+      machines: z.int().min(1).optional(),
+      from: date,
+      until: date,
+      licensee: textSchema.optional(),
+      email: z.email('expected an e-mail address').max(254).optional(),
+    })
+    .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' }),
 ]);
 
 /** The answer to a shop. Only a sale that is `recorded` has a key. */
@@ -38,7 +50,7 @@ export const shopAnswerSchema = z.object({
   key: z.string().optional(),
 });
 
-/** An event of a shop: a sale, a renewal to a date, an add-on, or the refund of one of these. */
+/** An event of a shop: a sale, a renewal to a date, an add-on, a paid period, or the refund of one of these. */
 export type ShopOrder = z.infer<typeof shopOrderSchema>;
 /**
  * The outcome of a {@link ShopOrder}: `recorded`, `waiting` or `ignored`.
@@ -68,6 +80,8 @@ export function officeOrder(order: ShopOrder, files: readonly LicenseEntry[]): O
       return { ...named, renew: order.until, products: order.products };
     case 'addOn':
       return { ...named, add: order.products, for: order.for };
+    case 'subscription':
+      return { ...named, licensee: order.licensee };
     case 'refund': {
       const isOfSale = entryOf(order.of, files)?.reasons.some((one) => one === 'first' || one === 'startOver');
       return isOfSale === true ? { ...named, cancel: true } : { ...named, undo: shopPrefix + order.of };
