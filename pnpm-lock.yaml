@@ -263,6 +263,28 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
+  examples/shop:
+    dependencies:
+      stripe:
+        specifier: 23.4.0
+        version: 23.4.0(@types/node@20.19.43)
+    devDependencies:
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../packages/interfaces
+      '@lic/transport-ws':
+        specifier: workspace:*
+        version: link:../../packages/transport-ws
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../packages/vendor-office
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
   examples/unix-transport:
     dependencies:
       '@lic/interfaces':
@@ -3594,6 +3616,15 @@ packages:
     resolution: {integrity: sha512-1tB5mhVo7U+ETBKNf92xT4hrQa3pm0MZ0PQvuDnWgAAGHDsfp4lPSpiS6psrSiet87wyGPh9ft6wmhOMQ0hDiw==}
     engines: {node: '>=14.16'}
 
+  stripe@23.4.0:
+    resolution: {integrity: sha512-9TCSxe0M1pQheiq1CwF0at7AOLZn3FWQma5KOk3k239jNZRMbknTsMeNPQO2xCxXEzDAoYn9LNznScfroZq91A==}
+    engines: {node: '>=20'}
+    peerDependencies:
+      '@types/node': '>=20'
+    peerDependenciesMeta:
+      '@types/node':
+        optional: true
+
   strnum@2.5.1:
     resolution: {integrity: sha512-UM4nTLWzQiDBseVxUGxN0wJzIk0UU89Qi7pKXz9qISo+lhviJikTuikBsK/oFRlpvYHvSdz0TVoLyQ+sEpYwxA==}
 
@@ -5938,6 +5969,10 @@ snapshots:
   strip-bom@3.0.0: {}
 
   strip-json-comments@5.0.3: {}
+
+  stripe@23.4.0(@types/node@20.19.43):
+    optionalDependencies:
+      '@types/node': 20.19.43
 
   strnum@2.5.1:
     dependencies:

@@ -117,6 +117,7 @@ export const mayImport = {
   ],
   'examples/browser-compare': ['packages/client', 'packages/transport-ws'],
   'examples/compare-service': ['packages/client', 'packages/transport-tcp', 'packages/transport-ws'],
+  'examples/shop': [],
   'examples/unix-transport': ['packages/interfaces'],
 };
 

@@ -154,9 +154,10 @@ it('runs the commands of examples/shop/README.md', async () => {
   const env = { ...process.env, OFFICE_URL: served.url, LIC_OFFICE: served.folder.at('office') };
   const options = { cwd: inRepository('examples/shop'), env };
   const { stdout } = await execFileAsync('sh', ['-ec', `lic() { node '${lic}' "$@"; }\n${script}`], options);
-  expect(stdout).toContain(`"key":"${await served.sales.key('sub-1')}"}\n{"state":"recorded"}\n{"state":"waiting"}\n`);
-  expect(stdout).toContain('sub-1 in-2-refund: refund');
-  expect((await served.sales.sale('sub-1')).paidUntil).toBe('2040-01-31');
+  expect(stdout).toContain(`your license key is ${await served.sales.key('sub_1')}\n`);
+  expect(stdout).toContain('sub_1 in_2-refund: refund');
+  expect(stdout).toContain('The order is recorded.');
+  expect(await served.sales.sale('sub_1')).toMatchObject({ places: 2, hasEnded: false });
 });
 
 it('is unhealthy while the catalog is damaged, and tells only its log why', async () => {

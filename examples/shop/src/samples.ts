@@ -1,0 +1,39 @@
+import Stripe from 'stripe';
+import type { Invoice, Line } from './invoice-order.ts';
+import { answer, type Shop } from './webhook.ts';
+
+/** A line of the subscription `sub_1`. */
+export function line(price: string, quantity: number, period: Line['period']): Line {
+  const details = { invoice_item: null, proration: false, proration_details: null, subscription: 'sub_1' };
+  return {
+    amount: 1000 * quantity,
+    quantity,
+    period,
+    pricing: { type: 'price_details', price_details: { price, product: 'prod_1' }, unit_amount_decimal: null },
+    parent: {
+      type: 'subscription_item_details',
+      subscription_item_details: { ...details, subscription_item: 'si_1' },
+      invoice_item_details: null,
+    },
+  };
+}
+
+/** A paid invoice of the subscription `sub_1`. */
+export function invoice(id: string, reason: Invoice['billing_reason'], ...data: Line[]): Invoice {
+  const details = { subscription: 'sub_1', metadata: null };
+  return {
+    id,
+    status: 'paid',
+    billing_reason: reason,
+    customer_name: 'Example Ltd',
+    customer_email: 'buyer@example.com',
+    parent: { type: 'subscription_details', subscription_details: details, quote_details: null },
+    lines: { data, has_more: false },
+  };
+}
+
+/** Signs an event as Stripe does, and passes it to the webhook. */
+export function send(type: Stripe.Event.Type, object: object, shop: Shop): ReturnType<typeof answer> {
+  const payload = JSON.stringify({ id: 'evt_1', object: 'event', type, data: { object } });
+  return answer(payload, Stripe.webhooks.generateTestHeaderString({ payload, secret: shop.secret }), shop);
+}

@@ -1,0 +1,15 @@
+import type { Shop } from './webhook.ts';
+
+/** Reads a variable of the environment, and exits if it is empty. */
+export function required(name: string): string {
+  const value = process.env[name];
+  if (value) return value;
+  process.stderr.write(`Set ${name}.\n`);
+  return process.exit(2);
+}
+
+export const settings: Pick<Shop, 'office' | 'deliverKey'> = {
+  office: { url: process.env['OFFICE_URL'] ?? 'http://127.0.0.1:8080', token: required('SHOP_TOKEN') },
+  // Send your mail here, instead of printing the key.
+  deliverKey: (key, { email }) => void process.stdout.write(`To ${email}: your license key is ${key}\n`),
+};
