@@ -174,6 +174,7 @@ export const importOrder = {
     'office',
     'sales',
     'copy',
+    'lookup',
     'servers',
     'shop',
     'staff',

@@ -63,6 +63,13 @@ export class PostgresStore extends OfficeStore {
     yield* this.#journals.pages(onDamaged);
   }
 
+  /** Ids don't commit in their order, so no id could be a cursor. The primary key's index alone answers this query. */
+  override async journalStamps(): Promise<Map<string, string>> {
+    const text = `select journal, concat(count(*), ' ', max(id)) as stamp from lic_lines where journal <> '' group by 1`;
+    const rows = await this.#checked(this.#database.query<{ journal: string; stamp: string }>(text));
+    return new Map(rows.map(({ journal, stamp }) => [journal, stamp]));
+  }
+
   change<Result>(decide: (journal: Journal) => Promise<OfficeChange<Result>>, scope?: JournalScope): Promise<Result> {
     const database = this.#database;
     return database.transaction(async () => {

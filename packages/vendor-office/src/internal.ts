@@ -1,8 +1,11 @@
 // Code that only the `lic` command uses. It may change in any version.
 export { secretName } from './directory/layout.ts';
+export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { withProof } from './servers/messages.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
 export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } from './staff/calls.ts';
 export type { CallContext } from './staff/declare-call.ts';
+export { fillDemo } from './staff/demo.ts';
 export { catalogBytesMax } from './staff/office-calls.ts';
 export type { Role } from './staff/roles.ts';
+export { updatesPerCallMax } from './staff/update-calls.ts';

@@ -123,13 +123,15 @@ export async function listCustomers(
   customers.sort((a, b) => (a.customer < b.customer ? -1 : 1));
   if ((endingDays ?? endingBy) === undefined) return customers;
   const lastDay = Math.min(today + (endingDays ?? Infinity), dayOf(endingBy));
-  const endOf = ({ state, until, addOnUntil }: Customer): Day => {
-    const end = dayOf(until ?? undefined);
-    return Math.min(state === 'grace' || end + overdueDays >= today ? end : Infinity, dayOf(addOnUntil));
-  };
-  const isDue = (one: Customer): boolean =>
-    !['ended', 'revoked', 'cancelled', 'trial'].includes(one.state) && endOf(one) <= lastDay;
-  return customers.filter((one) => one.state === 'forked' || isDue(one)).sort((a, b) => endOf(a) - endOf(b));
+  const endOf = (one: Customer): Day => dueDay(one, today);
+  return customers.filter((one) => one.state === 'forked' || endOf(one) <= lastDay).sort((a, b) => endOf(a) - endOf(b));
+}
+
+/** The last day before a customer needs a renewal, which may have passed. `Infinity` if none is expected. */
+export function dueDay({ state, until, addOnUntil }: Customer, today: Day): Day {
+  if (['ended', 'revoked', 'cancelled', 'trial'].includes(state)) return Infinity;
+  const end = dayOf(until ?? undefined);
+  return Math.min(state === 'grace' || end + overdueDays >= today ? end : Infinity, dayOf(addOnUntil));
 }
 
 /** What a customer has according to one file. */

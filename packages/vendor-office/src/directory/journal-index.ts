@@ -41,6 +41,20 @@ export class JournalIndex {
     return this.#find([damagedMark]);
   }
 
+  /** The stamps of all journals by their names. An unsettled one is empty. */
+  async stamps(): Promise<Map<string, string>> {
+    const stamps = new Map<string, string>();
+    for (const shard of await shardsIn(this.#office)) {
+      const rows = await this.#rows(shard);
+      for (let start = 0, end = rows.indexOf('\n'); end !== -1; start = end + 1, end = rows.indexOf('\n', start)) {
+        // A part of a string keeps the whole in memory, so each row is decoded by itself.
+        const [file = '', stamp = ''] = rows.toString('utf8', start, end).split('\t', 2);
+        stamps.set(basename(file, '.jsonl'), stamp === unsettled ? '' : stamp);
+      }
+    }
+    return stamps;
+  }
+
   async #find(hashes: readonly string[]): Promise<string[]> {
     const files: string[] = [];
     for (const shard of await shardsIn(this.#office)) {

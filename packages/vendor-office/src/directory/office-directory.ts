@@ -94,6 +94,17 @@ export class OfficeDirectory extends OfficeStore {
     } else yield await this.journal();
   }
 
+  override async journalStamps(): Promise<Map<string, string>> {
+    this.assertExists();
+    if (!this.#hasCustomerJournals()) return super.journalStamps();
+    return this.#outsideMerge(async () => {
+      const unmoved = readEntries(join(this.path, rootJournal));
+      const stamps = await this.#index.stamps();
+      for (const entry of unmoved) if (entry.type !== 'edition') stamps.set(entry.customer.toLowerCase(), '');
+      return stamps;
+    });
+  }
+
   override damage(): Promise<LicError[]> {
     return this.#outsideMerge(async () =>
       this.#hasCustomerJournals() ? new CustomerJournals(this.path, []).damage(this.#index) : [],

@@ -1,7 +1,9 @@
 import { parseLicense, splitLicenses } from '@lic/core';
-import { type LicError, plain } from '@lic/interfaces';
+import type { LicError } from '@lic/interfaces';
 import { customerOf, describeProducts } from '../customers/customer-list.ts';
+import { Emails, emailSchema } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
+import { checkInput } from '../input/check-input.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
@@ -52,17 +54,24 @@ export class Sales {
 
   /**
    * Records a sale before any machine is known, and returns its license key. The key is for desktops if the order has
-   * `machines`, and otherwise for servers.
+   * `machines`, and otherwise for servers. `email` is kept outside the journal, and a repeated order does not replace it.
    *
    * @throws `OFFICE_SECRET_MISSING`, and the errors of {@link Office.issue}.
    */
-  async sell(order: Order, options: Pick<IssueOptions, 'confirmed' | 'by' | 'review'> = {}): Promise<RecordedSale> {
+  async sell(
+    { email, ...order }: Order & { readonly email?: string | undefined },
+    options: Pick<IssueOptions, 'confirmed' | 'by' | 'review'> = {},
+  ): Promise<RecordedSale> {
     const sale = checkOrder({ ...order, sale: true });
+    const address = checkInput(emailSchema.optional(), email, { code: 'ORDER_INVALID', subject: 'The address' });
     await Secret.load(this.#office);
     return this.#store.exclusively(async () => {
       const { entry, plan } = await this.#office.issue(sale, options);
       if (plan !== undefined) await this.#restores.noteSale(order.customer);
-      return { key: await this.key(order.customer, { by: options.by }), entry, ...(plan !== undefined && { plan }) };
+      const key = await this.key(order.customer, { by: options.by });
+      const emails = new Emails(this.#store);
+      if (address !== undefined) await emails[plan === undefined ? 'offer' : 'set'](order.customer, address);
+      return { key, entry, ...(plan !== undefined && { plan }) };
     }, order.customer);
   }
 
@@ -133,11 +142,7 @@ export class Sales {
     return this.#store.change(
       async (journal) => {
         const places = await placesOf(this.#office, saleIn(journal, customer));
-        const [found, other] = places.active().filter(({ id, name }) => id === machine || name === machine);
-        if (found === undefined || other !== undefined)
-          throw orderInvalid(
-            `${customer} has ${found ? 'more than one' : 'no'} active machine "${plain(machine)}". lic customers ${customer} lists the machines with their ids.`,
-          );
+        const found = places.named(machine);
         places.release(found, { isSeenByService: this.#store.isServed() });
         const entries = places.entries.map((entry) => withAuthor(entry, options));
         return { entries, result: places.list().find(({ hostId }) => hostId === found.hostId) };
@@ -184,5 +189,6 @@ export async function readSale(store: OfficeStore, customer: string): Promise<Sa
 
 /** The places of a sale under today's catalog. */
 export async function placesOf(office: Office, sale: SaleState, at = office.store.now()): Promise<Places> {
-  return new Places(sale, (await office.catalog()).activation, at);
+  const { activation, page } = await office.catalog();
+  return new Places(sale, { ...activation, pageUrl: page?.url }, at);
 }

@@ -1,8 +1,9 @@
 import { licenseLimits } from '@lic/core';
 import * as z from 'zod';
+import { emailSchema } from '../customers/emails.ts';
 import { termSchema } from '../input/calendar.ts';
 import { nameSchema } from '../input/catalog.ts';
-import { type Order, textSchema } from '../input/order.ts';
+import { licenseeSchema, type Order } from '../input/order.ts';
 import { customerIdSchema, type LicenseEntry } from '../journal/entries.ts';
 import { standingOrders } from '../journal/forks.ts';
 import { shopPrefix } from '../sales/sale.ts';
@@ -13,7 +14,11 @@ const products = (least: number) =>
   z
     .record(nameSchema, z.int().min(least).max(licenseLimits.countMax))
     .refine((all) => Object.keys(all).length > 0, 'expected at least one product');
+/** A malformed address is dropped, since the order is paid. */
+const email = emailSchema.optional().catch(undefined);
 const common = { customer: customerIdSchema, reference };
+/** The new number of desktops. */
+const resized = { ...common, machines: z.int().min(1).optional() };
 
 /** The orders that a shop may post. None of them can move a server, or change the vendor's key. */
 export const shopOrderSchema = z.discriminatedUnion('type', [
@@ -23,12 +28,13 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
     products: products(1),
     for: termSchema,
     machines: z.int().min(1).optional(),
-    licensee: textSchema.optional(),
+    licensee: licenseeSchema,
+    email,
     start: date.optional(),
     maintenance: termSchema.optional(),
   }),
-  z.strictObject({ type: z.literal('renewal'), ...common, until: date, products: products(0).optional() }),
-  z.strictObject({ type: z.literal('addOn'), ...common, products: products(1), for: termSchema.optional() }),
+  z.strictObject({ type: z.literal('renewal'), ...resized, until: date, products: products(0).optional() }),
+  z.strictObject({ type: z.literal('addOn'), ...resized, products: products(1), for: termSchema.optional() }),
   z.strictObject({ type: z.literal('refund'), ...common, of: reference }),
   z
     .strictObject({
@@ -38,8 +44,8 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
       machines: z.int().min(1).optional(),
       from: date,
       until: date,
-      licensee: textSchema.optional(),
-      email: z.email('expected an e-mail address').max(254).optional(),
+      licensee: licenseeSchema,
+      email,
     })
     .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' }),
 ]);
@@ -77,9 +83,9 @@ export function officeOrder(order: ShopOrder, files: readonly LicenseEntry[]): O
       return { ...terms, ...named };
     }
     case 'renewal':
-      return { ...named, renew: order.until, products: order.products };
+      return { ...named, renew: order.until, products: order.products, machines: order.machines };
     case 'addOn':
-      return { ...named, add: order.products, for: order.for };
+      return { ...named, add: order.products, for: order.for, machines: order.machines };
     case 'subscription':
       return { ...named, licensee: order.licensee };
     case 'refund': {

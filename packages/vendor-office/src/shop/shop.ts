@@ -1,12 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { sha256Hex } from '@lic/core';
 import { isLicError, LicError, plain } from '@lic/interfaces';
+import { Emails } from '../customers/emails.ts';
 import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { shopPrefix } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
+import { doubtsAbout, whyNotIgnored } from './renewal-doubts.ts';
 import { digestOfWaiting, ShopFiles, type WaitingOrder } from './shop-files.ts';
 import {
   entryOf,
@@ -42,6 +44,7 @@ export class Shop {
   readonly #office: Office;
   readonly #issue: IssueOrder;
   readonly #files: ShopFiles;
+  readonly #emails: Emails;
 
   /**
    * Gives access to an office's shop orders. The default `issue` has no signer, so pass your own to record orders for
@@ -51,6 +54,7 @@ export class Shop {
     this.#office = office;
     this.#issue = issue;
     this.#files = new ShopFiles(office.store);
+    this.#emails = new Emails(office.store);
   }
 
   /** Generates the shop's token, which replaces the last one at once. The office keeps only its hash. */
@@ -71,7 +75,9 @@ export class Shop {
    * @throws `REQUEST_INVALID`, `REFERENCE_USED`, or `BUSY` if too many orders wait.
    */
   async post(posted: ShopOrder): Promise<ShopAnswer> {
-    const order = checkInput(shopOrderSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
+    const checked = checkInput(shopOrderSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
+    // Git has the waiting orders, so the address is kept apart from the start.
+    const { email, ...order }: ShopOrder & { readonly email?: string | undefined } = checked;
     const { store } = this.#office;
     // The reasons may describe a customer whom the shop does not know.
     const { reasons: _reasons, ...answer } = await store.exclusively(async () => {
@@ -79,7 +85,12 @@ export class Shop {
       if (stored === undefined) await this.#checkProducts(order);
       else if (!isDeepStrictEqual(stored.order, JSON.parse(JSON.stringify(order))))
         throw new LicError('REFERENCE_USED', `A different order with the reference "${order.reference}" is waiting.`);
-      return this.#process(stored ?? { at: new Date(store.runtime.now()).toISOString(), order, reasons: [] });
+      const outcome = await this.#process(
+        stored ?? { at: new Date(store.runtime.now()).toISOString(), order, reasons: [] },
+      );
+      if (outcome.state !== 'ignored')
+        await this.#emails.offer(order.customer, email, outcome.state === 'waiting' ? order.reference : undefined);
+      return outcome;
     }, order.customer);
     if (answer.state === 'recorded') await this.#retryWaiting(order.customer);
     return answer;
@@ -122,8 +133,11 @@ export class Shop {
 
   /** Ignores a waiting order, also if the shop repeats it. Throws `ORDER_INVALID` if no such order waits. */
   async dismiss(customer: string, reference: string): Promise<ShopAnswer> {
-    const dismiss = async (): Promise<void> => this.#files.dismiss(await this.#named(customer, reference));
-    await this.#office.store.exclusively(dismiss, customer);
+    await this.#office.store.exclusively(async () => {
+      const waiting = await this.#named(customer, reference);
+      await this.#emails.settle(waiting.order, { isRecorded: false });
+      await this.#files.dismiss(waiting);
+    }, customer);
     return { state: 'ignored' };
   }
 
@@ -168,6 +182,8 @@ export class Shop {
   ): Promise<Outcome> {
     const outcome = await this.#attempt(waiting.order, accepted, decider);
     const { reasons } = outcome;
+    if (reasons === undefined && waiting.reasons.length > 0)
+      await this.#emails.settle(waiting.order, { isRecorded: outcome.state === 'recorded' });
     if (reasons === undefined) await this.#files.remove(waiting.order);
     else if (waiting.reasons.length === 0) await this.#files.add({ ...waiting, reasons });
     else if (!isDeepStrictEqual(reasons, waiting.reasons)) await this.#files.save({ ...waiting, reasons });
@@ -177,10 +193,15 @@ export class Shop {
   async #attempt(order: ShopOrder, accepted: readonly string[], decider: Decider): Promise<Outcome> {
     const files = await this.#filesOf(order.customer);
     const today = this.#office.store.now().slice(0, 10);
-    if ((await this.#files.isDismissed(order)) || isLate(order, files, today)) return { state: 'ignored' };
+    if (await this.#files.isDismissed(order)) return { state: 'ignored' };
+    if (isLate(order, files, today)) {
+      const reason = whyNotIgnored(order, files, today);
+      return reason === undefined ? { state: 'ignored' } : { state: 'waiting', reasons: [reason] };
+    }
     if (files.length === 0 && order.type !== 'sale')
       return { state: 'waiting', reasons: ['Its sale has not arrived.'] };
     const reasons = shopWarnings(order, files);
+    reasons.push(...doubtsAbout(order, files));
     const areAccepted = (): boolean => reasons.every((one) => accepted.includes(one));
     if (!areAccepted()) return { state: 'waiting', reasons };
     try {

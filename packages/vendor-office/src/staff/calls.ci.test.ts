@@ -23,9 +23,9 @@ async function served() {
 
 it('lets each role make its calls and no others, and reads no body before that', async () => {
   const added: Record<Role, CallName[]> = {
-    viewer: ['customers', 'customer', 'revoked', 'orders', 'catalog'],
-    support: ['lastFile', 'key', 'replaceKey', 'release'],
-    sales: ['plan', 'find', 'issue', 'sell', 'acceptOrder', 'dismissOrder', 'statement'],
+    viewer: ['outdated', 'customers', 'customer', 'revoked', 'orders', 'catalog', 'search', 'waiting', 'overview'],
+    support: ['lastFile', 'key', 'replaceKey', 'release', 'setEmail'],
+    sales: ['planUpdates', 'update', 'plan', 'find', 'issue', 'sell', 'acceptOrder', 'dismissOrder', 'statement'],
     admin: names,
   };
   await using office = await served();

@@ -4,12 +4,14 @@ import { customerIdSchema } from '../journal/entries.ts';
 import { unknownCustomer } from '../journal/journal.ts';
 import { customerCalls } from './customer-calls.ts';
 import type { CallContext, Declaration } from './declare-call.ts';
+import { lookupCalls } from './lookup-calls.ts';
 import { officeCalls } from './office-calls.ts';
 import { orderCalls } from './order-calls.ts';
 import { assertRole, type Clerk } from './roles.ts';
+import { updateCalls } from './update-calls.ts';
 
 /** All that a clerk can do. The commands, the staff's port and its OpenAPI document follow from this table. */
-export const staffCalls = { ...customerCalls, ...orderCalls, ...officeCalls };
+export const staffCalls = { ...customerCalls, ...lookupCalls, ...orderCalls, ...updateCalls, ...officeCalls };
 
 export type CallName = keyof typeof staffCalls;
 export type CallInput<Name extends CallName> = z.input<(typeof staffCalls)[Name]['input']>;

@@ -1,7 +1,10 @@
 import { statementLimits } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { Emails, emailSchema } from '../customers/emails.ts';
 import { revocationSchema } from '../customers/revocations.ts';
+import { unknownCustomer } from '../journal/journal.ts';
+import { wholeTermFile } from '../sales/machine-file.ts';
 import { saleSchema } from '../sales/messages.ts';
 import { Sales } from '../sales/sales.ts';
 import { logChange } from './change-log.ts';
@@ -38,11 +41,35 @@ export const customerCalls = {
     summary: "Show a customer's products, machines and history",
     role: 'viewer',
     input: named,
-    answer: z.object({ record: objectOfType('CustomerRecord'), sale: saleSchema.optional() }),
+    answer: z.object({
+      record: objectOfType('CustomerRecord'),
+      sale: saleSchema.optional(),
+      email: z.string().optional(),
+    }),
     async run({ customer }, { office }) {
       const record = await office.customer(customer);
-      return { record, sale: record.sale && (await new Sales(office).sale(customer)) };
+      const email = await new Emails(office.store).get(customer);
+      const sale = record.sale && (await new Sales(office).sale(customer));
+      return { record, sale, ...(email !== undefined && { email }) };
     },
+  }),
+  setEmail: call({
+    summary: "Replace a customer's e-mail address; null erases it",
+    role: 'support',
+    isChange: true,
+    input: named.extend({ email: emailSchema.nullable() }),
+    answer: nothingSchema,
+    run: ({ customer, email }, { office: { store }, clerk }) =>
+      store.exclusively(async ({ customers }) => {
+        const emails = new Emails(store);
+        // Git may have removed the journal of a customer whose address is still here.
+        if (!customers.has(customer) && (email !== null || (await emails.get(customer)) === undefined))
+          throw unknownCustomer(customer);
+        await emails.set(customer, email);
+        const text = `${email === null ? 'erased' : 'set'} the e-mail address of ${customer}`;
+        await logChange(store, { by: clerk.name, text });
+        return {};
+      }, customer),
   }),
   revoked: call({
     summary: "List what a product's next release should refuse",
@@ -77,6 +104,21 @@ export const customerCalls = {
     run: async ({ customer, machine }, { office, clerk }) => ({
       held: await new Sales(office).release(customer, machine, { by: clerk.name }),
     }),
+  }),
+  machineFile: call({
+    summary: "Sign a desktop's file for the whole term, which needs no service",
+    role: 'admin',
+    isChange: true,
+    input: named.extend({ machine: z.string() }),
+    answer: z.object({ license: z.string(), licenseId: z.string(), keyId: z.string(), until: z.iso.date().nullable() }),
+    async run(input, { office, clerk, signer }) {
+      if (signer === undefined) throw new LicError('USAGE', "Name the vendor's key with -k FILE.");
+      return await office.store.exclusively(async () => {
+        const { license, licenseId, keyId, fileUntil, fileEndsAtMs } = await wholeTermFile(office, input, signer);
+        await logChange(office.store, { by: clerk.name, text: `signed ${licenseId} for the whole term` });
+        return { license, licenseId, keyId, until: fileEndsAtMs === undefined ? null : fileUntil };
+      }, input.customer);
+    },
   }),
   statement: call({
     summary: "Verify and file a customer's statement",

@@ -1,3 +1,4 @@
+import type { LicenseSigner } from '@lic/core';
 import type { ErrorCode } from '@lic/interfaces';
 import * as z from 'zod';
 import type { Office } from '../office/office.ts';
@@ -10,6 +11,10 @@ export interface CallContext {
   readonly clerk: Clerk;
   /** Issues an order with the signer that this process has, if any. */
   readonly order: Activations['order'];
+  /** Lists the service's problems. Absent if the call does not run in a service. */
+  readonly problems?: Activations['check'];
+  /** The signer for a file that is no order's. Absent if this process has none. */
+  readonly signer?: LicenseSigner | undefined;
 }
 
 /** What is declared about a call. */

@@ -2,7 +2,7 @@ import { sha256Hex } from '@lic/core';
 import { decodeText, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dateOf, dayOf } from '../input/calendar.ts';
-import { parseCatalog } from '../input/catalog.ts';
+import { type Catalog, parseCatalog } from '../input/catalog.ts';
 import { Shop } from '../shop/shop.ts';
 import { catalogName } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -22,8 +22,12 @@ export const officeCalls = {
     summary: "Read the catalog's YAML text",
     role: 'viewer',
     input: z.strictObject({}),
-    answer: z.object({ text: z.string() }),
-    run: async (_, { office }) => ({ text: await catalogText(office.store) }),
+    answer: z.object({ text: z.string(), products: z.array(z.string()).describe('Empty if the catalog is invalid.') }),
+    async run(_, { office }) {
+      const text = await catalogText(office.store);
+      const { products } = await office.catalog().catch(() => ({ products: {} }));
+      return { text, products: Object.keys(products) };
+    },
   }),
   replaceCatalog: call({
     summary: 'Validate and replace the catalog',
@@ -53,9 +57,13 @@ export const officeCalls = {
     role: 'admin',
     isChange: true,
     input: z.strictObject({}),
-    answer: z.object({ token: z.string() }),
+    answer: z.object({ token: z.string(), warnings: z.array(z.string()) }),
     run: (_, context) =>
-      logged(context, "replaced the shop's token", async () => ({ token: await new Shop(context.office).newToken() })),
+      logged(context, "replaced the shop's token", async () => ({
+        token: await new Shop(context.office).newToken(),
+        // An invalid catalog must not prevent the replacement of a stolen token.
+        warnings: await context.office.catalog().then(graceWarnings, () => []),
+      })),
   }),
   staff: call({
     summary: 'List the staff',
@@ -107,6 +115,17 @@ export const officeCalls = {
     run: async ({ last }, { office }) => ({ changes: await lastChanges(office.store, last) }),
   }),
 };
+
+/** A shop's renewal arrives when the old period ends, and servers pull only once a day. */
+function graceWarnings({ products }: Catalog): string[] {
+  const names = Object.entries(products).flatMap(([name, { features }]) =>
+    features.every(({ graceDays = 0 }) => graceDays > 0) ? [] : name,
+  );
+  if (names.length === 0) return [];
+  return [
+    `A subscriber's servers expire between the last paid day and their next pull, because these products have features without grace: ${names.join(', ')}. Give those features graceDays in the catalog, such as 7.`,
+  ];
+}
 
 /** Makes a change under the office's lock, and records who has made it. */
 function logged<Result>({ office, clerk }: CallContext, text: string, work: () => Promise<Result>): Promise<Result> {

@@ -1,5 +1,6 @@
 import { licenseLimits, sha256Hex } from '@lic/core';
 import * as z from 'zod';
+import { emailSchema } from '../customers/emails.ts';
 import { orderSchema } from '../input/order.ts';
 import { requestBytesMax } from '../input/request.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
@@ -13,7 +14,7 @@ import { logChange } from './change-log.ts';
 import { type CallContext, call, fieldsBytesMax, objectOfType } from './declare-call.ts';
 import { assertRole, hasRole } from './roles.ts';
 
-const digestSchema = z.string().regex(/^[\da-f]{16}$/, 'expected a digest of 16 hexadecimal digits');
+export const digestSchema = z.string().regex(/^[\da-f]{16}$/, 'expected a digest of 16 hexadecimal digits');
 
 const confirmedOrderSchema = orderSchema.extend({
   confirmed: z
@@ -29,6 +30,11 @@ const ordering = {
   bodyBytesMax: (licenseLimits.serversMax + 1) * requestBytesMax + fieldsBytesMax,
 } as const;
 
+/** The field that a sale has besides its order. A preview only validates it. */
+const withEmail = { email: emailSchema.optional().describe("A sale's e-mail address. It is not in the journal.") };
+
+export const waitingOrderSchema = waitingSchema.extend({ digest: digestSchema });
+
 const waitingName = { customer: z.string(), reference: z.string() };
 
 /** The calls that plan and record orders, also those of the shop. */
@@ -36,9 +42,9 @@ export const orderCalls = {
   plan: call({
     ...ordering,
     summary: 'Preview an order, with the digest that confirms this plan',
-    input: orderSchema,
+    input: orderSchema.extend(withEmail),
     answer: z.object({ plan: objectOfType('IssuePlan'), digest: digestSchema }),
-    async run(order, context) {
+    async run({ email: _email, ...order }, context) {
       const plan = await context.office.plan(order, optionsFor(context));
       return { plan, digest: digestOf(plan) };
     },
@@ -46,9 +52,9 @@ export const orderCalls = {
   find: call({
     ...ordering,
     summary: "Find what was issued for an order's reference",
-    input: orderSchema,
+    input: orderSchema.extend(withEmail),
     answer: z.object({ issued: objectOfType('IssuedFile').optional() }),
-    run: async (order, { office }) => ({ issued: await office.find(order) }),
+    run: async ({ email: _email, ...order }, { office }) => ({ issued: await office.find(order) }),
   }),
   issue: call({
     ...ordering,
@@ -62,7 +68,7 @@ export const orderCalls = {
     ...ordering,
     summary: 'Record a sale, and get its license key',
     isChange: true,
-    input: confirmedOrderSchema,
+    input: confirmedOrderSchema.extend(withEmail),
     answer: objectOfType('RecordedSale'),
     run: ({ confirmed, ...order }, context) => new Sales(context.office).sell(order, optionsFor(context, confirmed)),
   }),
@@ -71,7 +77,7 @@ export const orderCalls = {
     role: 'viewer',
     input: z.strictObject({ customer: z.string().optional() }),
     answer: z.object({
-      waiting: z.array(waitingSchema.extend({ digest: digestSchema })),
+      waiting: z.array(waitingOrderSchema),
       damaged: z.array(z.string()).optional(),
     }),
     async run({ customer }, { office }) {
@@ -127,6 +133,6 @@ export function optionsFor(
   };
 }
 
-function digestOf(plan: IssuePlan): string {
+export function digestOf(plan: IssuePlan): string {
   return sha256Hex(essenceOf(plan)).slice(0, 16);
 }

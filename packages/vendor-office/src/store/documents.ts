@@ -18,6 +18,7 @@ export const folders = {
   registrations: '.lic/registrations',
   staff: '.lic/staff',
   changes: '.lic/changes',
+  emails: '.lic/emails',
   witnesses: '.lic/restores/customers',
 } as const;
 

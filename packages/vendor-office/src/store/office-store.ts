@@ -123,6 +123,18 @@ export abstract class OfficeStore implements AsyncDisposable {
   abstract journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal>;
 
   /**
+   * Lists the customers' journals by their names in lower case, each with a stamp that changes whenever the journal does.
+   * An empty stamp says nothing. The default reads all journals, and has only empty stamps.
+   */
+  async journalStamps(): Promise<Map<string, string>> {
+    const stamps = new Map<string, string>();
+    const note = (name: unknown): unknown => typeof name === 'string' && stamps.set(name.toLowerCase(), '');
+    for await (const { customers } of this.journalParts(({ details }) => note(details['customer'])))
+      for (const name of customers.keys()) note(name);
+    return stamps;
+  }
+
+  /**
    * Calls `decide` with the current journal, and records what it returns. The change is durable when the call resolves.
    *
    * Meanwhile no other change runs whose scope has one of the same customers or terms. A scope that has neither takes

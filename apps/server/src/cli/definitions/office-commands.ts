@@ -74,6 +74,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--maintenance <term>', 'the maintenance of permanent products', term)
     .option('--terms-of <product>', 'the product whose vendorData and lease a shared feature gets')
     .option('--licensee <text>', "the customer's name in the license (default: CUSTOMER)")
+    .option('--email <address>', "the customer's e-mail address, which is kept outside the journal and git")
     .option('--bind-hosts', 'bind the servers to their machines (default: as the catalog says)')
     .option('--no-bind-hosts', "don't bind them")
     .option('--supersedes <id>', 'a license signed outside the office that the sale replaces (repeatable)', collect)
@@ -126,6 +127,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--replaces <name>', 'the server that --rehost replaces (default: the one with its name or address)')
     .option('--rekey', 'sign with another vendor key than before')
     .option('--update', "apply today's catalog to the products that the customer has")
+    .option('--only <product>', 'the only product that --update applies to')
     .option('--start-over', 'discard what the customer has, and issue --product as in a first license')
     .option('--licensee <text>', "the customer's name in the license (default: as before, else CUSTOMER)")
     .option('--bind-hosts', 'bind the servers to their machines (default: as before, else as the catalog says)')
@@ -143,6 +145,14 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
 
   withOfficeOption(addCommand('customers [name]', 'list who has which products until when, or show one customer'))
     .option('--ending <when>', 'only those who need a renewal by then, such as 60d or 2027-12-31', daysOrDate)
+    .addOption(
+      new Option('--find <text>', 'search by name, e-mail address, key, machine or reference').conflicts([
+        'ending',
+        'out',
+        'csv',
+        'revoked',
+      ]),
+    )
     .option('-o, --out <file>', "with a name: write the customer's last license file here")
     .option('--yes', "let -o replace another customer's file")
     .addOption(new Option('--csv', 'CSV instead of a table').conflicts('json'))
@@ -184,6 +194,19 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--yes', "turn a single seat into a sale for one desktop, which can't be undone")
     .option('--json', 'one line of JSON')
     .action(runs(sales, 'key'));
+  withOfficeOption(commands.command('update <product>'))
+    .description("give all holders of a product today's edition, after a preview")
+    .option('--seats <which>', 'the seats to update: permanent, subscription, rented or all', term)
+    .option('-k, --key <file>', "for customers with files: the vendor's private key; with --signer, the public key")
+    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--dry-run', 'only show the preview')
+    .option('--yes', "don't ask")
+    .option('--despite-warnings', 'also update the customers whose plans have warnings')
+    .action(runs(() => import('../office/update.ts'), 'update'));
+  withOfficeOption(commands.command('email <customer> [address]'))
+    .description("replace or erase a customer's e-mail address")
+    .option('--erase', "erase it; the shop's orders don't bring it back")
+    .action(runs(sales, 'email'));
   withOfficeOption(commands.command('release <customer> <machine>'))
     .description("release a desktop's place, by its name or id in lic customers NAME")
     .action(runs(sales, 'release'));

@@ -1,16 +1,16 @@
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
-import type { CallResult } from '@lic/vendor/internal';
+import { type CallResult, describeMachines } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type Desk, openDesk } from './desk.ts';
 import type { OfficeOptions } from './open-office.ts';
 import { checkLicenseOutput, writeOutput } from './output-file.ts';
-import { describeMachines } from './show-plan.ts';
 
 /** Options of `lic customers`. */
 export interface CustomersOptions extends OfficeOptions {
   /** In days, or a date. */
   readonly ending?: number | string;
+  readonly find?: string;
   readonly out?: string;
   readonly yes?: boolean;
   readonly csv?: boolean;
@@ -20,13 +20,30 @@ export interface CustomersOptions extends OfficeOptions {
 
 /** `lic customers [NAME]`: lists the customers or what is revoked, or shows one. Exits with 1 after a fork or damage. */
 export async function customers(name: string | undefined, options: CustomersOptions): Promise<number> {
+  if (options.find !== undefined && name !== undefined) throw usageError('Give either a name, or --find.');
   await using desk = await openDesk(options);
+  if (options.find !== undefined) return showFound(await desk.call('search', { text: options.find }), options);
   const { customers: shown, damaged = [] } =
     name === undefined ? await showAll(desk, options) : { customers: [await showOne(desk, name, options)] };
   const warnings = [...shown.flatMap(({ fork }) => fork ?? []), ...damaged.map((message) => plain(message))];
   for (const warning of warnings) printError(`Warning: ${warning}`);
   // The list of what is revoked is right despite a fork, so a product's build need not fail. Damage fails it.
   return warnings.length > 0 && options.revoked !== true ? 1 : 0;
+}
+
+function showFound({ matches, isCut }: CallResult<'search'>, { json }: CustomersOptions): number {
+  const rows = matches.map((one) => [
+    one.customer,
+    plain(one.licensee),
+    one.state,
+    one.until ?? '-',
+    plain(one.matched),
+  ]);
+  if (json === true) print(JSON.stringify({ matches, isCut }));
+  else if (rows.length === 0) print('No customer matches.');
+  else printTable(['CUSTOMER', 'LICENSEE', 'STATE', 'UNTIL', 'FOUND BY'], rows);
+  if (isCut) printError('Note: More customers match. Search for a longer text.');
+  return 0;
 }
 
 async function showAll(
@@ -74,15 +91,16 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
   const { ending, csv, revoked, json, out, yes } = options;
   if ((ending ?? revoked) !== undefined)
     throw usageError('--ending and --revoked are for all customers. Leave out the name.');
-  const { record, sale } = await desk.call('customer', { customer: name });
+  const { record, sale, email } = await desk.call('customer', { customer: name });
   if (out !== undefined) {
     const { text } = await desk.call('lastFile', { customer: name });
     await checkLicenseOutput(out, { office: options.office, customer: name, yes });
     await writeOutput(out, text);
   }
-  if (json === true) print(JSON.stringify({ ...record, machines: sale?.machines, needsApproval: sale?.needsApproval }));
+  if (json === true)
+    print(JSON.stringify({ ...record, email, machines: sale?.machines, needsApproval: sale?.needsApproval }));
   else if (csv === true) writeOut(customersCsv([record]));
-  else if (out === undefined) printRecord(record, sale);
+  else if (out === undefined) printRecord(record, sale, email);
   else print(`Wrote ${out}, a copy of ${record.file}. Nothing new was issued.`);
   return record;
 }
@@ -98,10 +116,11 @@ function printMachines(machines: Sale['machines']): void {
   print('');
 }
 
-function printRecord(record: CustomerRecord, sale: Sale | undefined): void {
+function printRecord(record: CustomerRecord, sale: Sale | undefined, email: string | undefined): void {
   const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId } = record;
   const facts = {
     Customer: [licensee === customer ? customer : `${customer} (${licensee})`],
+    'E-mail': email === undefined ? [] : [email],
     State: [state],
     Until: [until ?? '-'],
     Products: describeProducts(record).split('; '),

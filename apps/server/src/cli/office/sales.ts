@@ -1,9 +1,11 @@
-import type { Order } from '@lic/vendor';
+import type { CallInput } from '@lic/vendor/internal';
+import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { openDesk } from './desk.ts';
 import { carryOut, type IssueOptions } from './issue.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
+import { checkLicenseOutput, writeOutput } from './output-file.ts';
 
 type SoldTerm = 'product' | 'for' | 'machines' | 'start' | 'maintenance' | 'termsOf' | 'licensee' | 'bindHosts';
 
@@ -12,12 +14,12 @@ export type SellOptions = Pick<
   IssueOptions,
   SoldTerm | 'supersedes' | 'reference' | 'note' | 'key' | 'dryRun' | 'yes' | 'json'
 > &
-  SecretOptions;
+  SecretOptions & { readonly email?: string };
 
 /** `lic sell CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */
 export async function sell(customer: string, options: SellOptions): Promise<number> {
   const { office, secret, product, key: _key, dryRun: _dryRun, yes: _yes, json, ...terms } = options;
-  const order: Order = { ...terms, customer, products: product, sale: true };
+  const order: CallInput<'plan'> = { ...terms, customer, products: product, sale: true };
   await using desk = await openDesk({ office, secret });
   const record = (confirmed?: boolean | string) => desk.call('sell', { ...order, confirmed });
   const { issued } = await desk.call('find', order);
@@ -55,6 +57,19 @@ export async function key(customer: string, { office, secret, replace, yes, json
   return 0;
 }
 
+/** `lic office email CUSTOMER ADDRESS`, or `--erase`. */
+export async function email(
+  customer: string,
+  address: string | undefined,
+  { office, erase = false }: OfficeOptions & { readonly erase?: boolean },
+): Promise<number> {
+  if (erase === (address !== undefined)) throw usageError('Give either an address, or --erase.');
+  await using desk = await openDesk({ office });
+  await desk.call('setEmail', { customer, email: address ?? null });
+  print(`${erase ? 'Erased' : 'Set'} the e-mail address of ${customer}.`);
+  return 0;
+}
+
 /** `lic office release CUSTOMER MACHINE`. */
 export async function release(customer: string, machine: string, { office }: OfficeOptions): Promise<number> {
   await using desk = await openDesk({ office });
@@ -66,6 +81,24 @@ export async function release(customer: string, machine: string, { office }: Off
   );
   if (held.isOffline)
     print(`To make later releases refuse it: lic office revoke ${customer} --license ${held.licenseId}`);
+  return 0;
+}
+
+/** Options of `lic office file`. */
+export interface FileOptions extends OfficeOptions, Pick<IssueOptions, 'key' | 'signer' | 'yes'> {
+  readonly out: string;
+}
+
+/** `lic office file CUSTOMER MACHINE`. */
+export async function file(customer: string, machine: string, options: FileOptions): Promise<number> {
+  const { out, key: keyPath, signer: command } = options;
+  await using desk = await openDesk(options);
+  await checkLicenseOutput(out, { ...options, customer });
+  const signer = keyPath === undefined ? undefined : await signerOf({ key: keyPath, signer: command });
+  const { license, keyId, until } = await desk.call('machineFile', { customer, machine }, signer);
+  await writeOutput(out, license);
+  print(plain(`Wrote ${out}, signed with the key ${keyId}. The customer installs it in the product on ${machine}.`));
+  print(`It works ${until === null ? 'permanently' : `until ${until}`} without your service, and can't be recalled.`);
   return 0;
 }
 

@@ -1,0 +1,72 @@
+import { isLicError } from '@lic/interfaces';
+import type { Customer } from '../customers/customer-list.ts';
+import { Emails } from '../customers/emails.ts';
+import { dayOf } from '../input/calendar.ts';
+import { hashOfKey, parseLicenseKey } from '../sales/license-key.ts';
+import { type SaleState, saleIn, shopPrefix } from '../sales/sale.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { saleIfReadable, snapshotOf } from './summaries.ts';
+import { customerIn, folded, type Summary, termsIn } from './summary.ts';
+
+const matchesMax = 50;
+
+/** A customer who was found. `matched` says by what, and never has a license key. */
+export type Match = Pick<Customer, 'customer' | 'licensee' | 'state' | 'until'> & { readonly matched: string };
+
+/** Finds customers. Whole values come first, then parts of names, and then other parts; each group is sorted by name. */
+export async function search(store: OfficeStore, typed: string): Promise<{ matches: Match[]; isCut: boolean }> {
+  const byKey = await ownersOfKey(store, typed);
+  if (byKey.length > 0) return { matches: byKey, isCut: false };
+  const query = folded(typed).trim().replaceAll(/\s+/g, ' ');
+  if (query === '') return { matches: [], isCut: false };
+  // The history shows a shop's reference with its prefix.
+  const part = (query.startsWith(shopPrefix) && query.slice(shopPrefix.length)) || query;
+  const words = query.split(' ');
+  const hasWords = (text: string): boolean => words.every((word) => text.includes(word));
+  const { summaries } = await snapshotOf(store);
+  const emails = await new Emails(store).filter((email) => folded(email).includes(query));
+  const rankOf = ({ customer, text }: Summary): number => {
+    const email = emails.get(customer);
+    if (email === undefined && !hasWords(text) && !text.includes(part)) return -1;
+    if (text.startsWith(`\n${query}\n`)) return 0;
+    if (text.includes(`\n${part}\n`) || folded(email ?? '') === query) return 1;
+    if (hasWords(text.split('\n', 3).join(' '))) return 2;
+    return email !== undefined || text.includes(part) ? 3 : -1;
+  };
+  const ranks: string[][] = [[], [], [], []];
+  for (const one of summaries) ranks[rankOf(one)]?.push(one.customer);
+  const found = ranks.flatMap((names) => names.sort());
+  const matchedIn = (sale: SaleState): string => {
+    if (hasWords(folded(`${sale.customer} ${sale.head.licensee}`))) return 'name';
+    if (emails.has(sale.customer)) return `e-mail address ${emails.get(sale.customer)}`;
+    const terms = [...termsIn(sale.history)].filter(([value]) => folded(value).includes(part));
+    const [value, kind] = terms.sort(([a], [b]) => a.length - b.length)[0] ?? [];
+    return kind === undefined ? 'name' : `${kind} ${value}`;
+  };
+  const matches: Match[] = [];
+  for (const customer of found.slice(0, matchesMax)) {
+    const sale = await saleIfReadable(store, customer);
+    if (sale !== undefined) matches.push(matchOf(store, sale, matchedIn(sale)));
+  }
+  return { matches, isCut: found.length > matchesMax };
+}
+
+/** The store finds a key by its hash, so this needs no summaries. */
+async function ownersOfKey(store: OfficeStore, typed: string): Promise<Match[]> {
+  try {
+    const hash = hashOfKey(parseLicenseKey(typed));
+    const journal = await store.journal({ customers: [], mentioning: [hash] });
+    return [...journal.customers.values()]
+      .filter(({ activity = [] }) => activity.some((one) => one.type === 'key' && one.hash === hash))
+      .map(({ customer }) => saleIn(journal, customer))
+      .map((sale) => matchOf(store, sale, sale.key?.hash === hash ? 'license key' : 'replaced license key'));
+  } catch (error) {
+    if (isLicError(error, 'LICENSE_KEY_INVALID') || isLicError(error, 'JOURNAL_INVALID')) return [];
+    throw error;
+  }
+}
+
+function matchOf(store: OfficeStore, sale: SaleState, matched: string): Match {
+  const { customer, licensee, state, until } = customerIn(sale, dayOf(store.now()));
+  return { customer, licensee, state, until, matched };
+}

@@ -1,0 +1,92 @@
+import type { LicError } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
+import { type Day, dayOf } from '../input/calendar.ts';
+import type { Journal } from '../journal/journal.ts';
+import { Restores } from '../sales/restores.ts';
+import { type SaleState, saleIn } from '../sales/sale.ts';
+import { type OnDamaged, skipDamaged } from '../store/faults.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { type Summary, summaryOf } from './summary.ts';
+
+/** The journals of one reading. Other requests run between two readings. */
+const batchSize = 20;
+
+/** A summary, and whether its journal lacked lines when it was last checked. */
+export type Known = Summary & { hasLostLines: boolean };
+
+/** The summaries of all customers at one moment, and a message for each damaged journal. */
+export interface Snapshot {
+  readonly summaries: readonly Known[];
+  readonly damaged: readonly string[];
+  readonly today: Day;
+}
+
+const ofStore = new WeakMap<OfficeStore, Summaries>();
+
+/** Summarizes all customers. Only the first call for a store reads all journals; later ones read those that changed. */
+export function snapshotOf(store: OfficeStore): Promise<Snapshot> {
+  const summaries = ofStore.get(store) ?? new Summaries(store);
+  ofStore.set(store, summaries);
+  return summaries.refresh();
+}
+
+/** Reads a customer's sale. Resolves to undefined if the journal is damaged or has no order. */
+export async function saleIfReadable(store: OfficeStore, customer: string): Promise<SaleState | undefined> {
+  const journal = await store.journal({ customers: [customer] }).catch((error) => skipDamaged(error, () => {}));
+  return journal?.customers.get(customer)?.licenses.length ? saleIn(journal, customer) : undefined;
+}
+
+class Summaries {
+  readonly #store: OfficeStore;
+  readonly #queue = new SerialQueue();
+  /** By journal, which has several customers if their names differ only in case. A damaged journal is absent. */
+  readonly #journals = new Map<string, { readonly stamp: string; readonly summaries: readonly Known[] }>();
+
+  constructor(store: OfficeStore) {
+    this.#store = store;
+  }
+
+  refresh(): Promise<Snapshot> {
+    return this.#queue.run(async () => {
+      // The stamps are read first, so a journal that changes meanwhile is read again next time.
+      const [stamps, today] = [await this.#store.journalStamps(), dayOf(this.#store.now())];
+      for (const [name, { stamp, summaries }] of this.#journals)
+        if (stamp === '' || stamp !== stamps.get(name) || summaries.some((one) => one.validThrough < today))
+          this.#journals.delete(name);
+      const damaged: string[] = [];
+      const reading = { stamps, today, onDamaged: ({ message }: LicError) => damaged.push(message) };
+      const missing = [...stamps.keys()].filter((name) => !this.#journals.has(name));
+      for (let at = 0; at < missing.length; at += batchSize)
+        await this.#read(missing.slice(at, at + batchSize), reading);
+      return { summaries: [...this.#journals.values()].flatMap(({ summaries }) => summaries), damaged, today };
+    });
+  }
+
+  async #read(
+    names: readonly string[],
+    reading: { readonly stamps: ReadonlyMap<string, string>; readonly today: Day; readonly onDamaged: OnDamaged },
+  ): Promise<void> {
+    // An office with a single journal answers the first reading with all customers.
+    const customers = names.filter((name) => !this.#journals.has(name));
+    if (customers.length === 0) return;
+    try {
+      const found = await this.#summarize(await this.#store.journal({ customers }), reading.today);
+      for (const name of [...customers, ...found.keys()])
+        this.#journals.set(name, { stamp: reading.stamps.get(name) ?? '', summaries: found.get(name) ?? [] });
+    } catch (error) {
+      skipDamaged(error, customers.length === 1 ? reading.onDamaged : () => {});
+      if (customers.length > 1) for (const name of customers) await this.#read([name], reading);
+    }
+  }
+
+  async #summarize(journal: Journal, today: Day): Promise<Map<string, Known[]>> {
+    const found = new Map<string, Known[]>();
+    for (const { customer, licenses } of journal.customers.values()) {
+      if (licenses.length === 0) continue;
+      const [name, sale] = [customer.toLowerCase(), saleIn(journal, customer)];
+      const hasLostLines = sale.head.sale !== undefined && (await new Restores(this.#store).hasLostLines(sale));
+      found.set(name, (found.get(name) ?? []).concat(Object.assign(summaryOf(sale, today), { hasLostLines })));
+    }
+    return found;
+  }
+}

@@ -1,0 +1,84 @@
+import { type Customer, customerOf, dueDay } from '../customers/customer-list.ts';
+import { type Day, dayAt, dayOf } from '../input/calendar.ts';
+import { headsOf, standingOrders } from '../journal/forks.ts';
+import type { CustomerHistory } from '../journal/journal.ts';
+import { machinesOf } from '../journal/machines.ts';
+import { type SaleState, shopPrefix } from '../sales/sale.ts';
+
+/** The weeks for which sales and activations are counted. */
+export const weeksShown = 26;
+
+/** What selects a customer for a list. It is small, since a process keeps one for each customer. */
+export interface Summary {
+  readonly customer: string;
+  /** The name, the licensee and all {@link termsIn} the journal: folded, and each between line ends. */
+  readonly text: string;
+  /** The next day on which a period, its maintenance or an add-on ends. */
+  readonly endDay: Day;
+  /** The last day on which `endDay` is certain to be right. */
+  readonly validThrough: Day;
+  /** The days of recent sales to a new customer or of a new key, and those of recent activations. */
+  readonly sales: readonly Day[];
+  readonly activations: readonly Day[];
+  readonly fork: string | undefined;
+  /** When the sale was made, if new machines can activate with its key. */
+  readonly soldAt: string | undefined;
+}
+
+const none: readonly Day[] = [];
+
+/** The form in which texts are compared. */
+export function folded(text: string): string {
+  return text.normalize('NFKC').toLowerCase();
+}
+
+/** What a sale's customer has, as the list of customers shows it. */
+export function customerIn({ history, head, editions }: SaleState, today: Day): Customer {
+  return customerOf(history, headsOf(history.licenses).at(-1) ?? head, { editions, today });
+}
+
+/** The machines, servers, licenses and references of a history, each with the name of its kind. */
+export function termsIn(history: CustomerHistory): Map<string, string> {
+  const terms = new Map<string, string>();
+  const add = (kind: string, ...values: (string | undefined)[]): void => {
+    for (const value of values) if (value !== undefined) terms.set(value, kind);
+  };
+  for (const { reference, servers, hostId, ids } of history.licenses) {
+    add('reference', reference?.startsWith(shopPrefix) ? reference.slice(shopPrefix.length) : reference);
+    for (const server of servers) add('server', server.name, server.address, server.key, server.hostId);
+    add('machine', hostId);
+    add('license', ...ids);
+  }
+  for (const { name, id, hostId, licenseId } of machinesOf(history)) {
+    add('machine', name, id, hostId);
+    add('license', licenseId);
+  }
+  return terms;
+}
+
+/** Summarizes a customer's journal. Pure. */
+export function summaryOf(sale: SaleState, today: Day): Summary {
+  const { history, head, start } = sale;
+  const shown = customerIn(sale, today);
+  const { customer, licensee, until, addOnUntil, fork } = shown;
+  const due = dueDay(shown, today);
+  const ends = due === Infinity ? [] : [dayOf(until ?? undefined), dayOf(addOnUntil)];
+  const recent = (days: Day[]): readonly Day[] => {
+    const kept = days.filter((day) => day > today - 7 * weeksShown);
+    // A filtered array has spare capacity, which its copy lacks.
+    return kept.length === 0 ? none : kept.slice();
+  };
+  const standing = standingOrders(history.licenses).filter(({ trialDays }) => trialDays === undefined);
+  const daysOf = (...kinds: string[]): Day[] =>
+    standing.filter(({ reasons }) => reasons.some((one) => kinds.includes(one))).map(({ at }) => dayOf(at));
+  return {
+    customer,
+    text: folded(['', customer, licensee, ...termsIn(history).keys(), ''].join('\n')),
+    endDay: Math.min(...ends.filter((end) => end >= today)),
+    validThrough: Math.max(due, today),
+    sales: recent(daysOf('first', 'sale')),
+    activations: recent([...daysOf('activate'), ...machinesOf(history).map(({ sinceMs }) => dayAt(sinceMs))]),
+    fork,
+    soldAt: head.sale && start.at,
+  };
+}

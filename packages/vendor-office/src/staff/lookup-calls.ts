@@ -1,0 +1,126 @@
+import * as z from 'zod';
+import type { Customer } from '../customers/customer-list.ts';
+import { dateOf } from '../input/calendar.ts';
+import { search } from '../lookup/search.ts';
+import { type Known, type Snapshot, saleIfReadable, snapshotOf } from '../lookup/summaries.ts';
+import { customerIn, weeksShown } from '../lookup/summary.ts';
+import { Restores } from '../sales/restores.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { call, objectOfType } from './declare-call.ts';
+import { orderCalls, waitingOrderSchema } from './order-calls.ts';
+
+/** The most items of a list. Its total is answered too. */
+const listedMax = 100;
+const expiringDays = 90;
+
+const named = z.object({ customer: z.string(), licensee: z.string() });
+const byName = (a: Known, b: Known): number => (a.customer < b.customer ? -1 : 1);
+
+/** The calls that look at all customers. They select by summaries, and read only the journals that they show. */
+export const lookupCalls = {
+  search: call({
+    summary: 'Find customers by name, e-mail address, license key, machine or reference',
+    role: 'viewer',
+    input: z.strictObject({ text: z.string().max(1024) }),
+    answer: z.object({
+      matches: z.array(named.extend({ state: z.string(), until: z.iso.date().nullable(), matched: z.string() })),
+      isCut: z.boolean().describe('More customers match.'),
+    }),
+    run: ({ text }, { office }) => search(office.store, text),
+  }),
+  waiting: call({
+    summary: `List all that needs a clerk: the first ${listedMax} of each kind, and their totals`,
+    role: 'viewer',
+    input: z.strictObject({}),
+    answer: z.object({
+      orders: z.array(waitingOrderSchema),
+      ordersCount: z.int(),
+      approvals: z.array(named),
+      approvalsCount: z.int().describe('Beyond the list, it may count customers who were approved one by one.'),
+      isRestorePending: z.boolean(),
+      forks: z.array(z.object({ customer: z.string(), fork: z.string() })),
+      forksCount: z.int(),
+      damaged: z.array(z.string()),
+      damagedCount: z.int(),
+    }),
+    async run(_, context) {
+      const { store } = context.office;
+      const { summaries, damaged: journals } = await snapshotOf(store);
+      const { waiting, damaged: orders = [] } = await orderCalls.orders.run({}, context);
+      const forked = summaries.filter(({ fork }) => fork !== undefined).sort(byName);
+      const known = (await store.damage()).map(({ message }) => message);
+      const damaged = [...new Set([...known, ...journals, ...orders])];
+      return {
+        orders: waiting.slice(0, listedMax),
+        ordersCount: waiting.length,
+        ...(await approvalsAmong(summaries, store)),
+        forks: forked.slice(0, listedMax).map(({ customer, fork = '' }) => ({ customer, fork })),
+        forksCount: forked.length,
+        damaged: damaged.slice(0, listedMax),
+        damagedCount: damaged.length,
+      };
+    },
+  }),
+  overview: call({
+    summary: `Show what expires within ${expiringDays} days, sales and activations by week, and the service's problems`,
+    role: 'viewer',
+    input: z.strictObject({}),
+    answer: z.object({
+      expiring: z.array(objectOfType('Customer')),
+      expiringCount: z.int(),
+      weeks: z.array(z.object({ from: z.iso.date().describe('A Monday.'), sales: z.int(), activations: z.int() })),
+      problems: z.array(objectOfType('Problem')),
+    }),
+    async run(_, { office: { store }, problems }) {
+      const snapshot = await snapshotOf(store);
+      const { summaries, today } = snapshot;
+      const due = summaries.filter(({ endDay }) => endDay <= today + expiringDays);
+      const expiring: Customer[] = [];
+      for (const { customer } of due.sort((a, b) => a.endDay - b.endDay || byName(a, b)).slice(0, listedMax)) {
+        const sale = await saleIfReadable(store, customer);
+        if (sale !== undefined) expiring.push(customerIn(sale, today));
+      }
+      return { expiring, expiringCount: due.length, weeks: weeksOf(snapshot), problems: (await problems?.()) ?? [] };
+    },
+  }),
+};
+
+/** An approval changes no journal, so the summaries give only candidates, which are then checked. */
+async function approvalsAmong(summaries: readonly Known[], store: OfficeStore) {
+  const state = await store.restoreWatch.read();
+  // A copy that has not noticed its restore yet will date it later than all sales.
+  const { at, isApproved } = state?.restore ?? { at: store.now(), isApproved: state !== undefined };
+  const candidates = summaries.filter(
+    ({ soldAt, hasLostLines }) => hasLostLines || (!isApproved && soldAt !== undefined && soldAt <= at),
+  );
+  const approvals: z.infer<typeof named>[] = [];
+  let approvalsCount = candidates.length;
+  for (const candidate of candidates.sort(byName)) {
+    if (approvals.length === listedMax) break;
+    const sale = await saleIfReadable(store, candidate.customer);
+    if (sale !== undefined && (await new Restores(store).needsApproval(sale)))
+      approvals.push({ customer: sale.customer, licensee: sale.head.licensee });
+    else {
+      candidate.hasLostLines = false;
+      approvalsCount--;
+    }
+  }
+  return { approvals, approvalsCount, isRestorePending: !isApproved && (state !== undefined || approvalsCount > 0) };
+}
+
+function weeksOf({ summaries, today }: Snapshot): { from: string; sales: number; activations: number }[] {
+  // Day 0 was a Thursday.
+  const first = today - ((today + 3) % 7) - 7 * (weeksShown - 1);
+  const weeks = Array.from({ length: weeksShown }, (_, at) => ({
+    from: dateOf(first + 7 * at),
+    sales: 0,
+    activations: 0,
+  }));
+  for (const summary of summaries)
+    for (const kind of ['sales', 'activations'] as const)
+      for (const day of summary[kind]) {
+        const week = weeks[Math.floor((day - first) / 7)];
+        if (week !== undefined) week[kind]++;
+      }
+  return weeks;
+}
