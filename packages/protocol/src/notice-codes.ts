@@ -204,7 +204,7 @@ export const noticeCodes = {
     severity: 'warning',
     isPublic: true,
     meaning:
-      'Features expire, or lose some of their seats, within 30 days, 7 days or one day. It is critical on the last day. A loaded renewal with as many seats ends the notice.',
+      'Features expire, or lose some of their seats, within 30 days, 7 days or one day; in a monthly license, within 3 days. It is critical on the last day. A loaded renewal with as many seats ends the notice.',
     advice: renew,
   },
   FEATURE_IN_GRACE: {

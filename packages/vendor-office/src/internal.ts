@@ -7,5 +7,5 @@ export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } f
 export type { CallContext } from './staff/declare-call.ts';
 export { fillDemo } from './staff/demo.ts';
 export { catalogBytesMax } from './staff/office-calls.ts';
-export type { Role } from './staff/roles.ts';
+export { type Role, roles } from './staff/roles.ts';
 export { updatesPerCallMax } from './staff/update-calls.ts';

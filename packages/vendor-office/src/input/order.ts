@@ -15,6 +15,14 @@ export const textSchema = z
     `expected ${termsSchema.shape.licensee.description}`,
   );
 
+/** Makes single spaces of a name's white space and control characters. An empty name counts as absent. */
+export function tidyName(name: string | null | undefined): string | undefined {
+  return name?.replaceAll(/[\s\p{Cc}]+/gu, ' ').trim() || undefined;
+}
+
+/** A licensee as a buyer has typed it. A valid `textSchema` stays as it is, and so does its order's hash. */
+export const licenseeSchema = z.string().nullish().transform(tidyName).pipe(textSchema.optional());
+
 /** The most desktops of one sale. Each refresh reads all their lines. */
 const machinesMax = 1000;
 
@@ -24,7 +32,7 @@ export const orderSchema = z.strictObject({
   /** The vendor's name for the customer: letters, digits, dots, hyphens and underscores. */
   customer: customerIdSchema,
   /** The customer's name in the license. Default: as before, or else `customer`. */
-  licensee: textSchema.optional(),
+  licensee: licenseeSchema,
   /** The requests that name the servers of a first license, in the order of their ranks. */
   requests: z.array(requestSchema).max(licenseLimits.serversMax).optional(),
   /** The host id of the machine for a single seat or a trial, instead of `requests`. A new id moves the seat. */
@@ -92,6 +100,8 @@ export const orderSchema = z.strictObject({
   rekey: z.boolean().optional(),
   /** Applies today's catalog to the products that the customer has. */
   update: z.boolean().optional(),
+  /** The only product that `update` applies to. */
+  only: nameSchema.optional(),
   /** Discards what the customer has, and issues `products` as in a first license. */
   startOver: z.boolean().optional(),
   /** Whether servers are bound to their machines. Default: as before, or else as the catalog says. */

@@ -18,6 +18,7 @@ import type { OrderContext } from './holdings/account.ts';
 import { localFeatures } from './local-license.ts';
 import { saleFeatures } from './next-sale.ts';
 import { type Issued, packFile } from './packing/pack-file.ts';
+import { withPeriodStart } from './short-periods.ts';
 import { baseFile } from './starting-point.ts';
 import { hasStep } from './steps.ts';
 
@@ -62,7 +63,8 @@ export function nextLicenses(entries: readonly LicenseFeature[], context: Licens
   const leavesRoom = added !== undefined && (dayOf(added.from) > today || (added.until !== undefined && !added.renews));
   const before = issued.flatMap(({ features }) => features).filter((one) => graceEndOf(one) >= today);
   const isTooMany = leavesRoom && mostPeriods(entries) > Math.max(periodsMax, mostPeriods(before));
-  const file = isTooMany ? undefined : packFile(entries, issuedBefore(context), { today, leavesRoom });
+  const dated = withPeriodStart(entries, next.holdings, today);
+  const file = isTooMany ? undefined : packFile(dated, issuedBefore(context), { today, leavesRoom });
   if (file === undefined) {
     const end = next.holdings.some(({ until }) => until === undefined)
       ? 'permanent'

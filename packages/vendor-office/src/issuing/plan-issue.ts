@@ -25,6 +25,7 @@ import { featuresFor, lastDayIn } from './features.ts';
 import type { OrderContext } from './holdings/account.ts';
 import { maintenanceDates } from './holdings/holding.ts';
 import { expanded, recorded } from './holdings/recorded.ts';
+import { idleSeatConcerns } from './idle-seats.ts';
 import { moveConcerns } from './moves.ts';
 import { type Holdings, nextHoldings } from './next-holdings.ts';
 import { type LicenseContext, nextLicenses, type PlannedLicense } from './next-licenses.ts';
@@ -207,6 +208,7 @@ function review(draft: Compared): IssuePlan {
     ),
     ...poolConcerns(draft),
     ...moveConcerns(draft),
+    ...idleSeatConcerns(draft),
     ...placeConcerns(history, sale),
     ...warningsOn(draft).map(other),
     ...clone.concerns,

@@ -36,7 +36,8 @@ export function checkSteps(steps: readonly Step[], order: Order, last: LicenseEn
 }
 
 /** Refuses `seats` and `edition` in an order that would ignore them. */
-function checkChoices(steps: readonly Step[], { seats, edition, products, renew }: Order): void {
+function checkChoices(steps: readonly Step[], { seats, edition, products, renew, only }: Order): void {
+  if (only !== undefined && !hasStep(steps, 'update')) throw orderInvalid('--only needs --update.');
   if (edition !== undefined && products === undefined && !hasStep(steps, 'add'))
     throw orderInvalid('--edition needs --add or --product.');
   if (seats === undefined) return;

@@ -17,7 +17,7 @@ import { ignoreRules, rootJournal } from '../directory/layout.ts';
 import { OfficeDirectory } from '../directory/office-directory.ts';
 import { dayOf } from '../input/calendar.ts';
 import { type Catalog, catalogIn, exampleCatalog } from '../input/catalog.ts';
-import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
+import { checkOrder, type Order, orderInvalid, tidyName } from '../input/order.ts';
 import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
 import { signerOf, signFile } from '../issuing/sign-file.ts';
@@ -175,7 +175,8 @@ export class Office {
    * @throws `REFERENCE_USED` if the order has further fields and differs from the recorded one, or `OFFICE_FORKED`.
    */
   async find(order: Order): Promise<IssuedFile | undefined> {
-    return order.reference === undefined ? undefined : this.#find(order, await this.#journalOf(order.customer));
+    if (order.reference === undefined) return undefined;
+    return this.#find({ ...order, licensee: tidyName(order.licensee) }, await this.#journalOf(order.customer));
   }
 
   /**

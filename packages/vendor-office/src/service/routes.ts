@@ -1,4 +1,4 @@
-import { type HttpExchange, LicError, type Logger } from '@lic/interfaces';
+import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
 import type { Activations } from '../sales/activations.ts';
 import {
@@ -72,20 +72,35 @@ export function serverRoutes(desk: ServerDesk): Route[] {
   ];
 }
 
+const orderName = z.string().max(200).optional().catch(undefined);
+/** What the log says of an order, also of an invalid one. */
+const orderNames = z.object({ type: orderName, customer: orderName, reference: orderName });
+
 /** The only call that takes the shop's token. It checks the token before it reads the body. */
 export function shopRoute(shop: Shop, logger: Logger): Route {
   const call = { path: '/v1/orders', summary: "Post a shop's order", body: shopOrderSchema, answer: shopAnswerSchema };
-  const route = post(call, async (order) => {
-    const answer = await shop.post(order);
-    const { type, customer, reference } = order;
-    logger[answer.state === 'waiting' ? 'warn' : 'info'](`an order is ${answer.state}`, { type, customer, reference });
-    return answer;
-  });
+  const take = async (exchange: HttpExchange): Promise<Response> => {
+    let body: unknown;
+    try {
+      body = parseJson(await readBody(exchange));
+      const answer = await shop.post(checkBody(shopOrderSchema, body));
+      logger[answer.state === 'waiting' ? 'warn' : 'info'](`an order is ${answer.state}`, orderNames.parse(body));
+      return Response.json(answer);
+    } catch (error) {
+      // Somebody may have paid. The reason can quote an e-mail address, which a log could not erase.
+      const reason = isLicError(error, 'REQUEST_INVALID')
+        ? error.message.replaceAll(/"[^\n]*@[^\n]*/g, '…')
+        : undefined;
+      logger.warn('an order is refused', { ...orderNames.safeParse(body).data, code: errorCode(error), reason });
+      throw error;
+    }
+  };
   return {
-    ...route,
+    ...call,
+    method: 'post',
     isForShop: true,
     async respond(exchange) {
-      if (await shop.isToken(bearerToken(exchange))) return route.respond(exchange);
+      if (await shop.isToken(bearerToken(exchange))) return take(exchange);
       throw new LicError('UNAUTHORIZED', 'Send the token of lic office shop-token as "Authorization: Bearer TOKEN".');
     },
   };

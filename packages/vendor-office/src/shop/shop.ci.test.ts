@@ -59,7 +59,7 @@ it.each([{}, { for: 'permanent', maintenance: '1y' }])('changes nothing for a la
   await using office = await openShop();
   expect(await office.post({ ...sale, ...terms }, renewal(2029))).toBe('recorded recorded');
   const journal = await readFile(office.journalPath(), 'utf8');
-  const late = [{ ...renewal(2028), products: { compare: 9 } }, { ...renewal(2029), reference: 'x' }, renewal(2020)];
+  const late = [{ ...renewal(2028), products: { compare: 1 } }, { ...renewal(2029), reference: 'x' }, renewal(2020)];
   expect(await office.post(...late)).toBe('ignored ignored ignored');
   expect(await readFile(office.journalPath(), 'utf8')).toBe(journal);
 });

@@ -8,7 +8,7 @@ import type { CustomerHistory } from '../journal/journal.ts';
 const salesFields: ReadonlySet<string> = new Set<keyof Order>([
   ...(['customer', 'licensee', 'reference', 'note', 'requests', 'hostId', 'sale', 'machines', 'trial'] as const),
   ...(['products', 'for', 'start', 'renew', 'add', 'maintenance', 'reduce', 'seats', 'edition', 'termsOf'] as const),
-  ...(['update', 'cancel', 'undo', 'bindHosts'] as const),
+  ...(['update', 'only', 'cancel', 'undo', 'bindHosts'] as const),
 ]);
 
 /** The journal's reasons for the orders that the role `sales` may undo. */

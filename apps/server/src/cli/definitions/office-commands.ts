@@ -229,8 +229,8 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
   withOfficeOption(commands.command('serve'))
     .description("answer license keys, a shop's orders and the customers' page over HTTP")
     .option('--listen <host:port>', 'the address to listen on; port 0 selects a free one', '127.0.0.1:8080')
-    .option('--staff-listen <host:port>', "also answer the staff's calls, on this address")
-    .requiredOption('-k, --key <file>', "the vendor's private key; with --signer, the public key (repeatable)", collect)
+    .option('--staff-listen <host:port>', "also serve the staff's page and calls, on this address")
+    .option('-k, --key <file>', "the vendor's private key; with --signer, the public key (repeatable)", collect)
     .option('--signer <command>', 'a command that signs for the -k at the same position (repeatable)', collect)
     .addOption(secretOption())
     .option('--tls-cert <file>', 'serve HTTPS with this certificate chain in PEM; SIGHUP rereads it')
@@ -238,6 +238,20 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .option('--trusted-proxy <range>', 'a proxy that may name the client (repeatable; default: loopback)', collect)
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
     .option('--restored', "declare a restore that can't be noticed, such as a virtual machine's snapshot")
+    .option('--staff-url <url>', "the staff's page in a browser, for an OpenID Connect provider's redirect")
+    .option('--sign-in-issuer <url>', "that provider's issuer")
+    .option('--sign-in-client-id <id>', "the page's id at the provider")
+    .option('--sign-in-client-secret-file <file>', "the client's secret")
+    .option('--sign-in-ca <file>', 'further CA certificates for the provider')
+    .option('--sign-in-scopes <scope>', 'a scope besides openid (repeatable; default: profile)', collect)
+    .option('--sign-in-name-claim <claim>', "the claim with a person's name (default: preferred_username)")
+    .option('--sign-in-roles-claim <claim>', 'the claim that gives roles (default: groups)')
+    .option('--sign-in-role <role=value>', 'a value of that claim that gives a role (repeatable)', collect)
+    .addOption(
+      new Option('--demo', 'serve a temporary office with sample customers, on free ports of loopback')
+        .conflicts(['key', 'signer', 'tlsCert', 'tlsKey', 'trustedProxy', 'restored'])
+        .implies({ listen: '127.0.0.1:0', staffListen: '127.0.0.1:0' }),
+    )
     .option('--json', 'one line of JSON once it listens')
     .action(runs(() => import('../office/serve.ts'), 'serve'));
 

@@ -50,11 +50,12 @@ it('prints the same for each command, in the office and at its service', async (
     await new Sales(one).sell({ customer: 'web', products: { studio: 1 }, for: '1y', machines: 1 });
     const sale = { type: 'sale', customer: 'web', products: { studio: 1 }, for: '1y' } as const;
     await new Shop(one).post({ ...sale, reference: 'twice' });
-    await new Shop(one).post({ type: 'addOn', customer: 'web', reference: 'more', products: { studio: 1 } });
+    await new Shop(one).post({ type: 'addOn', customer: 'web', reference: 'more', products: { render: 1 } });
     await new Shop(one).post({ type: 'refund', customer: 'web', reference: 'back', of: 'more' });
   }
   await run(`request --identity ${at('server')} --address tls://lic1:7411 -o ${at('request.json')}`);
   writeFileSync(at('catalog.yaml'), `${readFileSync(at('local/catalog.yaml'), 'utf8')}# edited\n`);
+  writeFileSync(at('newer.yaml'), readFileSync(at('catalog.yaml'), 'utf8').replaceAll('12.0', '13.0'));
   writeFileSync(at('statement.json'), `{${'\n'.repeat(statementLimits.bytesMax - 2)}}`);
   const first = `issue site --request ${at('request.json')} --no-bind-hosts --product studio=5 --for 1y`;
   const commands: [exitCode: number, line: string][] = [
@@ -81,6 +82,12 @@ it('prints the same for each command, in the office and at its service', async (
     [0, `office catalog --replace ${at('catalog.yaml')}`],
     [1, `office catalog --replace ${at('catalog.yaml')} --base ${at('request.json')}`],
     [0, 'office catalog'],
+    [0, `office catalog --replace ${at('newer.yaml')}`],
+    [2, 'office update nothing'],
+    [0, 'office update studio --dry-run'],
+    [2, 'office update studio'],
+    [0, 'office update studio --yes'],
+    [0, 'office update studio --yes'],
     [1, `statement check ${at('statement.json')}`],
     [0, 'office staff add bob --role viewer --expires 30d'],
     [0, 'office staff list'],
@@ -104,7 +111,7 @@ it('prints the same for each command, in the office and at its service', async (
   const texts = new Map<string, string>();
   for (const [code, line] of commands) {
     vi.setSystemTime(Date.now() + 1_000);
-    const key = line.startsWith('issue') ? ` -k ${at('vendor.key')}` : '';
+    const key = /^(?:issue|office update)/.test(line) ? ` -k ${at('vendor.key')}` : '';
     const { text, ...inOffice } = await printed(`${line}${key} --office ${at('local')}`);
     expect(inOffice, text).toMatchObject({ code });
     expect(await printed(`${line} --office ${url}`)).toMatchObject({ code, text });

@@ -8,7 +8,9 @@ import type { OfficeOptions, SecretOptions } from './open-office.ts';
 /** `lic office shop-token`. Standard output has only the token. */
 export async function shopToken({ office }: OfficeOptions): Promise<number> {
   await using desk = await openDesk({ office });
-  print((await desk.call('shopToken', {})).token);
+  const { token, warnings } = await desk.call('shopToken', {});
+  print(token);
+  for (const warning of warnings) printError(plain(`Warning: ${warning}`));
   printError("Give this token to your shop. It can't be shown again, and any earlier token no longer works.");
   return 0;
 }

@@ -128,3 +128,13 @@ it.each([
   const notices = endings(days, { ...ending, count: 10, graceDays: 14 }, { ...compare, count: 30 });
   expect(notices.map(({ text }) => /lose some of their seats (.*?):/.exec(text)?.[1])).toEqual(within ? [within] : []);
 });
+
+it('warns of a monthly period only in its last three days, and of a yearly one as of any other', () => {
+  const monthly = { ...ending, startsAt: '2026-12-01' };
+  const stock = { ...ending, name: 'export', metered: 'once', startsAt: '2025-01-01' } as const;
+  const license = { features: [monthly, stock] };
+  const severityAt = (days: number) => featureExpiryNotices(license, endMs - days * dayMs)[0]?.severity;
+  expect([29, 4, 3, 1].map(severityAt)).toEqual([undefined, undefined, 'warning', 'critical']);
+  for (const features of [[{ ...ending, startsAt: '2026-01-01' }], [ending, monthly]])
+    expect(endings(30, ...features)).toMatchObject([{ code: 'FEATURE_ENDING' }]);
+});

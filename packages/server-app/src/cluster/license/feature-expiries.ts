@@ -5,8 +5,11 @@ import { isUsable, type LicensedFeatures, LicenseTimelines } from './license-tim
 
 /** How long before and after its expiry a feature is reported, ms. */
 const noticeMs = 30 * dayMs;
+/** A period up to this length would be in its last 30 days most of the time, so its notice begins later. Ms. */
+const shortPeriodMs = 75 * dayMs;
+const shortNoticeMs = 3 * dayMs;
 /** The times at which the stage of a feature can change, relative to a step of its timeline. */
-const stageOffsetsMs = [-noticeMs, -7 * dayMs, -dayMs, 0, noticeMs];
+const stageOffsetsMs = [-noticeMs, -7 * dayMs, -shortNoticeMs, -dayMs, 0, noticeMs];
 /** Features that one notice names; the others are counted. */
 const namedMax = 10;
 /** Steps of a timeline that a notice names. */
@@ -92,9 +95,11 @@ function findAhead(timelines: LicenseTimelines, pool: SeatTimeline, timeMs: numb
   const lossMs = nextLossMs(timelines, pool, timeMs);
   // All seats may expire while an earlier part of them is still in its grace period.
   const end = steps.find((step) => step.fromMs >= expiryMs && paidCount(step) === 0);
-  if (end !== undefined && end.fromMs <= Math.min(lossMs, timeMs + noticeMs))
+  const isDue = (atMs: number): boolean =>
+    atMs <= timeMs + noticeMs && (atMs <= timeMs + shortNoticeMs || timelines.periodMs(atMs) > shortPeriodMs);
+  if (end !== undefined && end.fromMs <= lossMs && isDue(end.fromMs))
     return { pool, stage: within(end.fromMs), atMs: end.fromMs };
-  if (lossMs <= timeMs + noticeMs) return { pool, stage: `${within(lossMs)}-fewer`, atMs: lossMs };
+  if (isDue(lossMs)) return { pool, stage: `${within(lossMs)}-fewer`, atMs: lossMs };
   const gap = steps.find(({ fromMs, count }) => fromMs > timeMs && count === 0 && timelines.isInGap(pool, fromMs));
   return gap && { pool, stage: 'gap', atMs: gap.fromMs };
 }

@@ -1,4 +1,5 @@
 import {
+  featureEndMs,
   featureStartMs,
   type License,
   paidCount,
@@ -29,6 +30,7 @@ export class LicenseTimelines {
   readonly #sharing: ReadonlySet<SeatTimeline>;
   readonly #serving: ReturnType<typeof seatsServing>;
   readonly #moments = new Map<number, ReturnType<typeof countsAt>>();
+  readonly #periods = new Map<number, number>();
   /** No seats begin after this time. */
   readonly #lastStartMs: number;
 
@@ -94,6 +96,21 @@ export class LicenseTimelines {
     const usable = new Set(this.all.filter((pool) => isUsable(pool, timeMs)).map(({ feature }) => feature));
     const entries = unpackFeatures(this.#license.features).filter(({ name }) => usable.has(name));
     return new Set(entries.map(featureStartMs).filter((startMs) => startMs > timeMs));
+  }
+
+  /**
+   * The length of the paid period that ends at `endMs`: from the first start of all entries that expire by then. An
+   * entry without a start makes it long. The start of a stock of units only names its counter.
+   */
+  periodMs(endMs: number): number {
+    const known = this.#periods.get(endMs);
+    if (known !== undefined) return known;
+    const starts = this.#license.features
+      .filter((one) => one.metered !== 'once' && featureEndMs(one) <= endMs)
+      .map(featureStartMs);
+    const periodMs = starts.length === 0 ? Infinity : endMs - starts.reduce((a, b) => Math.min(a, b));
+    this.#periods.set(endMs, periodMs);
+    return periodMs;
   }
 
   /** The seats of all pools, for each feature that the pool is for. */

@@ -11,7 +11,9 @@ import { describeHoldings, featuresOf, isPermanent, selected } from './holding.t
 /** Gives the selected holdings today's editions. */
 export function update(account: Account): void {
   const { order, holdings, editions, today, concerns } = account;
-  const chosen = selected(holdings, order.seats, editions);
+  if (order.only !== undefined && !holdings.some(({ product }) => product === order.only))
+    throw orderInvalid(`--only names ${order.only}, which the customer does not have.`);
+  const chosen = selected(holdings, order.seats, editions).filter(({ product }) => product === (order.only ?? product));
   if (chosen.length === 0 && order.seats !== undefined && order.add === undefined)
     throw orderInvalid(`--seats ${order.seats} selects nothing that the customer has.`);
   const current = new Map(
