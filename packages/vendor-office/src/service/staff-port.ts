@@ -2,11 +2,12 @@ import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/inter
 import { isLoopback } from '@lic/interfaces/internal';
 import { limits } from '@lic/overload';
 import type { Activations } from '../sales/activations.ts';
-import { assertMayCall, type CallName, pathOfCall, runCall, staffCalls } from '../staff/calls.ts';
+import { assertMayCall, type CallName, type CallResult, pathOfCall, runCall, staffCalls } from '../staff/calls.ts';
 import type { Declaration } from '../staff/declare-call.ts';
 import type { Clerk } from '../staff/roles.ts';
 import { Staff } from '../staff/staff.ts';
 import { type SessionOptions, Sessions } from '../staff-page/sessions.ts';
+import { StaffPage } from '../staff-page/staff-page.ts';
 import { AddressRates } from './admission.ts';
 import { bearerToken, parseJson, readBody } from './body.ts';
 import { HttpPort } from './http-port.ts';
@@ -20,12 +21,11 @@ interface StaffPortOptions extends Pick<SessionOptions, 'logger' | 'signIn'> {
   readonly version: string;
 }
 
-/** Serves the table of the staff's calls over HTTP, to those who have a token. */
+/** Serves the table of the staff's calls over HTTP: as JSON to those who have a token, and as a page. */
 export class StaffPort extends HttpPort {
   readonly #activations: Activations;
   readonly #logger: Logger;
   readonly #failures: AddressRates;
-  readonly #sessions: Sessions;
 
   constructor(activations: Activations, { logger, version, signIn }: StaffPortOptions) {
     const { runtime } = activations.office.store;
@@ -33,7 +33,7 @@ export class StaffPort extends HttpPort {
     this.#activations = activations;
     this.#logger = logger;
     this.#failures = new AddressRates(runtime, limits.failedAttempts.answers);
-    this.#sessions = new Sessions(activations.office, { logger, signIn, guard: (...args) => this.#guard(...args) });
+    const sessions = new Sessions(activations.office, { logger, signIn, guard: (...args) => this.#guard(...args) });
     for (const name of Object.keys(staffCalls) as CallName[])
       this.on('post', pathOfCall(name), async ({ exchange }) => {
         const clerk = await this.#guard(exchange, () =>
@@ -44,13 +44,16 @@ export class StaffPort extends HttpPort {
         return Response.json(await this.#call(name, input, clerk));
       });
     this.describe(() => staffOpenApiOf(version));
+    const randomHex = (bytes: number): string => activations.office.store.randomHex(bytes);
+    const page = new StaffPage({ sessions, call: (...args) => this.#call(...args), readBody, randomHex });
+    for (const route of page.routes()) this.on(...route);
   }
 
   /** Makes a call with the service's signers, and logs a change. */
-  async #call(name: CallName, input: unknown, clerk: Clerk): Promise<object> {
+  async #call<Name extends CallName>(name: Name, input: unknown, clerk: Clerk): Promise<CallResult<Name>> {
     const activations = this.#activations;
     const order: Activations['order'] = (...args) => activations.order(...args);
-    const result = await runCall(name, input, { office: activations.office, clerk, order });
+    const result = await runCall(name, input, { office: activations.office, clerk, order, signer: activations.signers[0] });
     const { isChange }: Declaration = staffCalls[name];
     const { customer, reference, name: member } = input as Readonly<Record<string, unknown>>;
     if (isChange)

@@ -1,0 +1,247 @@
+import { once } from 'node:events';
+import { appendFile, cp, readdir, readFile } from 'node:fs/promises';
+import { createServer, type RequestListener, request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { Office } from '@lic/vendor';
+import { type CallContext, type Role, runCall } from '@lic/vendor/internal';
+import type { Browser } from 'playwright-core';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { launchChromium, needsChromium } from '../browser/chromium.ts';
+import { ServedOffice, vendorKey } from './served-office.ts';
+import { StaffTab } from './staff-tab.ts';
+
+const hostile = `"'></title><img src=x onerror=alert(1)>&amp;${'W'.repeat(60)}`;
+
+describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { timeout: 120_000 }, () => {
+  const stack: (() => unknown)[] = [];
+  let served: ServedOffice;
+  let browser: Browser;
+  let url: string;
+  let clerk: CallContext;
+
+  async function listen(onRequest: RequestListener): Promise<string> {
+    const server = createServer(onRequest);
+    stack.push(() => server.close());
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  }
+
+  beforeAll(async () => {
+    served = await ServedOffice.make();
+    stack.push(() => served[Symbol.asyncDispose]());
+    const { office } = served;
+    clerk = { office, clerk: { name: 'olga', role: 'admin' }, order: (...args) => office.issue(...args) };
+    await served.sell('old');
+    const service = await served.start('--staff-listen', '127.0.0.1:0', '--restored');
+    const staffUrl = (await service.line("staff's URL")).replace(/.* /, '');
+    // The vendor's proxy serves the page below a path.
+    const proxy = await listen((incoming, outgoing) => {
+      const { method, headers, url: path = '' } = incoming;
+      if (!path.startsWith('/office/')) outgoing.writeHead(404).end();
+      else
+        incoming.pipe(
+          request(staffUrl, { method, headers, path: path.replace('/office', '') }, (answer) =>
+            answer.pipe(outgoing.writeHead(answer.statusCode ?? 502, answer.headers)),
+          ),
+        );
+    });
+    url = `${proxy}/office/`;
+    browser = await launchChromium();
+    stack.push(() => browser.close());
+  }, 120_000);
+  afterAll(async () => {
+    for (const stop of stack.toReversed()) await stop();
+  });
+
+  async function signIn(role: Role, options: Parameters<typeof StaffTab.open>[2] = {}): Promise<StaffTab> {
+    const { token } = await runCall('addStaff', { name: `${role}-clerk`, role }, clerk);
+    const tab = await StaffTab.open(browser, url, options);
+    await tab.press('Sign in', { Token: token });
+    return tab;
+  }
+
+  async function shop(...orders: readonly object[]): Promise<void> {
+    const { token } = await runCall('shopToken', {}, clerk);
+    for (const body of orders) expect((await served.ask('/v1/orders', { token, body })).status).toBeLessThan(300);
+  }
+
+  /** Leaves a sale and its refund, which waits. */
+  const refund = (customer: string, reference: string) =>
+    shop(
+      { type: 'sale', customer, reference: 'in_1', products: { studio: 1 }, for: '1y', machines: 1 },
+      { type: 'refund', customer, reference, of: 'in_1' },
+    );
+
+  const orderCount = async (customer: string) => (await served.office.customer(customer)).history.length;
+
+  it('shows each role its controls, and lets an admin decide all that waits', async () => {
+    await refund('gone', 're_1');
+    await refund('kept', 're_2');
+    await served.activate(await served.sell('twin'), 1);
+    const copy = served.folder.at('copy');
+    await cp(served.folder.at('office'), copy, { recursive: true });
+    await served.office.issue({ customer: 'twin', renew: '1y' }, { confirmed: true });
+    await new Office(copy).issue({ customer: 'twin', add: { studio: 1 } }, { confirmed: true });
+    const journal = (await readdir(copy, { recursive: true })).find((name) => name.endsWith('twin.jsonl')) ?? '';
+    const last = (await readFile(join(copy, journal), 'utf8')).trimEnd().split('\n').at(-1);
+    await appendFile(served.folder.at(`office/${journal}`), `${last}\n`);
+
+    const support = ['Save', 'Show the key', 'Replace the key', 'Release'];
+    const sales = ['Renew', 'Add', 'Reduce', 'Cancel', ...support];
+    const decisions = ['Accept', 'Dismiss'];
+    const expected = [
+      ['viewer', [], []],
+      ['support', support, []],
+      ['sales', sales, decisions],
+      ['admin', sales, ['Approve all', ...decisions, 'Approve', 'Merge']],
+    ] as const;
+    for (const [role, ofCustomer, ofWaiting] of expected) {
+      await using tab = await signIn(role);
+      await tab.openCustomer('twin');
+      expect(await tab.controls()).toEqual(ofCustomer);
+      await tab.press('Waiting');
+      expect(new Set(await tab.controls())).toEqual(new Set(ofWaiting));
+      const status = ofWaiting.length === 0 ? 403 : 200;
+      expect((await tab.page.goto(`${url}order?kind=sell`))?.status()).toBe(status);
+    }
+
+    await using tab = await signIn('admin');
+    await tab.press('Waiting');
+    expect(await tab.flaws()).toEqual([]);
+    expect(await tab.press('Accept re_1')).toContain('The order is recorded.');
+    await tab.press('Dismiss re_2');
+    expect(await tab.press('Dismiss the order')).toContain('The order is ignored.');
+    expect(await tab.press('Approve old')).toContain('can activate again');
+    await tab.press('Approve all');
+    await tab.press('Approve all customers');
+    await tab.press('Merge');
+    await tab.press('Preview');
+    await tab.press((await tab.controls())[0] ?? '');
+    expect(await tab.press('Waiting')).toContain('Nothing waits');
+    const states = await Promise.all(['gone', 'kept', 'twin'].map((name) => served.office.customer(name)));
+    expect(states.map(({ state }) => state)).toEqual(['cancelled', 'active', 'active']);
+  });
+
+  it('solves a support case, and puts no secret into a URL', async () => {
+    const key = await served.sell('ann', { licensee: 'Ann Example', machines: 1 });
+    await served.activate(key, 7);
+    await served.office.issue(
+      { customer: 'solo', hostId: 'host:m0000000000000009', products: { studio: 1 }, for: '1y' },
+      { signer: vendorKey.privateKeyPem },
+    );
+    await using tab = await signIn('support');
+    expect(await tab.openCustomer(key)).toContain('1 of 1 in use');
+    await tab.press('Save', { 'E-mail': 'ann@example.com' });
+    expect(await tab.openCustomer('ann@example.com')).not.toContain(key);
+    expect(await tab.press('Release pc7')).toContain('Release the machine?');
+    expect(await tab.press('Go back')).toContain('1 of 1 in use');
+    await tab.press('Release pc7');
+    expect(await tab.press('Release the machine')).toMatch(/0 of 1 in use.*support-clerk\s+released/s);
+    expect(await tab.press('Show the key')).toContain(key);
+    await tab.press('Replace the key');
+    await tab.press('Replace the key');
+    const replaced = await served.sales.key('ann');
+    await tab.page.reload();
+    expect(await tab.press('Show the key')).toContain(replaced);
+    expect([(await served.activate(key, 8)).status, (await served.activate(replaced, 8)).status]).toEqual([404, 200]);
+    expect(await tab.press('Save', { 'E-mail': '' })).toContain('erased');
+    expect(await tab.find('ann@example.com')).toContain('No customer');
+
+    await tab.openCustomer('solo');
+    const [download] = await Promise.all([
+      tab.page.waitForEvent('download'),
+      tab.button('Download the latest file').click(),
+    ]);
+    expect(download.suggestedFilename()).toBe('solo-0001.lic');
+    expect(await readFile(await download.path(), 'utf8')).toBe((await served.office.lastFile('solo')).text);
+    expect(tab.requests.join()).not.toMatch(new RegExp(`${key}|${replaced}|example|lic-staff`));
+    expect(await tab.press('Sign out')).toContain('Sign in');
+    expect(await tab.press('Sign in', { Token: 'wrong' })).toContain('does not know this token');
+    expect(await tab.flaws()).toEqual([]);
+  });
+
+  it('records an order once, and only as it was previewed', async () => {
+    await served.sell('bob', { products: { studio: 5 } });
+    await using tab = await signIn('sales');
+    await tab.openCustomer('bob');
+    await tab.press('Renew');
+    expect(await tab.press('Preview', { 'Renew for': 'soon' })).toContain('expected a term');
+    const preview = await tab.press('Preview', { 'Renew for': '1y' });
+    const { stdout } = await served.lic('issue bob --renew 1y --dry-run');
+    expect(preview).toContain(/after +(.+)/.exec(stdout)?.[1]);
+    await served.office.issue({ customer: 'bob', add: { studio: 2 } });
+    expect(await tab.press('Confirm')).toContain('This is the new plan.');
+    expect(await orderCount('bob')).toBe(2);
+    const posted = tab.page.waitForRequest((one) => one.method() === 'POST');
+    expect(await tab.press('Confirm')).toMatch(/The order is recorded.*sales-clerk\s+renew/s);
+    const again = { data: (await posted).postData(), headers: { 'sec-fetch-site': 'same-origin' } };
+    expect(await (await tab.page.request.post(`${url}order`, again)).text()).toContain('The order is recorded');
+    expect(await orderCount('bob')).toBe(3);
+
+    await tab.press('Add');
+    await tab.press('Preview', { studio: '1', Desktops: '4' });
+    await tab.press('Change the order');
+    await tab.press('Preview', { studio: '3' });
+    expect(await tab.press('Confirm')).toMatch(/studio × 10.*each of 4 desktops/s);
+    await tab.press('Reduce');
+    expect(await tab.press('Preview', { studio: '4' })).toContain('Warning:');
+    expect(await tab.press('Confirm despite the warnings')).toContain('studio × 6');
+    await tab.press('Cancel');
+    await tab.press('Preview');
+    expect(await tab.press('Confirm despite the warnings')).toContain('cancelled');
+  });
+
+  it('shows hostile text as text in each view, on a narrow and dark screen', async () => {
+    await using tab = await signIn('admin', { viewport: { width: 320, height: 640 }, colorScheme: 'dark' });
+    async function check(text: string, expected = hostile): Promise<void> {
+      expect(text).toContain(expected);
+      expect([await tab.page.locator('img').count(), await tab.flaws()]).toEqual([0, []]);
+    }
+    await tab.press('Sell');
+    await tab.page.getByText('More options').click();
+    const fields = tab.page.locator('main label input:not([type])');
+    for (const field of await fields.all()) await field.fill(hostile);
+    await check(await tab.press('Preview'), "can't be accepted");
+    for (const field of await fields.all()) expect(await field.inputValue()).toBe(hostile);
+    const valid = { Customer: 'eve', Maintenance: '', 'Terms of': '', Desktops: '1', studio: '1' };
+    await check(await tab.press('Preview', { ...valid, 'Term(?!s)': '30d', 'E-mail': "o'eve@example.com" }));
+    await tab.press((await tab.controls())[0] ?? '');
+    await tab.page.reload();
+    const key = await served.sales.key('eve');
+    expect(await tab.text()).toContain(key);
+    expect((await served.office.customer('eve')).history).toMatchObject([{ reference: hostile, note: hostile }]);
+    await served.activate(key, 9, { name: `\u202e${hostile}` });
+    await check(await tab.find(hostile));
+    await check(await tab.openCustomer("o'eve@example.com"));
+    expect(await tab.text()).not.toContain('\u202e');
+    await tab.page.getByRole('button', { name: /^Release/ }).click();
+    await tab.shows('Release the machine?');
+    await check(await tab.text());
+    await check(await tab.press('Overview'));
+    await refund('mallory', hostile.replaceAll(' ', '/').slice(0, 100));
+    await check(await tab.press('Waiting'), '<img/src=x');
+    await tab.page.goto(`${url}customer?${new URLSearchParams({ customer: hostile, done: hostile }).toString()}`);
+    await check(await tab.text(), '<img src=x');
+  });
+
+  it('refuses the form of another origin, although the browser sends the cookie', async () => {
+    const key = await served.sell('carl');
+    await using tab = await signIn('admin');
+    const other = await listen((_, response) =>
+      response.setHeader('content-type', 'text/html').end(`<form method="post" action="${url}replace-key">
+        <input name="customer" value="carl"><button name="confirmed" value="yes">Win</button></form>`),
+    );
+    await tab.page.goto(other);
+    const posted = tab.page.waitForRequest((one) => one.method() === 'POST');
+    expect(await tab.press('Win')).toContain("not sent from the office's page");
+    expect(await (await posted).headerValue('cookie')).toContain('lic-office=');
+    expect(await served.sales.key('carl')).toBe(key);
+  });
+
+  it("has the console's colours", async () => {
+    const theme = await readFile(join(import.meta.dirname, '../../../../apps/console/src/styles/theme.css'), 'utf8');
+    const coloursIn = (text: string) => text.match(/--[\w-]+: light-dark\(.*?\)/g);
+    expect(coloursIn(await (await fetch(url)).text())).toEqual(coloursIn(theme));
+  });
+});

@@ -1,0 +1,91 @@
+import { basename } from 'node:path';
+import { describeTimeline, type SeatTimeline } from '@lic/core';
+import type { IssuePlan } from './plan-issue.ts';
+
+/** More would bury what changes, so their features are only counted. */
+const unchangedBlocksMax = 3;
+
+/** The features that have the same timelines. A first license has no `before`. */
+interface Block {
+  readonly features: string[];
+  readonly before: string | undefined;
+  readonly after: string;
+}
+
+/** A plan in words, for the commands and the staff's page. The caller escapes them. */
+export interface PlanText {
+  readonly title: string;
+  /** The licenses that the order supersedes and keeps. */
+  readonly relations: readonly string[];
+  /** Where the seats run. Undefined if `servers` says it. */
+  readonly place: string | undefined;
+  /** A table of the servers, whose first row has the headings. */
+  readonly servers: readonly (readonly string[])[];
+  /** What changes comes first. */
+  readonly blocks: readonly Block[];
+  /** Counts the features that `blocks` leaves out, if any. */
+  readonly rest: string | undefined;
+}
+
+/** Describes a plan, apart from its notes and warnings. Undefined if it has no license. */
+export function describePlan(plan: IssuePlan): PlanText | undefined {
+  const { customer, file, sale, licenses, after } = plan;
+  if (licenses[0] === undefined) return undefined;
+  const { licensee, servers, hostId = 'any machine', features } = licenses[0].terms;
+  const days = features[0]?.days;
+  const superseded = [...new Set(licenses.flatMap(({ terms, isKept }) => (isKept ? [] : (terms.supersedes ?? []))))];
+  const kept = licenses.flatMap(({ id, isKept }) => (isKept ? id : []));
+  const kind = days === undefined ? 'A single seat' : `A trial for ${days} days from its first use`;
+  const local = servers.length === 0 ? `${kind}, on ${hostId}` : undefined;
+  return {
+    title: `${sale ? 'Order' : 'License'} ${basename(file, '.lic')} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`,
+    relations: Object.entries({ Supersedes: superseded, Keeps: kept }).flatMap(([verb, ids]) =>
+      ids.length === 0 ? [] : `${verb} ${ids.length > 5 ? `${ids.length} licenses` : ids.join(', ')}`,
+    ),
+    place: after.length === 0 ? 'A cancellation' : sale ? `Seats on ${describeMachines(sale)}` : local,
+    servers: [
+      ['Rank', 'Server', 'Address', 'Key', 'Host id'],
+      ...servers.map((one) => [String(one.rank), one.name, one.address, short(one.key), short(one.hostId)]),
+    ],
+    ...blocksOf(plan, days !== undefined),
+  };
+}
+
+/** Where the seats of a sale run. */
+export function describeMachines({ machines }: NonNullable<IssuePlan['sale']>): string {
+  if (machines === undefined) return 'servers that are not set up yet';
+  return machines === 1 ? 'one desktop' : `each of ${machines} desktops`;
+}
+
+function blocksOf({ before, after, maintenance }: IssuePlan, isTrial: boolean): Pick<PlanText, 'blocks' | 'rest'> {
+  const [was, is] = [textsOf(before, maintenance?.before), textsOf(after, maintenance?.after)];
+  if (isTrial) for (const [feature, text] of is) is.set(feature, text.replace(' permanently', ''));
+  const blocks = new Map<string, Block>();
+  for (const feature of new Set([...was.keys(), ...is.keys()])) {
+    const [old = 'nothing', now = 'nothing'] = [was.get(feature), is.get(feature)];
+    const block = blocks.get(`${old}\n${now}`) ?? { features: [], before: before[0] && old, after: now };
+    block.features.push(feature);
+    blocks.set(`${old}\n${now}`, block);
+  }
+  const changed = [...blocks.values()].filter((one) => one.before !== one.after);
+  const unchanged = [...blocks.values()].filter((one) => one.before === one.after);
+  if (unchanged.length <= unchangedBlocksMax) return { blocks: [...changed, ...unchanged], rest: undefined };
+  return { blocks: changed, rest: `${unchanged.flatMap(({ features }) => features).length} features are unchanged.` };
+}
+
+function textsOf(
+  timelines: readonly SeatTimeline[],
+  maintenance: Readonly<Record<string, string>> = {},
+): Map<string, string> {
+  return new Map(
+    timelines.map((timeline) => {
+      const { feature, version } = timeline;
+      const maintained = Object.hasOwn(maintenance, feature) ? `, with maintenance until ${maintenance[feature]}` : '';
+      return [`${feature} ${version}`, describeTimeline(timeline) + maintained];
+    }),
+  );
+}
+
+function short(id: string | undefined): string {
+  return id === undefined ? 'any' : `${id.slice(0, 16)}…`;
+}

@@ -1,0 +1,121 @@
+import { html } from 'hono/html';
+import { describeProducts } from '../customers/customer-list.ts';
+import type { CustomerRecord, HistoryItem } from '../customers/customer-record.ts';
+import { describeMachines } from '../issuing/plan-text.ts';
+import type { Sale } from '../sales/sale.ts';
+import type { CallResult } from '../staff/calls.ts';
+import { badge, button, card, customerLink, day, form, notice, table, urlOf } from './parts.ts';
+import type { Content, View, Visit } from './visit.ts';
+
+/** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
+const outcomes = new Map([
+  ['order', 'The order is recorded. Machines with a key get it by themselves; others need the latest file.'],
+  ['release', 'The machine is released.'],
+  ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
+  ['email', 'The e-mail address is saved.'],
+  ['erase', 'The e-mail address is erased.'],
+]);
+
+/** Lists the customers who match a text. */
+export async function find({ call, fields: { text = '' } }: Visit): Promise<View> {
+  const { matches, isCut } = await call('search', { text });
+  const rows = matches.map(({ customer, licensee, state, until, matched }) => [
+    [customerLink(customer, licensee), licensee !== customer && html`<small>${customer}</small>`],
+    badge(state),
+    day(until),
+    matched,
+  ]);
+  const found = table(['Customer', 'State', 'Until', 'Found by'], rows) || html`<p>No customer matches this text.</p>`;
+  const more = isCut && notice('info', 'More customers match. Type more of the text.');
+  return { title: 'Find', body: [more, card('Customers', found)] };
+}
+
+/** Shows a customer. `key` is the license key, if the clerk has asked for it. */
+export async function customerView(visit: Visit, key?: string): Promise<View> {
+  const { customer = '', done = '' } = visit.fields;
+  const shown = await visit.call('customer', { customer });
+  const { record, sale } = shown;
+  const orders = ['Renew', 'Add', 'Reduce', 'Cancel'].map(
+    (name) => html`<a class="button" href="${urlOf('order', { kind: name.toLowerCase(), customer })}">${name}</a>`,
+  );
+  const waits = html`<a href="waiting">See what waits.</a>`;
+  const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
+  return {
+    title: record.licensee,
+    detail: badge(record.state),
+    actions: visit.may('issue') && record.state !== 'cancelled' && orders,
+    body: [
+      outcomes.has(done) && notice('good', outcomes.get(done)),
+      key !== undefined && notice('good', html`The license key is <b><code>${key}</code></b>`),
+      record.fork !== undefined && notice('warning', [record.fork, '\n', waits]),
+      sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
+      html`<div class="columns">${holdings(record)}${support(shown, visit)}</div>`,
+      sale?.kind === 'desktops' && machines(sale, visit),
+      servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),
+      history(record),
+    ],
+  };
+}
+
+function holdings(record: CustomerRecord): Content {
+  const { customer, until, sale, servers, hostId = 'any machine' } = record;
+  const place = servers.length === 0 ? hostId : servers.length === 1 ? 'one server' : `${servers.length} servers`;
+  const facts = Object.entries({
+    Customer: customer,
+    Products: describeProducts(record).replaceAll('; ', '\n').replaceAll('=', ' × ') || 'none',
+    Until: day(until),
+    'Runs on': sale === undefined ? place : describeMachines(sale),
+  });
+  return card(
+    'License',
+    html`<dl>${facts.map(([name, value]) => value && html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`,
+  );
+}
+
+function support({ record, email }: CallResult<'customer'>, { may }: Visit): Content {
+  const { customer, sale, hostId, trialDays } = record;
+  const field = html`<label>E-mail address <input type="email" name="email" value="${email}" autocomplete="off"></label><button>Save</button>`;
+  const hasKey = trialDays === undefined && hostId === undefined;
+  const buttons = [
+    hasKey && may('key') && button('Show the key', 'key', { customer }),
+    hasKey && may('replaceKey') && button('Replace the key', 'replace-key', { customer }),
+    // The key of a single seat takes an order.
+    !hasKey && trialDays === undefined && may('sell') && button('Give a key', 'give-key', { customer }),
+    sale === undefined && may('lastFile') && button('Download the latest file', 'file', { customer }),
+  ];
+  return card(
+    'Support',
+    may('setEmail')
+      ? form('email', { customer }, field)
+      : html`<dl><dt>E-mail address</dt><dd>${email ?? 'none'}</dd></dl>`,
+    html`<div class="row">${buttons}</div>`,
+  );
+}
+
+function machines({ customer, machines: all, places }: Sale, { may }: Visit): Content {
+  const rows = all.map(({ id, name, activatedAt, isOffline, isReleased, heldUntil }) => [
+    name,
+    id,
+    day(activatedAt),
+    isReleased
+      ? [badge('released'), html`<small>Its file may work ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`]
+      : [badge('active'), isOffline && [' ', badge('offline')]],
+    !isReleased && may('release') && button('Release', 'release', { customer, machine: id, subject: name }),
+  ]);
+  const used = html`<p>${all.filter(({ isReleased }) => !isReleased).length} of ${places} in use</p>`;
+  return card('Machines', used, table(['Machine', 'Id', 'Activated', 'State', 'Action'], rows));
+}
+
+function history({ history: orders, actions = [] }: CustomerRecord): Content {
+  const items: Omit<HistoryItem, 'type'>[] = [...orders, ...actions];
+  const rows = items
+    .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
+    .map(({ at, by, name, reference, text, note, isTakenBack }) => [
+      day(at),
+      by,
+      [isTakenBack && [badge('taken back'), ' '], text.replaceAll('; ', '\n'), note && html`<small>${note}</small>`],
+      reference,
+      name,
+    ]);
+  return card('History', table(['Date', 'By', 'What', 'Reference', 'Order'], rows.reverse()));
+}

@@ -1,0 +1,40 @@
+import { visible } from '@lic/interfaces';
+import { html, raw } from 'hono/html';
+import { form } from './parts.ts';
+import { policy, style } from './style.ts';
+import type { Html, View, Visit } from './visit.ts';
+
+const logo = html`<svg width="32" height="32" aria-hidden="true"><rect width="32" height="32" rx="8" fill="#2f56c9"/><path d="M16 9.5 9 21.5h14z" fill="none" stroke="#a9bdf7" stroke-width="1.5"/><g fill="#fff"><circle cx="16" cy="9.5" r="3.5"/><circle cx="9" cy="21.5" r="3"/><circle cx="23" cy="21.5" r="3"/></g></svg>`;
+
+/** Renders a view. Only a clerk who has signed in gets the menu and the search. */
+export async function render({ title, detail, actions, body, status = 200 }: View, visit?: Visit): Promise<Response> {
+  const page = await html`<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${title} · lic office</title>
+<style>${raw(style)}</style>
+${visit && [menu(title, visit), tools(visit)]}
+<main><div class="row">${visit === undefined && logo}<h1>${title} ${detail}</h1>${actions}</div>${body}</main>
+</html>
+`;
+  // Under the port's policy `no-referrer`, a browser would not name a form's origin.
+  const headers = { 'content-security-policy': policy, 'referrer-policy': 'same-origin' };
+  // A machine's name could reorder or hide the text around it. A field keeps its value, since it is posted again.
+  const text = String(page).replace(/(<input [^>]*>)|<?[^<]+/g, (part, field?: string) => field ?? visible(part));
+  return new Response(text, { status, headers: { ...headers, 'content-type': 'text/html; charset=utf-8' } });
+}
+
+function menu(title: string, { may }: Visit): Html {
+  const links = Object.entries({ Overview: './', Waiting: 'waiting', ...(may('sell') && { Sell: 'order?kind=sell' }) });
+  return html`<nav aria-label="Views"><div class="row">${logo}<b>Office</b></div>${links.map(
+    ([name, url]) => html`<a href="${url}" ${name === title && html`aria-current="page"`}>${name}</a>`,
+  )}</nav>`;
+}
+
+function tools({ clerk, fields }: Visit): Html {
+  const search = html`<input type="search" name="text" value="${fields['text']}" required autocomplete="off" spellcheck="false"
+    aria-label="Find a customer" placeholder="Name, e-mail address, key, machine or reference"><button>Find</button>`;
+  return html`<header class="row"><search>${form('find', {}, search)}</search>
+    ${form('sign-out', {}, html`<span><b>${clerk.name}</b> <small>${clerk.role}</small></span><button>Sign out</button>`)}</header>`;
+}

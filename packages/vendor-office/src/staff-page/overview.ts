@@ -1,0 +1,58 @@
+import { html } from 'hono/html';
+import { describeProducts } from '../customers/customer-list.ts';
+import type { CallResult } from '../staff/calls.ts';
+import { badge, card, customerLink, day, notice, table } from './parts.ts';
+import type { Content, Html, View, Visit } from './visit.ts';
+
+type Weeks = CallResult<'overview'>['weeks'];
+
+const series = ['sales', 'activations'] as const;
+
+/** The chart's axis and its tallest bar, in pixels. Widths are percentages, so the labels keep their size. */
+const [axisY, barHeightMax] = [140, 120];
+
+/** The first view: the service's problems, the last weeks, and what expires. */
+export async function overview({ call }: Visit): Promise<View> {
+  const { expiring, expiringCount, weeks, problems } = await call('overview', {});
+  const rows = expiring.map((one) => [
+    customerLink(one.customer, one.licensee),
+    day(one.until),
+    badge(one.state),
+    describeProducts(one),
+  ]);
+  const body = [
+    problems.length === 0 && notice('good', 'The service has no problems.'),
+    problems.map(({ subject, message }) => notice('warning', [subject && `${subject}: `, message])),
+    card('Sales and activations by week', chart(weeks)),
+    card(
+      'Expiring within 90 days',
+      table(['Customer', 'Until', 'State', 'Products'], rows) || html`<p>Nothing expires.</p>`,
+      expiringCount > rows.length &&
+        html`<p>These are the first ${rows.length} of ${expiringCount}. <code>lic customers --ending 90d</code> lists all.</p>`,
+    ),
+  ];
+  return { title: 'Overview', body };
+}
+
+function chart(weeks: Weeks): Content {
+  const most = Math.max(1, ...weeks.flatMap((week) => series.map((name) => week[name])));
+  const x = (at: number): string => `${((100 * at) / weeks.length).toFixed(2)}%`;
+  const bars = weeks.map((week, at) => [
+    series.map((name, side) => {
+      const [left, height] = [at + 0.14 + side * 0.37, Math.ceil((barHeightMax * week[name]) / most)];
+      return html`<rect class="${name}" x="${x(left)}" y="${axisY - height}" width="${x(0.35)}" height="${height}" rx="2"/>
+        <text class="minor" x="${x(left + 0.175)}" y="${axisY - height - 5}">${week[name] > 0 && week[name]}</text>`;
+    }),
+    html`<text class="${at % 3 !== 1 && 'minor'}" x="${x(at + 0.5)}" y="${axisY + 18}">${week.from.slice(5)}</text>`,
+  ]);
+  const totalOf = (name: (typeof series)[number]): string =>
+    `${weeks.reduce((sum, week) => sum + week[name], 0)} ${name}`;
+  const legend = (name: (typeof series)[number]): Html =>
+    html`<svg width="10" height="10" aria-hidden="true"><rect class="${name}" width="10" height="10" rx="2"/></svg><span>${totalOf(name)}</span>`;
+  const rows = weeks.map(({ from, sales, activations }) => [day(from), sales, activations]);
+  return html`<div class="row">${series.map(legend)}<small>in ${weeks.length} weeks</small></div>
+    <svg class="chart" width="100%" height="${axisY + 22}" role="img"
+      aria-label="A bar chart of ${series.map(totalOf).join(' and ')} in ${weeks.length} weeks. Its table follows.">
+      ${bars}<line x2="100%" y1="${axisY}" y2="${axisY}"/></svg>
+    <details><summary>As a table</summary>${table(['Week from', 'Sales', 'Activations'], rows)}</details>`;
+}

@@ -1,0 +1,58 @@
+import { basename } from 'node:path';
+import { isLicError } from '@lic/interfaces';
+import { customerView } from './customer-view.ts';
+import { question, redirect, urlOf } from './parts.ts';
+import type { Handler } from './visit.ts';
+
+/** The forms of a support case, by their paths. */
+export const supportForms: Readonly<Record<string, Handler>> = {
+  async '/key'(visit) {
+    const { customer = '' } = visit.fields;
+    return customerView(visit, (await visit.call('key', { customer })).key);
+  },
+
+  async '/give-key'(visit) {
+    const { customer = '', confirmed } = visit.fields;
+    if (confirmed !== undefined)
+      return customerView(visit, (await visit.call('key', { customer, confirmed: true })).key);
+    const text = `${customer} has a single seat. With a key, its product must activate to get renewals, and the office writes no more files.`;
+    return question('Give a key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
+  },
+
+  async '/replace-key'({ call, fields: { customer = '', confirmed } }) {
+    const text = `The present key of ${customer} will stop working. The machines that it has activated keep their licenses.`;
+    if (confirmed === undefined)
+      return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
+    await call('replaceKey', { customer });
+    return redirect(urlOf('customer', { customer, done: 'replace-key' }));
+  },
+
+  async '/release'({ call, fields: { customer = '', machine = '', confirmed } }) {
+    const active = async () =>
+      (await call('customer', { customer })).sale?.machines.find(({ id, isReleased }) => id === machine && !isReleased);
+    if (confirmed === undefined) {
+      const [found, back] = [await active(), urlOf('customer', { customer })];
+      if (found === undefined) return redirect(back);
+      const text = `Another machine of ${customer} can then activate instead of ${found.name}. While the file of this one still works, that counts as an early move.`;
+      return question('Release the machine', text, { fields: { customer, machine }, back });
+    }
+    await call('release', { customer, machine }).catch(async (error: unknown) => {
+      // A form that is sent twice finds its work done.
+      if (!isLicError(error, 'ORDER_INVALID') || (await active()) !== undefined) throw error;
+    });
+    return redirect(urlOf('customer', { customer, done: 'release' }));
+  },
+
+  async '/email'({ call, fields: { customer = '', email = null } }) {
+    await call('setEmail', { customer, email });
+    return redirect(urlOf('customer', { customer, done: email === null ? 'erase' : 'email' }));
+  },
+
+  async '/file'({ call, fields: { customer = '' } }) {
+    const { text, entry } = await call('lastFile', { customer });
+    const disposition = `attachment; filename="${basename(entry.file)}"`;
+    return new Response(text, {
+      headers: { 'content-type': 'application/octet-stream', 'content-disposition': disposition },
+    });
+  },
+};

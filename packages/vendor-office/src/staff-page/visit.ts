@@ -1,0 +1,38 @@
+import type { HtmlEscapedString } from 'hono/utils/html';
+import type { CallInput, CallName, CallResult } from '../staff/calls.ts';
+import type { Clerk } from '../staff/roles.ts';
+
+export type Html = HtmlEscapedString | Promise<HtmlEscapedString>;
+
+/** What a template takes. It escapes a string, and leaves out `false` and `undefined`. */
+export type Content = Html | string | number | false | undefined | readonly Content[];
+
+/** The fields of a form or a query, trimmed. An empty field is absent. */
+export type Fields = Readonly<Record<string, string | undefined>>;
+
+/** One request of a clerk who has signed in. It reaches the office only through the table of calls. */
+export interface Visit {
+  readonly clerk: Clerk;
+  readonly fields: Fields;
+  readonly call: <Name extends CallName>(name: Name, input: CallInput<Name>) => Promise<CallResult<Name>>;
+  /** Whether the clerk's role allows a call. */
+  readonly may: (name: CallName) => boolean;
+  /** Converts an error into what the clerk may read. */
+  readonly refuse: (error: unknown) => { readonly status: number; readonly message: string };
+  readonly randomHex: (bytes: number) => string;
+}
+
+/** What the page shows in its frame. */
+export interface View {
+  readonly title: string;
+  /** What follows the title in the heading. */
+  readonly detail?: Content;
+  /** The buttons beside the heading. */
+  readonly actions?: Content;
+  readonly body: Content;
+  /** Default: 200. */
+  readonly status?: number;
+}
+
+/** Answers a request with a view, a redirect or a download. */
+export type Handler = (visit: Visit) => Promise<View | Response>;

@@ -1,0 +1,98 @@
+import { html } from 'hono/html';
+import type { ShopOrder } from '../shop/shop-order.ts';
+import { hasRole } from '../staff/roles.ts';
+import { badge, button, card, customerLink, day, notice, question, redirect, table, urlOf } from './parts.ts';
+import type { Content, Handler, View, Visit } from './visit.ts';
+
+const outcomes = new Map([
+  ['recorded', "The order is recorded. If it is a sale, the customer's view has the key."],
+  ['waiting', 'The order still waits.'],
+  ['ignored', 'The order is ignored.'],
+  ['approved', 'New machines can activate again.'],
+]);
+
+/** Lists all that needs a clerk. */
+export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit): Promise<View> {
+  const { orders, approvals, isRestorePending, forks, damaged, ...totals } = await call('waiting', {});
+  const count = totals.ordersCount + totals.approvalsCount + totals.forksCount + totals.damagedCount;
+  const rows: Content[][] = [
+    ...orders.map(({ at, order, reasons, digest }) => {
+      const fields = { customer: order.customer, reference: order.reference, subject: order.reference };
+      return [
+        // The customer of a sale may not exist yet.
+        order.type === 'sale' ? order.customer : customerLink(order.customer),
+        [badge("shop's order", 'info'), html`<small>since ${day(at)}</small>`],
+        [reasons.join('\n'), html`<small>${describe(order)}</small>`],
+        may('acceptOrder') &&
+          html`<div class="row">${button('Accept', 'accept', { ...fields, digest })}${button('Dismiss', 'dismiss', fields)}</div>`,
+      ];
+    }),
+    ...approvals.map(({ customer, licensee }) => [
+      customerLink(customer, licensee),
+      badge('approval', 'warning'),
+      'The office was restored, and may have lost some of these machines. New ones wait.',
+      may('approve') && button('Approve', 'approve', { customer, subject: customer }),
+    ]),
+    ...forks.map(({ customer, fork }) => [
+      customerLink(customer),
+      badge('fork', 'critical'),
+      fork,
+      // No call's role says it, but this order needs an admin.
+      hasRole(clerk, 'admin') &&
+        html`<a class="button" href="${urlOf('order', { kind: 'merge', customer })}">Merge</a>`,
+    ]),
+  ];
+  const more = count - rows.length - damaged.length;
+  return {
+    title: 'Waiting',
+    actions:
+      (isRestorePending || approvals.length > 1) && may('approveAll') && button('Approve all', 'approve-all', {}),
+    body: [
+      outcomes.has(done) && notice('good', outcomes.get(done)),
+      damaged.map((message) => notice('critical', message)),
+      isRestorePending && notice('warning', 'The office was restored. New machines of older sales need an approval.'),
+      more > 0 && notice('info', `Up to ${more} more appear once these are decided.`),
+      card('Decisions', table(['Customer', 'Kind', 'Why', 'Action'], rows) || html`<p>Nothing waits for a clerk.</p>`),
+    ],
+  };
+}
+
+/** The decisions about what waits, by their paths. */
+export const waitingForms: Readonly<Record<string, Handler>> = {
+  async '/accept'({ call, fields: { customer = '', reference = '', digest = '' } }) {
+    const { state } = await call('acceptOrder', { customer, reference, digest });
+    return redirect(urlOf('waiting', { done: state }));
+  },
+
+  async '/dismiss'({ call, fields: { customer = '', reference = '', confirmed } }) {
+    const text = `The office will ignore the order ${reference} of ${customer}, also if the shop repeats it.`;
+    if (confirmed === undefined)
+      return question('Dismiss the order', text, { fields: { customer, reference }, back: 'waiting' });
+    const { state } = await call('dismissOrder', { customer, reference });
+    return redirect(urlOf('waiting', { done: state }));
+  },
+
+  async '/approve'({ call, fields: { customer = '' } }) {
+    await call('approve', { customer });
+    return redirect('waiting?done=approved');
+  },
+
+  async '/approve-all'({ call, fields: { confirmed } }) {
+    const text = 'New machines of all customers can then activate, although the restore may have lost earlier ones.';
+    if (confirmed === undefined) return question('Approve all customers', text, { fields: {}, back: 'waiting' });
+    await call('approveAll', {});
+    return redirect('waiting?done=approved');
+  },
+};
+
+/** Names each field of an order, such as `addOn in_7: products studio × 3, for 1y`. */
+function describe({ type, customer: _customer, reference, ...terms }: ShopOrder): string {
+  const textOf = (value: string | number | Record<string, number> | undefined): string =>
+    typeof value === 'object'
+      ? Object.entries(value)
+          .map((pair) => pair.join(' × '))
+          .join(' and ')
+      : String(value);
+  const parts = Object.entries(terms).map(([name, value]) => `${name} ${textOf(value)}`);
+  return `${type} ${reference}: ${parts.join(', ')}`;
+}
