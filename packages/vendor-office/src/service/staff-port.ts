@@ -53,7 +53,13 @@ export class StaffPort extends HttpPort {
   async #call<Name extends CallName>(name: Name, input: unknown, clerk: Clerk): Promise<CallResult<Name>> {
     const activations = this.#activations;
     const order: Activations['order'] = (...args) => activations.order(...args);
-    const result = await runCall(name, input, { office: activations.office, clerk, order, signer: activations.signers[0] });
+    const result = await runCall(name, input, {
+      office: activations.office,
+      clerk,
+      order,
+      problems: () => activations.check(),
+      signer: activations.signers[0],
+    });
     const { isChange }: Declaration = staffCalls[name];
     const { customer, reference, name: member } = input as Readonly<Record<string, unknown>>;
     if (isChange)

@@ -175,8 +175,10 @@ it('keeps an address in one place outside git, and an erased one stays erased', 
   expect(await emailOf('acme')).toBe(sale.email);
 
   const clerks = { ...sold, customer: 'firm', email: 'firm@example.com' };
-  expect((await office.local('plan', clerks)).digest).toBe((await ask('plan', { ...sold, customer: 'firm' })).digest);
-  await ask('sell', clerks);
+  const { digest } = await ask('plan', { ...clerks, sale: true });
+  await ask('sell', { ...clerks, confirmed: digest });
+  await ask('sell', { ...clerks, email: undefined });
+  expect(await emailOf('firm')).toBe(clerks.email);
   await ask('setEmail', { customer: 'firm', email: 'new@example.com' });
   await ask('sell', clerks);
   expect(await emailOf('firm')).toBe('new@example.com');

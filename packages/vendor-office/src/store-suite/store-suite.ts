@@ -98,6 +98,7 @@ async function assertAllThrow(store: OfficeStore, code: string): Promise<void> {
     () => store.journal(),
     () => store.journal({ customers: ['acme'] }),
     () => listOf(store.journalParts()),
+    () => store.journalStamps(),
     () => store.exclusively(fail),
     () => store.read(file),
     () => store.write(file, ''),
@@ -140,6 +141,17 @@ const cases: Readonly<Record<string, Case>> = {
     );
     equal([...journal.editions.values()], [{ id: 'first' }, { id: 'second' }]);
     equal(await other.readFile(file), 'é\n');
+  },
+  async 'lists all journals, and gives one that has changed another stamp'(_, makeEmpty) {
+    const [store, other] = await makeEmpty();
+    await store.import(streamOf([...items, { journal: 'bad', lines: ['{'] }]));
+    const before = await other.journalStamps();
+    equal([...before.keys()].sort(), ['acme', 'bad', 'solo', 'twin']);
+    await record(store, [entry('Acme', 'b'), entry('New')], { customers: ['Acme', 'New'] });
+    const after = await other.journalStamps();
+    equal([...after.keys()].sort(), ['acme', 'bad', 'new', 'solo', 'twin']);
+    ok(after.get('acme') === '' || after.get('acme') !== before.get('acme'));
+    ok(before.get('solo') === '' || after.get('solo') === before.get('solo'));
   },
   async 'records nothing of a change that fails, has an invalid entry, or has none'([store]) {
     const files = { [file]: 'text' };
