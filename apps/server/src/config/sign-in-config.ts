@@ -16,6 +16,10 @@ const isLocal = (url: URL): boolean => url.protocol === 'http:' && isLoopbackUrl
 /** Whether `lic login` may listen for a redirect to this URL. */
 export const isLoginRedirect = (text: string): boolean => isPlainUrl(text, isLocal);
 
+/** Whether a browser's requests to this URL cross no network without TLS. */
+export const isConfidentialUrl = (text: string): boolean =>
+  isPlainUrl(text, (url) => url.protocol === 'https:' || isLocal(url));
+
 const claimValues = (role: string) =>
   z
     .array(z.string().min(1))
@@ -28,8 +32,7 @@ export const signInSchema = (file: z.ZodType<string, string>) =>
     issuer: z
       .string()
       .refine(
-        (text) =>
-          isPlainUrl(text, (url) => url.protocol === 'https:' || isLocal(url)) && !text.includes('/.well-known/'),
+        (text) => isConfidentialUrl(text) && !text.includes('/.well-known/'),
         'expected an https URL without /.well-known/openid-configuration, such as https://login.example.com/realms/acme',
       )
       .meta({ type: 'URL', description: "The provider's issuer. It needs `https`, except on loopback." }),

@@ -1,16 +1,24 @@
+import type { IdentityProvider } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { SignInOptions } from '@lic/server-app';
 import { readSecret, readTrust } from '../config/read-credentials.ts';
 import type { SignInConfig } from '../config/sign-in-config.ts';
 
-/** Creates the identity provider of a configuration, without calling it. Throws `CONFIG_INVALID`. */
+/** Converts a server's key `signIn`. Throws `CONFIG_INVALID`. */
 export async function readSignIn(config: SignInConfig): Promise<SignInOptions> {
-  const { issuer, clientId, clientSecretFile, ca, scopes, lifetime: lifetimeMs, ...rest } = config;
-  const clientSecret = clientSecretFile && (await readSecret('signIn.clientSecretFile', clientSecretFile));
+  const { nameClaim, rolesClaim, roles, loginRedirect, lifetime: lifetimeMs } = config;
+  const provider = await readProvider(config, (key) => `signIn.${key}`);
+  return { provider, nameClaim, rolesClaim, roles, loginRedirect, lifetimeMs };
+}
+
+/** Creates an identity provider, without calling it. `nameOf` spells a key for messages. Throws `CONFIG_INVALID`. */
+export async function readProvider(
+  config: Omit<SignInConfig, 'roles' | 'lifetime' | 'loginRedirect'>,
+  nameOf: (key: string) => string,
+): Promise<IdentityProvider> {
+  const { issuer, clientId, clientSecretFile, ca, scopes, rolesClaim, nameClaim } = config;
+  const clientSecret = clientSecretFile && (await readSecret(nameOf('clientSecretFile'), clientSecretFile));
   const { oidc } = await import('@lic/oidc');
-  const claims = { rolesClaim: rest.rolesClaim, nameClaim: rest.nameClaim };
-  const provider = oidc({ issuer, clientId, clientSecret, scopes, ...claims, ...(await readTrust('signIn.ca', ca)) })({
-    runtime,
-  });
-  return { ...rest, provider, lifetimeMs };
+  const trust = await readTrust(nameOf('ca'), ca);
+  return oidc({ issuer, clientId, clientSecret, scopes, rolesClaim, nameClaim, ...trust })({ runtime });
 }

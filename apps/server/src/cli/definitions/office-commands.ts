@@ -210,6 +210,13 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
   withOfficeOption(commands.command('release <customer> <machine>'))
     .description("release a desktop's place, by its name or id in lic customers NAME")
     .action(runs(sales, 'release'));
+  withOfficeOption(commands.command('file <customer> <machine>'))
+    .description("write a desktop's file for the whole term, which needs no service")
+    .requiredOption('-o, --out <file>', 'the license file to write')
+    .option('-k, --key <file>', "the vendor's private key; with --signer, the public key")
+    .option('--signer <command>', 'a command that signs, as in lic sign')
+    .option('--yes', "let -o replace another customer's file")
+    .action(runs(sales, 'file'));
   withOfficeOption(commands.command('approve [customer]'))
     .description('let new machines of an older sale activate, after the office was restored or copied')
     .option('--all', 'approve all sales')

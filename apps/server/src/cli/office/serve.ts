@@ -19,20 +19,22 @@ import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { type DemoAccess, demoText, makeDemo } from './demo.ts';
 import { assertNotService } from './desk.ts';
 import { openOffice, type SecretOptions } from './open-office.ts';
+import { readStaffSignIn, type SignInFlags } from './staff-sign-in.ts';
 
 /** Options of `lic office serve`. */
-export interface ServeOptions extends SecretOptions {
+export interface ServeOptions extends SecretOptions, SignInFlags {
   readonly listen: string;
-  readonly staffListen?: string;
-  readonly key: readonly string[];
+  readonly key?: readonly string[];
   readonly signer?: readonly string[];
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly trustedProxy?: readonly string[];
   readonly metricsFrom?: readonly string[];
   readonly restored?: boolean;
+  readonly demo?: boolean;
   readonly json?: boolean;
 }
 
@@ -41,7 +43,23 @@ const signerMsMax = 20_000;
 
 /** `lic office serve`: runs until SIGTERM or SIGINT, or until its terminal closes. SIGHUP rereads the certificate. */
 export async function serve(options: ServeOptions): Promise<number> {
+  if (options.demo !== true) return serveOffice(options);
+  for (const listen of [options.listen, options.staffListen])
+    if (isBindable(`ws://${listen}`) && !isLoopback(hostIn(`ws://${listen}`)))
+      throw usageError('The demo listens only on loopback, such as 127.0.0.1:8080.');
+  // A signal must not kill the process while it fills the directory, which would then stay.
+  using interrupted = untilInterrupted();
+  const { office, keyFile, access } = await makeDemo();
+  return await serveOffice({ ...options, office, secret: undefined, key: [keyFile] }, { access, interrupted });
+}
+
+async function serveOffice(
+  options: ServeOptions,
+  demo?: { readonly access: DemoAccess; readonly interrupted: ReturnType<typeof untilInterrupted> },
+): Promise<number> {
   assertNotService(options.office, 'serve');
+  if (options.key === undefined) throw usageError("Name the vendor's key with -k, or try the service with --demo.");
+  const signIn = await readStaffSignIn(options);
   const tls = new RenewableTls(await readTls(options));
   const hasTls = tls.listen !== undefined;
   const isProtected = hasTls || options.trustedProxy !== undefined;
@@ -58,9 +76,9 @@ export async function serve(options: ServeOptions): Promise<number> {
   await store.read(catalogName);
   const signers = await signersOf(options);
   const logger = createPinoLogger('info', backgroundOutput(2));
-  const settings = { signers, logger, metricsReaders, version: productVersion, isRestored: options.restored };
+  const settings = { signers, logger, signIn, metricsReaders, version: productVersion, isRestored: options.restored };
   await using service = await OfficeService.open(office, settings);
-  using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
+  using interrupted = demo?.interrupted ?? untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
   const hadTerminal = hasTerminal();
   process.on('SIGHUP', () => {
     if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
@@ -86,14 +104,23 @@ export async function serve(options: ServeOptions): Promise<number> {
   const staffUrl = staffAddress && (await listen(staffAddress, service.handleStaff));
   for (const answer of early) answer();
   early = undefined;
-  if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl }));
-  else print(`Serving the office's keys at ${url}${staffUrl === undefined ? '' : `\nThe staff's URL is ${staffUrl}`}`);
+  if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl, ...demo?.access }));
+  else announce(url, staffUrl, demo?.access);
   logger.info('the service stops', { signal: await interrupted.first });
   await service.close();
   await closeListeners();
   await store.close();
   // Clients that don't close their connections would keep the process alive.
   return await exitSoon(0, runtime);
+}
+
+function announce(url: string, staffUrl: string | undefined, demo: DemoAccess | undefined): void {
+  const lines = [
+    `Serving the office's keys at ${url}`,
+    staffUrl && `The staff's URL is ${staffUrl}`,
+    demo && demoText(demo),
+  ];
+  print(lines.filter((line) => line !== undefined).join('\n'));
 }
 
 function addressOf(
@@ -116,7 +143,7 @@ function rangesOf(option: string, texts: readonly string[]) {
   return ranges;
 }
 
-async function signersOf({ key: keys, signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {
+async function signersOf({ key: keys = [], signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {
   if (commands.length > keys.length) throw usageError('Each --signer needs its public key as -k, in the same order.');
   const signers: LicenseSigner[] = [];
   for (const [at, key] of keys.entries()) signers.push(await signerOf({ key, signer: commands[at] }, signerMsMax));

@@ -1,0 +1,45 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ed25519Scheme } from '@lic/core';
+import { Office } from '@lic/vendor';
+import { type CallContext, fillDemo, roles, runCall } from '@lic/vendor/internal';
+
+/** What somebody needs to try a demo's office. */
+export interface DemoAccess {
+  /** A token of the staff for each role, and the shop's. */
+  readonly tokens: Readonly<Record<string, string>>;
+  readonly licenseKey: string;
+}
+
+/** Makes an office with sample customers, and its key, in a directory that is removed when the process exits. */
+export async function makeDemo(): Promise<{ office: string; keyFile: string; access: DemoAccess }> {
+  const directory = mkdtempSync(join(tmpdir(), 'lic-office-demo-'));
+  // The service ends with `process.exit`, which runs no disposer.
+  process.once('exit', () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 }));
+  const [path, keyFile] = [join(directory, 'office'), join(directory, 'vendor.key')];
+  const { privateKeyPem } = await ed25519Scheme.generate();
+  await writeFile(keyFile, privateKeyPem, { mode: 0o600 });
+  const office = await Office.create(path, { vendor: 'demo' });
+  await using _ = office.store;
+  const { key: licenseKey } = await fillDemo(office, privateKeyPem);
+  const clerk = { name: 'demo', role: 'admin' } as const;
+  const context: CallContext = { office, clerk, order: (...args) => office.issue(...args) };
+  const tokens: Record<string, string> = {};
+  for (const role of roles) tokens[role] = (await runCall('addStaff', { name: role, role }, context)).token;
+  tokens['shop'] = (await runCall('shopToken', {}, context)).token;
+  return { office: path, keyFile, access: { tokens, licenseKey } };
+}
+
+/** The instructions that follow the service's URLs. */
+export function demoText({ tokens, licenseKey }: DemoAccess): string {
+  const { shop, ...staff } = tokens;
+  return [
+    "\nOpen the staff's URL in a browser, and sign in with the token of a role:",
+    ...Object.entries(staff).map(([role, token]) => `  ${role.padEnd(9)}${token}`),
+    `\nThe shop's token is ${shop}`,
+    `A customer's license key is ${licenseKey}`,
+    '\nCtrl-C stops the demo, and removes its office.',
+  ].join('\n');
+}
