@@ -5,6 +5,18 @@
  */
 const hidden = /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}\u2800]|(?! )\p{Zs}/gu;
 
+/**
+ * A joiner (U+200C or U+200D) that is spelling: beside a letter of the scripts from Hebrew and Arabic to Myanmar, of
+ * Khmer or Mongolian, or within an emoji. Elsewhere it changes no shape, and would only make two names look alike.
+ */
+const spelling =
+  /(?<=[\u0590-\u109f\u1780-\u18af])\p{Join_C}|(?<=[\p{L}\p{N}])\p{Join_C}[\u0590-\u109f\u1780-\u18af]|(?<=\p{ExtPict}|\p{EMod})\u200d\p{ExtPict}/uy;
+
+function isSpelling(text: string, at: number): boolean {
+  spelling.lastIndex = at;
+  return spelling.test(text);
+}
+
 const escaped = (character: string): string =>
   Array.from({ length: character.length }, (_, at) => character.charCodeAt(at))
     .map((unit) => `\\u${unit.toString(16).padStart(4, '0')}`)
@@ -12,7 +24,7 @@ const escaped = (character: string): string =>
 
 /** Escapes hidden characters in untrusted text as `\u202e`. */
 export function plain(text: string): string {
-  return text.replace(hidden, escaped);
+  return text.replace(hidden, (character, at: number) => (isSpelling(text, at) ? character : escaped(character)));
 }
 
 /**
@@ -20,5 +32,7 @@ export function plain(text: string): string {
  * because it has hidden characters only in strings, where `\u202e` means the same.
  */
 export function visible(line: string): string {
-  return line.replace(hidden, (character) => (character < ' ' ? character : escaped(character)));
+  return line.replace(hidden, (character, at: number) =>
+    character < ' ' || isSpelling(line, at) ? character : escaped(character),
+  );
 }

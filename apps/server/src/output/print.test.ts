@@ -1,3 +1,4 @@
+import { csvRow } from '@lic/core';
 import { expect, it } from 'vitest';
 import { printedBy } from '../testing/printed.ts';
 import { plain, print, printTable, style } from './print.ts';
@@ -40,6 +41,13 @@ it('shows hidden characters in names, so that none moves the cursor or looks lik
     expect(plain(`an${hidden}a`)).toBe(`an\\u${hidden.charCodeAt(0).toString(16).padStart(4, '0')}a`);
   expect(plain('ana\u{e0061}')).toBe('ana\\udb40\\udc61');
   for (const name of ['CORP\\ana', 'Zoë Ångström', '山田 太郎', 'Мария', 'محمد']) expect(plain(name)).toBe(name);
+});
+
+it('keeps the joiners that are spelling, also in CSV, and no other control beside them', async () => {
+  const names = ['علی\u200cرضا', 'PDF\u200cها', 'ශ්\u200dරී', 'രാമന്\u200d', '👩🏽\u200d💻'];
+  for (const name of names) expect([plain(name), csvRow([name])]).toEqual([name, `${name}\r\n`]);
+  expect((await printedBy(() => print(names.join(' ')))).stdout).toBe(`${names.join(' ')}\n`);
+  expect(plain('\u200cعلی\u200c\u200c\u202eرضا\u200f')).toBe('\\u200cعلی\u200c\\u200c\\u202eرضا\\u200f');
 });
 
 it('prints JSON without hidden characters, with the same values', async () => {

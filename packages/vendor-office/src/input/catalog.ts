@@ -22,7 +22,20 @@ const productFeatureSchema = licenseFeatureSchema
 export const productSchema = z.strictObject({
   /** The features that the product licenses. */
   features: z.array(productFeatureSchema).min(1).max(licenseLimits.featuresMax),
+  /** Whether a shop's subscribers get the product's current definition with their next period. */
+  subscribersFollow: z.boolean().optional(),
 });
+
+const linkSchema = z
+  .string()
+  .max(200)
+  .refine(
+    (text) => /^https?:\/\/[^\s\p{C}]+$/u.test(text) && URL.canParse(text),
+    'expected a URL that begins with https:// or http://',
+  );
+
+/** The fewest early moves that a share of the machines gives. */
+const sharedMovesMin = 2;
 
 const catalogSchema = z.strictObject({
   /** The vendor's name, which appears in its licenses. */
@@ -38,12 +51,32 @@ const catalogSchema = z.strictObject({
     .strictObject({
       /** How many days a file lasts without a refresh. The day of signing counts, so the minimum is 2. */
       days: z.int().min(2).max(366).default(30),
-      /** How many released machines may still have a valid file while others have their places. */
-      earlyMoves: z.int().min(0).max(1000).default(2),
+      /** How many released machines may still have a valid file while others have their places: a number, or a share. */
+      earlyMoves: z
+        .union(
+          [z.int().min(0).max(1000), z.string().regex(/^(?:[1-9]\d?|100)%$/, 'expected a share from 1% to 100%')],
+          'expected a number from 0 to 1000, or a share of the machines such as 25%',
+        )
+        .default(2),
       /** Whether a machine without a network may get a file for the whole term. */
       offline: z.boolean().default(false),
+      /** Whether each activation and refresh gives a file for the whole term, as before the service closes. */
+      wholeTerm: z.boolean().optional(),
     })
     .prefault({}),
+  /** What customers see of the vendor. */
+  page: z
+    .strictObject({
+      /** The public URL of the customers' page, which refusals name. */
+      url: linkSchema.optional(),
+      /** The vendor's name as customers know it. Default: `vendor`. */
+      name: z.string().trim().min(1).max(200).optional(),
+      /** Where customers get help: an e-mail address or a URL. */
+      support: z.union([z.email().max(200), linkSchema], 'expected an e-mail address or a URL').optional(),
+      /** The URL at which customers renew. */
+      renew: linkSchema.optional(),
+    })
+    .optional(),
   /** The products for sale, by name. */
   products: z.record(nameSchema, productSchema),
 });
@@ -54,6 +87,12 @@ export type Catalog = z.output<typeof catalogSchema>;
 export type Product = z.output<typeof productSchema>;
 /** A feature of a product: a license's feature without dates. */
 export type ProductFeature = Product['features'][number];
+
+/** The early moves of a sale for this many machines. A share is rounded up. */
+export function earlyMovesOf({ earlyMoves }: Catalog['activation'], machines: number): number {
+  if (typeof earlyMoves === 'number') return earlyMoves;
+  return Math.max(sharedMovesMin, Math.ceil((machines * Number(earlyMoves.slice(0, -1))) / 100));
+}
 
 /** Like {@link parseCatalog}. Throws `FILE_ENCODING` if more than comments depend on a guessed encoding. */
 export function catalogIn(file: DecodedText, path: string): Catalog {
@@ -107,9 +146,11 @@ vendor: ${JSON.stringify(vendor)}
 bindHosts: true
 # A trial or a single seat runs in any number of processes, for all users of its machine.
 localSeats: uncounted
-# Desktops with a license key: how long a file lasts without a refresh, how many released files may still be valid, and
-# whether machines without a network get files for the whole term. These are the defaults.
-# activation: { days: 30, earlyMoves: 2, offline: false }
+# Desktops with a license key: how long a file lasts without a refresh, how many released files may still be valid (a
+# share of the machines is at least ${sharedMovesMin}), and whether machines without a network get files for the whole term.
+activation: { days: 30, earlyMoves: 25%, offline: false }
+# The customers' page: its public URL, your name, and where customers get help and renew.
+# page: { url: "https://licenses.example.com", name: Example Ltd, support: help@example.com, renew: "https://example.com/renew" }
 
 # A product lists features as in a license, without dates. "count" is for one unit, and defaults to 1.
 products:

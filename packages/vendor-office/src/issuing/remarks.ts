@@ -9,6 +9,7 @@ import {
 } from '@lic/core';
 import { plain } from '@lic/interfaces';
 import { dateOf, dayOf } from '../input/calendar.ts';
+import type { Catalog } from '../input/catalog.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { keyOf, standingOrders } from '../journal/forks.ts';
@@ -22,6 +23,7 @@ import { hasStep } from './steps.ts';
 
 /** A planned file, and what it was planned from. */
 export interface Draft extends OrderContext {
+  readonly catalog: Catalog;
   readonly journal: Journal;
   readonly vendor: string;
   /** The customer's earlier files, oldest first. */
@@ -44,11 +46,13 @@ export function warningsOn({ order, steps, journal, vendor, earlier, entry, lice
   const warnings = repeats(order, earlier, entry);
   const last = earlier.at(-1);
   const isCorrection = hasStep(steps, 'undo', 'reduce') || (order.startOver === true && losses.length > 0);
-  if (entry.sale !== undefined && (isCorrection || grantsNothing(entry)))
+  // A period may lie in the past, and a refund has been accepted as such.
+  const endsAll = grantsNothing(entry) && !hasStep(steps, 'period');
+  if (entry.sale !== undefined && (isCorrection || endsAll))
     warnings.push(
       `${grantsNothing(entry) ? 'Nothing is left, so the key and all refreshes are refused' : 'This correction reaches each machine with its next file'}. A file that a machine already has works until it ends.`,
     );
-  else if (grantsNothing(entry))
+  else if (endsAll)
     warnings.push(
       "Nothing is left, so all of the customer's licenses are revoked. A file that was already sent can't be recalled: it works until it ends, except in products that list it as revoked.",
     );
@@ -143,7 +147,7 @@ function extendsMaintenance(entry: Draft['entry'], before: LicenseEntry | undefi
 }
 
 /** What the vendor should know, or tell the customer. */
-export function notesOn({ order, steps, editions, earlier, entry, licenses, before, after }: Draft): string[] {
+export function notesOn({ catalog, order, steps, editions, earlier, entry, licenses, before, after }: Draft): string[] {
   const notes: string[] = [];
   const raised = before.filter(({ feature, version }) => {
     const signs = after.flatMap((one) => (one.feature === feature ? compareVersions(one.version, version) : []));
@@ -173,6 +177,11 @@ export function notesOn({ order, steps, editions, earlier, entry, licenses, befo
       `Only one process at a time can use ${single.join(', ')}, so a second window is refused. To allow any number, for all users of the machine, put "localSeats: uncounted" into the catalog${earlier.length === 0 ? '' : ' and add --update'}.`,
     );
   const last = earlier.at(-1);
+  const { days, wholeTerm = false } = catalog.activation;
+  if (!wholeTerm && hasPermanentDesktops(entry) && (order.sale === true || !hasPermanentDesktops(last)))
+    notes.push(
+      `The sale is permanent, but its desktops stop at most ${days} days after your service does. Before you close the service, run it that long with "wholeTerm: true" under "activation" in the catalog. lic office file writes such a file for one machine.`,
+    );
   if (last?.hostId !== undefined && last.hostId !== entry.hostId && entry.sale === undefined)
     notes.push(
       `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${dateOf(dayOf(entry.at) + rehostDays)} on.`,
@@ -202,6 +211,10 @@ export function notesOn({ order, steps, editions, earlier, entry, licenses, befo
     notes.push('A single server is not exchanged while it runs: the customer starts the new one with this file.');
   if (hasStep(steps, 'rekey')) notes.push("The customer's products and servers must list the new vendor key first.");
   return notes;
+}
+
+function hasPermanentDesktops(entry: Draft['entry'] | undefined): boolean {
+  return entry?.sale?.machines !== undefined && entry.holdings.some(({ until }) => until === undefined);
 }
 
 function newServers(before: Pick<LicenseEntry, 'servers'> | undefined, after: Pick<LicenseEntry, 'servers'>) {

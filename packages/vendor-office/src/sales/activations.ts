@@ -1,17 +1,16 @@
-import { keyIdOf, type LicenseSigner, licenseFileText, parseTerms, signLicenseWith } from '@lic/core';
+import { keyIdOf, type LicenseSigner } from '@lic/core';
 import { isLicError, LicError, type Logger, silentLogger } from '@lic/interfaces';
-import { dateOf, dayOf } from '../input/calendar.ts';
+import { dayOf } from '../input/calendar.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
-import { lastDayIn } from '../issuing/features.ts';
 import { signerOf } from '../issuing/sign-file.ts';
 import { headsOf, keyOf } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
 import { forever, type Machine } from '../journal/machines.ts';
 import type { IssuedFile, IssueOptions, Office } from '../office/office.ts';
-import { desktopFile } from './desktop-file.ts';
 import { Health } from './health.ts';
 import { hashOfKey, parseLicenseKey } from './license-key.ts';
+import { signMachineFile } from './machine-file.ts';
 import type { ActivateRequest, ActivationRecord, DeactivateRequest, RefreshRequest } from './messages.ts';
 import { Places } from './places.ts';
 import { type Problem, Problems } from './problems.ts';
@@ -179,7 +178,7 @@ export class Activations implements AsyncDisposable {
   async #refresh(claim: Claim, vendorKeys: readonly string[]): Promise<ActivationRecord> {
     const resume = (places: Places): Machine => {
       assertRunning(places.sale, places.at);
-      const next = places.unrevoked(places.extend(places.resume(claim.machine, dayOf(claim.fileUntil)), places.rules));
+      const next = places.prolong(places.resume(claim.machine, dayOf(claim.fileUntil)));
       // Clients keep their records by the license's id, so only an activation can bring another one.
       if (next.licenseId === claim.machine.licenseId) return next;
       throw new LicError(
@@ -304,8 +303,7 @@ export class Activations implements AsyncDisposable {
       const known = places.find(request);
       if (known === undefined) await this.#assertApproved(sale);
       const machine = known ?? places.admit(request, this.office.store.randomHex(6));
-      const lengths = { days: rules.days, wholeUntil: isOffline ? (sale.head.lastDay ?? forever) : undefined };
-      const signed = await this.#sign(places, places.unrevoked(places.extend(machine, lengths)), request.vendorKeys);
+      const signed = await this.#sign(places, places.prolong(machine, { isWholeTerm: isOffline }), request.vendorKeys);
       return [signed, machine] as const;
     });
     this.#logger.info('a machine is activated', {
@@ -368,20 +366,13 @@ export class Activations implements AsyncDisposable {
     await this.#restores.remember(await readSale(this.office.store, customer));
   }
 
-  async #sign({ sale, rules, at }: Places, machine: Machine, vendorKeys: readonly string[]): Promise<ActivationRecord> {
+  async #sign(places: Places, machine: Machine, vendorKeys: readonly string[]): Promise<ActivationRecord> {
     const failed = this.problems.list('signer').map(({ subject }) => subject);
     const working = this.signers.filter(({ publicKey }) => !failed.includes(keyIdOf(publicKey)));
     const signer = working.find((one) => vendorKeys.includes(keyIdOf(one.publicKey))) ?? this.#signerFor(vendorKeys);
-    const { licenseId, hostId, wholeUntil = at } = machine;
-    const { licensee } = sale.head;
-    // A product uses the newest file with an id, so a short one would end a file for the whole term.
-    const lastDay = wholeUntil === forever ? Infinity : Math.max(dayOf(at) + rules.days - 1, dayOf(wholeUntil));
-    const { features, times } = desktopFile(sale, at, lastDay);
-    const terms = parseTerms({ vendor: sale.head.sale?.vendor, licensee, servers: [], hostId, features });
-    const license = licenseFileText(await signLicenseWith(signer, { id: licenseId, terms, issuedAt: at }));
-    const fileUntil = dateOf(Math.min(lastDayIn(features), dayOf(forever)));
-    const token = tokenOf({ sale: keyOf(sale.start), fileUntil, machine }, await this.#startup.secret());
-    return { license, licenseId, keyId: keyIdOf(signer.publicKey), hostId, licensee, token, ...times };
+    const { fileUntil, ...file } = await signMachineFile(places, machine, { signer });
+    const token = tokenOf({ sale: keyOf(places.sale.start), fileUntil, machine }, await this.#startup.secret());
+    return { ...file, token };
   }
 
   #signerFor(vendorKeys?: readonly string[]): LicenseSigner {
@@ -422,8 +413,9 @@ export class Activations implements AsyncDisposable {
 /** The same places, under which a machine's files are no longer than the journal says. */
 function withRecordedDays(places: Places, { hostId }: Machine): Places {
   const { sale, rules, at } = places;
-  const { days = rules.days } = places.active().find((one) => one.hostId === hostId) ?? {};
-  return new Places(sale, { ...rules, days: Math.min(days, rules.days) }, at);
+  const { days = rules.days, wholeUntil = '' } = places.active().find((one) => one.hostId === hostId) ?? {};
+  const wholeTerm = rules.wholeTerm === true && wholeUntil >= (sale.head.lastDay ?? forever);
+  return new Places(sale, { ...rules, days: Math.min(days, rules.days), wholeTerm }, at);
 }
 
 function saleOfKey(journal: Journal, key: string, kind: Sale['kind'] | undefined): SaleState {

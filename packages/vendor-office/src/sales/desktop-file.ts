@@ -12,9 +12,16 @@ import { paidUntil, type SaleState } from './sale.ts';
 /**
  * What a desktop's file grants at most until `lastDay`, and when the client refreshes it. Pure.
  *
+ * A final file must serve without another refresh: it keeps today's counts to its end, and is never urgent for its age.
+ *
  * @throws `NEEDS_CLERK` if nothing begins by then.
  */
-export function desktopFile({ head, sides, history, editions }: SaleState, at: string, lastDay: Day) {
+export function desktopFile(
+  { head, sides, history, editions }: SaleState,
+  at: string,
+  lastDay: Day,
+  { isFinal = false } = {},
+) {
   const [nowMs, today] = [Date.parse(at), dayOf(at)];
   const bySide = sides
     .filter(({ sale }) => sale?.machines !== undefined)
@@ -24,7 +31,9 @@ export function desktopFile({ head, sides, history, editions }: SaleState, at: s
     });
   const entries = bySide.flat();
   const pools = byPool(entries);
-  const current = bySide.flatMap((side) => [...byPool(side).values()].map((pool) => currentEntry(pool, today)));
+  const current = bySide.flatMap((side) =>
+    [...byPool(side).values()].map((pool) => currentEntry(pool, today, isFinal)),
+  );
   const features = [...byPool(current).values()]
     .map((offers) => offers.reduce((a, b) => coveringBoth(a, b, today)))
     .flatMap((one) => (firstDayOf(one, today) <= lastDay ? endingBy(one, lastDay) : []));
@@ -40,8 +49,9 @@ export function desktopFile({ head, sides, history, editions }: SaleState, at: s
   const fileEndsAtMs = (Math.min(lastDayIn(features), ...cutShort.map(graceEndOf)) + 1) * dayMs;
   const paidUntilMs = (dayOf(paidUntil(head) ?? undefined) + 1) * dayMs;
   const lastThirdMs = nowMs + Math.floor((Math.min(fileEndsAtMs - nowMs, 3660 * dayMs) * 2) / 3);
+  const agedAtMs = isFinal ? nowMs + 36_600 * dayMs : lastThirdMs;
   // A record that is due at once would pause the client.
-  const urgentAtMs = Math.max(nowMs + hourMs, Math.min(lastThirdMs, nextChange * dayMs, paidUntilMs));
+  const urgentAtMs = Math.max(nowMs + hourMs, Math.min(agedAtMs, nextChange * dayMs, paidUntilMs));
   const times = {
     issuedAtMs: nowMs,
     ...(paidUntilMs !== Infinity && { paidUntilMs }),
@@ -72,7 +82,7 @@ function coveringBoth(a: LicenseFeature, b: LicenseFeature, today: Day): License
  * Reduces a pool to one entry. A local license has one count for a feature: today's, until it drops. The entry then
  * lasts for the grace period, and at least a day, in which a refresh brings the lower count without a gap.
  */
-function currentEntry(pool: readonly LicenseFeature[], today: Day): LicenseFeature {
+function currentEntry(pool: readonly LicenseFeature[], today: Day, isFinal: boolean): LicenseFeature {
   const first = Math.min(...pool.map((one) => firstDayOf(one, today)));
   const longest = (entries: readonly LicenseFeature[]) =>
     entries.reduce((a, b) => (dayOf(b.expiresAt) > dayOf(a.expiresAt) ? b : a));
@@ -95,7 +105,7 @@ function currentEntry(pool: readonly LicenseFeature[], today: Day): LicenseFeatu
     count: current.amount === Infinity ? 'uncounted' : current.amount,
   };
   if (entry.count === 'uncounted') delete entry.overdraft;
-  return drop === end ? entry : endingBy(entry, drop + (endingOn(drop).graceDays ?? 1));
+  return drop === end || isFinal ? entry : endingBy(entry, drop + (endingOn(drop).graceDays ?? 1));
 }
 
 /** Cuts a feature off at `lastDay`. It keeps a grace period only if its paid period ends before that day. */

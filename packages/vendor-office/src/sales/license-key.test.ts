@@ -38,3 +38,27 @@ it('refuses other text', { tags: 'slow' }, () => {
   const texts = fc.sample(fc.string({ unit: 'binary', maxLength: 40, size: 'max' }), { seed: 1, numRuns: 200 });
   expect(new Set(texts.map(outcomeOf))).toEqual(new Set(['LICENSE_KEY_INVALID']));
 });
+
+it('ignores marks, reads letters that look like Latin ones, and finds one key among other words', () => {
+  const cyrillic = (key: string) =>
+    key.replace(/[ABCEHKMPTX]/g, (one) => 'АВСЕНКМРТХ'['ABCEHKMPTX'.indexOf(one)] ?? '');
+  fc.assert(
+    fc.property(keys, (key) => {
+      const marked = [`${key}.`, `"${key}"`, `„${key}“`, `**${key}**`, `<${key}>™`, `\`${key}\`…`];
+      const joined = ['_', '.', '/', 'ー', ' - '].map((mark) => key.replaceAll('-', mark));
+      const among = [`License key: ${key}`, `Hello ${key} again`, `Ключ: ${key}`, `Key ${key.replaceAll('-', ' ')}.`];
+      const twice = [key + key, `${key}\n${key}`, `${key} (${key})`];
+      for (const text of [...marked, ...joined, ...among, ...twice, cyrillic(key), cyrillic(key).toLowerCase()])
+        expect(outcomeOf(text), text).toBe(key);
+    }),
+    { seed: 1, numRuns: 40 },
+  );
+});
+
+it('says what is wrong with a key', () => {
+  const [key = '', other] = fc.sample(keys, { seed: 1, numRuns: 2 });
+  expect(() => parseLicenseKey(`"${key.slice(1)}".`)).toThrow('this one has 24');
+  expect(() => parseLicenseKey(`Ж${key.slice(1)}`)).toThrow('this one has "Ж"');
+  expect(() => parseLicenseKey(`License key: U${key.slice(1)}`)).toThrow('typing error');
+  expect(() => parseLicenseKey(`${key} or ${other}`)).toThrow('more than one');
+});

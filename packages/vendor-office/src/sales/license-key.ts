@@ -24,28 +24,52 @@ export function licenseKeyOf(random: Uint8Array): string {
   return grouped([...digits, checksum([...digits, 0])]);
 }
 
+/** Cyrillic and Greek capitals, and the letters that Crockford's alphabet reads as digits. */
+const lookalikes = { typed: 'АВСЕЗНІЈКМОРЅТУХΑΒΕΖΗΙΚΜΝΟΡΤΥΧOIL', meant: 'ABCE3H1JKM0PSTYXABEZH1KMN0PTYX011' };
+
+/**
+ * The shapes of a key among other words, the surest first: five groups with one kind of mark between them, no groups,
+ * and five groups with anything between them. The lookahead lets matches overlap.
+ */
+const shapes = [
+  /(?<!\w)(?=(\w{5}([^\w ])(?:\w{5}\2){3}\w{5})(?!\w))/gu,
+  /(?<!\w)(\w{25})(?!\w)/gu,
+  /(?<!\w)(?=((?:\w{5}[^\p{L}\p{N}]+){4}\w{5})(?!\w))/gu,
+];
+
 /**
  * Validates a typed license key, and returns it in the form that `lic sell` prints.
  *
- * The text may be in any case, with any spaces and dashes, and with O for 0 and I or L for 1.
+ * The text may be in any case, with any spaces and marks, with O for 0 and I or L for 1, and with Cyrillic or Greek
+ * letters that look like Latin ones. Other words may stand around one key.
  *
  * @throws `LICENSE_KEY_INVALID`, whose message does not contain the key.
  */
 export function parseLicenseKey(text: string): string {
-  const bare = text
+  const typed = text
+    .replace(/[\p{Cf}\p{M}\p{DI}]/gu, '')
+    .replace(/[\p{Dash}\p{Lm}\p{So}_]/gu, '-')
     .normalize('NFKC')
-    .replace(/[\s\p{Dash}\p{Cf}]/gu, '')
-    .toUpperCase();
-  const digits = Array.from(bare.replaceAll('O', '0').replace(/[IL]/g, '1'), (char) => alphabet.indexOf(char));
-  if (digits.length !== randomChars + 1)
-    throw new LicError(
-      'LICENSE_KEY_INVALID',
-      `A license key has ${randomChars + 1} letters and digits, but this one has ${digits.length}.`,
-    );
-  if (digits.includes(-1) || checksum(digits) !== 0)
-    throw new LicError('LICENSE_KEY_INVALID', 'The license key has a typing error. Check each character.');
-  return grouped(digits);
+    .toUpperCase()
+    .replace(/\p{L}/gu, (letter) => lookalikes.meant[lookalikes.typed.indexOf(letter)] ?? letter);
+  // A key that was pasted twice has nothing between its copies.
+  const whole = charsIn(typed).replace(/^(.{25})\1+$/u, '$1');
+  const found = shapes.map((shape) => Array.from(typed.matchAll(shape), ([, one = '']) => charsIn(one)));
+  const candidates = whole.length === randomChars + 1 ? [whole] : (found.find(({ length }) => length > 0) ?? []);
+  const [key, other] = new Set(candidates.filter(isKey));
+  if (other !== undefined) throw invalid('The text has more than one license key. Enter only one.');
+  if (key !== undefined) return grouped(digitsOf(key));
+  const [foreign] = /\W/u.exec(candidates[0] ?? whole) ?? [];
+  if (foreign !== undefined)
+    throw invalid(`A license key has only Latin letters and the digits 0 to 9, but this one has "${foreign}".`);
+  if (candidates.length > 0) throw invalid('The license key has a typing error. Check each character.');
+  throw invalid(`A license key has ${randomChars + 1} letters and digits, but this one has ${whole.length}.`);
 }
+
+const charsIn = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, '');
+const digitsOf = (chars: string): number[] => Array.from(chars, (char) => alphabet.indexOf(char));
+const isKey = (chars: string): boolean => !digitsOf(chars).includes(-1) && checksum(digitsOf(chars)) === 0;
+const invalid = (message: string): LicError => new LicError('LICENSE_KEY_INVALID', message);
 
 /** Hashes a license key for the journal. The key is too long to be guessed from its hash. */
 export function hashOfKey(key: string): string {

@@ -1,9 +1,10 @@
 import { isSameHost, reducedHostId, sha256Hex } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { LicError, plain } from '@lic/interfaces';
 import { type Day, dateOf, dayAt, dayOf } from '../input/calendar.ts';
-import type { Catalog } from '../input/catalog.ts';
+import { type Catalog, earlyMovesOf } from '../input/catalog.ts';
+import { orderInvalid } from '../input/order.ts';
 import type { MachineEntry, ReleaseEntry } from '../journal/entries.ts';
-import { forever, laterDate, type Machine, machinesOf } from '../journal/machines.ts';
+import { forever, laterDate, type Machine, machinesOf, machinesOn } from '../journal/machines.ts';
 import { lockAbandonedMs } from '../store/office-store.ts';
 import type { ActivateRequest } from './messages.ts';
 import type { Sale, SaleState } from './sale.ts';
@@ -12,6 +13,20 @@ import type { Sale, SaleState } from './sale.ts';
 export const activationsPerDayMax = 20;
 /** The most characters of a machine's name that are kept. A token has the name. */
 const nameCharsMax = 40;
+
+/** The catalog's rules for desktops, and the URL of the page on which customers release them. */
+type Rules = Catalog['activation'] & { readonly pageUrl?: string | undefined };
+
+/** What the release of a machine uses up. */
+export interface ReleaseCost {
+  /** The last day on which the machine's file can be valid. */
+  readonly heldUntil: string;
+  readonly earlyMoves: number;
+  /** The released machines whose files may be valid, apart from this one. */
+  readonly held: number;
+  /** The last day on which no other machine can take the place. Undefined if one can at once. */
+  readonly blockedUntil: string | undefined;
+}
 
 /**
  * Decides who has the places of a sale for desktops at one moment, and collects the journal's new lines. Pure.
@@ -22,19 +37,19 @@ const nameCharsMax = 40;
 export class Places {
   readonly sale: SaleState;
   readonly at: string;
-  readonly rules: Catalog['activation'];
+  readonly rules: Rules;
   /** The new journal entries, which must be recorded before a decision is revealed. */
   readonly entries: (MachineEntry | ReleaseEntry)[] = [];
   readonly #today: Day;
   readonly #count: number;
   #machines: readonly Machine[];
 
-  constructor(sale: SaleState, rules: Catalog['activation'], at: string) {
+  constructor(sale: SaleState, rules: Rules, at: string) {
     this.sale = sale;
     this.rules = rules;
     this.at = at;
     this.#today = dayOf(at);
-    this.#count = sale.head.sale?.machines ?? 0;
+    this.#count = machinesOn(sale.head.sale, at);
     this.#machines = machinesOf(sale.history);
   }
 
@@ -55,6 +70,16 @@ export class Places {
 
   byId(id: string): Machine | undefined {
     return this.#machines.find((one) => one.id === id);
+  }
+
+  /** The active machine with this id or name. Throws `ORDER_INVALID` unless there is exactly one. */
+  named(text: string): Machine {
+    const { customer } = this.sale;
+    const [found, other] = this.active().filter(({ id, name }) => id === text || name === text);
+    if (found !== undefined && other === undefined) return found;
+    throw orderInvalid(
+      `${customer} has ${found ? 'more than one' : 'no'} active machine "${plain(text)}". lic customers ${customer} lists the machines with their ids.`,
+    );
   }
 
   /** Whether a machine has a file for the whole term that has not ended. */
@@ -85,7 +110,7 @@ export class Places {
       place,
       sinceMs: Math.max(Date.parse(this.at), (this.#machines.at(-1)?.sinceMs ?? 0) + 1),
       name:
-        Array.from(request.name.replace(/[\p{C}\s]+/gu, ' ').trim())
+        Array.from(request.name.replace(/(?:(?!\p{Join_C})[\p{C}\s])+/gu, ' ').trim())
           .slice(0, nameCharsMax)
           .join('') || 'unnamed',
       hostId,
@@ -121,6 +146,13 @@ export class Places {
       : this.#add({ ...machine, days, wholeUntil });
   }
 
+  /** Records the length of the file that a machine gets now. */
+  prolong(machine: Machine, { isWholeTerm = false } = {}): Machine {
+    const { days, wholeTerm = false } = this.rules;
+    const wholeUntil = isWholeTerm || wholeTerm ? (this.sale.head.lastDay ?? forever) : undefined;
+    return this.unrevoked(this.extend(machine, { days, wholeUntil }));
+  }
+
   /** Gives a revoked machine a new license id if a clerk has ordered its seats again. Otherwise throws `SALE_ENDED`. */
   unrevoked(machine: Machine): Machine {
     const { customer, licenses, revocations } = this.sale.history;
@@ -140,6 +172,15 @@ export class Places {
     if (this.byId(id) === undefined) this.#add({ ...machine, isRecovered: true });
     const hold = isSeenByService && { heldUntil: this.#heldUntil(machine) };
     this.#record({ type: 'release', at: this.at, customer, id, ...hold });
+  }
+
+  /** Tries the release of an active machine on a copy. */
+  costOfRelease(machine: Machine): ReleaseCost {
+    const after = new Places(this.sale, this.rules, this.at).settle();
+    const held = after.#held().length;
+    after.release(machine);
+    const earlyMoves = earlyMovesOf(this.rules, this.#count);
+    return { heldUntil: this.#heldUntil(machine), earlyMoves, held, blockedUntil: after.#blockedUntil() };
   }
 
   /** The active machines, and the released ones whose files may still be valid. */
@@ -175,7 +216,8 @@ export class Places {
    */
   #heldUntil({ release, days, wholeUntil }: Machine): string {
     const lastDay = dateOf(dayAt(Date.parse(this.at) + lockAbandonedMs) + days - 1);
-    return release?.heldUntil ?? laterDate(wholeUntil, lastDay) ?? lastDay;
+    // An admin may have written a file for the whole term in a clone that had not seen the release.
+    return laterDate(wholeUntil, release?.heldUntil ?? lastDay) ?? lastDay;
   }
 
   /** The released machines whose files may still be valid, one per host, sorted by the end of their files. */
@@ -194,9 +236,10 @@ export class Places {
         .slice(0, 5)
         .map(({ name }) => name)
         .join(', ')}${active.length > 5 ? ', and others' : ''}`;
+      const page = this.rules.pageUrl ?? "the vendor's license page, whose address the vendor's support can tell you.";
       const advice = active.every((one) => this.isOffline(one))
         ? 'Ask the vendor to release a machine.'
-        : "Deactivate a machine in its product, or release it with the key on the vendor's activation page.";
+        : `Deactivate a machine in its product, or release one with your key at ${page}`;
       throw new LicError(
         'NO_PLACES',
         `The license key is in use on as many machines as it allows: ${names}. ${advice}`,
@@ -208,13 +251,18 @@ export class Places {
     return place;
   }
 
-  #assertMove(hostId: string): void {
-    const room = this.#count + this.rules.earlyMoves - this.active().length;
+  /** The last day on which the files of other, released hosts keep this host out. */
+  #blockedUntil(hostId?: string): string | undefined {
+    const room = this.#count + earlyMovesOf(this.rules, this.#count) - this.active().length;
     const blocking = this.#held()
       .filter((one) => one.hostId !== hostId)
       .at(-room);
-    if (blocking === undefined) return;
-    const until = this.#heldUntil(blocking);
+    return blocking && this.#heldUntil(blocking);
+  }
+
+  #assertMove(hostId: string): void {
+    const until = this.#blockedUntil(hostId);
+    if (until === undefined) return;
     const advice =
       until === forever ? 'Ask the vendor for a place.' : `A place becomes free on ${dateOf(dayOf(until) + 1)} (UTC).`;
     throw new LicError(

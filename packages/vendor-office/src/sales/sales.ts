@@ -8,6 +8,7 @@ import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
+import { machinesOn } from '../journal/machines.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -128,7 +129,7 @@ export class Sales {
       hasEnded: whyEnded(sale, places.at) !== undefined,
       needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
       servers: head.servers,
-      places: head.sale?.machines ?? 0,
+      places: machinesOn(head.sale, places.at),
       machines: kind === 'desktops' ? places.settle().list() : [],
     };
   }

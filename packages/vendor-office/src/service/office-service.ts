@@ -10,8 +10,7 @@ import { boundedLogger } from './bounded-logger.ts';
 import { HttpPort } from './http-port.ts';
 import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';
-import { answerForm } from './page.ts';
-import { pageResponse } from './page-view.ts';
+import { answerForm, showPage } from './page.ts';
 import { refusalOf } from './refusals.ts';
 import { desktopRoutes, serverRoutes, shopRoute } from './routes.ts';
 import { StaffPort } from './staff-port.ts';
@@ -80,7 +79,7 @@ export class OfficeService implements AsyncDisposable {
     for (const route of routes)
       this.#port.on(route.method, route.path, ({ exchange, refuse }) => route.respond(exchange, refuse));
     this.#port.describe(() => openApiOf(routes, options.version));
-    this.#port.on('get', '/', () => pageResponse({}));
+    this.#port.on('get', '/', () => showPage(office));
     this.#port.on('post', '/', ({ exchange, refuse }) => answerForm(exchange, { activations, desk, refuse }));
     this.handle = this.#port.handle;
     this.#staffPort = new StaffPort(activations, { ...options, logger: this.#logger });

@@ -1,6 +1,10 @@
 import { createHash } from 'node:crypto';
 import { plain } from '@lic/interfaces';
 import { html, raw } from 'hono/html';
+import { dateOf, dayOf } from '../input/calendar.ts';
+import type { Catalog } from '../input/catalog.ts';
+import { forever } from '../journal/machines.ts';
+import type { ReleaseCost } from '../sales/places.ts';
 import type { Sale } from '../sales/sale.ts';
 
 /** What the customer's page shows besides its forms. */
@@ -8,6 +12,8 @@ export interface PageState {
   /** The key as it was typed. The forms post it again, so it is never in a URL or a cookie. */
   readonly key?: string;
   readonly sale?: Sale;
+  /** The machine whose release the customer is asked to confirm. */
+  readonly question?: ReleaseCost & { readonly id: string; readonly name: string };
   readonly notice?: string;
   readonly problem?: string;
   readonly download?: { readonly name: string; readonly text: string };
@@ -16,9 +22,13 @@ export interface PageState {
 const style = `
 :root { color-scheme: light dark; font: 1rem/1.5 system-ui, sans-serif }
 main { max-width: 44rem; margin: 2rem auto; padding: 0 .5rem; overflow-wrap: anywhere }
+header { font-weight: 600 }
+h1 { margin: 0 0 1rem }
+footer { margin-top: 2rem; border-top: 1px solid #8886 }
 h2 { margin: 2rem 0 .5rem }
 label { display: block; margin: .75rem 0 }
 input, textarea { display: block; box-sizing: border-box; width: 100%; padding: .4rem; font: 1rem monospace }
+td button { margin-left: .5rem }
 button { padding: .3rem .9rem; font: inherit; white-space: nowrap }
 table { width: 100%; border-collapse: collapse }
 th, td { padding: .4rem .75rem .4rem 0; border-bottom: 1px solid #8886; text-align: left }
@@ -29,36 +39,69 @@ th, td { padding: .4rem .75rem .4rem 0; border-bottom: 1px solid #8886; text-ali
 export const pagePolicy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;
 
 /** Renders the page. Its forms post to the page's own URL, so it works below any path. */
-export async function pageResponse(
-  { key = '', sale, notice, problem, download }: PageState,
-  status = 200,
-): Promise<Response> {
+export async function pageResponse(state: PageState, catalog: Catalog | undefined, status: number): Promise<Response> {
+  const { key = '', question, notice, problem, download } = state;
+  const { name = catalog?.vendor, support } = catalog?.page ?? {};
+  const vendor = name && plain(name);
   const page = await html`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
-<title>Your license</title>
+<title>Your license${vendor && ` from ${vendor}`}</title>
 <style>${raw(style)}</style>
 <main>
+  ${vendor && html`<header>${vendor}</header>`}
   <h1>Your license</h1>
   ${problem && html`<p role="alert">${problem}</p>`}
   ${notice && html`<p role="status">${notice}</p>`}
   ${download && downloadLink(download)}
-  <form method="post">
-    <label>License key <input name="key" value="${key}" required autocomplete="off" spellcheck="false"></label>
-    <button>Show my machines</button>
-  </form>
-  ${sale && saleSection(sale, key)}
-  <h2>A machine without a network</h2>
-  <form method="post" enctype="multipart/form-data">
-    <label>Choose the request that the product or <code>lic setup</code> has written <input type="file" name="file"></label>
-    <label>Or paste its text <textarea name="request" rows="4" autocomplete="off" spellcheck="false"></textarea></label>
-    <button>Get the license</button>
-  </form>
+  ${question === undefined ? overview(state, catalog) : releaseQuestion(question, key)}
+  ${support && html`<footer><p>Need help? Contact ${link(support, support)}.</p></footer>`}
 </main>
 </html>
 `;
   return new Response(String(page), { status, headers: { 'content-type': 'text/html; charset=utf-8' } });
+}
+
+/** The catalog's schema allows only web and e-mail addresses. */
+function link(address: string, text: string) {
+  return html`<a href="${/^https?:/.test(address) ? address : `mailto:${address}`}" rel="noreferrer">${text}</a>`;
+}
+
+function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
+  const takesRequests = sale?.kind !== 'desktops' || catalog?.activation.offline === true;
+  const writer = sale?.kind === 'servers' ? html`<code>lic setup</code>` : 'the machine';
+  const requestForm = html`<h2>A machine without a network</h2>
+  <form method="post" enctype="multipart/form-data">
+    <label>Choose the request file that ${writer} has written <input type="file" name="file"></label>
+    <label>Or paste its text <textarea name="request" rows="4" autocomplete="off" spellcheck="false"></textarea></label>
+    <button>Get the license</button>
+  </form>`;
+  return html`<form method="post">
+    <label>License key <input name="key" value="${key}" required autocomplete="off" spellcheck="false"></label>
+    <button>Show my machines</button>
+  </form>
+  ${sale && saleSection(sale, key, catalog?.page?.renew)}
+  ${takesRequests && requestForm}`;
+}
+
+function releaseQuestion(question: NonNullable<PageState['question']>, key: string) {
+  const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
+  const moves = `Your license allows ${earlyMoves} at a time, and ${held} ${held === 1 ? 'is' : 'are'} in use now.`;
+  return html`<h2>Release ${plain(name)}?</h2>
+  <p>The product stops working on this machine by ${heldUntil}, unless you activate it there again.</p>
+  ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
+  <p><strong>${successorText(blockedUntil)}</strong></p>
+  <form method="post">
+    <input type="hidden" name="key" value="${key}">
+    <button name="release" value="${id}">Yes, release it</button> <button>No, keep it</button>
+  </form>`;
+}
+
+function successorText(blockedUntil: string | undefined): string {
+  if (blockedUntil === undefined) return 'You can activate another machine at once.';
+  if (blockedUntil === forever) return "You can't activate another machine without the vendor's help.";
+  return `You can't activate another machine before ${dateOf(dayOf(blockedUntil) + 1)}.`;
 }
 
 function downloadLink({ name, text }: NonNullable<PageState['download']>) {
@@ -66,10 +109,14 @@ function downloadLink({ name, text }: NonNullable<PageState['download']>) {
   return html`<p><a download="${name}" href="${url}">Download ${name}</a></p>`;
 }
 
-function saleSection(sale: Sale, key: string) {
-  const term = sale.paidUntil === null ? 'permanent' : `paid until ${sale.paidUntil}`;
+function saleSection(sale: Sale, key: string, renew: string | undefined) {
+  const { hasEnded, paidUntil } = sale;
+  const products = sale.products.split('; ').map((one) => html`<li>${one.replace(/(\S+)=(\d+)/, '$2 × $1')}</li>`);
+  const term = paidUntil === null ? 'This license is permanent.' : `This license is paid until ${paidUntil}.`;
+  const renewal = renew !== undefined && (hasEnded || paidUntil !== null) && link(renew, 'Renew your license');
   return html`<h2>${plain(sale.licensee)}</h2>
-  <p>${sale.hasEnded ? 'This license has ended.' : `${sale.products}, ${term}.`}</p>
+  ${!hasEnded && html`<ul>${products}</ul>`}
+  <p>${hasEnded ? 'This license has ended.' : term} ${renewal}</p>
   ${sale.kind === 'servers' ? serverList(sale) : machineTable(sale, key)}`;
 }
 
@@ -81,18 +128,20 @@ function serverList({ servers }: Sale) {
 
 function machineTable({ machines, places }: Sale, key: string) {
   const rows = machines.map(
-    (one) => html`<tr><td>${plain(one.name)}</td><td>${one.activatedAt.slice(0, 10)}</td><td>${placeOf(one)}</td></tr>`,
+    (one) =>
+      html`<tr><td>${plain(one.name)}</td><td>${one.activatedAt.slice(0, 10)}</td><td>${statusOf(one)}</td></tr>`,
   );
   const table = html`<form method="post">
     <input type="hidden" name="key" value="${key}">
-    <table><tr><th>Machine</th><th>Activated</th><th>Place</th></tr>${rows}</table>
+    <table><tr><th>Machine</th><th>Activated</th><th>Status</th></tr>${rows}</table>
   </form>`;
   const taken = machines.filter(({ isReleased }) => !isReleased).length;
   return html`<p>Machines in use: ${taken} of ${places}.</p>${rows.length > 0 && table}`;
 }
 
-function placeOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines'][number]) {
-  if (isReleased) return typeof heldUntil === 'string' ? `Released. Its file ends by ${heldUntil}.` : 'Released.';
-  if (isOffline) return 'Offline. Only the vendor can release it.';
-  return html`<button name="release" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
+function statusOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines'][number]) {
+  if (isReleased)
+    return typeof heldUntil === 'string' ? `Released. The product stops there by ${heldUntil}.` : 'Released.';
+  if (isOffline) return 'In use, also without a network. Only the vendor can release it.';
+  return html`In use <button name="ask" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
 }

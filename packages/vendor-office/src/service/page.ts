@@ -1,10 +1,13 @@
-import { type HttpExchange, LicError } from '@lic/interfaces';
+import { decodeText, type HttpExchange, LicError } from '@lic/interfaces';
+import type { Office } from '../office/office.ts';
 import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema } from '../sales/messages.ts';
+import { placesOf, readSale } from '../sales/sales.ts';
 import { serverCalls } from '../servers/messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
-import { checkBody, parseJson, readBody } from './body.ts';
+import { checkBody, readBody } from './body.ts';
 import { type PageState, pageResponse } from './page-view.ts';
+import { pastedRequest } from './pasted-request.ts';
 import type { Refusal } from './refusals.ts';
 
 interface PageContext {
@@ -13,21 +16,38 @@ interface PageContext {
   refuse(error: unknown): Refusal;
 }
 
+/** Renders the customer's page. It does so without a valid catalog too, which the service reports as a problem. */
+export async function showPage(office: Office, state: PageState = {}, status = 200): Promise<Response> {
+  return pageResponse(state, await office.catalog().catch(() => undefined), status);
+}
+
 /** Answers a form of the customer's page. A refusal keeps the typed key, so that the customer can correct it. */
 export async function answerForm(exchange: HttpExchange, context: PageContext): Promise<Response> {
   const { activations } = context;
   let key = '';
   try {
     const form = await readForm(exchange);
-    if (!form.has('key')) return await pageResponse(await exchangeRequest(await requestIn(form), context));
     key = textIn(form, 'key');
-    if (!form.has('release')) return await pageResponse({ key, sale: await activations.find(key) });
-    const sale = await activations.release(key, textIn(form, 'release'));
-    return await pageResponse({ key, sale, notice: 'The machine is released.' });
+    const state = form.has('key') ? manageMachines(form, activations) : exchangeRequest(await requestIn(form), context);
+    return await showPage(activations.office, { key, ...(await state) });
   } catch (error) {
     const { status, message } = context.refuse(error);
-    return pageResponse({ key, problem: message }, status);
+    return showPage(activations.office, { key, problem: message }, status);
   }
+}
+
+/** Shows a key's sale. The field `ask` adds the question before a release, and `release` is its answer. */
+async function manageMachines(form: FormData, activations: Activations): Promise<PageState> {
+  const key = textIn(form, 'key');
+  if (form.has('release'))
+    return { sale: await activations.release(key, textIn(form, 'release')), notice: 'The machine is released.' };
+  const sale = await activations.find(key);
+  if (!form.has('ask')) return { sale };
+  const { office } = activations;
+  const places = (await placesOf(office, await readSale(office.store, sale.customer))).settle();
+  const machine = places.active().find((one) => one.id === textIn(form, 'ask') && !places.isOffline(one));
+  if (machine === undefined) return { sale };
+  return { sale, question: { id: machine.id, name: machine.name, ...places.costOfRelease(machine) } };
 }
 
 async function readForm(exchange: HttpExchange): Promise<FormData> {
@@ -45,9 +65,10 @@ function textIn(form: FormData, name: string): string {
 
 async function requestIn(form: FormData): Promise<unknown> {
   const [file, text] = [form.get('file'), textIn(form, 'request')];
-  if (file instanceof Blob && file.size > 0) return parseJson(new Uint8Array(await file.arrayBuffer()));
+  if (file instanceof Blob && file.size > 0)
+    return pastedRequest(decodeText(new Uint8Array(await file.arrayBuffer()), 'The request').text);
   if (text === '') throw new LicError('REQUEST_INVALID', "Choose the request's file, or paste its text.");
-  return parseJson(text);
+  return pastedRequest(text);
 }
 
 async function exchangeRequest(request: unknown, { activations, desk }: PageContext): Promise<PageState> {

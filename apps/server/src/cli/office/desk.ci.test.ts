@@ -176,3 +176,21 @@ it('creates an office in PostgreSQL, whose first sale ends no token', async ({ s
   expect((await run('office changes')).stdout).toContain('added ann as sales');
   expect((await run('office init --vendor other')).code).not.toBe(0);
 });
+
+it("writes a desktop's file for the whole term, in the office and at its service", async () => {
+  const { at, office, url } = await served();
+  await office.issue(
+    { customer: 'solo', hostId: `host:m${'1'.repeat(16)}`, products: { studio: 1 }, for: 'permanent' },
+    { signer: readFileSync(at('vendor.key'), 'utf8') },
+  );
+  const sales = new Sales(office);
+  await sales.key('solo');
+  const [machine] = (await sales.sale('solo')).machines;
+  const write = (options: string) => run(`office file solo ${machine?.id} -o ${at('pc.lic')} --office ${options}`);
+  expect((await write(at('served'))).stderr).toContain('-k FILE');
+  for (const options of [`${at('served')} -k ${at('vendor.key')}`, url]) {
+    expect((await write(options)).stdout).toContain('It works permanently');
+    expect(JSON.parse(readFileSync(at('pc.lic'), 'utf8'))).toMatchObject({ id: machine?.licenseId });
+  }
+  expect((await run(`office changes --office ${url}`)).stdout).toMatch(/ann.*for the whole term/);
+});

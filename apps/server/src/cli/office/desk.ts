@@ -60,7 +60,7 @@ async function localDesk(options: SecretOptions): Promise<Desk> {
     hasFiles,
     call(name, input, signer) {
       const order: CallContext['order'] = (one, rest) => office.issue(one, { ...rest, ...(signer && { signer }) });
-      return runCall(name, input, { office, clerk, order });
+      return runCall(name, input, { office, clerk, order, signer });
     },
     [Symbol.asyncDispose]() {
       if (lacksSecret && existsSync(secretPath)) {

@@ -43,7 +43,7 @@ export async function checkLicenseOutput(
     throw usageError(`${path} is among the office's own license files. Choose another path.`);
   if (yes === true || !existsSync(path)) return;
   const other = licensesIn(await asInvoker(() => readText(path, fileKinds.license))).find(
-    ({ id }) => id.replace(/-\d{4,}(?:\.\d+)?$/, '') !== customer && !supersedes.includes(id),
+    ({ id }) => id.replace(/-(?:\d{4,}(?:\.\d+)?|m[\da-f]{12})$/, '') !== customer && !supersedes.includes(id),
   );
   if (other === undefined) return;
   throw usageError(

@@ -26,6 +26,7 @@ const kinds = Object.entries(weights).flatMap(([kind, weight]) =>
   Array.from({ length: weight }, () => kind as keyof typeof weights),
 );
 const moves = ['activate', 'activate', 'activate', 'deactivate', 'release', 'wait'] as const;
+const fileLengths = Array.from({ length: 8 }, (_, at) => ({ offline: at % 2 === 0, wholeTerm: at === 7 }));
 const sold = { products: { compare: 1 }, for: '200d' };
 
 interface Token {
@@ -147,8 +148,8 @@ class History {
     catalog: () => {
       this.#model.rules = {
         days: this.#pick([2, 7, 30, 60]) ?? 0,
-        earlyMoves: this.#below(3),
-        offline: this.#below(2) === 0,
+        earlyMoves: this.#pick([0, 1, 2, 0, 1, '70%']) ?? 0,
+        ...(this.#pick(fileLengths) ?? { offline: false, wholeTerm: false }),
       };
       return this.#shop.sample.sell({ compare: products.compare }, { activation: this.#model.rules });
     },

@@ -13,7 +13,7 @@ export class PlacesModel {
   lastDay = 0;
   machines = 1;
   isCancelled = false;
-  rules = { days: 30, earlyMoves: 2, offline: false };
+  rules = { days: 30, earlyMoves: 2 as number | string, offline: false, wholeTerm: false };
   /** The names of the active hosts, the oldest first. */
   active: string[] = [];
   readonly #hosts = new Map<string, Host>();
@@ -30,6 +30,15 @@ export class PlacesModel {
     return this.isCancelled || this.lastDay < this.today;
   }
 
+  /** The most hosts that may have a valid file. */
+  get limit(): number {
+    const { earlyMoves } = this.rules;
+    if (typeof earlyMoves === 'number') return this.machines + earlyMoves;
+    let moves = 2;
+    while (moves * 100 < this.machines * Number(earlyMoves.replace('%', ''))) moves++;
+    return this.machines + moves;
+  }
+
   activate(name: string, isOffline: boolean): string {
     this.#dropSurplus();
     if (this.hasEnded) return 'SALE_ENDED';
@@ -39,8 +48,7 @@ export class PlacesModel {
       const others = [...this.#hosts].filter(
         ([other, { heldUntil }]) => other !== name && (heldUntil >= this.today || this.active.includes(other)),
       );
-      if (this.active.length >= this.machines || others.length >= this.machines + this.rules.earlyMoves)
-        return 'NO_PLACES';
+      if (this.active.length >= this.machines || others.length >= this.limit) return 'NO_PLACES';
       this.active.push(name);
       Object.assign(host, { stay: host.stay + 1, days: 0, offlineUntil: -1 });
     }
@@ -53,6 +61,7 @@ export class PlacesModel {
     if (this.hasEnded) return 'SALE_ENDED';
     if (isRevoked || !this.active.includes(name)) return 'MACHINE_RELEASED';
     this.host(name).days = Math.max(this.host(name).days, this.rules.days);
+    if (this.rules.wholeTerm) this.host(name).offlineUntil = Math.max(this.host(name).offlineUntil, this.lastDay);
     return 'ok';
   }
 
@@ -77,7 +86,7 @@ export class PlacesModel {
 
   /** Counts the hosts with a valid file. A lowered limit applies once the files from before have ended. */
   signed(hostId: string, lastDay: number): { hosts: number; limit: number } {
-    this.#files.push({ hostId, lastDay, limit: this.machines + this.rules.earlyMoves });
+    this.#files.push({ hostId, lastDay, limit: this.limit });
     const valid = this.#files.filter((one) => one.lastDay >= this.today);
     const since = this.#files.slice(this.#files.findIndex((one) => valid.includes(one)));
     return { hosts: new Set(valid.map((one) => one.hostId)).size, limit: Math.max(...since.map(({ limit }) => limit)) };

@@ -1,0 +1,54 @@
+import { keyIdOf, type LicenseSigner, licenseFileText, parseTerms, signLicenseWith } from '@lic/core';
+import { dateOf, dayOf } from '../input/calendar.ts';
+import { lastDayIn } from '../issuing/features.ts';
+import { forever, type Machine } from '../journal/machines.ts';
+import type { Office } from '../office/office.ts';
+import { desktopFile } from './desktop-file.ts';
+import type { ActivationRecord } from './messages.ts';
+import type { Places } from './places.ts';
+import { assertRunning, saleIn } from './sale.ts';
+import { placesOf } from './sales.ts';
+
+/** A desktop's signed file with its times, and the file's last day. */
+export type MachineFile = Omit<ActivationRecord, 'token'> & { readonly fileUntil: string };
+
+/** Signs a machine's file, as long as the journal allows. `isFinal` is that of {@link desktopFile}. */
+export async function signMachineFile(
+  { sale, rules, at }: Places,
+  { licenseId, hostId, wholeUntil = at }: Machine,
+  { signer, isFinal = rules.wholeTerm === true }: { readonly signer: LicenseSigner; readonly isFinal?: boolean },
+): Promise<MachineFile> {
+  const { licensee } = sale.head;
+  // A product uses the newest file with an id, so a short one would end a file for the whole term.
+  const lastDay = wholeUntil === forever ? Infinity : Math.max(dayOf(at) + rules.days - 1, dayOf(wholeUntil));
+  const { features, times } = desktopFile(sale, at, lastDay, { isFinal });
+  const terms = parseTerms({ vendor: sale.head.sale?.vendor, licensee, servers: [], hostId, features });
+  const license = licenseFileText(await signLicenseWith(signer, { id: licenseId, terms, issuedAt: at }));
+  const fileUntil = dateOf(Math.min(lastDayIn(features), dayOf(forever)));
+  return { license, licenseId, keyId: keyIdOf(signer.publicKey), hostId, licensee, fileUntil, ...times };
+}
+
+/**
+ * Signs a file for the whole term of the active machine with this id or name. The journal has that before the file is
+ * returned, so the machine's place is held for as long.
+ *
+ * @throws `UNKNOWN_CUSTOMER`, `SALE_ENDED`, or `ORDER_INVALID` unless exactly one active machine matches.
+ */
+export function wholeTermFile(
+  office: Office,
+  { customer, machine }: { readonly customer: string; readonly machine: string },
+  signer: LicenseSigner,
+): Promise<MachineFile> {
+  return office.store.change(
+    async (journal) => {
+      const places = (await placesOf(office, saleIn(journal, customer))).settle();
+      assertRunning(places.sale, places.at);
+      // Only the service records how long released machines are held.
+      const settled = places.entries.length;
+      const prolonged = places.prolong(places.named(machine), { isWholeTerm: true });
+      const result = await signMachineFile(places, prolonged, { signer, isFinal: true });
+      return { entries: places.entries.slice(settled), result };
+    },
+    { customers: [customer] },
+  );
+}
