@@ -1,7 +1,7 @@
 import { canonicalize, licenseFeatureSchema, licenseLimits, sha256Hex, termsSchema } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
-import { customerIdSchema } from '../journal/entries.ts';
+import { customerIdSchema, periodEventSchema } from '../journal/entries.ts';
 import { termSchema } from './calendar.ts';
 import { nameSchema } from './catalog.ts';
 import { checkInput } from './check-input.ts';
@@ -84,6 +84,18 @@ export const orderSchema = z.strictObject({
    * such as `vendorData`.
    */
   termsOf: nameSchema.optional(),
+  /** An event of a subscription, as `Shop` records it. It needs a `reference`, and is an order of its own. */
+  period: periodEventSchema
+    .refine(
+      (event) =>
+        event.type !== 'paid' ||
+        (event.from <= event.until &&
+          event.until < '9000' &&
+          Object.keys(event.products).length > 0 &&
+          (event.machines ?? 0) <= machinesMax),
+      `expected products, an end between the start and the year 9000, and at most ${machinesMax} machines`,
+    )
+    .optional(),
   /** Takes away all that the customer has, and revokes the licenses. */
   cancel: z.boolean().optional(),
   /** Signs what the customer has again, although the current license is revoked. */

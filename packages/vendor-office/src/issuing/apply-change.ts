@@ -23,11 +23,17 @@ export function applyChange(state: LicenseEntry, change: Change, today: Day): Li
     return read(to);
   };
   const isSameSize = new Set([state, from, to].map(({ servers }) => servers.length)).size === 1;
+  // What paid periods decide is computed anew after the change.
+  const hasPeriodMachines =
+    [state, from, to].some(({ subscribed }) => subscribed) && [state, from, to].every(({ sale }) => sale?.machines);
+  const own = ({ holdings }: LicenseEntry) => holdings.filter(({ isPeriod }) => isPeriod !== true);
+  const updated = Object.entries(to.subscribed ?? {}).filter(([name, edition]) => from.subscribed?.[name] !== edition);
   const facts = {
+    subscribed: { ...state.subscribed, ...Object.fromEntries(updated) },
     licensee: merged(({ licensee }) => licensee),
     keyId: merged(({ keyId }) => keyId),
     hostId: merged(({ hostId }) => hostId),
-    sale: merged(({ sale }) => sale),
+    sale: hasPeriodMachines ? state.sale : merged(({ sale }) => sale),
     trialDays: merged(({ trialDays }) => trialDays),
     termsOf: merged(({ termsOf }) => termsOf),
     isUncounted: merged(({ isUncounted }) => isUncounted),
@@ -35,9 +41,10 @@ export function applyChange(state: LicenseEntry, change: Change, today: Day): Li
       ? state.servers.flatMap((_, at) => merged(({ servers }) => servers[at] ?? []))
       : merged(({ servers }) => servers),
   };
-  const holdings = mergeHoldings({ ours: state.holdings, base: from.holdings, theirs: to.holdings }, today);
+  const holdings = mergeHoldings({ ours: own(state), base: own(from), theirs: own(to) }, today);
   if (conflicts.length > 0 || holdings === undefined) return undefined;
-  return { ...state, ...facts, holdings, stocks: changedStocks(state, change) };
+  const ofPeriods = state.holdings.filter(({ isPeriod }) => isPeriod);
+  return { ...state, ...facts, holdings: [...ofPeriods, ...holdings], stocks: changedStocks(state, change) };
 }
 
 /**
@@ -48,12 +55,14 @@ function changedStocks(state: LicenseEntry, { from, to }: Change): Stock[] {
   const stocksIn = ({ stocks = [] }: LicenseEntry) =>
     new Map(stocks.map((one) => [`${one.name} ${stocks.filter(({ name }) => name === one.name).indexOf(one)}`, one]));
   const [ours, base, theirs] = [stocksIn(state), stocksIn(from), stocksIn(to)];
+  const bought = (stock?: Stock): number => (stock?.count ?? 0) - (stock?.ofPeriods ?? 0);
   return [...new Map([...theirs, ...ours])].map(([key, stock]) => {
-    const { count = 0, version = stock.version } = theirs.get(key) ?? {};
+    const { version = stock.version } = theirs.get(key) ?? {};
     return {
       ...stock,
       version: compareVersions(version, stock.version) > 0 ? version : stock.version,
-      count: Math.max(0, (ours.get(key)?.count ?? 0) + count - (base.get(key)?.count ?? 0)),
+      count:
+        Math.max(0, bought(ours.get(key)) + bought(theirs.get(key)) - bought(base.get(key))) + (stock.ofPeriods ?? 0),
     };
   });
 }

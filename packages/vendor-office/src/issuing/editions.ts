@@ -11,7 +11,10 @@ export class Editions {
   readonly #known = new Map<string, Product>();
 
   constructor(catalog: Pick<Catalog, 'products'>, journal: Journal) {
-    this.#catalog = new Map(Object.entries(catalog.products));
+    this.#catalog = new Map(
+      // Who follows a product is no part of its editions.
+      Object.entries(catalog.products).map(([name, { subscribersFollow: _, ...product }]) => [name, product]),
+    );
     this.#journal = journal;
   }
 

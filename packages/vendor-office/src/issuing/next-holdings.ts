@@ -10,6 +10,7 @@ import { renew } from './holdings/renew.ts';
 import { Stocks } from './holdings/stocks.ts';
 import { update } from './holdings/update.ts';
 import { findStep, hasStep, type Step } from './steps.ts';
+import { subscribe } from './subscription/subscription.ts';
 
 /** What a customer has bought, and what is doubtful about the order. */
 export interface Holdings {
@@ -28,6 +29,8 @@ export function nextHoldings(before: LicenseEntry | undefined, context: OrderCon
     account.holdings = withoutEnded(before?.holdings ?? [], context);
     change(account);
   }
+  if (context.subscription !== undefined) subscribe(account, context.subscription);
+  else account.holdings = account.holdings.filter(({ isPeriod }) => isPeriod !== true);
   const { holdings, stocks, concerns } = account;
   // Without its stocks, a cancelled customer's next purchase gets a new counter, and so all of its units.
   if (withoutEnded(holdings, context).length === 0) return { holdings: [], stocks: [], concerns };
@@ -38,9 +41,10 @@ export function nextHoldings(before: LicenseEntry | undefined, context: OrderCon
 }
 
 function begin(account: Account, { products, term }: Step & { readonly kind: 'begin' | 'startOver' }): void {
+  account.stocks.clear();
+  if (hasStep(account.steps, 'period')) return;
   if (products === undefined || term === undefined)
     throw orderInvalid('A first license needs products and a term, such as --product studio=25 --for 1y.');
-  account.stocks.clear();
   add(account, products, term);
   maintain(account, { reduced: [], sellsPeriod: true });
 }

@@ -5,7 +5,7 @@ import { orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
-import { machinesOf } from '../journal/machines.ts';
+import { machinesOf, machinesOn } from '../journal/machines.ts';
 import type { Concern } from './concern.ts';
 import type { OrderContext } from './holdings/account.ts';
 import { localFeatures } from './local-license.ts';
@@ -81,9 +81,9 @@ export function saleFeatures(
 }
 
 /** Warns if an order leaves fewer places than machines are active. */
-export function placeConcerns(history: CustomerHistory | undefined, sale: LicenseEntry['sale']): Concern[] {
+export function placeConcerns(history: CustomerHistory | undefined, sale: LicenseEntry['sale'], at: string): Concern[] {
   const places = sale?.machines ?? Infinity;
-  if (history === undefined || places === history.licenses.at(-1)?.sale?.machines) return [];
+  if (history === undefined || places === machinesOn(history.licenses.at(-1)?.sale, at)) return [];
   const active = machinesOf(history).filter(({ release }) => release === undefined).length;
   const message = `${active} machines are active, and only ${places} can stay. The newest lose their places, unless you release others first with lic office release. Their files work until they end.`;
   return active > places ? [{ kind: 'loss', message }] : [];

@@ -39,6 +39,7 @@ import { checkSteps, reasonsOf } from './reasons.ts';
 import { type Draft, notesOn, reportedLicenses, warningsOn } from './remarks.ts';
 import { type StartingPoint, startingPoint } from './starting-point.ts';
 import { hasStep, type Step, startsAnew, stepsOf } from './steps.ts';
+import { isPaidFor, nextSubscription, withDatedMachines } from './subscription/subscription.ts';
 
 /** A preview of what issuing an order would do: the result of {@link Office.plan}. */
 export interface IssuePlan {
@@ -133,14 +134,15 @@ function admit(order: Order, office: OfficeState): Admitted {
   const context = { ...office, order, steps, editions, today, history, earlier, start, last, vendor };
   const sale = nextSale(last, context);
   checkSteps(steps, order, last);
-  return { ...context, sale };
+  const subscribed = { ...context, subscription: nextSubscription(start, context) };
+  return { ...subscribed, sale: withDatedMachines(sale, last, subscribed) };
 }
 
 type Applied = Admitted & Holdings & Pick<LicenseContext, 'next'> & Pick<LicenseEntry, 'termsOf'>;
 
 /** Stage 2: decides what the customer has after the order, and on which machines. */
 function applySteps(admitted: Admitted): Applied {
-  const { order, last } = admitted;
+  const { order, last, subscription } = admitted;
   const { holdings, stocks, concerns } = nextHoldings(last, admitted);
   const termsOf = chosenProduct(admitted, holdings);
   const next = {
@@ -148,6 +150,8 @@ function applySteps(admitted: Admitted): Applied {
     number: (last?.number ?? 0) + 1,
     licensee: order.licensee ?? last?.licensee ?? order.customer,
     ...recorded(holdings),
+    ...(order.period !== undefined && { period: order.period }),
+    ...(subscription !== undefined && { subscribed: subscription.subscribed }),
     ...(stocks.length > 0 && { stocks: [...stocks] }),
     ...(termsOf !== undefined && { termsOf }),
     ...nextMachines(last, admitted),
@@ -199,9 +203,7 @@ function review(draft: Compared): IssuePlan {
   const other = (message: string): Concern => ({ kind: 'other', message });
   const nowMs = Date.parse(draft.at);
   const clone = cloneRemarks(draft);
-  const concerns = [
-    ...start.warnings.map(other),
-    ...(history === undefined || isCancelled || startsAnew(steps) ? [] : revokedConcerns(steps, history, draft.today)),
+  const effects = [
     ...draft.concerns,
     ...losses.map(
       (one): Concern => ({ kind: 'loss', message: `${describeLoss(one, nowMs)}.`, features: [one.feature] }),
@@ -209,7 +211,12 @@ function review(draft: Compared): IssuePlan {
     ...poolConcerns(draft),
     ...moveConcerns(draft),
     ...idleSeatConcerns(draft),
-    ...placeConcerns(history, sale),
+    ...placeConcerns(history, sale, draft.at),
+  ];
+  const concerns = [
+    ...start.warnings.map(other),
+    ...(history === undefined || isCancelled || startsAnew(steps) ? [] : revokedConcerns(steps, history, draft.today)),
+    ...(isPaidFor(draft.order) ? [] : effects),
     ...warningsOn(draft).map(other),
     ...clone.concerns,
   ];
@@ -251,7 +258,11 @@ function entryFor(licenses: readonly PlannedLicense[], applied: Applied): Planne
 
 function otherEntries(file: PlannedFile): JournalEntry[] {
   const { order, holdings, journal, history, editions, at } = file;
-  const entries = [...new Map(holdings.map(({ edition, product }) => [edition, product]))]
+  const subscribed = Object.entries(file.subscription?.subscribed ?? {}).map(([product, edition]) => ({
+    product,
+    edition,
+  }));
+  const entries = [...new Map([...holdings, ...subscribed].map(({ edition, product }) => [edition, product]))]
     .filter(([edition]) => !journal.editions.has(edition))
     .map(([edition, product]): JournalEntry => {
       return { type: 'edition', at, product, edition, definition: editions.definition(edition) };
@@ -299,11 +310,13 @@ function checkNewName(customer: string, journal: Journal): void {
 
 /** Refuses an order that leaves nothing in force, unless it is a cancellation or a correction. */
 function checkCancellation({ order, steps, last }: Admitted): void {
+  if (hasStep(steps, 'period')) return;
   if (startsAnew(steps)) throw orderInvalid('The order has no products.');
   if (hasStep(steps, 'undo', 'reduce', 'merge')) return;
   if (last?.holdings.length === 0)
     throw orderInvalid(`All that ${order.customer} had is cancelled. Sell a license with --product and --for.`);
-  if (!hasStep(steps, 'cancel')) throw orderInvalid('The license has ended. Add --renew TERM.');
+  const advice = last?.subscribed === undefined ? 'Add --renew TERM.' : "It continues with the shop's next period.";
+  if (!hasStep(steps, 'cancel')) throw orderInvalid(`The license has ended. ${advice}`);
 }
 
 function checkServerKeys({ next, history }: Applied): void {

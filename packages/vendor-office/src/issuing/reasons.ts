@@ -29,10 +29,22 @@ export function reasonsOf(steps: readonly Step[], last: LicenseEntry | undefined
 /** Refuses steps that don't go together, and options that no step uses. Throws `ORDER_INVALID`, `UNKNOWN_CUSTOMER`. */
 export function checkSteps(steps: readonly Step[], order: Order, last: LicenseEntry | undefined): void {
   checkChoices(steps, order);
+  checkPeriod(steps, order, last);
   if (hasStep(steps, 'trial') && hasStep(steps, 'maintenance', 'renewMaintenance'))
     throw orderInvalid('A trial has no maintenance.');
   if (last === undefined) checkFirst(steps, order);
   else checkLater(steps, order, last);
+}
+
+/** Refuses an event of a subscription that has no name, or comes with other changes than its sale. */
+function checkPeriod(steps: readonly Step[], order: Order, last: LicenseEntry | undefined): void {
+  const event = findStep(steps, 'period')?.event;
+  if (event === undefined) return;
+  const isAlone = steps.every(({ kind }) => ['period', 'begin', 'sale', 'rename'].includes(kind));
+  if (!isAlone || order.reference === undefined || (order.products ?? order.for ?? order.start) !== undefined)
+    throw orderInvalid('A period needs a reference, and is an order of its own.');
+  if ((last === undefined || last.trialDays !== undefined) && !(event.type === 'paid' && startsAnew(steps)))
+    throw orderInvalid('A subscription begins with the sale of a paid period.');
 }
 
 /** Refuses `seats` and `edition` in an order that would ignore them. */

@@ -47,7 +47,7 @@ export function startingPoint(
   const wrong = orderNamed(undo, files);
   const named = describeOrder(wrong, files);
   const [parent = { ...wrong, holdings: [], stocks: [] }, ...others] = parentsOf(wrong, files);
-  const cancellation = standingOrders(files).findLast(({ holdings }) => holdings.length === 0);
+  const cancellation = standingOrders(files).findLast(({ holdings, period }) => holdings.length === 0 && !period);
   if (cancellation !== undefined && cancellation !== wrong && ancestryOf(cancellation, files).has(wrong))
     throw orderInvalid(`${named} was cancelled by ${nameOf(cancellation)}. Take that one back first.`);
   if (others.length > 0) throw orderInvalid(`${named} is a merge. Take back one of the orders that it has merged.`);
@@ -118,7 +118,7 @@ function merged(
   }
   const end = Math.max(...renewingEnds(state));
   const holdings = state.holdings.map((one) => {
-    if (!one.renews || dayOf(one.until) === end) return one;
+    if (!one.renews || one.isPeriod === true || dayOf(one.until) === end) return one;
     notes.push(
       `${one.product}=${one.quantity} ends on ${one.until}, because the other copy's renewal did not have it.`,
     );
@@ -128,5 +128,5 @@ function merged(
 }
 
 function renewingEnds({ holdings }: LicenseEntry): Day[] {
-  return [...new Set(holdings.flatMap(({ renews, until }) => (renews ? dayOf(until) : [])))];
+  return [...new Set(holdings.flatMap(({ renews, until, isPeriod }) => (renews && !isPeriod ? dayOf(until) : [])))];
 }

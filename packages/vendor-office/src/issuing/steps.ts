@@ -1,6 +1,6 @@
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
-import type { LicenseEntry } from '../journal/entries.ts';
+import type { LicenseEntry, PeriodEvent } from '../journal/entries.ts';
 
 /** One thing that an order does. Options that only qualify a step, such as `seats` and `start`, stay in the order. */
 export type Step =
@@ -13,6 +13,7 @@ export type Step =
   | { readonly kind: 'reduce'; readonly products: Readonly<Record<string, number>> }
   | { readonly kind: 'add'; readonly products: Readonly<Record<string, number>>; readonly term: Order['for'] }
   | { readonly kind: 'maintenance'; readonly term: string; readonly isForAddOn: boolean }
+  | { readonly kind: 'period'; readonly event: PeriodEvent }
   // `newServers` names the servers of a license that starts anew, and `activate` those of a sale.
   | { readonly kind: 'newServers' | 'activate' | 'moveSeat' }
   | { readonly kind: 'rehost'; readonly request: LicenseRequest; readonly replaces: string | undefined }
@@ -32,6 +33,7 @@ export function stepsOf(order: Order, last: LicenseEntry | undefined): Step[] {
     opening,
     order.trial !== undefined && { kind: 'trial' },
     ...seatSteps(order),
+    order.period !== undefined && { kind: 'period', event: order.period },
     ...moveSteps(order, last, opening !== false),
     order.rekey === true && { kind: 'rekey' },
     order.update === true && { kind: 'update' },
@@ -48,7 +50,8 @@ function openingStep(order: Order, last: LicenseEntry | undefined): Step | false
   if (last === undefined) return { kind: 'begin', products, term };
   if (order.startOver === true) return { kind: 'startOver', products, term };
   const hasNothing = last.trialDays !== undefined || last.holdings.length === 0;
-  return hasNothing && products !== undefined && { kind: 'begin', products, term };
+  const isPurchase = products !== undefined || (order.sale === true && order.period !== undefined);
+  return hasNothing && isPurchase && { kind: 'begin', products, term };
 }
 
 function seatSteps({ renew, reduce, add, maintenance, seats, for: term }: Order): (Step | false)[] {

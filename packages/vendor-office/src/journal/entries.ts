@@ -34,6 +34,8 @@ const holdingSchema = z.object({
   until: dateSchema.optional(),
   /** Whether the next renewal continues this holding. */
   renews: z.boolean(),
+  /** Whether the holding is computed from a shop's paid periods. No other order changes it. */
+  isPeriod: z.boolean().optional(),
   /** The end that an add-on was sold with, if renewals leave it out. A reduction may end it earlier. */
   ownEnd: dateSchema.optional(),
   /**
@@ -45,7 +47,31 @@ const holdingSchema = z.object({
 });
 
 /** All units of a feature metered `once` that a customer has ever bought, and the day of the first purchase. */
-const stockSchema = z.object({ name: z.string(), version: z.string(), from: dateSchema, count: z.int().min(0) });
+const stockSchema = z.object({
+  name: z.string(),
+  version: z.string(),
+  from: dateSchema,
+  count: z.int().min(0),
+  /** The part of `count` that is computed from a shop's paid periods. */
+  ofPeriods: z.int().min(0).optional(),
+});
+
+/** An event of a subscription. `of` is the reference of another event. */
+export const periodEventSchema = z.discriminatedUnion('type', [
+  z.object({
+    type: z.literal('paid'),
+    products: z.record(z.string(), z.int().min(1)),
+    machines: z.int().min(1).optional(),
+    from: dateSchema,
+    until: dateSchema,
+    /** Whether the period replaces those that began before it, even if it has less. */
+    mayReduce: z.boolean().optional(),
+    /** The products that get today's edition with this period. */
+    updates: z.array(z.string()).optional(),
+  }),
+  // A `reduction` gives a period `mayReduce`. A `refund` takes back a period, or another refund.
+  z.object({ type: z.enum(['reduction', 'refund']), of: z.string() }),
+]);
 
 /** A product as the catalog defined it when it was sold. */
 const editionEntrySchema = z.object({
@@ -73,7 +99,7 @@ const licenseEntrySchema = z.object({
   takesBack: z.array(z.string()).optional(),
   /**
    * Why the file was issued: `first`, `trial`, `renew`, `add`, `maintenance`, `rehost`, `rekey`, `update`, `amend`,
-   * `reduce`, `undo`, `cancel`, `reissue`, `merge`, `startOver`, `sale`, `machines` or `activate`.
+   * `reduce`, `undo`, `cancel`, `reissue`, `merge`, `startOver`, `sale`, `machines`, `period` or `activate`.
    */
   reasons: z.array(z.string()),
   /** The vendor's number of the order. */
@@ -98,6 +124,10 @@ const licenseEntrySchema = z.object({
   holdings: z.array(
     holdingSchema.refine(({ renews, until }) => !renews || until !== undefined, 'expected "until", since it renews'),
   ),
+  /** The event of a subscription that this order records. */
+  period: periodEventSchema.optional(),
+  /** The edition of each product in the customer's paid periods. */
+  subscribed: z.record(z.string(), z.string()).optional(),
   /** The units that the customer has bought of features metered `once`. */
   stocks: z.array(stockSchema).optional(),
   /** The last day of the longest maintenance that was sold, by feature. */
@@ -112,7 +142,13 @@ const licenseEntrySchema = z.object({
    * then have only the order's name, and `keyId` is empty.
    */
   sale: z
-    .object({ vendor: z.string(), machines: z.int().min(1).optional(), bindHosts: z.boolean().optional() })
+    .object({
+      vendor: z.string(),
+      machines: z.int().min(1).optional(),
+      /** The numbers of desktops that replace `machines` on later days, in order of time. */
+      later: z.array(z.object({ from: dateSchema, machines: z.int().min(1) })).optional(),
+      bindHosts: z.boolean().optional(),
+    })
     .optional(),
   /** The host id to which a license without servers is bound. */
   hostId: z.string().optional(),
@@ -214,6 +250,8 @@ export type JournalEntry = z.infer<typeof journalEntrySchema>;
 export type Holding = z.infer<typeof holdingSchema>;
 /** The units of a feature metered `once` that a customer has bought. */
 export type Stock = z.infer<typeof stockSchema>;
+/** A paid period, its refund, or the acceptance of its reduction. */
+export type PeriodEvent = z.infer<typeof periodEventSchema>;
 /** The journal's record of an issued license file. */
 export type LicenseEntry = z.infer<typeof licenseEntrySchema>;
 /** The journal's record of revoked licenses and server keys. */

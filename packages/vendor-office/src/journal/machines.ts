@@ -1,4 +1,4 @@
-import type { MachineEntry, ReleaseEntry } from './entries.ts';
+import type { LicenseEntry, MachineEntry, ReleaseEntry } from './entries.ts';
 import { keyOf, parentsOf } from './forks.ts';
 import type { CustomerHistory } from './journal.ts';
 
@@ -45,4 +45,9 @@ function singleSeats({ customer, licenses }: CustomerHistory): MachineEntry[] {
       const machine = { id: keyOf(seat), place: 1, sinceMs: Date.parse(at), name: 'first machine', hostId };
       return ids.map((licenseId) => ({ type: 'machine', at, customer, ...machine, licenseId, days: 0, wholeUntil }));
     });
+}
+
+/** The number of desktops that a sale allows on a date, or at an instant in UTC. It is 0 for servers. */
+export function machinesOn(sale: LicenseEntry['sale'], at: string): number {
+  return sale?.later?.findLast(({ from }) => from <= at)?.machines ?? sale?.machines ?? 0;
 }

@@ -5,12 +5,13 @@ import { Editions } from '../issuing/editions.ts';
 import type { KeyEntry, LicenseEntry } from '../journal/entries.ts';
 import { headsOf, keyOf } from '../journal/forks.ts';
 import { type CustomerHistory, type Journal, unknownCustomer } from '../journal/journal.ts';
+import { machinesOn } from '../journal/machines.ts';
 import type { saleSchema } from './messages.ts';
 
 /**
  * The sale behind a license key: its products, its paid period, and its servers or activated desktops.
  *
- * All of it may be shown to the key's owner. `places` is the number of desktops sold, and `paidUntil` is the last paid
+ * All of it may be shown to the key's owner. `places` is the number of desktops sold for today, and `paidUntil` is the last paid
  * day, or null if the sale is permanent or cancelled.
  */
 export type Sale = z.infer<typeof saleSchema>;
@@ -59,7 +60,10 @@ function mostOf(sides: readonly LicenseEntry[]): LicenseEntry | undefined {
   const longest = forDesktops.toSorted((a, b) => dayOf(a.lastDay) - dayOf(b.lastDay) || 0).at(-1);
   if (longest?.sale === undefined || sides.length === 1) return longest;
   const machines = Math.max(...forDesktops.map(({ sale }) => sale?.machines ?? 0));
-  return { ...longest, sale: { ...longest.sale, machines } };
+  const days = forDesktops.flatMap(({ sale }) => sale?.later ?? []).map(({ from }) => from);
+  const mostOn = (from: string): number => Math.max(...forDesktops.map(({ sale }) => machinesOn(sale, from)));
+  const later = days.sort().map((from) => ({ from, machines: mostOn(from) }));
+  return { ...longest, sale: { ...longest.sale, machines, ...(later.length > 0 && { later }) } };
 }
 
 /** The last day that was paid for, or null if something is permanent or nothing is left. */

@@ -23,6 +23,8 @@ const nameOf = ({ customer, reference }: ShopOrder): string =>
   `${customer}+${sha256Hex(`${customer} ${reference}`).slice(0, 16)}.json`;
 
 const tokenFile = `${folders.shop}/token.sha256`;
+/** It has the hash of the token that may reduce, so no later token inherits that right. */
+const mayReduceFile = `${folders.shop}/may-reduce.sha256`;
 const waitingFolder = `${folders.shop}/waiting`;
 const waitingFile = (order: ShopOrder): string => `${waitingFolder}/${nameOf(order)}`;
 const dismissedFile = (order: ShopOrder): string => `${folders.shop}/dismissed/${nameOf(order)}`;
@@ -40,8 +42,15 @@ export class ShopFiles {
     return (await this.#store.read(tokenFile))?.toString().trim() ?? '';
   }
 
-  setTokenHash(hash: string): Promise<void> {
-    return this.#store.write(tokenFile, `${hash}\n`);
+  async setTokenHash(hash: string, { mayReduce = false } = {}): Promise<void> {
+    await this.#store.write(tokenFile, `${hash}\n`);
+    await this.#store.write(mayReduceFile, mayReduce ? `${hash}\n` : undefined);
+  }
+
+  /** Whether the shop's token may reduce and refund periods without a clerk. */
+  async mayReduce(): Promise<boolean> {
+    const hash = (await this.#store.read(mayReduceFile))?.toString().trim();
+    return hash !== undefined && hash === (await this.tokenHash());
   }
 
   async count(): Promise<number> {

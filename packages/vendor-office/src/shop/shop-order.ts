@@ -50,7 +50,7 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
     .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' }),
 ]);
 
-/** The answer to a shop. Only a sale that is `recorded` has a key. */
+/** The answer to a shop. Only the order that has made a sale gets a key. */
 export const shopAnswerSchema = z.object({
   state: z.enum(['recorded', 'waiting', 'ignored']),
   key: z.string().optional(),
@@ -61,7 +61,7 @@ export type ShopOrder = z.infer<typeof shopOrderSchema>;
 /**
  * The outcome of a {@link ShopOrder}: `recorded`, `waiting` or `ignored`.
  *
- * A recorded sale also has its license `key`. An order is ignored if it was dismissed, or later orders have overtaken
+ * A sale, or the period that has made one, also has its license `key`. An order is ignored if it was dismissed, or later orders have overtaken
  * it.
  */
 export type ShopAnswer = z.infer<typeof shopAnswerSchema>;

@@ -4,6 +4,7 @@ import { isLicError, LicError, plain } from '@lic/interfaces';
 import { Emails } from '../customers/emails.ts';
 import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
+import { Editions } from '../issuing/editions.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { shopPrefix } from '../sales/sale.ts';
@@ -19,6 +20,7 @@ import {
   shopAuthor,
   shopOrderSchema,
 } from './shop-order.ts';
+import { type PeriodContext, type PeriodPlan, planPeriod, undecidedReductions } from './shop-periods.ts';
 
 /**
  * The function with which a {@link Shop} records an order, as {@link Office.issue} does.
@@ -31,6 +33,14 @@ export type IssueOrder = (order: Order, options: Decider & { readonly confirmed:
 type Decider = Pick<IssueOptions, 'by' | 'review'>;
 
 type Outcome = ShopAnswer & { readonly reasons?: string[] };
+
+/** Why an order would wait, which of these reasons a clerk has accepted, and whether its customer is new. */
+interface Terms {
+  readonly reasons: string[];
+  readonly accepted: readonly string[];
+  readonly decider: Decider;
+  readonly isNew: boolean;
+}
 
 /** The error codes after which an order waits, because it may succeed after another order or with a clerk's help. */
 const obstacles = ['ORDER_INVALID', 'UNKNOWN_CUSTOMER', 'OFFICE_FORKED', 'NEEDS_CLERK', 'NO_COMMON_VENDOR_KEY'];
@@ -57,10 +67,13 @@ export class Shop {
     this.#emails = new Emails(office.store);
   }
 
-  /** Generates the shop's token, which replaces the last one at once. The office keeps only its hash. */
-  async newToken(): Promise<string> {
+  /**
+   * Generates the shop's token, which replaces the last one at once. The office keeps only its hash. With `mayReduce`,
+   * reductions and refunds of a subscription's periods need no clerk.
+   */
+  async newToken({ mayReduce = false }: { readonly mayReduce?: boolean | undefined } = {}): Promise<string> {
     const token = `lic-shop-${this.#office.store.randomHex(32)}`;
-    await this.#files.setTokenHash(sha256Hex(token));
+    await this.#files.setTokenHash(sha256Hex(token), { mayReduce });
     return token;
   }
 
@@ -83,16 +96,21 @@ export class Shop {
     const { reasons: _reasons, ...answer } = await store.exclusively(async () => {
       const stored = await this.#stored(order);
       if (stored === undefined) await this.#checkProducts(order);
-      else if (!isDeepStrictEqual(stored.order, JSON.parse(JSON.stringify(order))))
+      else if (!isDeepStrictEqual(stored.order, JSON.parse(JSON.stringify(order))) && !(await this.#isPaid(order)))
         throw new LicError('REFERENCE_USED', `A different order with the reference "${order.reference}" is waiting.`);
-      const outcome = await this.#process(
-        stored ?? { at: new Date(store.runtime.now()).toISOString(), order, reasons: [] },
-      );
+      const outcome = await this.#process({
+        at: new Date(store.runtime.now()).toISOString(),
+        reasons: [],
+        ...stored,
+        order,
+      });
       if (outcome.state !== 'ignored')
         await this.#emails.offer(order.customer, email, outcome.state === 'waiting' ? order.reference : undefined);
       return outcome;
     }, order.customer);
-    if (answer.state === 'recorded') await this.#retryWaiting(order.customer);
+    // A period is recorded although its reduction waits, and a refund may find its reversal waiting.
+    if (answer.state === 'recorded' || order.type === 'subscription' || order.type === 'refund')
+      await this.#retryWaiting(order.customer);
     return answer;
   }
 
@@ -155,6 +173,11 @@ export class Shop {
     return (await this.#office.store.journal({ customers: [customer] })).customers.get(customer)?.licenses ?? [];
   }
 
+  /** Whether the journal has this period. It then tells a repeat better than the file of a waiting reduction does. */
+  async #isPaid({ type, customer, reference }: ShopOrder): Promise<boolean> {
+    return type === 'subscription' && entryOf(reference, await this.#filesOf(customer)) !== undefined;
+  }
+
   async #checkProducts(order: ShopOrder): Promise<void> {
     if (order.type === 'refund') return;
     const sold = (await this.#filesOf(order.customer)).flatMap(({ holdings }) => holdings.map((one) => one.product));
@@ -165,13 +188,70 @@ export class Shop {
 
   /** Retries a customer's waiting orders, since one may have arrived before the order that it builds on. */
   async #retryWaiting(customer: string): Promise<void> {
-    if ((await this.#files.waiting(customer)).length === 0) return;
+    if ((await this.#undecided(customer)).length === 0) return;
     const hasRecorded = await this.#office.store.exclusively(async () => {
-      for (const waiting of await this.#files.waiting(customer))
-        if ((await this.#process(waiting)).state === 'recorded') return true;
-      return false;
+      const { length } = await this.#filesOf(customer);
+      for (const waiting of await this.#undecided(customer)) await this.#process(waiting);
+      return (await this.#filesOf(customer)).length > length;
     }, customer);
     if (hasRecorded) await this.#retryWaiting(customer);
+  }
+
+  /** The waiting orders, and the recorded periods that a later arrival has turned into reductions. */
+  async #undecided(customer: string): Promise<WaitingOrder[]> {
+    const waiting = await this.#files.waiting(customer);
+    const at = new Date(this.#office.store.runtime.now()).toISOString();
+    const reductions = undecidedReductions(await this.#subscriptionOf(customer))
+      .filter(({ reference }) => !waiting.some(({ order }) => order.reference === reference))
+      .map((order) => ({ at, order, reasons: [] }));
+    return [...waiting, ...reductions];
+  }
+
+  async #subscriptionOf(customer: string): Promise<Omit<PeriodContext, 'waiting' | 'mayReduce' | 'isDismissed'>> {
+    const { store } = this.#office;
+    const [journal, catalog] = [await store.journal({ customers: [customer] }), await this.#office.catalog()];
+    const files = journal.customers.get(customer)?.licenses ?? [];
+    return { files, catalog, editions: new Editions(catalog, journal), today: store.now().slice(0, 10) };
+  }
+
+  async #planPeriod(order: ShopOrder): Promise<PeriodPlan | undefined> {
+    if (order.type !== 'subscription' && order.type !== 'refund') return undefined;
+    return planPeriod(order, {
+      ...(await this.#subscriptionOf(order.customer)),
+      waiting: (await this.#files.waiting(order.customer)).map((one) => one.order),
+      mayReduce: await this.#files.mayReduce(),
+      isDismissed: await this.#files.isDismissed(order),
+    });
+  }
+
+  /** Records what a subscription's event needs, and then plans it again, since a period's reduction may remain. */
+  async #attemptPeriod(order: ShopOrder, plan: PeriodPlan, terms: Omit<Terms, 'reasons' | 'isNew'>): Promise<Outcome> {
+    const { isIgnored = false, hasKey = false, order: ordered, updating } = plan;
+    if (isIgnored) return { state: 'ignored' };
+    const key = hasKey && { key: await new Sales(this.#office).key(order.customer, { by: terms.decider.by }) };
+    if (ordered === undefined) return { state: 'recorded', ...key };
+    const isNew = (await this.#filesOf(order.customer)).length === 0;
+    const outcome = await this.#decide({ ...terms, reasons: [...plan.reasons], isNew }, async (options) => {
+      if (ordered.sale === true) await new Sales(this.#office).sell(ordered, options);
+      else if (!(await this.#hasUpdated(updating, options))) await this.#issue(ordered, options);
+      return { state: 'recorded' };
+    });
+    if (outcome.state !== 'recorded') return { ...outcome, ...key };
+    const rest = await this.#planPeriod(order);
+    if (rest?.order?.reference === ordered.reference) throw orderInvalid('The order was issued, but is not recorded.');
+    return rest === undefined ? outcome : this.#attemptPeriod(order, rest, terms);
+  }
+
+  /** Records a period with today's editions, unless those need a confirmation or are refused. */
+  async #hasUpdated(updating: Order | undefined, options: Decider): Promise<boolean> {
+    if (updating === undefined) return false;
+    try {
+      await this.#issue(updating, { ...options, confirmed: false });
+      return true;
+    } catch (error) {
+      if (isLicError(error, 'NOT_CONFIRMED') || isLicError(error, 'ORDER_INVALID')) return false;
+      throw error;
+    }
   }
 
   /** Tries an order, and brings its file up to date. An order without reasons has no file yet. Needs the lock. */
@@ -191,6 +271,8 @@ export class Shop {
   }
 
   async #attempt(order: ShopOrder, accepted: readonly string[], decider: Decider): Promise<Outcome> {
+    const plan = await this.#planPeriod(order);
+    if (plan !== undefined) return this.#attemptPeriod(order, plan, { accepted, decider });
     const files = await this.#filesOf(order.customer);
     const today = this.#office.store.now().slice(0, 10);
     if (await this.#files.isDismissed(order)) return { state: 'ignored' };
@@ -202,19 +284,28 @@ export class Shop {
       return { state: 'waiting', reasons: ['Its sale has not arrived.'] };
     const reasons = shopWarnings(order, files);
     reasons.push(...doubtsAbout(order, files));
+    const terms = { reasons, accepted, decider, isNew: files.length === 0 };
+    return this.#decide(terms, (options) => this.#record(order, files, options));
+  }
+
+  /** Records an order, unless it has reasons or warnings that are not accepted, or meets an obstacle. */
+  async #decide(
+    { reasons, accepted, decider, isNew }: Terms,
+    record: (options: Parameters<IssueOrder>[1]) => Promise<ShopAnswer>,
+  ): Promise<Outcome> {
     const areAccepted = (): boolean => reasons.every((one) => accepted.includes(one));
     if (!areAccepted()) return { state: 'waiting', reasons };
     try {
-      return await this.#record(order, files, { ...decider, confirmed: false });
+      return await record({ ...decider, confirmed: false });
     } catch (error) {
       if (isLicError(error, 'NOT_CONFIRMED')) {
         reasons.push(...(error.details['warnings'] as readonly string[]));
         if (!areAccepted()) return { state: 'waiting', reasons };
-        return this.#record(order, files, { ...decider, confirmed: true });
+        return record({ ...decider, confirmed: true });
       }
       // A clerk's mistake, such as a missing key, must not replace the order's reasons.
       if (accepted.length > 0 || !isLicError(error) || !obstacles.includes(error.code)) throw error;
-      if (files.length === 0) throw new LicError('REQUEST_INVALID', error.message);
+      if (isNew) throw new LicError('REQUEST_INVALID', error.message);
       return { state: 'waiting', reasons: [...reasons, error.message] };
     }
   }

@@ -8,11 +8,23 @@ import type { CustomerHistory } from '../journal/journal.ts';
 const salesFields: ReadonlySet<string> = new Set<keyof Order>([
   ...(['customer', 'licensee', 'reference', 'note', 'requests', 'hostId', 'sale', 'machines', 'trial'] as const),
   ...(['products', 'for', 'start', 'renew', 'add', 'maintenance', 'reduce', 'seats', 'edition', 'termsOf'] as const),
-  ...(['update', 'only', 'cancel', 'undo', 'bindHosts'] as const),
+  ...(['update', 'only', 'cancel', 'undo', 'bindHosts', 'period'] as const),
 ]);
 
 /** The journal's reasons for the orders that the role `sales` may undo. */
-const undoable = ['first', 'sale', 'trial', 'renew', 'add', 'reduce', 'maintenance', 'machines', 'update', 'cancel'];
+const undoable = [
+  'first',
+  'sale',
+  'trial',
+  'renew',
+  'add',
+  'reduce',
+  'maintenance',
+  'machines',
+  'update',
+  'cancel',
+  'period',
+];
 
 /** A longer trial without a host id would be a license that is bound to nothing. */
 const unboundTrialDaysMax = 90;
@@ -40,7 +52,9 @@ function field({ order }: PlannedOrder): string | undefined {
 
 /** The office itself still sells a discontinued product to a customer who has it. */
 function product({ order, catalog }: PlannedOrder): string | undefined {
-  const ordered = [order.products, order.add].flatMap((quantities) => Object.entries(quantities ?? {}));
+  const ordered = [order.products, order.add, order.period?.type === 'paid' ? order.period.products : {}].flatMap(
+    (quantities) => Object.entries(quantities ?? {}),
+  );
   const [name] = ordered.find(([one, quantity]) => quantity > 0 && !Object.hasOwn(catalog.products, one)) ?? [];
   return name && `Selling ${name}, which the catalog no longer has,`;
 }

@@ -56,11 +56,13 @@ export const officeCalls = {
     summary: "Generate the shop's token, which replaces the last one",
     role: 'admin',
     isChange: true,
-    input: z.strictObject({}),
+    input: z.strictObject({
+      mayReduce: z.boolean().optional().describe('Whether reductions and refunds of periods need no clerk.'),
+    }),
     answer: z.object({ token: z.string(), warnings: z.array(z.string()) }),
-    run: (_, context) =>
-      logged(context, "replaced the shop's token", async () => ({
-        token: await new Shop(context.office).newToken(),
+    run: ({ mayReduce = false }, context) =>
+      logged(context, `replaced the shop's token${mayReduce ? ' with one that may reduce' : ''}`, async () => ({
+        token: await new Shop(context.office).newToken({ mayReduce }),
         // An invalid catalog must not prevent the replacement of a stolen token.
         warnings: await context.office.catalog().then(graceWarnings, () => []),
       })),

@@ -6,9 +6,12 @@ import { openDesk } from './desk.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
 
 /** `lic office shop-token`. Standard output has only the token. */
-export async function shopToken({ office }: OfficeOptions): Promise<number> {
+export async function shopToken({
+  office,
+  mayReduce,
+}: OfficeOptions & { readonly mayReduce?: boolean }): Promise<number> {
   await using desk = await openDesk({ office });
-  const { token, warnings } = await desk.call('shopToken', {});
+  const { token, warnings } = await desk.call('shopToken', { mayReduce });
   print(token);
   for (const warning of warnings) printError(plain(`Warning: ${warning}`));
   printError("Give this token to your shop. It can't be shown again, and any earlier token no longer works.");

@@ -4,6 +4,7 @@ import type { Holding } from '../../journal/entries.ts';
 import { ambiguous, type Concern } from '../concern.ts';
 import type { Period } from '../periods.ts';
 import { hasStep, type Step } from '../steps.ts';
+import type { Subscription } from '../subscription/timeline.ts';
 import { type HoldingContext, isPermanent, lastGraceDay } from './holding.ts';
 import type { Stocks } from './stocks.ts';
 
@@ -11,6 +12,7 @@ import type { Stocks } from './stocks.ts';
 export interface OrderContext extends HoldingContext {
   readonly order: Order;
   readonly steps: readonly Step[];
+  readonly subscription?: Subscription | undefined;
 }
 
 /** What a customer has while the steps of an order are applied, one after the other. */

@@ -10,8 +10,9 @@ export function add(account: Account, quantities: Readonly<Record<string, number
   const { editions, today, stocks } = account;
   const first = startOf(account);
   const last = endOf(first, term, today);
-  const renewing = account.holdings.find(({ renews }) => renews);
-  const renews = last !== Infinity && (renewing === undefined || last === dayOf(renewing.until));
+  const renewing = account.holdings.find(({ renews, isPeriod }) => renews && isPeriod !== true);
+  const isFirst = renewing === undefined && account.subscription === undefined;
+  const renews = last !== Infinity && (isFirst || last === dayOf(renewing?.until));
   const kind = { renews, ...(!renews && last !== Infinity && { ownEnd: dateOf(last) }) };
   for (const [product, amount] of Object.entries(quantities)) {
     const edition = editionFor(account, product, last);

@@ -13,7 +13,9 @@ import { selected, termOf } from './holding.ts';
 export function reduce(account: Account, product: string, quantity: number): Holding[] {
   const { order, editions, concerns } = account;
   const first = startOf(account);
-  const running = account.holdings.filter((one) => one.product === product && dayOf(one.until) >= first);
+  const running = account.holdings.filter(
+    (one) => one.product === product && one.isPeriod !== true && dayOf(one.until) >= first,
+  );
   const held = selected(running, order.seats, editions);
   const terms = [...new Set(['permanent', 'subscription', ...held.map(termOf)])];
   const groups = terms

@@ -9,7 +9,7 @@ import { describeHoldings, lastGraceDay, maintenanceDays, quantitiesOf, withoutE
 /** Adds the subscription's next period. Returns false if the renewal is only for maintenance. */
 export function renew(account: Account, term: string): boolean {
   const { order, editions, today } = account;
-  const renewing = account.holdings.filter(({ renews }) => renews);
+  const renewing = account.holdings.filter(({ renews, isPeriod }) => renews && isPeriod !== true);
   const quantities = new Map([...quantitiesOf(renewing), ...Object.entries(order.products ?? {})]);
   account.holdings = account.holdings.map((one) => ({ ...one, renews: false }));
   if (renewing.length === 0 || [...quantities.values()].every((quantity) => quantity === 0)) {

@@ -9,7 +9,8 @@ export class Stocks {
   readonly #today: Day;
 
   constructor(all: readonly Stock[], today: Day) {
-    this.#all = all;
+    // The units of paid periods are computed anew for each order.
+    this.#all = all.map(({ ofPeriods = 0, ...stock }) => ({ ...stock, count: stock.count - ofPeriods }));
     this.#today = today;
   }
 
@@ -39,6 +40,21 @@ export class Stocks {
       // A stock that has not begun has no counter yet, so it may begin earlier.
       const from = dayOf(stock.from) > Math.max(first, this.#today) ? dateOf(first) : stock.from;
       this.#replace(stock, { ...stock, from, count: stock.count + quantity * count });
+    }
+  }
+
+  /** Raises the units that come from paid periods to those of one day. So the largest day counts, and only once. */
+  subscribe(units: readonly { readonly feature: ProductFeature; readonly quantity: number }[], first: Day): void {
+    const sums = new Map<string, number>();
+    for (const { feature, quantity } of units) {
+      const { name, count, metered } = feature;
+      if (metered !== 'once' || count === 'uncounted') continue;
+      const ofPeriods = (sums.get(name) ?? 0) + count * quantity;
+      sums.set(name, ofPeriods);
+      const missing = ofPeriods - (this.find(name)?.ofPeriods ?? 0);
+      this.buy([{ ...feature, count: 1 }], missing, first);
+      const stock = this.find(name);
+      if (stock !== undefined && missing > 0) this.#replace(stock, { ...stock, ofPeriods });
     }
   }
 

@@ -35,11 +35,12 @@ export function update(account: Account): void {
       changed.flatMap((one) => lostTerms(one, updated(one), editions)),
     ),
   );
-  buyNewStocks(account, chosen, current);
+  const own = chosen.filter(({ isPeriod }) => isPeriod !== true);
+  buyNewStocks(account, own, current);
   account.holdings = holdings.map((one) => (chosen.includes(one) ? updated(one) : one));
 }
 
-function lostTerms(before: Holding, after: Holding, editions: Editions): FeatureRemark[] {
+export function lostTerms(before: Holding, after: Holding, editions: Editions): FeatureRemark[] {
   const features = new Map(featuresOf(after, editions).map((one) => [one.name, one]));
   return featuresOf(before, editions).flatMap((old) => {
     const fields = worseTerms(old, features.get(old.name) ?? old).filter(
