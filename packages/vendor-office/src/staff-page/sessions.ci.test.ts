@@ -14,7 +14,7 @@ function request(headers: object = {}, fields: Partial<HttpExchange> = {}): Http
 }
 
 /** The code in its redirect is the person's group. */
-const provider = {
+const provider: IdentityProvider = {
   name: 'login.example.com',
   startRedirect: async (_, { state }) => `https://login.example.com/?state=${state}`,
   async finishRedirect(_, { query }) {
@@ -22,7 +22,9 @@ const provider = {
     if (groups.length === 0) throw new LicError('SIGN_IN_REFUSED', 'The provider refuses.');
     return { id: '', subject: 'u-1', claims: { name: 'shop', groups }, expiresAtMs: 0 };
   },
-} as IdentityProvider;
+  startDevice: () => expect.unreachable(),
+  pollDevice: () => expect.unreachable(),
+};
 
 const signIn: StaffSignInOptions = {
   provider,

@@ -22,12 +22,18 @@ it('serves a demo with what it prints, ignores the real office, and leaves nothi
   const printed = async (text: string): Promise<string> => (await demo.line(text)).replace(/.* /, '');
   const [url, staffUrl] = [await printed('Serving'), await printed("staff's URL is")];
   expect([url, staffUrl].map((one) => new URL(one).hostname)).toEqual(['127.0.0.1', '127.0.0.1']);
+  const form = { 'content-type': 'application/x-www-form-urlencoded', 'sec-fetch-site': 'same-origin' };
+  const signIn = (token: string, headers = {}) =>
+    askHttp(`${staffUrl}/sign-in`, { body: `token=${token}`, headers: { ...form, ...headers } });
+  const wrong = await Promise.all(Array.from({ length: 40 }, () => signIn('wrong')));
+  expect(new Set(wrong.map(({ status }) => status))).toEqual(new Set([401, 429]));
+  const withoutTls = { 'x-forwarded-for': '192.0.2.1', 'x-forwarded-proto': 'http' };
+  expect((await signIn(await printed('lic-staff-admin-'), withoutTls)).status).toBe(403);
   for (const role of ['viewer', 'support', 'sales', 'admin']) {
-    const body = `token=${await printed(`lic-staff-${role}-`)}`;
-    const entered = await askHttp(`${staffUrl}/sign-in`, { body, headers: { 'sec-fetch-site': 'same-origin' } });
+    const entered = await signIn(await printed(`lic-staff-${role}-`));
     expect((await askHttp(staffUrl, { headers: cookieIn(entered) })).body).toContain('Sign out');
   }
-  expect((await askHttp(url, { body: `key=${await printed('license key is')}` })).status).toBe(200);
+  expect((await askHttp(url, { body: `key=${await printed('license key is')}`, headers: form })).status).toBe(200);
   const order = await askHttp(`${url}/v1/orders`, { token: await printed("shop's token"), body: {} });
   expect(order.body.error.code).toBe('REQUEST_INVALID');
   expect(await readdir(temporary.path)).toEqual([expect.stringMatching(/^lic-office-demo-/)]);
