@@ -50,21 +50,37 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
   }
 
   async function paste(offlineRequest: object): Promise<string> {
-    await page.getByLabel('paste').fill(JSON.stringify(offlineRequest));
+    await page.getByLabel('paste').fill(`Hello,\n${JSON.stringify(offlineRequest).replace(/.{72}/g, '$&\n')}`);
     return press('Get the license');
   }
 
   async function download(): Promise<string> {
-    const [file] = await Promise.all([page.waitForEvent('download'), page.getByRole('link').click()]);
+    const [file] = await Promise.all([
+      page.waitForEvent('download'),
+      page.getByRole('link', { name: 'Download' }).click(),
+    ]);
     return readFile(await file.path(), 'utf8');
   }
 
   it('lists the machines of a key as text, and releases one', async () => {
+    const vendor = { name: 'Acme <i>Tools</i>', support: 'help@example.com', renew: 'https://example.com/?a="b"' };
+    await served.writeCatalog({ page: vendor });
     const key = await served.sell('solo', { licensee: 'Müller & <b>Sons</b>' });
     const { token } = (await served.activate(key, 1)).body;
     await served.activate(key, 2, { name: '"><i>laptop' });
     expect(await enter(key.toLowerCase())).toMatch(/Müller & <b>Sons<\/b>.*2 of 2.*pc1.*"><i>laptop/s);
-    expect(await press('Release pc1')).toMatch(/is released.*1 of 2/s);
+    expect(await page.locator('main').textContent()).toMatch(/Acme <i>Tools<\/i>.*\d × \w+/s);
+    expect(await page.locator('main').textContent()).not.toMatch(/=|lic setup|Place/);
+    const links = await page.getByRole('link').all();
+    expect(await Promise.all(links.map((one) => one.getAttribute('href')))).toEqual([
+      vendor.renew,
+      'mailto:help@example.com',
+    ]);
+    expect(await press('Release pc1')).toMatch(/Release pc1\?.*one move.*allows 2.*0 are in use.*at once/s);
+    expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
+    expect(await press('No, keep it')).toContain('2 of 2');
+    await press('Release pc1');
+    expect(await press('Yes, release it')).toMatch(/is released.*1 of 2/s);
     expect((await served.refresh(token)).body.error.code).toBe('MACHINE_RELEASED');
     expect((await served.activate(key, 3)).status).toBe(200);
     expect([...targets]).toEqual(['/licensing']);
@@ -73,14 +89,25 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
     expect((await page.locator('main').boundingBox())?.width).toBeLessThan(800);
   });
 
+  it('warns before a release that leaves no move for another machine', async () => {
+    await served.writeCatalog({ activation: { earlyMoves: 0 } });
+    const key = await served.sell('fixed', { machines: 1 });
+    await served.activate(key, 1);
+    await enter(`"${key}".`);
+    const [, day] = /can't activate another machine before ([\d-]+)/.exec(await press('Release pc1')) ?? [];
+    await press('Yes, release it');
+    expect((await served.activate(key, 2)).body.error.message).toContain(`free on ${day}`);
+  });
+
   it("tells a replaced key no more than another office's, and releases nothing for it", async () => {
     await using other = await ServedOffice.make();
     const unknown = await enter(await other.sell('solo'));
     const key = await served.sell('replaced');
     await served.activate(key, 1);
     await enter(key);
+    await press('Release pc1');
     await served.sales.key('replaced', { replace: true });
-    expect(await press('Release pc1')).toBe(unknown);
+    expect(await press('Yes, release it')).toBe(unknown);
     expect(await enter(key)).toBe(unknown);
     expect((await served.sales.sale('replaced')).machines).toMatchObject([{ isReleased: false }]);
   });
