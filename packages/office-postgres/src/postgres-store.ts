@@ -64,10 +64,14 @@ export class PostgresStore extends OfficeStore {
   }
 
   /** Ids don't commit in their order, so no id could be a cursor. The primary key's index alone answers this query. */
-  override async journalStamps(): Promise<Map<string, string>> {
-    const text = `select journal, concat(count(*), ' ', max(id)) as stamp from lic_lines where journal <> '' group by 1`;
-    const rows = await this.#checked(this.#database.query<{ journal: string; stamp: string }>(text));
-    return new Map(rows.map(({ journal, stamp }) => [journal, stamp]));
+  override async *journalStamps(): AsyncGenerator<ReadonlyMap<string, string>> {
+    const text = `select journal, concat(count(*), ' ', max(id)) as stamp from lic_lines where journal > $1
+      group by 1 order by 1 limit 1000`;
+    for (let last: string | undefined = ''; last !== undefined; ) {
+      const rows: { journal: string; stamp: string }[] = await this.#checked(this.#database.query(text, last));
+      yield new Map(rows.map(({ journal, stamp }) => [journal, stamp]));
+      last = rows.at(-1)?.journal;
+    }
   }
 
   change<Result>(decide: (journal: Journal) => Promise<OfficeChange<Result>>, scope?: JournalScope): Promise<Result> {

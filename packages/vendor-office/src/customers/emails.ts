@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { sha256Hex } from '@lic/core';
 import * as z from 'zod';
 import { folders } from '../store/documents.ts';
@@ -37,13 +38,13 @@ export class Emails {
     return (await this.#read(documentOf(customer))).get(customer) || undefined;
   }
 
-  /** The addresses that pass a test, by customer. */
-  async filter(test: (email: string) => boolean): Promise<Map<string, string>> {
-    const found: Table = new Map();
-    for (const name of await this.#store.list(folders.emails))
-      for (const [key, email] of await this.#read(`${folders.emails}/${name}`))
-        if (!key.includes(' ') && test(email)) found.set(key, email);
-    return found;
+  /** All addresses with their customers, a document at a time. */
+  async *parts(): AsyncGenerator<[customer: string, email: string][]> {
+    for (const name of await this.#store.list(folders.emails)) {
+      yield [...(await this.#read(`${folders.emails}/${name}`))].filter(([key]) => !key.includes(' '));
+      // A directory reads synchronously.
+      await setImmediate();
+    }
   }
 
   /** Replaces or erases an address. The addresses of the customer's waiting orders are dropped. */

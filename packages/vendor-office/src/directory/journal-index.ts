@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import type { Runtime } from '@lic/interfaces';
 import { termsOf } from '../journal/lines.ts';
 import { folders } from '../store/documents.ts';
@@ -24,6 +25,8 @@ export class JournalIndex {
   readonly #office: string;
   readonly #path: string;
   readonly #runtime: Runtime;
+  /** The stamps in each shard's table, with the table's hash. */
+  readonly #parsed = new Map<string, { readonly hash: string; readonly stamps: ReadonlyMap<string, string> }>();
 
   constructor(office: string, runtime: Runtime) {
     this.#office = office;
@@ -41,18 +44,16 @@ export class JournalIndex {
     return this.#find([damagedMark]);
   }
 
-  /** The stamps of all journals by their names. An unsettled one is empty. */
-  async stamps(): Promise<Map<string, string>> {
-    const stamps = new Map<string, string>();
+  /** The stamps of all journals by their names, a shard at a time. An unsettled one is empty. */
+  async *stamps(): AsyncGenerator<ReadonlyMap<string, string>> {
     for (const shard of await shardsIn(this.#office)) {
       const rows = await this.#rows(shard);
-      for (let start = 0, end = rows.indexOf('\n'); end !== -1; start = end + 1, end = rows.indexOf('\n', start)) {
-        // A part of a string keeps the whole in memory, so each row is decoded by itself.
-        const [file = '', stamp = ''] = rows.toString('utf8', start, end).split('\t', 2);
-        stamps.set(basename(file, '.jsonl'), stamp === unsettled ? '' : stamp);
-      }
+      const [hash, known] = [hashOf(rows), this.#parsed.get(shard)];
+      const stamps = known?.hash === hash ? known.stamps : stampsIn(rows);
+      this.#parsed.set(shard, { hash, stamps });
+      yield stamps;
+      await setImmediate();
     }
-    return stamps;
   }
 
   async #find(hashes: readonly string[]): Promise<string[]> {
@@ -158,7 +159,17 @@ export class JournalIndex {
   }
 }
 
-function hashOf(term: string): string {
+function stampsIn(rows: Buffer): Map<string, string> {
+  const stamps = new Map<string, string>();
+  for (let start = 0, end = rows.indexOf('\n'); end !== -1; start = end + 1, end = rows.indexOf('\n', start)) {
+    // A part of a string keeps the whole in memory, so each row is decoded by itself.
+    const [file = '', stamp = ''] = rows.toString('utf8', start, end).split('\t', 2);
+    stamps.set(basename(file, '.jsonl'), stamp === unsettled ? '' : stamp);
+  }
+  return stamps;
+}
+
+function hashOf(term: string | Buffer): string {
   return createHash('sha256').update(term).digest('base64url').slice(0, 8);
 }
 

@@ -94,15 +94,14 @@ export class OfficeDirectory extends OfficeStore {
     } else yield await this.journal();
   }
 
-  override async journalStamps(): Promise<Map<string, string>> {
+  override async *journalStamps(): AsyncGenerator<ReadonlyMap<string, string>> {
     this.assertExists();
-    if (!this.#hasCustomerJournals()) return super.journalStamps();
-    return this.#outsideMerge(async () => {
-      const unmoved = readEntries(join(this.path, rootJournal));
-      const stamps = await this.#index.stamps();
-      for (const entry of unmoved) if (entry.type !== 'edition') stamps.set(entry.customer.toLowerCase(), '');
-      return stamps;
-    });
+    this.#assertNoMerge();
+    if (!this.#hasCustomerJournals()) return yield* super.journalStamps();
+    const unmoved = journalOf(readEntries(join(this.path, rootJournal))).customers.keys();
+    yield* this.#index.stamps();
+    yield new Map(Array.from(unmoved, (customer) => [customer.toLowerCase(), '']));
+    this.#assertNoMerge();
   }
 
   override damage(): Promise<LicError[]> {

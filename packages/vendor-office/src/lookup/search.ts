@@ -24,17 +24,22 @@ export async function search(store: OfficeStore, typed: string): Promise<{ match
   const words = query.split(' ');
   const hasWords = (text: string): boolean => words.every((word) => text.includes(word));
   const { summaries } = await snapshotOf(store);
-  const emails = await new Emails(store).filter((email) => folded(email).includes(query));
+  const emails = await emailsWith(store, query);
   const rankOf = ({ customer, text }: Summary): number => {
     const email = emails.get(customer);
     if (email === undefined && !hasWords(text) && !text.includes(part)) return -1;
     if (text.startsWith(`\n${query}\n`)) return 0;
     if (text.includes(`\n${part}\n`) || folded(email ?? '') === query) return 1;
-    if (hasWords(text.split('\n', 3).join(' '))) return 2;
+    if (hasWords(text.slice(0, text.indexOf('\n', text.indexOf('\n', 1) + 1)))) return 2;
     return email !== undefined || text.includes(part) ? 3 : -1;
   };
   const ranks: string[][] = [[], [], [], []];
-  for (const one of summaries) ranks[rankOf(one)]?.push(one.customer);
+  for (const one of summaries) {
+    const rank = rankOf(one);
+    const names = rank === -1 ? undefined : ranks[rank];
+    // A short text matches nearly all customers, and only the first ones are shown.
+    if (names !== undefined && names.push(one.customer) > 10 * matchesMax) names.sort().length = matchesMax + 1;
+  }
   const found = ranks.flatMap((names) => names.sort());
   const matchedIn = (sale: SaleState): string => {
     if (hasWords(folded(`${sale.customer} ${sale.head.licensee}`))) return 'name';
@@ -49,6 +54,16 @@ export async function search(store: OfficeStore, typed: string): Promise<{ match
     if (sale !== undefined) matches.push(matchOf(store, sale, matchedIn(sale)));
   }
   return { matches, isCut: found.length > matchesMax };
+}
+
+/** The addresses that equal a text, and enough of those that contain it to overfill the list. */
+async function emailsWith(store: OfficeStore, query: string): Promise<Map<string, string>> {
+  const found = new Map<string, string>();
+  for await (const part of new Emails(store).parts())
+    for (const [customer, email] of part)
+      if (found.size > 2 * matchesMax ? folded(email) === query : folded(email).includes(query))
+        found.set(customer, email);
+  return found;
 }
 
 /** The store finds a key by its hash, so this needs no summaries. */

@@ -40,7 +40,12 @@ class Summaries {
   readonly #store: OfficeStore;
   readonly #queue = new SerialQueue();
   /** By journal, which has several customers if their names differ only in case. A damaged journal is absent. */
-  readonly #journals = new Map<string, { readonly stamp: string; readonly summaries: readonly Known[] }>();
+  readonly #journals = new Map<
+    string,
+    { readonly stamp: string; readonly summaries: readonly Known[]; round: number }
+  >();
+  /** Counts the refreshes. Each marks the journals that still exist. */
+  #round = 0;
 
   constructor(store: OfficeStore) {
     this.#store = store;
@@ -48,17 +53,29 @@ class Summaries {
 
   refresh(): Promise<Snapshot> {
     return this.#queue.run(async () => {
+      const [round, today, damaged] = [++this.#round, dayOf(this.#store.now()), [] as string[]];
       // The stamps are read first, so a journal that changes meanwhile is read again next time.
-      const [stamps, today] = [await this.#store.journalStamps(), dayOf(this.#store.now())];
-      for (const [name, { stamp, summaries }] of this.#journals)
-        if (stamp === '' || stamp !== stamps.get(name) || summaries.some((one) => one.validThrough < today))
-          this.#journals.delete(name);
-      const damaged: string[] = [];
-      const reading = { stamps, today, onDamaged: ({ message }: LicError) => damaged.push(message) };
-      const missing = [...stamps.keys()].filter((name) => !this.#journals.has(name));
-      for (let at = 0; at < missing.length; at += batchSize)
-        await this.#read(missing.slice(at, at + batchSize), reading);
-      return { summaries: [...this.#journals.values()].flatMap(({ summaries }) => summaries), damaged, today };
+      for await (const stamps of this.#store.journalStamps()) {
+        const missing: string[] = [];
+        stamps.forEach((stamp, name) => {
+          const known = this.#journals.get(name);
+          if (stamp !== '' && stamp === known?.stamp && known.summaries.every((one) => one.validThrough >= today))
+            known.round = round;
+          else {
+            this.#journals.delete(name);
+            missing.push(name);
+          }
+        });
+        const reading = { stamps, today, onDamaged: ({ message }: LicError) => damaged.push(message) };
+        for (let at = 0; at < missing.length; at += batchSize)
+          await this.#read(missing.slice(at, at + batchSize), reading);
+      }
+      const summaries: Known[] = [];
+      this.#journals.forEach((known, name) => {
+        if (known.round === round) summaries.push(...known.summaries);
+        else this.#journals.delete(name);
+      });
+      return { summaries, damaged, today };
     });
   }
 
@@ -72,7 +89,11 @@ class Summaries {
     try {
       const found = await this.#summarize(await this.#store.journal({ customers }), reading.today);
       for (const name of [...customers, ...found.keys()])
-        this.#journals.set(name, { stamp: reading.stamps.get(name) ?? '', summaries: found.get(name) ?? [] });
+        this.#journals.set(name, {
+          stamp: reading.stamps.get(name) ?? '',
+          summaries: found.get(name) ?? [],
+          round: this.#round,
+        });
     } catch (error) {
       skipDamaged(error, customers.length === 1 ? reading.onDamaged : () => {});
       if (customers.length > 1) for (const name of customers) await this.#read([name], reading);

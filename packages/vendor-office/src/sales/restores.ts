@@ -117,6 +117,7 @@ function isOlder({ start }: SaleState, restore: Restore | undefined, { soldAfter
 }
 
 function lacksLines(sale: SaleState, witness: Witness): boolean {
+  if (witness.marks.length === 0) return false;
   const marks = new Set(marksOf(sale));
   return witness.marks.some((mark) => !marks.has(mark));
 }

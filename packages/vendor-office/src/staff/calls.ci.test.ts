@@ -169,7 +169,7 @@ it('takes a confirmation only for the plan, the reasons or the catalog that were
   expect(await ask('replaceCatalog', { text: 'vendor: [' })).toMatchObject({ error: { code: 'CATALOG_INVALID' } });
   expect(await ask('replaceCatalog', { text: `${base}\n# one`, base })).toEqual({});
   expect(await ask('replaceCatalog', { text: `${base}\n# two`, base })).toMatchObject(changed);
-  expect(await ask('catalog')).toEqual({ text: `${base}\n# one` });
+  expect(await ask('catalog')).toEqual({ text: `${base}\n# one`, products: Object.keys(products) });
 });
 
 it("signs with the customer's key, with the first one for a rekey, and hides a signer's error", async () => {

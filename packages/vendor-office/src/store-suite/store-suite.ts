@@ -98,7 +98,7 @@ async function assertAllThrow(store: OfficeStore, code: string): Promise<void> {
     () => store.journal(),
     () => store.journal({ customers: ['acme'] }),
     () => listOf(store.journalParts()),
-    () => store.journalStamps(),
+    () => listOf(store.journalStamps()),
     () => store.exclusively(fail),
     () => store.read(file),
     () => store.write(file, ''),
@@ -145,10 +145,11 @@ const cases: Readonly<Record<string, Case>> = {
   async 'lists all journals, and gives one that has changed another stamp'(_, makeEmpty) {
     const [store, other] = await makeEmpty();
     await store.import(streamOf([...items, { journal: 'bad', lines: ['{'] }]));
-    const before = await other.journalStamps();
+    const stamps = async () => new Map((await listOf(other.journalStamps())).flatMap((part) => [...part]));
+    const before = await stamps();
     equal([...before.keys()].sort(), ['acme', 'bad', 'solo', 'twin']);
     await record(store, [entry('Acme', 'b'), entry('New')], { customers: ['Acme', 'New'] });
-    const after = await other.journalStamps();
+    const after = await stamps();
     equal([...after.keys()].sort(), ['acme', 'bad', 'new', 'solo', 'twin']);
     ok(after.get('acme') === '' || after.get('acme') !== before.get('acme'));
     ok(before.get('solo') === '' || after.get('solo') === before.get('solo'));

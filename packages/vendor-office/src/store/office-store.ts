@@ -124,14 +124,15 @@ export abstract class OfficeStore implements AsyncDisposable {
 
   /**
    * Lists the customers' journals by their names in lower case, each with a stamp that changes whenever the journal does.
-   * An empty stamp says nothing. The default reads all journals, and has only empty stamps.
+   * The list comes in parts. An empty stamp says nothing, and overrides an earlier part's. The default reads all
+   * journals, and has only empty stamps.
    */
-  async journalStamps(): Promise<Map<string, string>> {
+  async *journalStamps(): AsyncGenerator<ReadonlyMap<string, string>> {
     const stamps = new Map<string, string>();
     const note = (name: unknown): unknown => typeof name === 'string' && stamps.set(name.toLowerCase(), '');
     for await (const { customers } of this.journalParts(({ details }) => note(details['customer'])))
       for (const name of customers.keys()) note(name);
-    return stamps;
+    yield stamps;
   }
 
   /**
