@@ -217,7 +217,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await tab.text()).not.toContain('\u202e');
     await tab.page.getByRole('button', { name: /^Release/ }).click();
     await tab.shows('Release the machine?');
-    await check(await tab.text());
+    await check(await tab.text(), '<img src=x');
     await check(await tab.press('Overview'));
     await refund('mallory', hostile.replaceAll(' ', '/').slice(0, 100));
     await check(await tab.press('Waiting'), '<img/src=x');

@@ -1,15 +1,16 @@
 import { html } from 'hono/html';
-import { describeProducts } from '../customers/customer-list.ts';
 import type { CustomerRecord, HistoryItem } from '../customers/customer-record.ts';
 import { describeMachines } from '../issuing/plan-text.ts';
 import type { Sale } from '../sales/sale.ts';
 import type { CallResult } from '../staff/calls.ts';
-import { badge, button, card, customerLink, day, form, notice, table, urlOf } from './parts.ts';
+import { badge, button, card, customerLink, day, form, notice, products, table, urlOf } from './parts.ts';
 import type { Content, View, Visit } from './visit.ts';
 
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
-  ['order', 'The order is recorded. Machines with a key get it by themselves; others need the latest file.'],
+  ['order', 'The order is recorded. The machines get it with their key.'],
+  ['file', 'The order is recorded. A customer without a key needs the latest file.'],
+  ['cancel', "The license is cancelled. lic customers --revoked lists what your products' next release should refuse."],
   ['release', 'The machine is released.'],
   ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
   ['email', 'The e-mail address is saved.'],
@@ -52,7 +53,7 @@ export async function customerView(visit: Visit, key?: string): Promise<View> {
       html`<div class="columns">${holdings(record)}${support(shown, visit)}</div>`,
       sale?.kind === 'desktops' && machines(sale, visit),
       servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),
-      history(record),
+      history(record, sale),
     ],
   };
 }
@@ -62,7 +63,7 @@ function holdings(record: CustomerRecord): Content {
   const place = servers.length === 0 ? hostId : servers.length === 1 ? 'one server' : `${servers.length} servers`;
   const facts = Object.entries({
     Customer: customer,
-    Products: describeProducts(record).replaceAll('; ', '\n').replaceAll('=', ' × ') || 'none',
+    Products: products(record),
     Until: day(until),
     'Runs on': sale === undefined ? place : describeMachines(sale),
   });
@@ -106,8 +107,12 @@ function machines({ customer, machines: all, places }: Sale, { may }: Visit): Co
   return card('Machines', used, table(['Machine', 'Id', 'Activated', 'State', 'Action'], rows));
 }
 
-function history({ history: orders, actions = [] }: CustomerRecord): Content {
-  const items: Omit<HistoryItem, 'type'>[] = [...orders, ...actions];
+function history({ history: orders, actions = [] }: CustomerRecord, sale: Sale | undefined): Content {
+  const named = actions.map((action) => {
+    const machine = sale?.machines.find(({ id }) => action.text.endsWith(id));
+    return machine === undefined ? action : { ...action, note: machine.name };
+  });
+  const items: Omit<HistoryItem, 'type'>[] = [...orders, ...named];
   const rows = items
     .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
     .map(({ at, by, name, reference, text, note, isTakenBack }) => [

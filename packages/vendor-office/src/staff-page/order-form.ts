@@ -10,13 +10,13 @@ const term = 'Such as 1y, 18m, 90d or a last day';
 /** The label, hint and attributes of each field. Its name is that of the order's field, and of the command's option. */
 const inputs = {
   customer: ['Customer', 'Your short name for them, such as acme', html`required`],
-  licensee: ['Licensee', 'The name in the license'],
-  email: ['E-mail address', 'Only for finding the customer', html`type="email"`],
+  licensee: ['Licensee', 'The name in the license, if it differs'],
+  email: ['E-mail address', 'Optional: only for finding the customer', html`type="email"`],
   for: ['Term', `${term}, or permanent`],
   renew: ['Renew for', term],
   machines: ['Desktops', 'How many may activate in all', html`type="number" min="1"`],
-  reference: ['Reference', 'Your order number'],
-  note: ['Note', 'For the history'],
+  reference: ['Reference', 'Your order number, if there is one'],
+  note: ['Note', 'Optional: for the history'],
   start: ['Start', 'If it is not today', html`type="date"`],
   maintenance: ['Maintenance', 'For permanent products, such as 1y'],
   seats: ['Seats', 'permanent, subscription, rented, all, or their last day'],

@@ -44,8 +44,9 @@ async function confirm(visit: Visit): Promise<View | Response> {
   const order = { ...orderIn(visit.fields), confirmed: digest };
   try {
     if (order.sale === true) return await customerView(visit, (await visit.call('sell', { ...order, email })).key);
-    await visit.call('issue', order);
-    return redirect(urlOf('customer', { customer: order.customer, done: 'order' }));
+    const { entry } = await visit.call('issue', order);
+    const done = order.cancel ? 'cancel' : entry.sale ? 'order' : 'file';
+    return redirect(urlOf('customer', { customer: order.customer, done }));
   } catch (error) {
     if (!isLicError(error, 'OFFICE_CHANGED')) throw error;
     return { ...(await preview(visit, notice('critical', `${error.message} This is the new plan.`))), status: 409 };

@@ -1,12 +1,13 @@
 import { html } from 'hono/html';
-import { describeProducts } from '../customers/customer-list.ts';
 import type { CallResult } from '../staff/calls.ts';
-import { badge, card, customerLink, day, notice, table } from './parts.ts';
+import { badge, card, customerLink, day, notice, products, table } from './parts.ts';
 import type { Content, Html, View, Visit } from './visit.ts';
 
 type Weeks = CallResult<'overview'>['weeks'];
 
 const series = ['sales', 'activations'] as const;
+
+const months = new Intl.DateTimeFormat('en', { month: 'short', timeZone: 'UTC' });
 
 /** The chart's axis and its tallest bar, in pixels. Widths are percentages, so the labels keep their size. */
 const [axisY, barHeightMax] = [140, 120];
@@ -18,7 +19,7 @@ export async function overview({ call }: Visit): Promise<View> {
     customerLink(one.customer, one.licensee),
     day(one.until),
     badge(one.state),
-    describeProducts(one),
+    products(one),
   ]);
   const body = [
     problems.length === 0 && notice('good', 'The service has no problems.'),
@@ -41,9 +42,10 @@ function chart(weeks: Weeks): Content {
     series.map((name, side) => {
       const [left, height] = [at + 0.14 + side * 0.37, Math.ceil((barHeightMax * week[name]) / most)];
       return html`<rect class="${name}" x="${x(left)}" y="${axisY - height}" width="${x(0.35)}" height="${height}" rx="2"/>
-        <text class="minor" x="${x(left + 0.175)}" y="${axisY - height - 5}">${week[name] > 0 && week[name]}</text>`;
+        <text class="count" x="${x(left + 0.175)}" y="${axisY - height - 5}">${week[name] > 0 && week[name]}</text>`;
     }),
-    html`<text class="${at % 3 !== 1 && 'minor'}" x="${x(at + 0.5)}" y="${axisY + 18}">${week.from.slice(5)}</text>`,
+    Number(week.from.slice(8)) <= 7 &&
+      html`<text class="month" x="${x(at + 0.14)}" y="${axisY + 18}">${months.format(new Date(week.from))}</text>`,
   ]);
   const totalOf = (name: (typeof series)[number]): string =>
     `${weeks.reduce((sum, week) => sum + week[name], 0)} ${name}`;

@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import type { Customer } from '../customers/customer-list.ts';
+import { type Customer, describeProducts } from '../customers/customer-list.ts';
 import type { Content, Fields, Html, View } from './visit.ts';
 
 // The parts that the views are made of.
@@ -25,6 +25,11 @@ export function notice(tone: Tone, text: Content): Html {
 
 export function badge(text: string, tone: Tone = stateTones[text] ?? 'neutral'): Html {
   return html`<span class="badge ${tone}">${text}</span>`;
+}
+
+/** What a customer has, with a line for each product. */
+export function products(customer: Customer): string {
+  return describeProducts(customer).replaceAll('; ', '\n').replaceAll('=', ' × ') || 'none';
 }
 
 /** The day of a date or an instant. */

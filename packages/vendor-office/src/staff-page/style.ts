@@ -62,7 +62,9 @@ th, td { padding: .45rem 1rem .45rem 0; text-align: left; vertical-align: baseli
 th { white-space: nowrap }
 td { border-top: 1px solid var(--line) }
 td small { display: block }
-.chart text { fill: var(--muted); font-size: .75rem; text-anchor: middle }
+.chart { overflow: visible }
+.chart text { fill: var(--muted); font-size: .75rem }
+.chart .count { text-anchor: middle }
 .chart line { stroke: var(--edge) }
 .sales { fill: var(--chart) }
 .activations { fill: var(--chart-full) }
@@ -71,7 +73,8 @@ td small { display: block }
   nav { display: flex; flex-wrap: wrap; align-items: center; padding: .5rem; border-bottom: 1px solid var(--line) }
   nav .row { margin: 0 auto 0 .25rem }
   header, main, section { padding-inline: .75rem }
-  thead, td:empty, .chart .minor { display: none }
+  thead, td:empty { display: none }
+  .chart .count { font-size: .5rem }
   tr { display: block; padding: .5rem 0; border-top: 1px solid var(--line) }
   td { display: block; position: relative; padding: .15rem 0 .15rem 6rem; border: 0 }
   td::before { content: attr(data-label); position: absolute; left: 0; color: var(--muted); font-size: .75rem; line-height: 1.75 }

@@ -22,7 +22,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
         // The customer of a sale may not exist yet.
         order.type === 'sale' ? order.customer : customerLink(order.customer),
         [badge("shop's order", 'info'), html`<small>since ${day(at)}</small>`],
-        [reasons.join('\n'), html`<small>${describe(order)}</small>`],
+        [html`<b>${describe(order)}</b>`, '\n', reasons.join('\n')],
         may('acceptOrder') &&
           html`<div class="row">${button('Accept', 'accept', { ...fields, digest })}${button('Dismiss', 'dismiss', fields)}</div>`,
       ];
@@ -85,7 +85,7 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
   },
 };
 
-/** Names each field of an order, such as `addOn in_7: products studio × 3, for 1y`. */
+/** Names each field of an order, such as `addOn: products studio × 3, for 1y (in_7)`. */
 function describe({ type, customer: _customer, reference, ...terms }: ShopOrder): string {
   const textOf = (value: string | number | Record<string, number> | undefined): string =>
     typeof value === 'object'
@@ -94,5 +94,5 @@ function describe({ type, customer: _customer, reference, ...terms }: ShopOrder)
           .join(' and ')
       : String(value);
   const parts = Object.entries(terms).map(([name, value]) => `${name} ${textOf(value)}`);
-  return `${type} ${reference}: ${parts.join(', ')}`;
+  return `${type}: ${parts.join(', ')} (${reference})`;
 }
