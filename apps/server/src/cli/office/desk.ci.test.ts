@@ -86,8 +86,10 @@ it('prints the same for each command, in the office and at its service', async (
     [2, 'office update nothing'],
     [0, 'office update studio --dry-run'],
     [2, 'office update studio'],
-    [0, 'office update studio --yes'],
-    [0, 'office update studio --yes'],
+    // The revoked customer's plan has a warning.
+    [2, 'office update studio --yes'],
+    [0, 'office update studio --yes --despite-warnings'],
+    [0, 'office update studio'],
     [1, `statement check ${at('statement.json')}`],
     [0, 'office staff add bob --role viewer --expires 30d'],
     [0, 'office staff list'],
