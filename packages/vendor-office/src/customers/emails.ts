@@ -1,4 +1,3 @@
-import { setImmediate } from 'node:timers/promises';
 import { sha256Hex } from '@lic/core';
 import * as z from 'zod';
 import { folders } from '../store/documents.ts';
@@ -40,11 +39,8 @@ export class Emails {
 
   /** All addresses with their customers, a document at a time. */
   async *parts(): AsyncGenerator<[customer: string, email: string][]> {
-    for (const name of await this.#store.list(folders.emails)) {
+    for (const name of await this.#store.list(folders.emails))
       yield [...(await this.#read(`${folders.emails}/${name}`))].filter(([key]) => !key.includes(' '));
-      // A directory reads synchronously.
-      await setImmediate();
-    }
   }
 
   /** Replaces or erases an address. The addresses of the customer's waiting orders are dropped. */

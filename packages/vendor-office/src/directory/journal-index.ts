@@ -1,7 +1,6 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
 import type { Runtime } from '@lic/interfaces';
 import { termsOf } from '../journal/lines.ts';
 import { folders } from '../store/documents.ts';
@@ -52,7 +51,6 @@ export class JournalIndex {
       const stamps = known?.hash === hash ? known.stamps : stampsIn(rows);
       this.#parsed.set(shard, { hash, stamps });
       yield stamps;
-      await setImmediate();
     }
   }
 

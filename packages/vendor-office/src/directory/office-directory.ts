@@ -97,7 +97,10 @@ export class OfficeDirectory extends OfficeStore {
   override async *journalStamps(): AsyncGenerator<ReadonlyMap<string, string>> {
     this.assertExists();
     this.#assertNoMerge();
-    if (!this.#hasCustomerJournals()) return yield* super.journalStamps();
+    if (!this.#hasCustomerJournals()) {
+      yield* super.journalStamps();
+      return;
+    }
     const unmoved = journalOf(readEntries(join(this.path, rootJournal))).customers.keys();
     yield* this.#index.stamps();
     yield new Map(Array.from(unmoved, (customer) => [customer.toLowerCase(), '']));

@@ -5,7 +5,7 @@ import { dayOf } from '../input/calendar.ts';
 import { hashOfKey, parseLicenseKey } from '../sales/license-key.ts';
 import { type SaleState, saleIn, shopPrefix } from '../sales/sale.ts';
 import type { OfficeStore } from '../store/office-store.ts';
-import { saleIfReadable, snapshotOf } from './summaries.ts';
+import { letOthersRun, saleIfReadable, snapshotOf } from './summaries.ts';
 import { customerIn, folded, type Summary, termsIn } from './summary.ts';
 
 const matchesMax = 50;
@@ -59,10 +59,12 @@ export async function search(store: OfficeStore, typed: string): Promise<{ match
 /** The addresses that equal a text, and enough of those that contain it to overfill the list. */
 async function emailsWith(store: OfficeStore, query: string): Promise<Map<string, string>> {
   const found = new Map<string, string>();
-  for await (const part of new Emails(store).parts())
+  for await (const part of new Emails(store).parts()) {
     for (const [customer, email] of part)
       if (found.size > 2 * matchesMax ? folded(email) === query : folded(email).includes(query))
         found.set(customer, email);
+    await letOthersRun(store);
+  }
   return found;
 }
 

@@ -36,6 +36,11 @@ export async function saleIfReadable(store: OfficeStore, customer: string): Prom
   return journal?.customers.get(customer)?.licenses.length ? saleIn(journal, customer) : undefined;
 }
 
+/** Waits for the next event-loop iteration, since a directory reads synchronously. */
+export function letOthersRun({ runtime }: OfficeStore): Promise<void> {
+  return new Promise((resolve) => runtime.setTimer(0, resolve));
+}
+
 class Summaries {
   readonly #store: OfficeStore;
   readonly #queue = new SerialQueue();
@@ -69,6 +74,7 @@ class Summaries {
         const reading = { stamps, today, onDamaged: ({ message }: LicError) => damaged.push(message) };
         for (let at = 0; at < missing.length; at += batchSize)
           await this.#read(missing.slice(at, at + batchSize), reading);
+        await letOthersRun(this.#store);
       }
       const summaries: Known[] = [];
       this.#journals.forEach((known, name) => {
