@@ -1,6 +1,6 @@
 // What is JavaScript's own about license keys. The conformance suite has the cases of all clients.
 import { once } from 'node:events';
-import { readdirSync, readFileSync, renameSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { ed25519Scheme } from '@lic/core';
 import { dayMs, errorCode } from '@lic/interfaces';
@@ -8,7 +8,8 @@ import { lic } from '@lic/server/src/testing/printed.ts';
 import { until } from '@lic/support/waiting';
 import { createVirtualWorld } from '@lic/testkit';
 import { httpProxy } from '@lic/transport-tcp';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { vendor } from './desktop.ts';
 import { desktopWithKey } from './key-service.ts';
 
 const directory = '.config/acme/licenses';
@@ -137,4 +138,30 @@ it('lic activate needs only the URL and the key', async () => {
   });
   front.removeAllListeners('request').on('request', (_, response) => response.end('<html>'));
   expect((await activate(key)).stderr).toMatch(/needs a sign-in.*ACTIVATION_UNAVAILABLE/);
+});
+
+it.for(['a refresh', 'an admin'])('a product outlives the service with a whole-term file from %s', async (source) => {
+  vi.useFakeTimers({ toFake: ['Date'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const clock = createVirtualWorld({ seed: 1 }).runtime('desk');
+  const { open, home, key, activation, front } = await desktopWithKey(clock);
+  await using first = open({ activation, runtime: clock });
+  await first.activate(`License key: "${key}".`);
+  clock.stepWall(dayMs);
+  vi.setSystemTime(clock.now());
+  if (source === 'a refresh') {
+    const catalog = JSON.parse(readFileSync(home.at('office/catalog.yaml'), 'utf8'));
+    writeFileSync(home.at('office/catalog.yaml'), JSON.stringify({ ...catalog, activation: { wholeTerm: true } }));
+    await first.refresh();
+  } else {
+    writeFileSync(home.at('vendor.key'), vendor.privateKeyPem, { mode: 0o600 });
+    const office = ['--office', home.at('office')];
+    const [{ id }] = JSON.parse((await lic('customers', 'ann', '--json', ...office)).stdout).machines;
+    await lic('office', 'file', 'ann', id, '-k', home.at('vendor.key'), '-o', home.at('whole.lic'), ...office);
+    await first.install(readFileSync(home.at('whole.lic'), 'utf8'));
+  }
+  front.removeAllListeners('request').on('request', (_, response: ServerResponse) => response.destroy());
+  clock.stepWall(300 * dayMs);
+  await using later = open({ activation, runtime: clock });
+  expect((await later.checkout('cad')).holds).toBe(true);
 });

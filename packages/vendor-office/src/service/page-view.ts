@@ -89,7 +89,7 @@ function releaseQuestion(question: NonNullable<PageState['question']>, key: stri
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
   const moves = `Your license allows ${earlyMoves} at a time, and ${held} ${held === 1 ? 'is' : 'are'} in use now.`;
   return html`<h2>Release ${plain(name)}?</h2>
-  <p>The product stops working on this machine by ${heldUntil}, unless you activate it there again.</p>
+  <p>The product stops working on that machine by ${heldUntil}, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
   <p><strong>${successorText(blockedUntil)}</strong></p>
   <form method="post">
