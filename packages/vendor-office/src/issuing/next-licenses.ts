@@ -63,7 +63,7 @@ export function nextLicenses(entries: readonly LicenseFeature[], context: Licens
   const leavesRoom = added !== undefined && (dayOf(added.from) > today || (added.until !== undefined && !added.renews));
   const before = issued.flatMap(({ features }) => features).filter((one) => graceEndOf(one) >= today);
   const isTooMany = leavesRoom && mostPeriods(entries) > Math.max(periodsMax, mostPeriods(before));
-  const dated = withPeriodStart(entries, next.holdings, today);
+  const dated = withPeriodStart(entries, next.holdings, context);
   const file = isTooMany ? undefined : packFile(dated, issuedBefore(context), { today, leavesRoom });
   if (file === undefined) {
     const end = next.holdings.some(({ until }) => until === undefined)

@@ -1,6 +1,7 @@
 import type { LicenseFeature } from '@lic/core';
-import { type Day, dateOf, dayOf } from '../input/calendar.ts';
+import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Holding } from '../journal/entries.ts';
+import type { OrderContext } from './holdings/account.ts';
 
 /** The longest period that counts as monthly. A first one may be stretched to a billing day. */
 const monthlyDaysMax = 45;
@@ -12,10 +13,17 @@ const monthlyDaysMax = 45;
 export function withPeriodStart(
   entries: readonly LicenseFeature[],
   holdings: readonly Holding[],
-  today: Day,
+  { today, subscription }: OrderContext,
 ): readonly LicenseFeature[] {
-  const renewing = holdings.filter(({ renews }) => renews);
-  const isMonthly = ({ from, until }: Holding): boolean => dayOf(until) - dayOf(from) < monthlyDaysMax;
+  // A holding spans all of a shop's consecutive periods.
+  const renewing = holdings
+    .filter(({ renews }) => renews)
+    .flatMap((one): Pick<Holding, 'from' | 'until'>[] => {
+      const paid = one.isPeriod === true ? (subscription?.paid ?? []).filter(({ until }) => until === one.until) : [];
+      return paid.length > 0 ? paid : [one];
+    });
+  const isMonthly = ({ from, until }: Pick<Holding, 'from' | 'until'>): boolean =>
+    dayOf(until) - dayOf(from) < monthlyDaysMax;
   if (renewing.length === 0 || !renewing.every(isMonthly)) return entries;
   const first = Math.min(today, ...renewing.map(({ from }) => dayOf(from)));
   const last = dayOf(renewing[0]?.until);

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { compare, licensesIn, products } from '../testing/sample-office.ts';
+import { Shop } from '../shop/shop.ts';
+import { compare, licensesIn, machines, products } from '../testing/sample-office.ts';
 import { staffOffice } from '../testing/staff-office.ts';
 
 it('updates one product as it was shown, goes on after a failure, and can be repeated', async () => {
@@ -52,4 +53,28 @@ it("tells servers when a monthly period has begun, but not a yearly one's last w
   expect(await startsOf({ renew: '1y' })).toEqual([undefined]);
   sample.today = '2027-02-15';
   expect(await startsOf({ add: { graceful: 1 } })).toContain(undefined);
+});
+
+it("keeps a shop's monthly subscriber on the updated edition, with a start in each month's file", async () => {
+  await using office = await staffOffice();
+  const { sample, local } = office;
+  const shop = new Shop(sample.office, (order, options) => sample.issue(order, options));
+  const pay = async (month: number) => {
+    sample.today = `2026-0${month}-11`;
+    const period = { reference: `${month}`, from: sample.today, until: `2026-0${month + 1}-10` };
+    const order = { type: 'subscription', customer: 'acme', products: { graceful: 5, compare: 1 }, ...period } as const;
+    expect((await shop.post(order)).state).toBe('recorded');
+  };
+  await pay(1);
+  await sample.issue({ requests: machines });
+  await sample.sell({
+    graceful: [{ ...products.graceful[0], version: '2' }],
+    compare: [{ ...compare, version: '13' }],
+  });
+  expect((await local('outdated', { product: 'graceful' })).customers).toEqual(['acme']);
+  await sample.issue({ update: true, only: 'graceful' });
+  for (const month of [2, 3, 4]) await pay(month);
+  const features = licensesIn(await sample.office.lastFile('acme')).flatMap((license) => license.features);
+  const texts = features.map(({ version, startsAt, expiresAt }) => `${version} ${startsAt} ${expiresAt}`);
+  expect(texts.sort()).toEqual(['12.0 2026-04-10 2026-05-10', '2 2026-04-10 2026-05-10']);
 });

@@ -36,15 +36,18 @@ export function nextSubscription(
     ...Object.entries(before?.subscribed ?? {}),
   ]);
   const editionOf = (product: string): string =>
-    (isUpdated || updates.includes(product) ? editions.current(product) : undefined) ??
+    ((isUpdated && product === (order.only ?? product)) || updates.includes(product)
+      ? editions.current(product)
+      : undefined) ??
     sold.get(product) ??
     editions.forSale(product);
   const products = new Set(
     events.flatMap(({ period }) => (period?.type === 'paid' ? Object.keys(period.products) : [])),
   );
   const subscribed = Object.fromEntries([...products].sort().map((product) => [product, editionOf(product)]));
-  const spans = timelineOf(paidPeriods(events), (product) => editions.definition(subscribed[product] ?? '').features);
-  return { subscribed, spans };
+  const paid = paidPeriods(events);
+  const spans = timelineOf(paid, (product) => editions.definition(subscribed[product] ?? '').features);
+  return { subscribed, spans, paid };
 }
 
 /** Refuses a clerk's change of what only the periods decide. */

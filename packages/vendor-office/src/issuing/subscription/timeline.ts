@@ -22,6 +22,7 @@ export interface Subscription {
   /** The edition of each product, which all periods share. */
   readonly subscribed: Readonly<Record<string, string>>;
   readonly spans: readonly Span[];
+  readonly paid: readonly PaidPeriod[];
 }
 
 type FeaturesOf = (product: string) => readonly ProductFeature[];
