@@ -58,12 +58,13 @@ export class GuideStage implements AsyncDisposable {
     return [1, 2, 3].map((rank) => this.local(`tls://lic${rank}.example.com:7411`));
   }
 
-  /** The text with free ports on this machine. The vendor's service takes that of the third server. */
+  /** The text with free ports on this machine. The vendor's service takes those of the second and third server. */
   local(text: string): string {
     const address = (_: string, rank: string) => `127.0.0.1:${this.#basePort + 10 * (Number(rank) - 1)}`;
     return text
       .replaceAll('127.0.0.1:7411', 'lic1.example.com:7411')
       .replaceAll('127.0.0.1:8080', 'lic3.example.com:7411')
+      .replaceAll('127.0.0.1:8081', 'lic2.example.com:7411')
       .replaceAll('7411@lic1.example.com', `${this.#basePort}@127.0.0.1`)
       .replaceAll(/lic(\d)\.example\.com:7411/g, address);
   }

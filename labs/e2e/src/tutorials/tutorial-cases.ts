@@ -2,6 +2,7 @@ import { appendFile, copyFile, readFile, rm, symlink, writeFile } from 'node:fs/
 import { basename } from 'node:path';
 import { parseYaml } from '@lic/server/src/files/parse-yaml.ts';
 import { excerptPattern } from '@lic/support/console-blocks';
+import { askHttp } from '@lic/support/http-client';
 import { sh } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
 import { expect } from 'vitest';
@@ -56,6 +57,22 @@ async function firstHour(stage: GuideStage): Promise<void> {
   expect(printed).not.toContain('the servers to agree');
   await check(stage, 'floating');
   await stage.stop('server', 'SIGINT');
+  await check(stage, 'shop');
+  await helpBuyer(stage, (await stage.run(reader, 'staff')).trim());
+  await stage.run(reader, 'deactivate');
+}
+
+/** Posts the forms of the support case. ../office-service has the page's tests in a browser. */
+async function helpBuyer(stage: GuideStage, token: string): Promise<void> {
+  const headers = { 'sec-fetch-site': 'same-origin', cookie: '' };
+  const post = (path: string, fields: Record<string, string>) =>
+    askHttp(stage.local(`http://127.0.0.1:8081/${path}`), { headers, body: String(new URLSearchParams(fields)) });
+  headers.cookie = (await post('sign-in', { token })).headers['set-cookie']?.[0]?.split(';')[0] ?? '';
+  const found = await post('find', { text: 'buyer@example.com' });
+  expect(`${found.headers.location} ${found.body}`).toContain('sub-1');
+  const [{ id }] = JSON.parse(await stage.sh(reader, 'lic customers sub-1 --json')).machines;
+  await post('release', { customer: 'sub-1', machine: id, confirmed: 'yes' });
+  expect(await stage.sh(reader, 'lic customers sub-1')).toMatch(/released, held.*helpdesk/s);
 }
 
 async function fromFlexnet(stage: GuideStage, startServer: string): Promise<void> {
