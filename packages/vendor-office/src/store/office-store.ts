@@ -172,7 +172,7 @@ export abstract class OfficeStore implements AsyncDisposable {
   /**
    * Makes an empty store an office with these items, and without a {@link RestoreState}. If it fails, there is no office.
    *
-   * @throws {@link targetNotEmpty}, before it waits for any lock of an office.
+   * @throws `targetNotEmpty`, before it waits for any lock of an office.
    */
   abstract import(items: AsyncIterable<StoredItem>): Promise<void>;
 
