@@ -1,0 +1,30 @@
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { Office, Shop } from '@lic/vendor';
+import { type CallInput, type CallName, runCall } from '@lic/vendor/internal';
+import { expect, it } from 'vitest';
+import { describePostgres } from './testing/describe-postgres.ts';
+import { create, open } from './testing/sample-store.ts';
+
+const callIn = <Name extends CallName>(office: Office, name: Name, input: CallInput<Name>) =>
+  runCall(name, input, { office, clerk: { name: 'root', role: 'admin' }, order: (...args) => office.issue(...args) });
+
+describePostgres('a search in PostgreSQL', (cluster) => {
+  it("follows another process's sales, renewals and erasures", async () => {
+    await using directory = await TemporaryDirectory.make();
+    const [url, secret] = [await cluster().createDatabase(), directory.at('secret')];
+    const [one, other] = [new Office(await create(url), { secret }), new Office(open(url), { secret })];
+    const found = async (text: string) =>
+      (await callIn(other, 'search', { text })).matches.map((match) => match.customer);
+    const terms = { type: 'sale', reference: 'first', products: { studio: 1 }, for: '1y', machines: 1 } as const;
+    const sell = (customer: string) => new Shop(one).post({ ...terms, customer, email: `${customer}@example.com` });
+    const { key = '' } = await sell('a');
+    expect([await found(key), await found('first')]).toEqual([['a'], ['a']]);
+    // The addresses of these two share a document.
+    await Promise.all([sell('c07'), sell('c40')]);
+    await callIn(one, 'issue', { customer: 'a', renew: '1y', reference: 'PO-2' });
+    await callIn(one, 'setEmail', { customer: 'a', email: null });
+    await sell('a');
+    expect([await found('po-2'), await found('@example')]).toEqual([['a'], ['c07', 'c40']]);
+    expect(await callIn(other, 'waiting', {})).toMatchObject({ approvals: [], isRestorePending: false, damaged: [] });
+  });
+});
