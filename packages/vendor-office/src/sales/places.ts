@@ -3,7 +3,8 @@ import { LicError, plain } from '@lic/interfaces';
 import { type Day, dateOf, dayAt, dayOf } from '../input/calendar.ts';
 import { type Catalog, earlyMovesOf } from '../input/catalog.ts';
 import { orderInvalid } from '../input/order.ts';
-import type { MachineEntry, ReleaseEntry } from '../journal/entries.ts';
+import { grantsNothing } from '../issuing/cancellation.ts';
+import type { LicenseEntry, MachineEntry, ReleaseEntry } from '../journal/entries.ts';
 import { forever, laterDate, type Machine, machinesOf, machinesOn } from '../journal/machines.ts';
 import { lockAbandonedMs } from '../store/office-store.ts';
 import type { ActivateRequest } from './messages.ts';
@@ -149,8 +150,19 @@ export class Places {
   /** Records the length of the file that a machine gets now. */
   prolong(machine: Machine, { isWholeTerm = false } = {}): Machine {
     const { days, wholeTerm = false } = this.rules;
-    const wholeUntil = isWholeTerm || wholeTerm ? (this.sale.head.lastDay ?? forever) : undefined;
+    const wholeUntil = isWholeTerm || wholeTerm ? this.#termOf(machine) : undefined;
     return this.unrevoked(this.extend(machine, { days, wholeUntil }));
+  }
+
+  /** The last day of a file for the whole term. It ends before a smaller period whose places have such files already. */
+  #termOf({ id }: Machine): string {
+    const { sale, lastDay = forever } = this.sale.head;
+    const others = this.active().filter((one) => one.id !== id);
+    const full = sale?.later?.find(
+      ({ from, machines }) =>
+        from > this.at && others.filter(({ wholeUntil = '' }) => wholeUntil >= from).length >= machines,
+    );
+    return full === undefined ? lastDay : dateOf(dayOf(full.from) - 1);
   }
 
   /** Gives a revoked machine a new license id if a clerk has ordered its seats again. Otherwise throws `SALE_ENDED`. */
@@ -158,9 +170,12 @@ export class Places {
     const { customer, licenses, revocations } = this.sale.history;
     const revocation = revocations.find((one) => one.licenses.includes(machine.licenseId));
     if (revocation === undefined) return machine;
+    // The refund of a subscription's running period revokes too, but leaves the holdings of past periods.
+    const tookAll = (entry?: LicenseEntry): boolean =>
+      entry?.holdings.length === 0 ||
+      (entry?.subscribed !== undefined && entry.at === revocation.at && grantsNothing(entry));
     const isGrantedAgain = licenses.some(
-      ({ at, reasons }, index) =>
-        at >= revocation.at && (reasons.includes('reissue') || licenses[index - 1]?.holdings.length === 0),
+      ({ at, reasons }, index) => at >= revocation.at && (reasons.includes('reissue') || tookAll(licenses[index - 1])),
     );
     if (!isGrantedAgain) throw new LicError('SALE_ENDED', "This machine's license was revoked. Ask the vendor.");
     return this.unrevoked(this.#add({ ...machine, licenseId: licenseIdOf(customer, machine.licenseId) }));

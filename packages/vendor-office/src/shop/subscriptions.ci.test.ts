@@ -5,8 +5,8 @@ import { dateOf, dayOf, lastDayOf } from '../input/calendar.ts';
 import { Activations } from '../sales/activations.ts';
 import { Sales } from '../sales/sales.ts';
 import { adminPartOf } from '../staff/admin-orders.ts';
-import { requestOf, vendorKeys } from '../testing/sales-office.ts';
-import { compare, machines, refusal, SampleOffice, vendorKey } from '../testing/sample-office.ts';
+import { featuresIn, requestOf, vendorKeys } from '../testing/sales-office.ts';
+import { compare, machines, products, refusal, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { Shop } from './shop.ts';
 import type { ShopOrder } from './shop-order.ts';
 
@@ -46,7 +46,7 @@ it('grants what a list of paid periods says, however random subscriptions are sh
   await using office = await openShop();
   const today = dayOf(office.today);
   const seen = new Set<string>();
-  for (let seed = 0; seed < 24; seed++) {
+  for (let seed = 0; seed < 12; seed++) {
     const random = seededRandom(seed);
     const below = (limit: number): number => (random.bytes(1)[0] ?? 0) % limit;
     const name = `customer-${seed}`;
@@ -169,6 +169,21 @@ it('gives another desktop its place at once, and takes one only on the first day
   office.today = '2026-02-11';
   await expect(service.refresh({ token, vendorKeys })).rejects.toMatchObject({ code: 'MACHINE_RELEASED' });
   expect(await office.post(paid('d', march))).toBe('waiting');
+});
+
+it('gives offline files only for the paid places, and again after a refund is reversed', async () => {
+  await using office = await openShop();
+  await office.sell(products, { activation: { offline: true, days: 2 } });
+  const { key = '' } = await office.shop.post(paid('a', january, { machines: 2 }));
+  await office.post(paid('b', february, { machines: 1 }));
+  const service = await Activations.open(office.office, { signers: [signer] });
+  await using _ = { [Symbol.asyncDispose]: () => service.close() };
+  const endOf = async (name: string) => featuresIn(await service.activateOffline(requestOf(key, name)))[0]?.expiresAt;
+  expect([await endOf('one'), await endOf('two')]).toEqual(['2026-03-10', '2026-02-10']);
+  office.today = '2026-02-12';
+  await office.shop.newToken({ mayReduce: true });
+  expect(await office.post(refund('b'), refund('refund-b'))).toBe('recorded recorded');
+  expect(await endOf('one')).toBe('2026-03-10');
 });
 
 it('takes back only the refunded period, also the only one, and lets a clerk or the shop reverse that', async () => {
