@@ -72,7 +72,13 @@ export function serverRoutes(desk: ServerDesk): Route[] {
   ];
 }
 
-const orderName = z.string().max(200).optional().catch(undefined);
+/** A shop may put an e-mail address where a name belongs, and the log must not keep it. */
+const orderName = z
+  .string()
+  .max(200)
+  .refine((text) => !text.includes('@'))
+  .optional()
+  .catch(undefined);
 /** What the log says of an order, also of an invalid one. */
 const orderNames = z.object({ type: orderName, customer: orderName, reference: orderName });
 

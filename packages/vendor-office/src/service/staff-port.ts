@@ -58,7 +58,8 @@ export class StaffPort extends HttpPort {
       clerk,
       order,
       problems: () => activations.check(),
-      signer: activations.signers[0],
+      // During a change of keys, all products know the old one, which comes last.
+      signer: activations.signers.at(-1),
     });
     const { isChange }: Declaration = staffCalls[name];
     const { customer, reference, name: member } = input as Readonly<Record<string, unknown>>;

@@ -69,6 +69,9 @@ export type ShopAnswer = z.infer<typeof shopAnswerSchema>;
 /** The author of the orders that the shop has recorded without a clerk. */
 export const shopAuthor = 'shop';
 
+/** The reason for which an order waits if the office does not know its customer. */
+export const saleIsMissing = 'Its sale has not arrived.';
+
 /** The entry of the shop's order with this reference, also if it was taken back. */
 export function entryOf(shopReference: string, files: readonly LicenseEntry[]): LicenseEntry | undefined {
   return files.findLast((one) => one.reference === shopPrefix + shopReference);

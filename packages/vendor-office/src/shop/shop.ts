@@ -17,6 +17,7 @@ import {
   officeOrder,
   type ShopAnswer,
   type ShopOrder,
+  saleIsMissing,
   shopAuthor,
   shopOrderSchema,
 } from './shop-order.ts';
@@ -280,8 +281,7 @@ export class Shop {
       const reason = whyNotIgnored(order, files, today);
       return reason === undefined ? { state: 'ignored' } : { state: 'waiting', reasons: [reason] };
     }
-    if (files.length === 0 && order.type !== 'sale')
-      return { state: 'waiting', reasons: ['Its sale has not arrived.'] };
+    if (files.length === 0 && order.type !== 'sale') return { state: 'waiting', reasons: [saleIsMissing] };
     const reasons = shopWarnings(order, files);
     reasons.push(...doubtsAbout(order, files));
     const terms = { reasons, accepted, decider, isNew: files.length === 0 };

@@ -75,7 +75,7 @@ function holdings(record: CustomerRecord): Content {
 
 function support({ record, email }: CallResult<'customer'>, { may }: Visit): Content {
   const { customer, sale, hostId, trialDays } = record;
-  const field = html`<label>E-mail address <input type="email" name="email" value="${email}" autocomplete="off"></label><button>Save</button>`;
+  const field = html`<label>E-mail address <input inputmode="email" name="email" value="${email}" autocomplete="off"></label><button>Save</button>`;
   const hasKey = trialDays === undefined && hostId === undefined;
   const buttons = [
     hasKey && may('key') && button('Show the key', 'key', { customer }),

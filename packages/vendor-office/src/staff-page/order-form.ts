@@ -11,7 +11,7 @@ const term = 'Such as 1y, 18m, 90d or a last day';
 const inputs = {
   customer: ['Customer', 'Your short name for them, such as acme', html`required`],
   licensee: ['Licensee', 'The name in the license, if it differs'],
-  email: ['E-mail address', 'Optional: only for finding the customer', html`type="email"`],
+  email: ['E-mail address', 'Optional: only for finding the customer', html`inputmode="email"`],
   for: ['Term', `${term}, or permanent`],
   renew: ['Renew for', term],
   machines: ['Desktops', 'How many may activate in all', html`type="number" min="1"`],

@@ -17,7 +17,7 @@ export async function overview({ call }: Visit): Promise<View> {
   const { expiring, expiringCount, weeks, problems } = await call('overview', {});
   const rows = expiring.map((one) => [
     customerLink(one.customer, one.licensee),
-    day(one.until),
+    [day(one.until), one.addOnUntil !== undefined && html`<small>an add-on until ${day(one.addOnUntil)}</small>`],
     badge(one.state),
     products(one),
   ]);

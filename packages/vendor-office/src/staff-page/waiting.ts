@@ -1,5 +1,6 @@
 import { html } from 'hono/html';
 import type { ShopOrder } from '../shop/shop-order.ts';
+import { saleIsMissing } from '../shop/shop-order.ts';
 import { hasRole } from '../staff/roles.ts';
 import { badge, button, card, customerLink, day, notice, question, redirect, table, urlOf } from './parts.ts';
 import type { Content, Handler, View, Visit } from './visit.ts';
@@ -19,8 +20,8 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...orders.map(({ at, order, reasons, digest }) => {
       const fields = { customer: order.customer, reference: order.reference, subject: order.reference };
       return [
-        // The customer of a sale may not exist yet.
-        order.type === 'sale' ? order.customer : customerLink(order.customer),
+        // The customer may not exist yet.
+        order.type === 'sale' || reasons.includes(saleIsMissing) ? order.customer : customerLink(order.customer),
         [badge("shop's order", 'info'), html`<small>since ${day(at)}</small>`],
         [html`<b>${describe(order)}</b>`, '\n', reasons.join('\n')],
         may('acceptOrder') &&

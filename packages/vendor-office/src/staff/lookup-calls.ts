@@ -80,7 +80,11 @@ export const lookupCalls = {
         const sale = await saleIfReadable(store, customer);
         if (sale !== undefined) expiring.push(customerIn(sale, today));
       }
-      return { expiring, expiringCount: due.length, weeks: weeksOf(snapshot), problems: (await problems?.()) ?? [] };
+      // A signer's error may quote its PIN, so only the log has it.
+      const shown = ((await problems?.()) ?? []).map((one) =>
+        one.kind === 'signer' ? { ...one, message: "This signer does not sign. The service's log says why." } : one,
+      );
+      return { expiring, expiringCount: due.length, weeks: weeksOf(snapshot), problems: shown };
     },
   }),
 };
