@@ -52,11 +52,21 @@ export function orderOf(invoice: Invoice): SubscriptionOrder | undefined {
     reference: invoice.id,
     ...quantitiesOf(lines),
     // Stripe renews in the middle of a day. That day belongs to the old period, so that no paid hour is unlicensed.
-    from: dateOf(invoice.billing_reason === 'subscription_cycle' ? Math.min(start + daySeconds, end) - 1 : start),
+    from: dateOf(isRenewalDay(invoice, start, end) ? Math.min(start + daySeconds, end) - 1 : start),
     until: dateOf(end - 1),
     licensee: invoice.customer_name,
     email: invoice.customer_email ?? undefined,
   };
+}
+
+/** An upgrade on the day of a renewal begins with it. Otherwise the smaller renewal would begin last, and decide. */
+function isRenewalDay({ billing_reason: reason }: Invoice, start: number, end: number): boolean {
+  if (reason !== 'subscription_update') return reason === 'subscription_cycle';
+  const dayOfMonth = (seconds: number): number => new Date(seconds * 1000).getUTCDate();
+  const isMonthEnd = (seconds: number): boolean => dayOfMonth(seconds + daySeconds) === 1;
+  const isSameDay = dayOfMonth(start) === dayOfMonth(end) || (isMonthEnd(start) && isMonthEnd(end));
+  // An upgrade that restarts the cycle has the same time of day at both ends, and follows no renewal.
+  return isSameDay && end - start > daySeconds && start % daySeconds > end % daySeconds && end % daySeconds > 0;
 }
 
 /** Excludes one-time fees, and the credit for an old plan's unused time. */

@@ -52,6 +52,14 @@ it.each([
   expect(orderOf(invoice('in_2', 'subscription_cycle', month(2)))).toMatchObject({ from, products: { studio: 5 } });
 });
 
+it.each([
+  ['2040-03-01T15:00Z', '2040-03-02'],
+  ['2040-03-09T15:00Z', '2040-03-09'],
+])('begins an upgrade of %s no earlier than the renewal that it follows', (start, from) => {
+  const upgrade = line('price_studio_floating', 8, between(start, '2040-04-01T10:00Z'));
+  expect(orderOf(invoice('in_3', 'subscription_update', upgrade))).toMatchObject({ from });
+});
+
 it("leaves out of a renewal the last period's prorations, and one-time fees", () => {
   const [old, upgraded] = [5, 8].map((seats) => line('price_studio_floating', seats, days(-9, 0))) as [Line, Line];
   const fee = { ...line('price_training', 1, days(1, 1)), parent: null };

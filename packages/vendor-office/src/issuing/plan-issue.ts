@@ -135,7 +135,7 @@ function admit(order: Order, office: OfficeState): Admitted {
   const sale = nextSale(last, context);
   checkSteps(steps, order, last);
   const subscribed = { ...context, subscription: nextSubscription(start, context) };
-  return { ...subscribed, sale: withDatedMachines(sale, last, subscribed) };
+  return { ...subscribed, sale: withDatedMachines(sale, subscribed) };
 }
 
 type Applied = Admitted & Holdings & Pick<LicenseContext, 'next'> & Pick<LicenseEntry, 'termsOf'>;

@@ -4,7 +4,7 @@ import type { Catalog } from '../input/catalog.ts';
 import { type Order, orderHash } from '../input/order.ts';
 import type { Editions } from '../issuing/editions.ts';
 import { describeHoldings } from '../issuing/holdings/holding.ts';
-import { eventsIn, isRefunded, paidPeriods } from '../issuing/subscription/paid-periods.ts';
+import { eventsIn, isRefunded, paidPeriods, soldBefore } from '../issuing/subscription/paid-periods.ts';
 import { timelineOf } from '../issuing/subscription/timeline.ts';
 import type { LicenseEntry, PeriodEvent } from '../journal/entries.ts';
 import { standingOrders } from '../journal/forks.ts';
@@ -106,13 +106,19 @@ function assertRepeats(order: Order, own: LicenseEntry): void {
 function firstPeriodWarnings({ customer, from }: Payment, files: readonly LicenseEntry[]): string[] {
   const last = files.at(-1);
   const standing = standingOrders(files);
-  if (last === undefined || eventsIn(standing).length > 0) return [];
+  if (last === undefined) return [];
+  const events = eventsIn(standing);
+  const overlapped = (first: string) =>
+    soldBefore(standing)?.holdings.filter(({ until }) => dayOf(until) >= dayOf(first)) ?? [];
+  // A clerk accepts the first period that overlaps what was sold, whichever has arrived before it.
+  const isAccepted = events.some(({ period }) => period?.type === 'paid' && overlapped(period.from).length > 0);
+  const kept = isAccepted ? [] : overlapped(from);
   const isCancelled = last.holdings.length === 0 && standing.some(({ reasons }) => reasons.includes('cancel'));
-  const kept = last.trialDays === undefined ? last.holdings.filter(({ until }) => dayOf(until) >= dayOf(from)) : [];
   return [
-    files[0]?.reference?.startsWith(shopPrefix) !== true &&
+    events.length === 0 &&
+      files[0]?.reference?.startsWith(shopPrefix) !== true &&
       `A clerk has recorded the customer ${customer}, whose license the shop would decide.`,
-    isCancelled && 'The sale is cancelled, and this order may be older than the cancellation.',
+    events.length === 0 && isCancelled && 'The sale is cancelled, and this order may be older than the cancellation.',
     kept.length > 0 && `The period adds to the ${describeHoldings(kept)} that the customer has from other orders.`,
   ].filter((reason) => reason !== false);
 }

@@ -243,6 +243,31 @@ it("waits for a clerk's customer, and never answers with that customer's key", a
   expect([await office.seats('01-11 02-11 03-11'), await office.waiting()]).toEqual([[6, 6, 1], []]);
 });
 
+it("keeps an earlier sale's machines until its end, and asks once for an overlap, whichever period arrives first", async () => {
+  await using office = await openShop();
+  await office.post({
+    type: 'sale',
+    customer,
+    reference: 's',
+    products: { compare: 1 },
+    for: '2026-03-10',
+    machines: 10,
+  });
+  const one = { machines: 1 };
+  expect(await office.post(paid('c', march, one), paid('a', january, one))).toBe('recorded waiting');
+  await office.shop.accept(customer, 'a');
+  expect(await office.post(paid('b', february, one))).toBe('recorded');
+  expect((await office.last())?.sale).toMatchObject({ machines: 10, later: [{ from: '2026-03-11', machines: 1 }] });
+});
+
+it('lets an accepted reduction replace no period that is paid later', async () => {
+  await using office = await openShop();
+  await office.post(paid('a', january, 8), paid('b', '01-15 02-10', 3));
+  await office.shop.accept(customer, 'b');
+  expect(await office.post(paid('c', '01-15 02-10', 10))).toBe('recorded');
+  expect(await office.seats('01-11 01-15')).toEqual([8, 10]);
+});
+
 it('gives subscribers the current version with their next period, unless that needs a confirmation', async () => {
   await using office = await openShop();
   const offer = (feature: object, subscribersFollow: boolean) => {

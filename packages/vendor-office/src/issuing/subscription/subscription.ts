@@ -1,8 +1,7 @@
-import { dateOf } from '../../input/calendar.ts';
+import { type Day, dateOf, dayOf } from '../../input/calendar.ts';
 import { type Order, orderInvalid } from '../../input/order.ts';
 import type { Holding, LicenseEntry } from '../../journal/entries.ts';
 import { keyOf, standingOrders } from '../../journal/forks.ts';
-import { machinesOn } from '../../journal/machines.ts';
 import { type Concern, concernsOf } from '../concern.ts';
 import { type Account, holdingOf, type OrderContext } from '../holdings/account.ts';
 import { isPermanent, selected, withoutEnded } from '../holdings/holding.ts';
@@ -10,7 +9,7 @@ import { lostTerms } from '../holdings/update.ts';
 import { layersOf, sumPeriods } from '../periods.ts';
 import type { StartingPoint } from '../starting-point.ts';
 import { findStep, hasStep, startsAnew } from '../steps.ts';
-import { eventsIn, paidPeriods, type Recorded } from './paid-periods.ts';
+import { eventsIn, paidPeriods, type Recorded, soldBefore } from './paid-periods.ts';
 import { type Subscription, timelineOf } from './timeline.ts';
 
 // Each event of a subscription is in the journal once. Every order computes the subscription's holdings, machines and
@@ -47,7 +46,10 @@ export function nextSubscription(
   const subscribed = Object.fromEntries([...products].sort().map((product) => [product, editionOf(product)]));
   const paid = paidPeriods(events);
   const spans = timelineOf(paid, (product) => editions.definition(subscribed[product] ?? '').features);
-  return { subscribed, spans, paid };
+  const earlierSale = soldBefore(hasEvents ? standing.slice(0, -1) : before ? [before] : []);
+  const lastDay = Math.max(...(earlierSale?.holdings ?? []).map(({ until }) => dayOf(until)));
+  const machines = earlierSale?.sale?.machines;
+  return { subscribed, spans, paid, earlierSale: machines === undefined ? undefined : { machines, last: lastDay } };
 }
 
 /** Refuses a clerk's change of what only the periods decide. */
@@ -110,11 +112,10 @@ export function isPaidFor({ period }: Order): boolean {
 
 /**
  * Gives a sale for desktops the machines of its periods. A number lasts through a gap and after the end, so that a late
- * payment releases no machine. Throws `ORDER_INVALID` if a period is for the other kind of sale.
+ * payment releases no machine. The machines of an earlier sale stay until its end. Throws `ORDER_INVALID` if a period is for the other kind of sale.
  */
 export function withDatedMachines(
   sale: LicenseEntry['sale'],
-  last: LicenseEntry | undefined,
   { order: { customer, period }, today, subscription }: OrderContext,
 ): LicenseEntry['sale'] {
   if (period?.type === 'paid' && (period.machines === undefined) !== (sale?.machines === undefined))
@@ -122,13 +123,16 @@ export function withDatedMachines(
       `${customer} has ${period.machines === undefined ? 'a key for desktops, so a period needs' : 'no key for desktops, so a period takes no'} machines.`,
     );
   const spans = subscription?.spans.filter(({ machines }) => machines > 0) ?? [];
-  if (sale?.machines === undefined || spans[0] === undefined) return sale;
-  const hasEarlierSale = last?.holdings.some(({ renews, isPeriod }) => renews && isPeriod !== true) === true;
-  const atFirst = hasEarlierSale ? machinesOn(last?.sale, dateOf(today)) : spans[0].machines;
-  const machines = spans.findLast(({ first }) => first <= today)?.machines ?? atFirst;
-  const later = spans
-    .filter(({ first }) => first > today)
-    .filter((span, at, all) => span.machines !== (all[at - 1]?.machines ?? machines))
-    .map((span) => ({ from: dateOf(span.first), machines: span.machines }));
-  return { ...sale, machines, ...(later.length > 0 && { later }) };
+  const [firstSpan] = spans;
+  if (sale?.machines === undefined || firstSpan === undefined) return sale;
+  const { machines: sold = 0, last = -Infinity } = subscription?.earlierSale ?? {};
+  const on = (day: Day): number => {
+    const paid = spans.findLast(({ first }) => first <= day)?.machines;
+    return day <= last ? Math.max(paid ?? 0, sold) : (paid ?? firstSpan.machines);
+  };
+  const later = [...new Set([...spans.map(({ first }) => first), last + 1])]
+    .filter((day) => day > today && day !== Infinity && on(day) !== on(day - 1))
+    .sort((a, b) => a - b)
+    .map((day) => ({ from: dateOf(day), machines: on(day) }));
+  return { ...sale, machines: on(today), ...(later.length > 0 && { later }) };
 }

@@ -23,6 +23,8 @@ export interface Subscription {
   readonly subscribed: Readonly<Record<string, string>>;
   readonly spans: readonly Span[];
   readonly paid: readonly PaidPeriod[];
+  /** The machines that other orders had paid for before the first period, and their last day. */
+  readonly earlierSale?: { readonly machines: number; readonly last: Day } | undefined;
 }
 
 type FeaturesOf = (product: string) => readonly ProductFeature[];
@@ -51,7 +53,8 @@ function decide(periods: readonly PaidPeriod[], featuresOf: FeaturesOf): Omit<Sp
   for (const from of [...new Set(periods.map((one) => one.from))].sort()) {
     const tied = periods.filter((one) => one.from === from);
     const reducing = tied.filter(({ mayReduce }) => mayReduce === true);
-    const next = mostOf((reducing.length > 0 ? reducing : tied).map(grantOf));
+    const kept = tied.filter((one) => one.mayReduce || reducing.every(({ unseen }) => unseen?.includes(one.reference)));
+    const next = mostOf(kept.map(grantOf));
     grant = reducing.length > 0 || covers(next, grant, featuresOf) ? next : mostOf([grant, next]);
     undecided = reducing.length > 0 ? [] : tied;
   }
