@@ -216,7 +216,9 @@ describe('servers', () => {
     expect(shop.sample.load(issued)).toEqual(direct.load(await direct.office.lastFile('acme')));
     expect(issued.text).not.toMatch(/hostId|supersedes/);
     await expect(shop.order({ add: { site: 1 } })).rejects.toMatchObject(refusal('ORDER_INVALID', "vendor's key"));
-    expect((await shop.service.order({ customer: 'acme', add: { compare: 1 } })).entry.servers).toHaveLength(3);
+    expect(
+      (await shop.service.order({ customer: 'acme', add: { site: 1 } }, { confirmed: true })).entry.servers,
+    ).toHaveLength(3);
   });
 
   it('no race, undo or new sale gives a second pool', async () => {
