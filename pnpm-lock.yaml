@@ -608,6 +608,9 @@ importers:
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
+      '@lic/sockets':
+        specifier: workspace:*
+        version: link:../sockets
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*

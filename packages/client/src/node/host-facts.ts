@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir, readFile, realpath } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { type HostFacts, hostBindingOf } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
@@ -15,7 +15,7 @@ async function readText(...path: readonly string[]): Promise<string | undefined>
 const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
 
 /**
- * The permanent address of a built-in network card; undefined for bridges, containers' links and addresses that
+ * The permanent address of a network card; undefined for bridges, containers' links and addresses that
  * software assigned.
  */
 async function cardAddress(card: string): Promise<string | undefined> {
@@ -24,7 +24,7 @@ async function cardAddress(card: string): Promise<string | undefined> {
   return ofBonded ?? ((await readText(card, 'addr_assign_type')) === '0' ? readText(card, 'address') : undefined);
 }
 
-/** The serial number of a built-in disk; undefined for other block devices, and for disks that can be pulled out. */
+/** The serial number of a disk; undefined for other block devices, and for drives whose medium can be pulled out. */
 async function diskSerial(disk: string): Promise<string | undefined> {
   if ((await readText(disk, 'removable')) === '1') return undefined;
   for (const name of ['serial', 'device/serial', 'device/wwid', 'wwid']) {
@@ -34,23 +34,39 @@ async function diskSerial(disk: string): Promise<string | undefined> {
   return undefined;
 }
 
+/** Whether a card or disk is an SD card, or is attached by USB or another port for hot plugging, such as Thunderbolt. */
+async function isRemovable(entry: string): Promise<boolean> {
+  let path = await realpath(join(entry, 'device')).catch(() => '/');
+  if ((await readText(path, 'type')) === 'SD') return true;
+  for (; path !== dirname(path); path = dirname(path))
+    if (/^usb\d+$/.test(basename(path)) || (await readText(path, 'removable')) === 'removable') return true;
+  return false;
+}
+
 async function devices(
   directory: string,
   read: (path: string) => Promise<string | undefined>,
-): Promise<readonly string[]> {
-  const found = await Promise.all((await namesIn(directory)).map((name) => read(join(directory, name))));
-  return found.filter((value) => value !== undefined);
+): Promise<readonly { readonly value: string; readonly isRemovable: boolean }[]> {
+  const found = (await namesIn(directory)).map(async (name) => {
+    const value = await read(join(directory, name));
+    return value === undefined ? [] : { value, isRemovable: await isRemovable(join(directory, name)) };
+  });
+  return (await Promise.all(found)).flat();
 }
 
 /** Reads the machine's facts from Linux's files below `root`. */
 export async function readLinuxFacts(root = '/'): Promise<HostFacts> {
   const machineId = (await readText(root, 'etc/machine-id')) ?? (await readText(root, 'var/lib/dbus/machine-id'));
   const productUuid = await readText(root, 'sys/class/dmi/id/product_uuid');
+  const cards = await devices(join(root, 'sys/class/net'), cardAddress);
+  const disks = await devices(join(root, 'sys/block'), diskSerial);
+  const removable = [...cards, ...disks].filter((one) => one.isRemovable).map(({ value }) => value);
   return {
     ...(machineId === undefined ? {} : { machineId }),
     ...(productUuid === undefined ? {} : { productUuid }),
-    cards: await devices(join(root, 'sys/class/net'), cardAddress),
-    disks: await devices(join(root, 'sys/block'), diskSerial),
+    cards: cards.map(({ value }) => value),
+    disks: disks.map(({ value }) => value),
+    ...(removable.length === 0 ? {} : { removable }),
   };
 }
 

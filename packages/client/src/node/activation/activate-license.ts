@@ -18,7 +18,7 @@ export interface ActivateLicenseOptions {
   readonly vendor: string;
   /** The vendor's public key (the text of `vendor.pub`), or a list of keys. */
   readonly vendorKey: VendorKeys;
-  /** The HTTP proxy for the request, from `httpProxy(url)`. Default: none. */
+  /** The HTTP proxy for the request, from `httpProxy(url)`. Default: that of `HTTPS_PROXY`, if it works. */
   readonly proxy?: VendorProxy;
   /** Whose license directory gets the license. Default: the user's, or the machine's if that can't be written. */
   readonly scope?: 'user' | 'machine';

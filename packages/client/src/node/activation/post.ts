@@ -7,9 +7,13 @@ import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
+import { siteProxy } from './site-proxy.ts';
 import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
 
 const defaultLimits = { requestMsMax: 30_000, answerBytesMax };
+/** How long the proxy of `HTTPS_PROXY` may take to lead to the service, so that there is time to try directly. */
+const siteProxyMsMax = 15_000;
+const targetCharsMax = 200;
 
 const refusalCodes = [
   'LICENSE_KEY_INVALID',
@@ -22,7 +26,11 @@ const refusalCodes = [
   'NO_COMMON_VENDOR_KEY',
 ];
 
-type Exchange = VendorRequest & { readonly runtime: Runtime; readonly signal: AbortSignal };
+interface Exchange extends VendorRequest {
+  readonly runtime: Runtime;
+  readonly signal: AbortSignal;
+  readonly onProxyFailure: (cause: string) => void;
+}
 
 /** Implements `postToVendor` (docs/reference/activation.md, Requests). */
 export async function post(request: VendorRequest): Promise<string> {
@@ -34,17 +42,15 @@ export async function post(request: VendorRequest): Promise<string> {
   const stop = (): void => end.abort();
   const timer = runtime.setTimer(requestMsMax, stop, { keepAlive });
   signal?.addEventListener('abort', stop);
-  const { status, text } = await exchange(new URL(url + request.path), { ...request, runtime, signal: end.signal })
+  let before = '';
+  const onProxyFailure = (cause: string): void => {
+    before = `through the proxy of HTTPS_PROXY, ${cause}; directly, `;
+  };
+  const options = { ...request, runtime, signal: end.signal, onProxyFailure };
+  const { status, text } = await exchange(new URL(url + request.path), options)
     .catch((error: unknown) => {
       signal?.throwIfAborted();
-      if (end.signal.aborted) throw unavailable(url, `it has not answered within ${requestMsMax / 1000} s`);
-      // Node advises one of its flags, although the system's store is in use already.
-      const cause = errorMessage(error).replace(
-        /; if the root CA .*/,
-        "; if you trust its CA, add that to the system's store",
-      );
-      // The error for a name with several addresses has no message.
-      throw unavailable(url, cause.trim() || errorCode(error));
+      throw unavailable(url, before + (end.signal.aborted ? silence(requestMsMax) : causeOf(error)));
     })
     .finally(() => {
       timer.cancel();
@@ -55,6 +61,18 @@ export async function post(request: VendorRequest): Promise<string> {
   throw refusalIn(text, codes) ?? unavailable(url, `the answer has the status ${status}`);
 }
 
+const silence = (ms: number): string => `it has not answered within ${ms / 1000} s`;
+
+function causeOf(error: unknown): string {
+  // Node advises one of its flags, although the system's store is in use already.
+  const cause = errorMessage(error).replace(
+    /; if the root CA .*/,
+    "; if you trust its CA, add that to the system's store",
+  );
+  // The error for a name with several addresses has no message.
+  return cause.trim() || errorCode(error);
+}
+
 function refusalIn(text: string, codes: readonly string[] | 'all'): LicError | undefined {
   const { code = '', message, details } = Object(fieldsIn(text)['error']) as Partial<LicError>;
   const isExpected = codes === 'all' ? code !== '' : [...refusalCodes, ...codes].includes(code);
@@ -62,8 +80,8 @@ function refusalIn(text: string, codes: readonly string[] | 'all'): LicError | u
   return new LicError(code, message, { details: { ...details } });
 }
 
-async function exchange(url: URL, options: Exchange): Promise<{ status: number | undefined; text: string }> {
-  const socket = await open(url, options);
+async function exchange(url: URL, options: Exchange): Promise<{ status: number; text: string }> {
+  const socket = await reach(url, options);
   const { token, limits = defaultLimits } = options;
   const headers = {
     Host: url.host,
@@ -78,6 +96,9 @@ async function exchange(url: URL, options: Exchange): Promise<{ status: number |
       .on('close', () => reject(new Error('the connection was closed without an answer')))
       .end(JSON.stringify(options.body));
   });
+  const { statusCode = 0, headers: answered } = response;
+  if (statusCode >= 300 && statusCode < 400 && answered.location !== undefined)
+    throw new Error(`it redirects to ${shownTarget(answered.location)}`);
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -87,7 +108,37 @@ async function exchange(url: URL, options: Exchange): Promise<{ status: number |
   }
   // An answer without a length ends with its socket.
   options.signal.throwIfAborted();
-  return { status: response.statusCode, text: Buffer.concat(chunks).toString() };
+  return { status: statusCode, text: Buffer.concat(chunks).toString() };
+}
+
+/** Leaves out the credentials, query and control characters of a redirect's target. */
+const shownTarget = (location: string): string =>
+  location.replace(/(?<=\/\/)[^/]*@|[?#].*|[^ -~]/g, '').slice(0, targetCharsMax);
+
+/** Opens the connection through the explicit proxy, or else through the site's, or else directly. */
+async function reach(url: URL, options: Exchange): Promise<Socket> {
+  const { runtime, keepAlive, onProxy } = options;
+  const site = options.proxy === undefined ? siteProxy(url) : undefined;
+  if (site !== undefined) {
+    const end = new AbortController();
+    const stop = (): void => end.abort();
+    const timer = runtime.setTimer(siteProxyMsMax, stop, { keepAlive });
+    options.signal.addEventListener('abort', stop);
+    try {
+      const socket = await open(url, { ...options, proxy: site.proxy, signal: end.signal });
+      onProxy?.(site.url);
+      return socket;
+    } catch (error) {
+      options.signal.throwIfAborted();
+      options.onProxyFailure(end.signal.aborted ? silence(siteProxyMsMax) : causeOf(error));
+      stop();
+    } finally {
+      timer.cancel();
+    }
+  }
+  const socket = await open(url, options);
+  onProxy?.(undefined);
+  return socket;
 }
 
 /** Connects, and verifies the certificate. The signal closes the socket at any time. */

@@ -20,8 +20,10 @@ export interface VendorRequest {
   readonly path: string;
   /** The request's body, which is sent as JSON. */
   readonly body: object;
-  /** The HTTP proxy, from `httpProxy(url)`. It is not used for loopback addresses. Default: none. */
+  /** The HTTP proxy, from `httpProxy(url)`. It is not used for loopback addresses. Default: that of `HTTPS_PROXY`. */
   readonly proxy?: VendorProxy | undefined;
+  /** Called once the service is reached, with the value of `HTTPS_PROXY` if that proxy has led there. */
+  readonly onProxy?: ((url: string | undefined) => void) | undefined;
   /** A signal that cancels the request. */
   readonly signal?: AbortSignal | undefined;
   /** The codes of refusals that the caller expects besides those of docs/reference/activation.md, or `all`. */

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { decisionCase } from '../../testing/vectors/decisions.ts';
+import { proxyCases } from '../../testing/vectors/proxies.ts';
 import { hostCases, storeCases, timeCases } from '../../testing/vectors/rules.ts';
 import { settingCases, textCases } from '../../testing/vectors/sources.ts';
 
@@ -11,6 +12,7 @@ it.each(
     settings: settingCases,
     'license-texts': textCases,
     'host-ids': hostCases,
+    proxies: proxyCases,
     'local-decisions': decisions,
     'local-time': timeCases,
     'local-stores': storeCases,

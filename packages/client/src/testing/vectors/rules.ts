@@ -15,6 +15,7 @@ function orCode<Result>(run: () => Result): Result | { code: string } {
 const [machineId, productUuid] = ['3d1219c7c4c5404aaa1f6d2a48adfda4', '{4C4C4544-0042-3510-8052-B4C04F4D3232}'];
 const macs = ['00:1B:21:3A:4B:5C', '02:42:ac:11:00:02', '00:00:00:00:00:00', '00-1b-21-00-00-01'];
 const disks = ['t10.ATA     Disk  S3Z9NB0K123456 ', 'QM00001'];
+const [builtIn, dock, usbDisk] = ['00:1b:21:99:99:99', '00:e0:4c:68:00:01', 'naa.5000000000000001'];
 const machines: readonly HostFacts[] = [
   { machineId },
   { productUuid },
@@ -26,10 +27,16 @@ const machines: readonly HostFacts[] = [
   { machineId: 'ab'.repeat(16), cards: macs.slice(0, 1), disks },
   { machineId, productUuid: 'ab'.repeat(16) },
   { cards: [1, 2, 3, 4, 5, 6].map((last) => `00:1b:21:00:00:0${last}`) },
+  // A laptop in its dock, as 0.5.0 saw it and as it is.
+  { machineId, cards: [dock], disks: [usbDisk] },
+  { machineId, cards: [builtIn, dock], disks: [usbDisk], macs: [dock], removable: [dock, usbDisk] },
+  { machineId, cards: [dock], macs: [dock], removable: [dock] },
+  { machineId, cards: [dock], macs: [builtIn, dock], removable: [dock] },
 ];
 const nameless: readonly HostFacts[] = [
   { machineId: 'uninitialized', productUuid: '03000200-0400-0500-0006-000700080009', disks: ['QM00001'] },
   { machineId: '0000', productUuid: 'FFFF-FFFF', cards: ['ff:ff:ff:ff:ff:ff'] },
+  { cards: [dock], macs: [dock], removable: [dock] },
 ];
 const hostIds = [...new Set([...machines.map(hostBindingOf), ...machines.slice(0, 3).map(hostIdOf), 'host:', 'ANY'])];
 

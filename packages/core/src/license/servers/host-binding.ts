@@ -1,6 +1,6 @@
 import { LicError } from '@lic/interfaces';
 import { sha256Hex } from '#crypto';
-import { type HostFacts, manufacturerMacs, normalizedId, singleFactId, unknownHost } from './host-id.ts';
+import { builtInFacts, type HostFacts, manufacturerMacs, normalizedId, singleFactId, unknownHost } from './host-id.ts';
 
 /** The kinds of facts that identify a host, and their letters in a host id. Each kind has one vote. */
 export const hostFactKinds = { machine: 'm', product: 'p', cards: 'c', disks: 'd' } as const;
@@ -53,7 +53,7 @@ export const hostFactHashes = (facts: HostFacts): Readonly<Record<HostFactKind, 
 const kinds = Object.keys(hostFactKinds) as readonly HostFactKind[];
 
 /**
- * The host id of all facts that are known. A license may bind a server to it, and `isHost` says whether a machine is
+ * The host id of all built-in facts that are known. A license may bind a server to it, and `isHost` says whether a machine is
  * that host. It has hashes only, not the identifiers.
  *
  * @returns `host:`, followed by hashes such as `m4f0c…` between dots.
@@ -65,7 +65,7 @@ export const hostBindingOf = (facts: HostFacts): string => {
       'HOST_ID_UNKNOWN',
       `This machine has no host id: ${facts.unreadable}. Ask its administrator, or ask for a license without host id.`,
     );
-  const known = hostFactHashes(facts);
+  const known = hostFactHashes(builtInFacts(facts));
   const parts = kinds.flatMap((kind) =>
     known[kind].slice(0, devicesMax).map((hash) => `${hostFactKinds[kind]}${hash}`),
   );
@@ -132,14 +132,16 @@ export const reducedHostId = (hostId: string): string =>
   hostId.startsWith('host:') ? `host:${kinds.flatMap((kind) => partsOf(hostId, kind).slice(0, 1)).join('.')}` : hostId;
 
 /**
- * Whether more than half of the facts that can be compared match. A host id of a single fact, as `hostIdOf` returns it,
- * needs that fact. This is the rule for servers: they need their network, so other interfaces reveal a copy.
+ * Whether more than half of the facts that can be compared match, with or without the removable devices. A host id of a
+ * single fact, as `hostIdOf` returns it, needs that fact. This is the rule for servers: they need their network, so
+ * other interfaces reveal a copy.
  */
-export const matchesHost = (hostId: string, facts: HostFacts): boolean => {
-  const compared = compareHost(hostId, facts);
-  const same = compared.filter(({ isSame }) => isSame).length;
-  return same * 2 > compared.length || singleFactIds(facts).includes(hostId);
-};
+export const matchesHost = (hostId: string, facts: HostFacts): boolean =>
+  [facts, builtInFacts(facts)].some((known) => {
+    const compared = compareHost(hostId, known);
+    const same = compared.filter(({ isSame }) => isSame).length;
+    return same * 2 > compared.length || singleFactIds(known).includes(hostId);
+  });
 
 /**
  * The host ids of single facts that fit a machine. Such an id covers all cards together, so `macs` and `cards` are both

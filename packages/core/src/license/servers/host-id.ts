@@ -10,18 +10,27 @@ export interface HostFacts {
   /** Hardware addresses of the network interfaces that are up. */
   readonly macs?: readonly string[];
   /**
-   * Permanent hardware addresses of the built-in network cards, whether they are up or not. If none is known, `macs` is
-   * used instead.
+   * Permanent hardware addresses of the network cards, whether they are up or not. If none is known, `macs` is used
+   * instead.
    */
   readonly cards?: readonly string[];
-  /** Serial numbers of the built-in disks. */
+  /** Serial numbers of the disks. */
   readonly disks?: readonly string[];
+  /** Those of `cards` and `disks` that can be unplugged, as in a dock. They enter no new host id, but match old ones. */
+  readonly removable?: readonly string[];
   /**
    * Why the machine id can't be read, as a clause for an error message. Such a machine gets no new host id, because an
    * id made only from the active network cards would not be stable. Existing host ids still match it.
    */
   readonly unreadable?: string;
 }
+
+/** The facts of a machine without its removable devices. */
+export const builtInFacts = ({ removable = [], ...facts }: HostFacts): HostFacts => {
+  const builtIn = (values: readonly string[] = []): readonly string[] =>
+    values.filter((one) => !removable.includes(one));
+  return { ...facts, cards: builtIn(facts.cards), disks: builtIn(facts.disks), macs: builtIn(facts.macs) };
+};
 
 /** The number of hexadecimal digits of the hash in a host id: 128 bits. */
 const hashChars = 32;
