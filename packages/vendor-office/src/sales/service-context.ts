@@ -1,0 +1,87 @@
+import { keyIdOf, type LicenseSigner } from '@lic/core';
+import { LicError, type Logger } from '@lic/interfaces';
+import { headsOf } from '../journal/forks.ts';
+import type { Journal } from '../journal/journal.ts';
+import type { Office } from '../office/office.ts';
+import { hashOfKey, parseLicenseKey } from './license-key.ts';
+import { Problems } from './problems.ts';
+import { Restores } from './restores.ts';
+import { type Sale, type SaleState, saleIn } from './sale.ts';
+import { readSale } from './sales.ts';
+import type { Startup } from './startup.ts';
+
+/** The state and the checks that a service's requests from desktops and from servers share. */
+export class ServiceContext {
+  readonly office: Office;
+  readonly signers: readonly LicenseSigner[];
+  readonly startup: Startup;
+  readonly logger: Logger;
+  readonly problems: Problems;
+  readonly restores: Restores;
+
+  constructor(office: Office, { signers, startup, logger }: Pick<ServiceContext, 'signers' | 'startup' | 'logger'>) {
+    this.office = office;
+    this.signers = signers;
+    this.startup = startup;
+    this.logger = logger;
+    this.problems = new Problems(logger);
+    this.restores = new Restores(office.store);
+  }
+
+  /** The first signer whose key the product knows. Throws `NO_COMMON_VENDOR_KEY`. */
+  signerFor(vendorKeys?: readonly string[]): LicenseSigner {
+    const signer = this.signers.find(({ publicKey }) => vendorKeys?.includes(keyIdOf(publicKey)) ?? true);
+    if (signer !== undefined) return signer;
+    throw new LicError(
+      'NO_COMMON_VENDOR_KEY',
+      'The vendor signs with a key that this product does not know. Update the product, or ask the vendor.',
+    );
+  }
+
+  /** Throws `NEEDS_CLERK` while a fork or a restore keeps new machines out. */
+  async assertApproved(sale: SaleState): Promise<void> {
+    if (headsOf(sale.history.licenses).length > 1)
+      throw new LicError('NEEDS_CLERK', 'The vendor has to merge two orders for this license first. Ask the vendor.');
+    if (await this.restores.needsApproval(sale))
+      throw new LicError(
+        'NEEDS_CLERK',
+        "The vendor's records were restored from a backup. Ask the vendor to approve new machines for this license.",
+      );
+  }
+
+  async customerOf(key: string, kind: Sale['kind'] | undefined): Promise<string> {
+    const mentioning = [hashOfKey(parseLicenseKey(key))];
+    await this.startup.complete();
+    const journal = await this.office.store.journal({ customers: [], mentioning });
+    this.problems.noteForks(journal);
+    if (journal.customers.size === 0) await this.#assertNoLostKeys();
+    return saleOfKey(journal, key, kind).customer;
+  }
+
+  /** A damaged journal may have lost the line of any key, so meanwhile no key is called unknown. */
+  async #assertNoLostKeys(): Promise<void> {
+    const damage = (await this.office.store.damage()).find(({ details }) => 'customer' in details);
+    if (damage !== undefined) throw damage;
+  }
+
+  async remember(customer: string): Promise<void> {
+    await this.restores.remember(await readSale(this.office.store, customer));
+  }
+}
+
+export function saleOfKey(journal: Journal, key: string, kind: Sale['kind'] | undefined): SaleState {
+  const hash = hashOfKey(parseLicenseKey(key));
+  const sale = [...journal.customers.keys()].map((name) => saleIn(journal, name)).find((one) => one.key?.hash === hash);
+  if (sale === undefined) throw unknownKey();
+  if (kind === undefined || kind === sale.kind) return sale;
+  throw new LicError(
+    'LICENSE_KEY_WRONG_KIND',
+    kind === 'desktops'
+      ? 'This license key is for license servers. An administrator uses it with lic setup.'
+      : 'This license key is for desktops. Enter it in the product.',
+  );
+}
+
+export function unknownKey(): LicError {
+  return new LicError('LICENSE_KEY_UNKNOWN', 'The vendor does not know this license key. It may have been replaced.');
+}
