@@ -21,6 +21,10 @@ interface RetakeParts {
   readonly runtime: Runtime;
   readonly logger: Logger;
   checkout(feature: string, options: CheckoutOptions): Promise<Grant>;
+  /** Whether a grant's license file can be refreshed, so that its expiry may be an accident too. */
+  isRefreshable?(grant: Grant): boolean;
+  /** Whether an expired file is still paid for, and waits for its refresh. */
+  awaitsRefresh?(): Promise<boolean>;
 }
 
 /** Implements the option `retake`: the product keeps one grant object, behind which the real grants change. */
@@ -76,14 +80,15 @@ export class RetakenGrants {
         follow();
         if (next.holds) setLost(false);
       } catch (error) {
-        if (isFinalDenial(error)) finish({ ...end, note: errorMessage(error) });
+        const mayRecover = isLicError(error, 'EXPIRED') && (await this.#parts.awaitsRefresh?.());
+        if (isFinalDenial(error) && !mayRecover) finish({ ...end, note: errorMessage(error) });
         if (!holding.end) timer = runtime.setTimer(retryMs, () => void retake(end));
       }
     };
     const onEnded = (): void => {
       const end = current.ended;
       if (end === undefined) return;
-      if (accidents.has(end.code)) {
+      if (accidents.has(end.code) || (end.code === 'expired' && this.#parts.isRefreshable?.(current))) {
         this.#pending.add(finish);
         setLost(true);
         void retake(end);

@@ -1,4 +1,4 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { hostBindingOf, isHost } from '@lic/core';
 import { expect, it } from 'vitest';
@@ -14,7 +14,7 @@ async function machineWith(files: Readonly<Record<string, string>>): Promise<str
   return directory;
 }
 
-it('reads Linux host facts: built-in network cards even if down, but no bridges or USB adapters', async () => {
+it('reads Linux host facts: built-in network cards even if down, but no bridges or memory sticks', async () => {
   const directory = await machineWith({
     'etc/machine-id': '',
     'var/lib/dbus/machine-id': 'b08dfa6083e7567a1921a715000001fb',
@@ -40,6 +40,27 @@ it('reads Linux host facts: built-in network cards even if down, but no bridges 
     cards: ['3c:fd:fe:00:00:01', '3c:fd:fe:00:00:02'],
     disks: ['S3Z9NB0K123456A'],
   });
+});
+
+it.for([
+  ['a USB dock', 'pci0000:00/0000:00:14.0/usb2/2-1/2-1:1.0', {}],
+  ['a Thunderbolt dock', 'pci0000:00/0000:04:00.0/0000:05:00.0', { 'pci0000:00/0000:04:00.0/removable': 'removable' }],
+  ['an SD slot', 'platform/mmc0/mmc0:aaaa', { 'platform/mmc0/mmc0:aaaa/type': 'SD' }],
+] as const)('the devices in %s enter no new host id, and match an old one', async ([, device, marks]) => {
+  const laptop = { 'etc/machine-id': 'b08dfa6083e7567a1921a715000001fb' };
+  const docked = await machineWith({
+    ...laptop,
+    ...Object.fromEntries(Object.entries(marks).map(([path, text]) => [`sys/devices/${path}`, text])),
+    [`sys/devices/${device}/wwid`]: 'naa.5000000000000001',
+    'sys/class/net/enx0/addr_assign_type': '0',
+    'sys/class/net/enx0/address': '00:e0:4c:68:00:01',
+    'sys/block/sdb/removable': '0',
+  });
+  for (const entry of ['class/net/enx0', 'block/sdb'])
+    await symlink(join(docked, 'sys/devices', device), join(docked, 'sys', entry, 'device'));
+  const facts = { ...(await readLinuxFacts(docked)), macs: ['00:e0:4c:68:00:01'] };
+  expect(hostBindingOf(facts)).toBe(hostBindingOf(await readLinuxFacts(await machineWith(laptop))));
+  expect(isHost(hostBindingOf({ cards: facts.cards, disks: facts.disks }), facts)).toBe(true);
 });
 
 it('returns no facts if the files are missing', async () => {

@@ -16,7 +16,7 @@ export interface Activation {
   readonly fileEndsAtMs?: number | undefined;
   /** Whether the license file expires soon, before the paid period ends. If so, ask the user to go online. */
   readonly isRunningOut: boolean;
-  /** The error code of this client's last refresh, if that has failed. */
+  /** The error code of this user's last refresh, if that has failed, also in an earlier process. */
   readonly problem?: string | undefined;
 }
 
@@ -50,14 +50,15 @@ export interface ActivationCalls {
   /** Lists this machine's activations, sorted by license id. It does not contact the vendor. */
   activations(): Promise<readonly Activation[]>;
   /**
-   * Fetches a new license file for each activation at once, for example after a renewal.
+   * Fetches a new license file for each activation at once, for example after a renewal. If one is refreshed, the
+   * vendor's final refusal of another, as after a refund, is only that one's `problem`.
    *
    * @throws `NOT_ACTIVATED` if this machine has no activation.
    */
   refresh(): Promise<readonly Activation[]>;
   /**
    * Frees this machine's place for another machine, and removes the license files. Without `licenseId`, it does so for
-   * every activation.
+   * every activation, also those of the vendor's other products.
    *
    * @throws `NOT_ACTIVATED` if there is no such activation, or `STORE_FAILED` if the place was freed but files remain.
    */

@@ -1,17 +1,18 @@
 import { setMaxListeners } from 'node:events';
-import { hostBindingOf, keyIdOf, readVendorKeys } from '@lic/core';
-import { errorCode, errorMessage, LicError, type Logger } from '@lic/interfaces';
-import { closedError } from '../../errors.ts';
+import { type HostFacts, hostBindingOf, keyIdOf, readVendorKeys } from '@lic/core';
+import { errorMessage, isLicError, LicError, type Logger } from '@lic/interfaces';
+import { closedError, orError } from '../../errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';
 import type { Identity } from '../../options/options.ts';
 import { runSerially } from '../../run-serially.ts';
 import type { LicenseFile } from '../sources/license-files.ts';
 import { thisMachine } from '../this-machine.ts';
 import type { Activation, ActivationCalls } from './activation.ts';
+import { Attempts, isFinalRefusal } from './attempts.ts';
 import { postToVendor } from './post-to-vendor.ts';
-import { fieldsIn } from './record.ts';
-import { type CheckedRecord, pathOf, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
-import { isDue, isUrgent, RefreshSchedule } from './refresh-schedule.ts';
+import { fieldsIn, pathOf } from './record.ts';
+import { type CheckedRecord, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
+import { isSpent, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
 import { unavailable, type VendorProxy } from './vendor-request.ts';
 
 const keyBytesMax = 200;
@@ -30,23 +31,24 @@ interface ActivationsParts extends RecordStoreParts {
 /** One client's exchanges with the vendor's service (docs/reference/activation.md). */
 export class Activations implements ActivationCalls {
   readonly schedule: RefreshSchedule;
+  readonly attempts: Attempts;
   readonly #parts: ActivationsParts;
   readonly #store: RecordStore;
   readonly #vendorKeys: readonly string[];
-  readonly #problems = new Map<string, unknown>();
   readonly #closing = new AbortController();
 
   constructor(parts: ActivationsParts) {
     this.#parts = parts;
     this.#store = new RecordStore(parts);
     this.#vendorKeys = readVendorKeys(parts.vendorKey).map(keyIdOf);
+    this.attempts = new Attempts(this.#store, this.#vendorKeys[0]!, parts.runtime);
     setMaxListeners(0, this.#closing.signal);
     this.schedule = new RefreshSchedule({
       ...parts,
       store: this.#store,
-      problems: this.#problems,
+      attempts: this.attempts,
       closed: this.#closing.signal,
-      refresh: (record) => this.#refresh(record, false),
+      refresh: (record, atMs) => this.#refresh(record, atMs, false),
     });
   }
 
@@ -59,18 +61,18 @@ export class Activations implements ActivationCalls {
     const record = await this.#accepted(await this.#post('/v1/activate', await this.#request(key)));
     const scopes = { user: [this.#store.userDirectory], machine: directories.slice(-1) };
     const failure = await runSerially(this, () => this.#store.save(record, scope ? scopes[scope] : directories));
-    this.#problems.delete(record.licenseId);
     await rescan?.();
     if (failure === undefined) return this.#shown(record);
     throw new LicError('STORE_FAILED', `${failure} Check the disk and the permissions, and activate again.`);
   }
 
   async activations(): Promise<readonly Activation[]> {
-    return (await this.#store.read()).map((record) => this.#shown(record));
+    return Promise.all((await this.#store.read()).map((record) => this.#shown(record)));
   }
 
   async refresh(): Promise<readonly Activation[]> {
-    await this.#forEach(undefined, (record) => this.#refresh(record, true));
+    const atMs = Math.floor(this.#parts.runtime.now());
+    await this.#forEach(undefined, (record) => this.#refresh(record, atMs, true), isFinalRefusal);
     return this.activations();
   }
 
@@ -92,9 +94,23 @@ export class Activations implements ActivationCalls {
     return JSON.stringify(await this.#request(key));
   }
 
+  /** Whether a spent activation is still paid for, so that a refresh is worth waiting for. */
+  async awaitsRefresh(): Promise<boolean> {
+    const nowMs = this.#parts.runtime.now();
+    for (const record of await this.#store.read())
+      if (
+        isSpent(record, nowMs) &&
+        nowMs < (record.paidUntilMs ?? Infinity) &&
+        !(await this.attempts.read(record)).refusal
+      )
+        return true;
+    return false;
+  }
+
   /** Ends all requests at once. */
-  close(): void {
+  close(): Promise<void> {
     this.#closing.abort(closedError());
+    return this.schedule.close();
   }
 
   async #request(key: string): Promise<object> {
@@ -105,45 +121,52 @@ export class Activations implements ActivationCalls {
         'The license key is empty or too long. Type it as the vendor has sent it.',
       );
     const { vendor, identity } = this.#parts;
-    const facts = await thisMachine.hostFacts();
-    const machine = { hostId: hostBindingOf(facts), cardsVary: !facts.cards?.length, name: identity.host };
+    const machine = { ...reported(await thisMachine.hostFacts()), name: identity.host };
     return { licActivation: 1, vendor, key, ...machine, vendorKeys: this.#vendorKeys };
   }
 
-  /** Acts on one activation or on all, and then rejects with the first error. */
-  async #forEach(licenseId: string | undefined, act: (record: StoredRecord) => Promise<void>): Promise<void> {
+  /** Acts on one activation or on all, and then rejects with the first error, unless that `isMinor` beside a success. */
+  async #forEach(
+    licenseId: string | undefined,
+    act: (record: StoredRecord) => Promise<void>,
+    isMinor = (_: unknown): boolean => false,
+  ): Promise<void> {
     const records = (await this.#store.read()).filter((one) => one.licenseId === (licenseId ?? one.licenseId));
     if (records.length === 0)
       throw new LicError(
         'NOT_ACTIVATED',
         `This machine has no activation${licenseId === undefined ? '' : ' with this license id'}.`,
       );
-    for (const result of await Promise.allSettled(records.map(act)))
-      if (result.status === 'rejected') throw result.reason;
+    const results = await Promise.allSettled(records.map(act));
+    const hasSuccess = results.some(({ status }) => status === 'fulfilled');
+    for (const result of results)
+      if (result.status === 'rejected' && !(hasSuccess && isMinor(result.reason))) throw result.reason;
   }
 
-  async #refresh({ licenseId, token, directory }: StoredRecord, keepAlive: boolean): Promise<void> {
-    const { logger, runtime, rescan } = this.#parts;
+  async #refresh(old: StoredRecord, atMs: number, keepAlive: boolean): Promise<void> {
+    const { licenseId, token, directory } = old;
+    const { logger, rescan } = this.#parts;
     const store = this.#store;
     const unlessRemoved = <Result>(act: () => Promise<Result>): Promise<Result | undefined> =>
       runSerially(this, async () =>
         (await store.read()).some((one) => one.licenseId === licenseId) ? act() : undefined,
       );
     try {
-      const answer = await this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, keepAlive);
+      const facts = await thisMachine.hostFacts();
+      const machine = orError(() => reported(facts));
+      const body = { token, vendorKeys: this.#vendorKeys, ...(!isLicError(machine) && machine) };
+      const answer = await this.#post('/v1/refresh', body, keepAlive);
       const record = await this.#accepted(answer, licenseId);
       const reason = await unlessRemoved(() => store.save(record, [directory, store.userDirectory]));
       if (reason !== undefined) logger.warn('a refreshed license is kept only in memory', { reason });
-      if (isDue(record, runtime.now())) await unlessRemoved(() => store.pause(licenseId));
-      await rescan?.();
-      this.#problems.delete(licenseId);
+      await unlessRemoved(() => this.attempts.end(old, atMs, 'refreshed'));
     } catch (error) {
+      await unlessRemoved(() => this.attempts.end(old, atMs, this.#closing.signal.aborted ? 'cutShort' : { error }));
       this.#closing.signal.throwIfAborted();
       logger.warn('a license could not be refreshed', { licenseId, reason: errorMessage(error) });
-      await unlessRemoved(() => store.pause(licenseId));
-      this.#problems.set(licenseId, error);
       throw error;
     }
+    await rescan?.();
   }
 
   #post(path: string, body: object, keepAlive = true): Promise<string> {
@@ -158,11 +181,21 @@ export class Activations implements ActivationCalls {
     throw unavailable(this.#parts.url, "the answer is not this machine's license");
   }
 
-  #shown(record: CheckedRecord): Activation {
+  async #shown(record: CheckedRecord): Promise<Activation> {
     const { licenseId, licensee, paidUntilMs, fileEndsAtMs } = record;
-    const isRunningOut =
-      isUrgent(record, this.#parts.runtime.now()) && (fileEndsAtMs ?? Infinity) < (paidUntilMs ?? Infinity);
-    const problem = this.#problems.has(licenseId) ? errorCode(this.#problems.get(licenseId)) : undefined;
+    const attempt = await this.attempts.read(record);
+    const { code, refusal, issuedAtMs } = attempt;
+    const nowMs = this.#parts.runtime.now();
+    const isUrgent = nowMs >= record.urgentAtMs || isSpent(record, nowMs);
+    const isRunningOut = isUrgent && refusal === undefined && (fileEndsAtMs ?? Infinity) < (paidUntilMs ?? Infinity);
+    const isUnanswered = issuedAtMs !== undefined && !this.attempts.isWithin(attempt, refreshTiming.waitMs);
+    const problem = code ?? (isUnanswered ? 'ACTIVATION_UNAVAILABLE' : refusal);
     return { licenseId, licensee, paidUntilMs, fileEndsAtMs, isRunningOut, problem };
   }
+}
+
+/** What a request says about this machine. Throws `HOST_ID_UNKNOWN`. */
+function reported(facts: HostFacts): { readonly hostId: string; readonly cardsVary: boolean } {
+  const { cards = [], removable = [] } = facts;
+  return { hostId: hostBindingOf(facts), cardsVary: cards.every((card) => removable.includes(card)) };
 }

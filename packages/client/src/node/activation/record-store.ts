@@ -7,7 +7,7 @@ import { SharedFile } from '../shared-file.ts';
 import type { LicenseChecks } from '../sources/check-licenses.ts';
 import { directoryFilesMax } from '../sources/license-files.ts';
 import { thisMachine } from '../this-machine.ts';
-import { type ActivationRecord, answerBytesMax, parseRecord } from './record.ts';
+import { type ActivationRecord, answerBytesMax, parseRecord, pathOf } from './record.ts';
 
 export interface RecordStoreParts extends LicenseChecks {
   /** The user's license directory if there is one, and the machine's. */
@@ -28,15 +28,11 @@ export interface StoredRecord extends CheckedRecord {
   readonly directory: string;
 }
 
-export const pathOf = ({ directory, licenseId, keyId }: StoredRecord, suffix: 'json' | 'lic'): string =>
-  join(directory, `activated-${licenseId}.${keyId}.${suffix}`);
-
-/** Keeps records and pauses in the license directories, or else in memory (docs/reference/activation.md, Records). */
+/** Keeps records in the license directories, or else in memory (docs/reference/activation.md, Records). */
 export class RecordStore {
   readonly userDirectory: string | undefined;
   readonly #parts: RecordStoreParts;
   readonly #memory = new Map<string, StoredRecord>();
-  readonly #pausedAtMs = new Map<string, number>();
   /** The cached check results for the records that were read last, by their text. */
   #checked = new Map<string, CheckedRecord | undefined>();
 
@@ -85,8 +81,9 @@ export class RecordStore {
     for (const directory of new Set(directories.filter((one) => one !== undefined))) {
       const stored = { ...record, directory };
       try {
-        await this.#write(pathOf(stored, 'json'), record.text, directory === this.userDirectory ? 0o600 : 0o644);
-        await this.#write(pathOf(stored, 'lic'), record.license, 0o644);
+        const mode = directory === this.userDirectory ? 0o600 : 0o644;
+        await this.sharedFile(pathOf(stored, 'json'), mode).update(async () => record.text);
+        await this.sharedFile(pathOf(stored, 'lic')).update(async () => record.license);
         this.#memory.delete(record.licenseId);
         return undefined;
       } catch (error) {
@@ -100,9 +97,9 @@ export class RecordStore {
   /** Removes an activation's files for all vendor keys. Returns the errors of those that remain. */
   async remove({ licenseId, keyId }: ActivationRecord): Promise<readonly string[]> {
     this.#memory.delete(licenseId);
-    this.#pausedAtMs.delete(licenseId);
     const prefix = `activated-${licenseId}.`;
-    const isOwn = (rest: string): boolean => rest.startsWith(keyId) || /^([^.]+\.(json|lic)|paused)$/.test(rest);
+    const isOwn = (rest: string): boolean =>
+      rest.startsWith(keyId) || /^([^.]+\.(json|lic|attempt)|paused)$/.test(rest);
     const causes: string[] = [];
     for (const directory of this.#parts.directories)
       for (const name of await namesIn(directory))
@@ -111,27 +108,11 @@ export class RecordStore {
     return causes;
   }
 
-  async pause(licenseId: string): Promise<void> {
-    const [path, nowMs] = [this.#pausePath(licenseId), Math.floor(this.#parts.runtime.now())];
-    this.#pausedAtMs.set(licenseId, nowMs);
-    if (path !== undefined) await this.#write(path, String(nowMs), 0o644).catch(() => {});
-  }
-
-  /** Returns when this client, and when any process of this user, has last paused an activation. */
-  async pauseTimesMs(licenseId: string): Promise<readonly number[]> {
-    const path = this.#pausePath(licenseId);
-    const text = path === undefined ? '' : await textOf(path);
-    return [this.#pausedAtMs.get(licenseId) ?? [], /^\d+\s*$/.test(text) ? Number(text) : []].flat();
-  }
-
-  #pausePath(licenseId: string): string | undefined {
-    return this.userDirectory && join(this.userDirectory, `activated-${licenseId}.paused`);
-  }
-
-  #write(path: string, text: string, mode: number): Promise<void> {
+  /** A file in a license directory, which its first writer creates. */
+  sharedFile(path: string, mode = 0o644): SharedFile {
     const makeDirectory = (one: string) =>
       one === this.userDirectory ? makeOwnDirectory(one) : makeMachineDirectory(one);
-    return new SharedFile(path, { mode, makeDirectory }, this.#parts.runtime).update(async () => text);
+    return new SharedFile(path, { mode, makeDirectory }, this.#parts.runtime);
   }
 }
 
@@ -149,7 +130,7 @@ async function makeOwnDirectory(path: string): Promise<void> {
 const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
 
 /** Reads a file. Returns '' if it is unreadable, too large, or not a regular file, since a pipe would block. */
-function textOf(path: string): Promise<string> {
+export function textOf(path: string): Promise<string> {
   return stat(path)
     .then((stats) => (stats.isFile() && stats.size <= answerBytesMax ? readFile(path, 'utf8') : ''))
     .catch(() => '');

@@ -1,3 +1,5 @@
+import { join } from 'node:path';
+
 /** The service's answer to an activation or a refresh (docs/reference/activation.md, Records). */
 export interface ActivationRecord {
   readonly license: string;
@@ -16,6 +18,9 @@ export interface ActivationRecord {
 /** The maximum size of the service's answer, and so of a record's file. */
 export const answerBytesMax = 4 * 1024 * 1024;
 export const tokenCharsMax = 1024;
+
+export const pathOf = (record: ActivationRecord & { readonly directory: string }, suffix: 'json' | 'lic'): string =>
+  join(record.directory, `activated-${record.licenseId}.${record.keyId}.${suffix}`);
 
 const isText = (value: unknown): value is string => typeof value === 'string';
 /** Whether a field is safe to use in a file's name. */

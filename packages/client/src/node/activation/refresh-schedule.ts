@@ -1,109 +1,139 @@
-import { errorMessage, type LicError, type Runtime, type Timer } from '@lic/interfaces';
-import { DenialError, isDenialError } from '../../errors.ts';
+import type { Runtime, Timer } from '@lic/interfaces';
+import type { Attempt, Attempts } from './attempts.ts';
 import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts';
-import { unavailable } from './vendor-request.ts';
 
 /** The intervals and timeouts of docs/reference/activation.md, Refreshing. */
-const refreshTiming = { checkMs: 600_000, waitMs: 5000, retryMs: 10_000, pauseMs: 3_600_000 } as const;
+export const refreshTiming = {
+  hourMs: 3_600_000,
+  waitMs: 5000,
+  checkMs: 600_000,
+  retryMs: 10_000,
+  pollMs: 100,
+} as const;
+/** The longest wait of a denied call, for another process's request and then its own, and that of closing, ms. */
+const waitMsMax = { denied: 90_000, closing: 2000 } as const;
 
-/** Whether an activation's license file is unusable or has expired. */
-const isSpent = ({ error, fileEndsAtMs = Infinity }: CheckedRecord, nowMs: number): boolean =>
+/** Whether an activation's license file is unusable or has ended. */
+export const isSpent = ({ error, fileEndsAtMs = Infinity }: CheckedRecord, nowMs: number): boolean =>
   error !== undefined || nowMs >= fileEndsAtMs;
-export const isUrgent = (record: CheckedRecord, nowMs: number): boolean =>
-  nowMs >= record.urgentAtMs || isSpent(record, nowMs);
-export const isDue = (record: CheckedRecord, nowMs: number): boolean =>
-  nowMs >= record.refreshAtMs || isUrgent(record, nowMs);
 
 interface ScheduleParts {
-  readonly url: string;
   readonly runtime: Runtime;
   readonly store: RecordStore;
-  /** The error of each activation's last refresh. */
-  readonly problems: Map<string, unknown>;
+  readonly attempts: Attempts;
   /** The signal aborts when the client closes. */
   readonly closed: AbortSignal;
-  readonly refresh: (record: StoredRecord) => Promise<void>;
+  /** Makes the request that this process has claimed at `atMs`, and records how it ends. */
+  readonly refresh: (record: StoredRecord, atMs: number) => Promise<void>;
   readonly rescan?: () => Promise<unknown>;
 }
 
-/** An automatic refresh. */
+/** This client's automatic refresh of one activation. */
 interface Flight {
-  readonly beganMs: number;
-  /** The license ids that have no result yet. */
-  readonly pending: Set<string>;
-  readonly done: Promise<unknown>;
+  /** Until when calls wait for it unless they are denied, monotonic ms. */
+  readonly waitUntilMs: number;
+  readonly done: Promise<void>;
 }
 
 /** Decides when a client refreshes by itself, and which calls wait for that. */
 export class RefreshSchedule {
   readonly #parts: ScheduleParts;
-  #flight: Flight | undefined;
+  readonly #flights = new Map<string, Flight>();
+  /** When this client last saw a request for each activation end, monotonic ms. */
+  readonly #endedMs = new Map<string, number>();
   #timer: Timer | undefined;
 
   constructor(parts: ScheduleParts) {
     this.#parts = parts;
-    parts.closed.addEventListener('abort', () => this.#timer?.cancel());
   }
 
-  /** Waits for an urgent refresh. Returns the license ids that are spent after it. */
-  async beforeCall(signal?: AbortSignal): Promise<readonly string[]> {
+  /** Refreshes what is due, and waits a short time for that. Returns the activations that are spent afterwards. */
+  async beforeCall(signal?: AbortSignal): Promise<readonly StoredRecord[]> {
     const { store, runtime } = this.#parts;
-    const isFirst = this.#timer === undefined;
-    if (isFirst) this.#checkLater();
-    const before = this.#flight?.pending.size ? undefined : this.#flight;
-    const records = await store.read();
-    const due = await this.#due(records);
-    const mustWait = due.some((one) => isUrgent(one, runtime.now()));
-    // A refresh during the reading has outdated the records.
-    if ((isFirst || mustWait) && this.#flight === before) this.#begin(due);
-    if (!mustWait) return this.#spent(records);
-    await this.#wait(signal);
+    if (this.#timer === undefined) this.#checkLater();
+    const records = await this.#beginDue();
+    const flights = [...this.#flights.values()].filter(({ waitUntilMs }) => waitUntilMs > runtime.monotonic());
+    if (flights.length === 0) return this.#spent(records);
+    const waitMs = Math.max(...flights.map(({ waitUntilMs }) => waitUntilMs)) - runtime.monotonic();
+    await this.#wait(Promise.all(flights.map(({ done }) => done)), waitMs, signal);
     return this.#spent(await store.read());
   }
 
-  async beforeList(): Promise<void> {
-    const spent = await this.beforeCall();
-    if (spent.length > 0) await this.revive(spent);
-  }
-
-  /** Refreshes expired or unusable activations even if retries are paused. Returns whether one is usable again. */
-  async revive(spent: readonly string[], signal?: AbortSignal): Promise<boolean> {
+  /** Refreshes spent activations that have denied a call, despite the hour. Returns whether one is usable again. */
+  async revive(denying: readonly StoredRecord[], signal?: AbortSignal): Promise<boolean> {
     const { store, runtime } = this.#parts;
-    const due = await this.#due(await store.read(), spent);
-    if (runtime.monotonic() - (this.#flight?.beganMs ?? -Infinity) >= refreshTiming.retryMs) this.#begin(due);
-    await this.#wait(signal);
+    const reviveOne = async (record: StoredRecord): Promise<void> => {
+      const { licenseId } = record;
+      while (this.#flights.has(licenseId)) await this.#flights.get(licenseId)?.done;
+      if (runtime.monotonic() - (this.#endedMs.get(licenseId) ?? -Infinity) >= refreshTiming.retryMs)
+        await this.#begin(record, 0, () => this.#despiteHour(record));
+    };
+    await this.#wait(Promise.all(denying.map(reviveOne)), waitMsMax.denied, signal);
     const still = this.#spent(await store.read());
-    return spent.some((id) => !still.includes(id));
+    return denying.some(({ licenseId }) => !still.some((one) => one.licenseId === licenseId));
   }
 
-  /** Extends an `EXPIRED` denial with the reason why an expired activation could not be refreshed. */
-  explained(error: LicError, spent: readonly string[]): LicError {
-    const problem = spent.map((id) => this.#parts.problems.get(id)).find(Boolean);
-    if (!problem || !isDenialError(error) || error.code !== 'EXPIRED') return error;
-    const why = ` The license could not be refreshed. ${errorMessage(problem)}`;
-    return new DenialError({ ...error.denial, message: error.message.replace(/(?= Tried: )|$/, () => why) });
+  /** Stops the timer, and waits until the requests that closing has cut short are recorded. */
+  async close(): Promise<void> {
+    this.#timer?.cancel();
+    await this.#wait(Promise.all([...this.#flights.values()].map(({ done }) => done)), waitMsMax.closing);
   }
 
-  #spent(records: readonly StoredRecord[]): readonly string[] {
-    return records.filter((one) => isSpent(one, this.#parts.runtime.now())).map(({ licenseId }) => licenseId);
+  #spent(records: readonly StoredRecord[]): readonly StoredRecord[] {
+    return records.filter((one) => isSpent(one, this.#parts.runtime.now()));
   }
 
-  async #due(records: readonly StoredRecord[], despitePause: readonly string[] = []): Promise<readonly StoredRecord[]> {
-    const { store, runtime } = this.#parts;
-    const lasts = (sinceMs: number): boolean =>
-      sinceMs <= runtime.now() && runtime.now() < sinceMs + refreshTiming.pauseMs;
-    const due: StoredRecord[] = [];
-    for (const record of records.filter((one) => isDue(one, runtime.now())))
-      if (despitePause.includes(record.licenseId) || !(await store.pauseTimesMs(record.licenseId)).some(lasts))
-        due.push(record);
-    return due;
+  /** Begins to refresh each activation that is due, if no process has done so within the hour. Returns all records. */
+  async #beginDue(): Promise<readonly StoredRecord[]> {
+    const { store, runtime, attempts } = this.#parts;
+    const records = await store.read();
+    const nowMs = Math.floor(runtime.now());
+    const isFree = (last: Attempt): boolean => !attempts.isWithin(last, refreshTiming.hourMs);
+    for (const record of records.filter((one) => nowMs >= one.refreshAtMs || isSpent(one, nowMs)))
+      if (isFree(await attempts.read(record)) && !this.#flights.has(record.licenseId))
+        void this.#begin(record, refreshTiming.waitMs, () => this.#request(record, nowMs, isFree));
+    return records;
+  }
+
+  /** Waits for another process's request, or else makes one. */
+  async #despiteHour(record: StoredRecord): Promise<void> {
+    const { store, runtime, attempts, closed } = this.#parts;
+    for (let hasWaited = false; !closed.aborted; hasWaited = true) {
+      const seen = await attempts.read(record);
+      if (!attempts.isRunning(seen)) {
+        if (hasWaited && seen.code !== undefined) return void this.#endedMs.set(record.licenseId, runtime.monotonic());
+        // The record is read after the attempt, because a process saves it before it ends its attempt.
+        const spent = this.#spent(await store.read()).find(({ licenseId }) => licenseId === record.licenseId);
+        const isFree = (last: Attempt): boolean =>
+          !attempts.isRunning(last) && (last.atMs ?? -Infinity) <= (seen.atMs ?? -Infinity);
+        if (spent === undefined || (await this.#request(spent, Math.floor(runtime.now()), isFree))) return;
+      }
+      await new Promise<void>((resolve) => runtime.setTimer(refreshTiming.pollMs, resolve, { keepAlive: false }));
+    }
+  }
+
+  /** Makes the request, unless another process claims it first. Returns whether it was made. */
+  async #request(record: StoredRecord, atMs: number, isFree: (last: Attempt) => boolean): Promise<boolean> {
+    const { attempts, refresh, runtime } = this.#parts;
+    if (!(await attempts.claim(record, atMs, isFree))) return false;
+    // The attempt has the error.
+    await refresh(record, atMs).catch(() => {});
+    this.#endedMs.set(record.licenseId, runtime.monotonic());
+    return true;
+  }
+
+  #begin({ licenseId }: StoredRecord, waitMs: number, run: () => Promise<unknown>): Promise<void> {
+    const end = (): void => void this.#flights.delete(licenseId);
+    const done = run().then(end, end);
+    this.#flights.set(licenseId, { waitUntilMs: this.#parts.runtime.monotonic() + waitMs, done });
+    return done;
   }
 
   #checkLater(): void {
-    const { runtime, store, rescan, closed } = this.#parts;
+    const { runtime, rescan, closed } = this.#parts;
     const check = async (): Promise<void> => {
       this.#checkLater();
-      this.#begin(await this.#due(await store.read()));
+      await this.#beginDue();
       // Held seats need a file that another process has fetched.
       await rescan?.();
     };
@@ -111,17 +141,8 @@ export class RefreshSchedule {
       this.#timer = runtime.setTimer(refreshTiming.checkMs, () => void check().catch(() => {}), { keepAlive: false });
   }
 
-  #begin(due: readonly StoredRecord[]): void {
-    if (due.length === 0 || this.#flight?.pending.size) return;
-    const pending = new Set(due.map(({ licenseId }) => licenseId));
-    const results = due.map((one) => this.#parts.refresh(one).finally(() => pending.delete(one.licenseId)));
-    this.#flight = { beganMs: this.#parts.runtime.monotonic(), pending, done: Promise.allSettled(results) };
-  }
-
-  async #wait(signal: AbortSignal | undefined): Promise<void> {
-    if (!this.#flight?.pending.size) return;
-    const { beganMs, pending, done } = this.#flight;
-    const { runtime, store, problems, url } = this.#parts;
+  /** Waits for `done`, for at most `ms`. Unlike an automatic request, the wait keeps the process alive. */
+  async #wait(done: Promise<unknown>, ms: number, signal?: AbortSignal): Promise<void> {
     // A source reports a signal of the wrong type.
     const abort = signal instanceof AbortSignal ? signal : undefined;
     abort?.throwIfAborted();
@@ -131,14 +152,10 @@ export class RefreshSchedule {
         abort?.removeEventListener('abort', end);
         resolve();
       };
-      const timer = runtime.setTimer(beganMs + refreshTiming.waitMs - runtime.monotonic(), end);
+      const timer = this.#parts.runtime.setTimer(ms, end);
       abort?.addEventListener('abort', end);
       void done.then(end);
     });
     abort?.throwIfAborted();
-    for (const id of pending) {
-      problems.set(id, unavailable(url, `it has not answered within ${refreshTiming.waitMs / 1000} s`));
-      await store.pause(id);
-    }
   }
 }

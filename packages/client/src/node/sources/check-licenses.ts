@@ -16,7 +16,9 @@ import type { SeatSource } from '../../grant.ts';
 import { licensesIn, oneLicenseIn } from '../../license-texts.ts';
 import type { Revoked } from '../../options/options.ts';
 import { checkNotRevoked, checkUsableHere } from '../../standalone/open-license.ts';
+import { shownHostId } from '../../standalone/shown-host-id.ts';
 import { thisMachine } from '../this-machine.ts';
+import { isActivatedFile, keyAdvice, reworded } from './key-advice.ts';
 
 /** What a product accepts. */
 export interface LicenseChecks {
@@ -24,6 +26,8 @@ export interface LicenseChecks {
   readonly vendorKey: VendorKeys;
   readonly revoked: Revoked;
   readonly localLicenses: boolean | undefined;
+  /** The URL of the vendor's service, if the product takes license keys. */
+  readonly activation?: string | undefined;
   /** The schemes that the product's transports serve. Default: all. */
   readonly schemes?: readonly string[];
 }
@@ -63,7 +67,8 @@ export async function checkLicenses(
   );
 }
 
-async function usableLicense(text: string, { kind }: SeatSource, checks: LicenseChecks): Promise<License> {
+async function usableLicense(text: string, name: SeatSource, checks: LicenseChecks): Promise<License> {
+  const { kind } = name;
   const license = await verifyLicense(text, checks.vendorKey).catch(async (cause: unknown) => {
     if (!isLicError(cause, 'LICENSE_INVALID') || !(await hasWrongSignature(text, checks.vendorKey))) throw cause;
     const message = `The license was changed after it was signed, or is another vendor's. ${cause.message}`;
@@ -82,7 +87,12 @@ async function usableLicense(text: string, { kind }: SeatSource, checks: License
       'LOCAL_LICENSES_DISABLED',
       `License ${license.id} has no servers, and this product does not accept such licenses. Ask its vendor.`,
     );
-  await checkUsableHere(license, thisMachine);
+  await checkUsableHere(license, thisMachine).catch(async (error: unknown) => {
+    if (!isLicError(error, 'HOST_ID_MISMATCH') || !isActivatedFile(name)) throw error;
+    const hostId = shownHostId(await thisMachine.hostFacts());
+    const cause = 'This license was activated for another machine, or this machine has changed.';
+    throw reworded(error, `${cause} ${keyAdvice(checks.activation)} This machine's host id: ${hostId}.`);
+  });
   return license;
 }
 

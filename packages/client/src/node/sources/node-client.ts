@@ -17,6 +17,7 @@ import type { ActivationCalls } from '../activation/activation.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
 import { withDiagnosticLog } from './diagnostic-log.ts';
 import { findSettings } from './find-settings.ts';
+import { isActivatedFile } from './key-advice.ts';
 import { commonOptions, type NodeClientOptions } from './node-options.ts';
 import type { AllSources, SourceCalls } from './source.ts';
 import type { SourceListParts } from './source-list.ts';
@@ -79,7 +80,17 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     super(logger, clientEventNames);
     this.#logger = logger;
     if (common.retake)
-      this.#retaken = new RetakenGrants({ runtime, logger, checkout: (...request) => this.#checkout(...request) });
+      this.#retaken = new RetakenGrants({
+        runtime,
+        logger,
+        checkout: (...request) => this.#checkout(...request),
+        isRefreshable: ({ source }) => activation !== undefined && isActivatedFile(source),
+        awaitsRefresh: () =>
+          this.#activations().then(
+            (calls) => calls.awaitsRefresh(),
+            () => false,
+          ),
+      });
     const trust = { vendorKey: checkedTrust(common) ?? [], revoked: checkedRevoked(common.revoked) };
     const choice = chooseTransports(common.transports, { runtime, logger });
     const plan = findSettings(options, choice);
@@ -89,7 +100,14 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     const booking = shownKey(common.booking, logger) ?? false;
     const connect: SourceListParts['connect'] = ({ addresses: servers, origin: serversOrigin }) =>
       this.#connect({ ...common, servers, serversOrigin, transports, booking, logger, retake: false });
-    const product = { vendor, localLicenses, licenseStore, identity: common.identity, schemes: choice.schemes };
+    const product = {
+      vendor,
+      localLicenses,
+      licenseStore,
+      activation,
+      identity: common.identity,
+      schemes: choice.schemes,
+    };
     this.#parts = { ...plan, ...trust, ...product, runtime, logger, connect };
     const proxy = options.proxy ?? (choice.transports.find((one) => one.proxy)?.proxy as VendorProxy | undefined);
     this.#sources = activation === undefined ? openSources(this.#parts) : openActivated(this.#parts, activation, proxy);
@@ -178,7 +196,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     return sources;
   }
 
-  async #activations(): Promise<ActivationCalls> {
+  async #activations(): Promise<NonNullable<AllSources['activations']>> {
     const sources = await this.#openSources();
     if ('atServers' in sources && sources.activations) return sources.activations;
     throw invalid('activation', 'This product takes no license keys: it lacks the option "activation".');

@@ -41,7 +41,7 @@ export interface SourceOptions {
    * that is still connecting.
    */
   readonly activation?: string;
-  /** The HTTP proxy for the `activation` service, from `httpProxy(url)`. Default: the proxy of the transports. */
+  /** The HTTP proxy for the `activation` service, from `httpProxy(url)`. Default: the transports', else `HTTPS_PROXY`. */
   readonly proxy?: VendorProxy;
 }
 

@@ -1,12 +1,12 @@
-import { LicError } from '@lic/interfaces';
-import { DenialError, isDenialError } from '../../errors.ts';
+import type { LicError } from '@lic/interfaces';
 import type { LinkFailure } from '../../logic/inputs.ts';
+import { isActivatedFile, reworded } from './key-advice.ts';
 import type { Source } from './source.ts';
 
 /** The error of each source that has failed in one call, in the order tried. */
 export type Failures = ReadonlyMap<Source, LicError>;
 
-type Failure = readonly [Source, LicError];
+export type Failure = readonly [Source, LicError];
 
 /** Whether the trial may serve a call, as in the trial's table in docs/reference/local-licenses.md. */
 export type TrialUse = 'mayStart' | 'ifBegun' | 'never';
@@ -26,13 +26,15 @@ function areForeignServers(error: LicError, vendor: string | undefined): boolean
 }
 
 const notLicensed = new Set(['UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'RELEASE_NOT_COVERED']);
+/** The errors of another machine's activation in a shared home, and of another product's. */
+const notHere = new Set(['HOST_ID_MISMATCH', 'LICENSE_SIGNATURE']);
 
 /** Decides from the failures of all other sources whether the trial may be used. The strictest result wins. */
 export function trialUse(failures: Failures, vendor: string | undefined): TrialUse {
-  const uses = [...failures].map(([{ servers, isForeign }, error]): TrialUse => {
+  const uses = [...failures].map(([{ name, servers, isForeign }, error]): TrialUse => {
     if (isForeign || areForeignServers(error, vendor)) return 'mayStart';
     if (servers === undefined) {
-      if (notLicensed.has(error.code)) return 'mayStart';
+      if (notLicensed.has(error.code) || (isActivatedFile(name) && notHere.has(error.code))) return 'mayStart';
       return error.code === 'NO_SEATS' ? 'never' : 'ifBegun';
     }
     const isOwn = isOutage(error) ? distrusted(error).some((one) => one.vendor === vendor) : servers.wasReached;
@@ -56,17 +58,18 @@ const foreignServersRank = 3;
 /** The tie-breaker between errors of equal rank, by the kind of their source. */
 const kindRanks: Readonly<Record<string, number>> = { trial: -0.2, server: -0.1 };
 
-/** The error of a call that has failed at every source, of which there is at least one. */
-export function combinedError(failures: Failures, vendor: string | undefined): LicError {
+/** Of at least one failure, the one that tells the user most. */
+export function mostTelling(failures: Failures, vendor: string | undefined): Failure {
   const rankOf = ([{ name }, error]: Failure): number =>
     (areForeignServers(error, vendor) ? foreignServersRank : (codeRanks[error.code] ?? 0)) +
     (kindRanks[name.kind] ?? 0);
-  const [source, best] = [...failures].reduce((first, other) => (rankOf(other) < rankOf(first) ? other : first));
+  return [...failures].reduce((first, other) => (rankOf(other) < rankOf(first) ? other : first));
+}
+
+/** The error of a call that has failed at every source: the chosen one, with a list of all. */
+export function combinedError(failures: Failures, [source, best]: Failure): LicError {
   if (failures.size === 1 && source.name.kind === 'server') return best;
   const sources = [...failures].map(([{ name }, error]) => ({ ...name, code: error.code, message: error.message }));
   const tried = sources.map(({ kind, path = kind, code }) => `${path} (${code})`);
-  const message = `${best.message} Tried: ${tried.join(', ')}.`;
-  const details = { ...best.details, sources };
-  if (isDenialError(best)) return new DenialError({ ...details, ...best.denial, message });
-  return new LicError(best.code, message, { retryable: best.retryable, details, cause: best });
+  return reworded(best, `${best.message} Tried: ${tried.join(', ')}.`, { sources });
 }

@@ -8,9 +8,19 @@ import { checkCall, checkedRequest, checkStore } from '../../options/arguments.t
 import type { CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import type { Activations } from '../activation/activations.ts';
+import { explained, spentDenials } from '../activation/spent-denials.ts';
 import { locationsOf, notConfigured } from '../setting-locations.ts';
+import { keyAdvice, reworded } from './key-advice.ts';
 import type { AllSources, Source, SourceCalls } from './source.ts';
-import { combinedError, type Failures, isOutage, isUndecided, trialUse } from './source-failures.ts';
+import {
+  combinedError,
+  type Failure,
+  type Failures,
+  isOutage,
+  isUndecided,
+  mostTelling,
+  trialUse,
+} from './source-failures.ts';
 import { SourceList, type SourceListParts } from './source-list.ts';
 
 /** How long servers that have failed are tried last, so that they don't delay the other sources again, ms. */
@@ -86,40 +96,61 @@ export class SourceOrder implements AllSources {
     });
   }
 
-  async features(): Promise<readonly LicensedFeature[]> {
-    await this.activations?.schedule.beforeList();
-    let all: readonly LicensedFeature[] = [];
-    for await (const list of this.#results({ call: (calls) => calls.features() }, new Map())) {
-      const listed = new Set(all.map(({ feature }) => feature));
-      all = all.concat(list.filter(({ feature, source }) => source.kind !== 'trial' || !listed.has(feature)));
-    }
-    return all;
+  features(): Promise<readonly LicensedFeature[]> {
+    const failures = new Map<Source, LicError>();
+    const list = async (): Promise<readonly LicensedFeature[]> => {
+      let all: readonly LicensedFeature[] = [];
+      for await (const more of this.#results({ call: (calls) => calls.features() }, failures)) {
+        const listed = new Set(all.map(({ feature }) => feature));
+        all = all.concat(more.filter(({ feature, source }) => source.kind !== 'trial' || !listed.has(feature)));
+      }
+      return all;
+    };
+    return this.#refreshing(list, failures);
   }
 
   async close(): Promise<void> {
-    this.activations?.close();
-    await Promise.all([this.#list.close(), this.#borrowed.close()]);
+    await Promise.all([this.activations?.close(), this.#list.close(), this.#borrowed.close()]);
   }
 
-  async #first<Result>(round: Round<Result>, failures = new Map<Source, LicError>()): Promise<Result> {
+  #first<Result>(round: Round<Result>, failures = new Map<Source, LicError>()): Promise<Result> {
     const attempt = async () => (await this.#results(round, failures).next()).value as Result;
-    if (this.activations === undefined || round.needsServers) return attempt();
-    const { schedule } = this.activations;
-    const spent = await schedule.beforeCall(round.signal);
+    return round.needsServers ? attempt() : this.#refreshing(attempt, failures, round.signal);
+  }
+
+  /** Makes a call after the refreshes that are due, and once more if a spent activation has denied it and is revived. */
+  async #refreshing<Result>(
+    attempt: () => Promise<Result>,
+    failures: Map<Source, LicError>,
+    signal?: AbortSignal,
+  ): Promise<Result> {
+    const { activations } = this;
+    if (activations === undefined) return attempt();
+    const spent = await activations.schedule.beforeCall(signal);
     try {
       return await attempt();
     } catch (error) {
       // Only the error of a call that has failed at every source lists them.
-      if (spent.length === 0 || !isLicError(error) || !('sources' in error.details)) throw error;
-      if (!(await schedule.revive(spent, round.signal))) throw schedule.explained(error, spent);
-      for (const source of failures.keys()) if (!source.servers) failures.delete(source);
-      return attempt();
+      if (!isLicError(error) || !('sources' in error.details)) throw error;
+      const denying = spentDenials(spent, failures);
+      if (denying.length === 0) throw error;
+      if (
+        await activations.schedule.revive(
+          denying.map(({ record }) => record),
+          signal,
+        )
+      ) {
+        for (const source of failures.keys()) if (!source.servers) failures.delete(source);
+        return attempt();
+      }
+      const chosen = error.code === 'EXPIRED' ? await explained(denying, activations.attempts) : undefined;
+      throw chosen ? combinedError(failures, chosen) : error;
     }
   }
 
   /** Yields the result of each source that serves the call, and fills `failures`. Throws if there is no result. */
   async *#results<Result>(round: Round<Result>, failures: Map<Source, LicError>): AsyncGenerator<Result> {
-    const { runtime, vendor } = this.#parts;
+    const { runtime } = this.#parts;
     let hasResult = false;
     for await (const source of this.#order(round, failures)) {
       const { calls, servers } = source;
@@ -135,7 +166,8 @@ export class SourceOrder implements AllSources {
         failures.set(source, error);
       }
     }
-    if (!hasResult) throw failures.size > 0 ? combinedError(failures, vendor) : this.#noSource(round);
+    if (!hasResult)
+      throw failures.size > 0 ? combinedError(failures, this.#mostTelling(failures)) : this.#noSource(round);
   }
 
   /** Yields the sources to ask. The caller enters each failure before it takes the next source. */
@@ -167,10 +199,20 @@ export class SourceOrder implements AllSources {
     return trial !== undefined && (use === 'mayStart' || (await trial.hasBegun())) ? [trial] : [];
   }
 
+  #mostTelling(failures: Failures): Failure {
+    const { vendor, activation } = this.#parts;
+    const [source, error] = mostTelling(failures, vendor);
+    const needsKey = activation !== undefined && source.name.kind === 'trial' && error.code === 'EXPIRED';
+    return [source, needsKey ? reworded(error, `${error.message} ${keyAdvice(activation)}`) : error];
+  }
+
   #noSource({ needsServers }: Round<unknown>): LicError {
-    const { vendor, directories, settings } = this.#parts;
-    if (vendor !== undefined && settings.length === 0)
-      return notConfigured(locationsOf(vendor), needsServers ? [] : directories);
-    return new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');
+    const { vendor, directories, settings, activation } = this.#parts;
+    if (vendor === undefined || settings.length > 0)
+      return new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');
+    const error = notConfigured(locationsOf(vendor), needsServers ? [] : directories);
+    if (needsServers || activation === undefined) return error;
+    const message = `This product is not activated. ${keyAdvice(activation)} ${error.message}`;
+    return new ClientError(error.code, message, error.details);
   }
 }

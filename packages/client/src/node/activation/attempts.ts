@@ -1,0 +1,111 @@
+import { join } from 'node:path';
+import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
+import { thisMachine } from '../this-machine.ts';
+import { type ActivationRecord, fieldsIn } from './record.ts';
+import { type RecordStore, textOf } from './record-store.ts';
+
+/** How long another process's request counts as running, ms. A request takes at most 30 s. */
+const runningMsMax = 40_000;
+
+const finalRefusals = new Set(['SALE_ENDED', 'MACHINE_RELEASED', 'LICENSE_KEY_UNKNOWN']);
+
+/** Whether an error says that going online does not help an activation. */
+export const isFinalRefusal = (error: unknown): boolean => finalRefusals.has(errorCode(error));
+
+/** A user's last attempt to refresh an activation (docs/reference/activation.md, The last attempt). */
+export interface Attempt {
+  readonly atMs?: number | undefined;
+  readonly issuedAtMs?: number | undefined;
+  readonly processId?: string | undefined;
+  readonly code?: string | undefined;
+  readonly message?: string | undefined;
+  readonly refusal?: string | undefined;
+}
+
+/** Reads an attempt, without the fields that concern an earlier record. */
+function parseAttempt(text: string, record: ActivationRecord): Attempt {
+  const fields = fieldsIn(text);
+  const { atMs, issuedAtMs } = fields;
+  if (typeof atMs !== 'number') return {};
+  if (issuedAtMs !== record.issuedAtMs) return { atMs };
+  const texts = ['processId', 'code', 'message', 'refusal'].filter((name) => typeof fields[name] === 'string');
+  return { ...Object.fromEntries(texts.map((name) => [name, fields[name]])), atMs, issuedAtMs };
+}
+
+/** Keeps the last attempt of each activation in the user's directory, or else in memory. */
+export class Attempts {
+  readonly #store: RecordStore;
+  readonly #keyId: string;
+  readonly #runtime: Runtime;
+  readonly #unwritten = new Map<string, string>();
+
+  /** `keyId` keeps apart the attempts of products that trust different keys, and so may ask different services. */
+  constructor(store: RecordStore, keyId: string, runtime: Runtime) {
+    this.#store = store;
+    this.#keyId = keyId;
+    this.#runtime = runtime;
+  }
+
+  async read(record: ActivationRecord): Promise<Attempt> {
+    const path = this.#pathOf(record);
+    return parseAttempt(this.#unwritten.get(record.licenseId) ?? (path ? await textOf(path) : ''), record);
+  }
+
+  /** Whether an attempt has begun within the last `ms`. A time in the future does not count. */
+  isWithin({ atMs = Infinity }: Attempt, ms: number): boolean {
+    const nowMs = this.#runtime.now();
+    return atMs <= nowMs && nowMs < atMs + ms;
+  }
+
+  isRunning(attempt: Attempt): boolean {
+    const { processId } = attempt;
+    return processId !== undefined && this.isWithin(attempt, runningMsMax) && !thisMachine.hasEnded(processId);
+  }
+
+  /** Makes the next request this process's own, if `isFree` holds for the last attempt under the file's lock. */
+  claim(record: ActivationRecord, atMs: number, isFree: (last: Attempt) => boolean): Promise<boolean> {
+    const own = { atMs, issuedAtMs: record.issuedAtMs, processId: thisMachine.processId() };
+    return this.#update(record, (last) => (isFree(last) ? { ...own, refusal: last.refusal } : undefined));
+  }
+
+  /** Records how a request has ended. */
+  async end(
+    record: ActivationRecord,
+    atMs: number,
+    result: 'refreshed' | 'cutShort' | { error: unknown },
+  ): Promise<void> {
+    await this.#update(record, ({ refusal }) => {
+      if (result === 'refreshed') return { atMs };
+      const unanswered = { atMs, issuedAtMs: record.issuedAtMs, refusal };
+      if (result === 'cutShort') return unanswered;
+      const [code, message] = [errorCode(result.error), errorMessage(result.error)];
+      return { ...unanswered, code, message, ...(isFinalRefusal(result.error) && { refusal: code }) };
+    });
+  }
+
+  /** Replaces the attempt, unless `change` returns none. Returns whether it did. */
+  async #update(record: ActivationRecord, change: (last: Attempt) => Attempt | undefined): Promise<boolean> {
+    const path = this.#pathOf(record);
+    const declined = new Error('declined');
+    const next = (text = ''): string => {
+      const attempt = change(parseAttempt(text, record));
+      if (attempt === undefined) throw declined;
+      return JSON.stringify(attempt);
+    };
+    try {
+      if (path === undefined) throw new Error('the user has no directory');
+      await this.#store.sharedFile(path).update(async (text) => next(text));
+      this.#unwritten.delete(record.licenseId);
+    } catch (error) {
+      const attempt = error === declined ? undefined : change(await this.read(record));
+      if (attempt === undefined) return false;
+      this.#unwritten.set(record.licenseId, JSON.stringify(attempt));
+    }
+    return true;
+  }
+
+  #pathOf({ licenseId }: ActivationRecord): string | undefined {
+    const { userDirectory } = this.#store;
+    return userDirectory && join(userDirectory, `activated-${licenseId}.${this.#keyId}.attempt`);
+  }
+}

@@ -1,0 +1,33 @@
+import { reworded } from '../sources/key-advice.ts';
+import type { Failure, Failures } from '../sources/source-failures.ts';
+import type { Attempts } from './attempts.ts';
+import { pathOf } from './record.ts';
+import type { StoredRecord } from './record-store.ts';
+
+/** A spent activation, and how it has denied a call. */
+interface SpentDenial {
+  readonly record: StoredRecord;
+  readonly failure: Failure;
+}
+
+/** Finds the activations that have denied a call because they are spent. */
+export function spentDenials(spent: readonly StoredRecord[], failures: Failures): readonly SpentDenial[] {
+  return spent.flatMap((record) =>
+    [...failures]
+      .filter(([{ name }, { code }]) => name.path === pathOf(record, 'lic') && (record.error || code === 'EXPIRED'))
+      .map((failure) => ({ record, failure })),
+  );
+}
+
+/** Chooses among the denials of ended files, and says why that file was not refreshed. */
+export async function explained(denials: readonly SpentDenial[], attempts: Attempts): Promise<Failure | undefined> {
+  const ended = denials.filter(({ record }) => record.error === undefined);
+  const all = await Promise.all(ended.map(async (one) => ({ ...one, ...(await attempts.read(one.record)) })));
+  const chosen = all.find(({ refusal }) => refusal === undefined) ?? all[0];
+  if (chosen?.code === undefined) return chosen?.failure;
+  const { record, failure, code, message = '' } = chosen;
+  const lastDay = new Date((record.fileEndsAtMs ?? 0) - 1).toISOString().slice(0, 10);
+  const advice = code === 'ACTIVATION_UNAVAILABLE' ? 'Go online, and try again. ' : '';
+  const cause = `This machine's license file ended on ${lastDay}, and could not be refreshed.`;
+  return [failure[0], reworded(failure[1], `${cause} ${advice}${message}`)];
+}
