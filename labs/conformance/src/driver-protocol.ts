@@ -35,6 +35,7 @@ export const commandSchema = z.discriminatedUnion('do', [
     retake: z.boolean().optional(),
     proxy: z.string().optional(),
     activation: z.string().optional(),
+    activationProxy: z.string().optional(),
     ...trust,
   }),
   command('checkout', {

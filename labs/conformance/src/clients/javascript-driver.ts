@@ -32,7 +32,14 @@ function open(command: Fields<'open'>): void {
   const sources = { vendor, servers, localLicenses, trial, licenseStore, activation: command.activation };
   const defaults = thisMachine.identity();
   const identity = user || host ? { user: user ?? defaults.user, host: host ?? defaults.host } : undefined;
-  const options = { ...sources, transports, identity, controlWaitMs, retake };
+  const options = {
+    ...sources,
+    proxy: httpProxy(command.activationProxy),
+    transports,
+    identity,
+    controlWaitMs,
+    retake,
+  };
   clients.set(command.client, createClient({ ...options, ...trustOf(command) }));
 }
 

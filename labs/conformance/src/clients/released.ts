@@ -9,25 +9,29 @@ import { build } from 'esbuild';
 import type { ClientUnderTest, DriverCommand } from './client-under-test.ts';
 import { readRegistration } from './registration.ts';
 
-/** The first release in which all clients have local licenses. */
-const { version, commit } = releases.find((release) => release.version === '0.4.0')!;
+/** All clients have local licenses since 0.4.0, and activation since 0.5.0. */
+export const clientReleases = ['0.4.0', '0.5.0'] as const;
 
-/** These clients as they were in 0.4.0, with the drivers of that release. Each is built once from the git history. */
-export function releasedClients(current: readonly ClientUnderTest[]): readonly ClientUnderTest[] {
+/** These clients as they were in a release, with the drivers of that release. Each is built once from the git history. */
+export function releasedClients(
+  current: readonly ClientUnderTest[],
+  version: (typeof clientReleases)[number],
+): readonly ClientUnderTest[] {
+  const { commit } = releases.find((release) => release.version === version)!;
   return current.map(({ id, name, missing }) => ({
     id: `${id}@${version}`,
     name: `${name} ${version}`,
     missing: missing || (whyNotBuilt(commit) ?? ''),
     async build() {
       const recipe = ['labs/conformance/src/clients/released.ts'];
-      const tree = await builtOnce(`driver-${id}-${version}`, recipe, (empty) => buildIn(empty, id));
+      const tree = await builtOnce(`driver-${id}-${version}`, recipe, (empty) => buildIn(empty, id, commit));
       if (id === 'javascript') return { argv: [process.execPath, join(tree, 'driver.mjs')], directory: tree };
       return JSON.parse(await readFile(join(tree, 'driver.json'), 'utf8')) as DriverCommand;
     },
   }));
 }
 
-async function buildIn(tree: string, id: string): Promise<void> {
+async function buildIn(tree: string, id: string, commit: string): Promise<void> {
   await sh(`git archive ${commit} | tar -x -C '${tree}'`, inRepository('.'));
   if (id === 'javascript') return bundleDriver(tree);
   const command = await readRegistration(join(tree, `clients/${id}/conformance.json`)).build();

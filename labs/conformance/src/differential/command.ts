@@ -3,7 +3,7 @@ import { LicError } from '@lic/interfaces';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { javascriptClient } from '../clients/javascript.ts';
 import { registeredClients } from '../clients/registration.ts';
-import { releasedClients } from '../clients/released.ts';
+import { clientReleases, releasedClients } from '../clients/released.ts';
 import { fixedCases } from './fixed-cases.ts';
 import { type CaseId, caseNames } from './job.ts';
 import { missingForSearch, search } from './search.ts';
@@ -37,7 +37,7 @@ export async function differential(args: readonly string[], print: (text: string
   const ids = chooseCases(values);
   await using directory = await TemporaryDirectory.make();
   const current = [javascriptClient(directory.path, []), ...registeredClients()];
-  const known = [...current, ...releasedClients(current)];
+  const known = [...current, ...clientReleases.flatMap((version) => releasedClients(current, version))];
   const choose = (name: string) =>
     known.find(({ id }) => id === name) ?? refuse(`"${name}" is not one of ${known.map(({ id }) => id).join(', ')}.`);
   const names = positionals.length === 0 ? current.map(({ id }) => id) : positionals;

@@ -10,7 +10,7 @@ import { freshSeed, seedsFrom } from './seeded-cases.ts';
 
 const directory = await TemporaryDirectory.make();
 const clients = [javascriptClient(directory.path), ...registeredClients()];
-const released = releasedClients(clients);
+const released = releasedClients(clients, '0.4.0');
 const eachAlone = clients.map((client) => [client]);
 
 async function reports(teams: SearchOptions['teams'], ids: readonly CaseId[]): Promise<readonly string[]> {
@@ -34,7 +34,7 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
     expect(await reports(pairs, histories)).toEqual([]);
   });
 
-  it('passes the cases with a slow disk', async () => {
+  it('passes the slow cases', async () => {
     expect(await reports([...eachAlone, clients], Object.keys(slowCases))).toEqual([]);
   });
 

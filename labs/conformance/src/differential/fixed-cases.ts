@@ -1,6 +1,9 @@
+import { adviceCases } from './activation/advice-cases.ts';
 import { directoryCases, sharedRecordCases } from './activation/directory-cases.ts';
 import { keyCases } from './activation/key-cases.ts';
 import { outageCases } from './activation/outage-cases.ts';
+import { proxyCases } from './activation/proxy-cases.ts';
+import { slowActivationCases } from './activation/slow-cases.ts';
 import type { Case } from './desk.ts';
 import { refusedReturn, slowDisk, stoppedWriter } from './disk-cases.ts';
 import { days, type Edition, type History, type Step } from './histories/history.ts';
@@ -206,10 +209,13 @@ export const fixedCases: Cases = {
   ...outageCases,
   ...sharedRecordCases,
   ...directoryCases,
+  ...proxyCases,
+  ...adviceCases,
 };
 
-/** Each of these waits for half a minute. */
+/** Each of these waits for up to half a minute. */
 export const slowCases: Cases = {
   'three programs get seats at 7 s for each sync': slowDisk,
   'a stopped writer blocks nobody for good': stoppedWriter,
+  ...slowActivationCases,
 };

@@ -2,6 +2,7 @@
 import { json } from 'node:stream/consumers';
 import { errorMessage } from '@lic/interfaces';
 import { Trace } from '../runner/trace.ts';
+import { introduceService } from './activation/network.ts';
 import { Desk } from './desk.ts';
 import { caseOf, jobSchema } from './job.ts';
 import { Machine } from './machine/machine.ts';
@@ -12,6 +13,7 @@ const timeoutMs = 120_000;
 
 const { imports, commands, ids, isVerbose } = jobSchema.parse(await json(process.stdin));
 const machine = new Machine(imports);
+await introduceService(machine);
 const processes = new Processes(machine, commands);
 
 const problemOf = (work: Promise<unknown>): Promise<string | undefined> =>

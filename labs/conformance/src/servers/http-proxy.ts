@@ -1,15 +1,21 @@
-import { connect } from 'node:net';
+import { connect, type Socket } from 'node:net';
 import { type Listener, listen } from './listener.ts';
 
 /** An HTTP proxy that knows one `host:port`, as a name for the server at `address` on loopback. */
 export function listenAsProxy(target: string, address: string, credentials: string): Promise<Listener> {
-  return listen((near) => {
+  return listen(proxyTo([target], address, credentials));
+}
+
+/** Serves a connection as such a proxy, with several names for the server. */
+export function proxyTo(targets: readonly string[], address: string, credentials: string): (near: Socket) => void {
+  return (near) => {
     let head = '';
     const read = (bytes: Buffer): void => {
       head += bytes.toString();
       if (!head.endsWith('\r\n\r\n')) return;
       near.off('data', read);
-      if (!head.startsWith(`CONNECT ${target} HTTP/1.`)) near.end('HTTP/1.1 403 Forbidden\r\n\r\n');
+      if (!targets.some((target) => head.startsWith(`CONNECT ${target} HTTP/1.`)))
+        near.end('HTTP/1.1 403 Forbidden\r\n\r\n');
       else if (!head.includes(`: Basic ${btoa(credentials)}\r\n`)) near.end('HTTP/1.1 407 Who are you\r\n\r\n');
       else {
         const far = connect(Number(new URL(address).port), '127.0.0.1').on('error', () => near.destroy());
@@ -18,5 +24,5 @@ export function listenAsProxy(target: string, address: string, credentials: stri
       }
     };
     near.on('data', read);
-  });
+  };
 }

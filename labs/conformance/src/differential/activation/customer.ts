@@ -5,13 +5,28 @@ import { expectEqual, expectThat } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
 import type { Case, Desk } from '../desk.ts';
 import { login } from '../machine/login.ts';
+import { proxyUrl } from './network.ts';
 import { VendorSite } from './vendor-site.ts';
 
 type Options = Parameters<Desk['open']>[0];
 
 /** The number of each process. */
-export const as = { ann: 0, annAgain: 1, bob: 2, sudo: 3 } as const;
-const logins = [login('ann'), login('ann'), login('bob'), login('root', { HOME: '/home/ann' })];
+export const as = { ann: 0, annAgain: 1, bob: 2, sudo: 3, behindProxy: 4 } as const;
+/** Further processes of the same user. */
+export const crowd: readonly number[] = Array.from({ length: 12 }, (_, at) => 5 + at);
+const logins = [
+  login('ann'),
+  login('ann'),
+  login('bob'),
+  login('root', { HOME: '/home/ann' }),
+  login('ann', { HTTPS_PROXY: proxyUrl('variable') }),
+  ...crowd.map(() => login('ann')),
+];
+
+/** How long a call waits for a refresh unless it is denied. */
+export const waitMs = 5_000;
+/** A call that takes this long has waited for the request's own limit of 30 s. */
+const tooLongMs = 25_000;
 
 /** A user who has bought a key, with the machine and the vendor's service. */
 export class Customer {
@@ -30,9 +45,17 @@ export class Customer {
   }
 
   /** Lets days pass at the user's and at the vendor's. */
-  pass(days: number): void {
+  pass(days: number, isSleep = false): void {
     this.#clock.aheadMs += Math.round(days * dayMs);
-    this.desk.machine.moveClock(days * dayMs);
+    this.desk.machine.moveClock(days * dayMs, isSleep);
+  }
+
+  /** Lets days pass while the machine's processes are stopped. */
+  async sleep(days: number): Promise<void> {
+    const { drivers } = this.desk.processes;
+    for (const driver of drivers) await driver.pause();
+    this.pass(days, true);
+    for (const driver of drivers) driver.resume();
   }
 
   /** Continues on the machine with this number, which shares the homes. */
@@ -87,23 +110,35 @@ export function expectMessage({ message }: Error, text: string): void {
   expectThat(message.includes(text), `Expected the message to contain "${text}". ${message}`);
 }
 
-/** Turns stories into cases. Each begins with a sale on machine 1 at 06:00 UTC, far from the midnight at which files end. */
-export function activationCases(stories: Readonly<Record<string, (customer: Customer) => Promise<void>>>) {
+/** Throws if a call lasts until its request gives up. */
+export async function expectBounded(what: string, call: Promise<unknown>): Promise<void> {
+  const beganMs = performance.now();
+  await call;
+  expectThat(performance.now() - beganMs < tooLongMs, `${what} has waited until the request gave up.`);
+}
+
+type Story = (customer: Customer) => Promise<void>;
+
+/** Plays a story. It begins with a sale on machine 1 at 06:00 UTC, far from the midnight at which files end. */
+export async function playStory(desk: Desk, vendor: string, story: Story): Promise<void> {
+  const clock = { aheadMs: 1.25 * dayMs - (Date.now() % dayMs) };
+  desk.machine.moveClock(clock.aheadMs);
+  await using site = await VendorSite.open(vendor, () => Date.now() + clock.aheadMs);
+  const customer = new Customer({ desk, site, vendor, key: await site.sell() }, clock);
+  customer.moveTo(1);
+  await story(customer);
+}
+
+/** Turns stories into cases, whose names begin with `group`. */
+export function activationCases(stories: Readonly<Record<string, Story>>, group = 'activation') {
   const caseOf = (name: string, vendor: string): Case => ({
     vendor,
     logins,
     input: name,
     needsCurrentDriver: true,
-    async play(desk) {
-      const clock = { aheadMs: 1.25 * dayMs - (Date.now() % dayMs) };
-      desk.machine.moveClock(clock.aheadMs);
-      await using site = await VendorSite.open(vendor, () => Date.now() + clock.aheadMs);
-      const customer = new Customer({ desk, site, vendor, key: await site.sell() }, clock);
-      customer.moveTo(1);
-      await stories[name]!(customer);
-    },
+    play: (desk) => playStory(desk, vendor, stories[name]!),
   });
   return Object.fromEntries(
-    Object.keys(stories).map((name) => [`activation: ${name}`, (vendor: string) => caseOf(name, vendor)]),
+    Object.keys(stories).map((name) => [`${group}: ${name}`, (vendor: string) => caseOf(name, vendor)]),
   );
 }

@@ -1,28 +1,44 @@
 // Where records are kept, and who shares them.
 import { readFileSync, statSync } from 'node:fs';
 import { execFileSync } from '@lic/support/children';
+import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields } from '../../runner/expectations.ts';
 import { activationCases, as, expectMessage } from './customer.ts';
+import { down } from './vendor-site.ts';
 
 const modesOf = (paths: readonly string[]): readonly string[] =>
   paths.map((path) => statSync(path).mode.toString(8).slice(-3));
 
 /** These also hold if the two programs have the clients of different languages. */
 export const sharedRecordCases = activationCases({
-  async "one program refreshes, pauses and releases another's record"(ann) {
+  async "one program refreshes and releases another's record"(ann) {
     const first = await ann.activate();
-    expectEqual('the modes', modesOf(ann.files()), ['600', '644']);
+    expectEqual('the modes', modesOf([...ann.files('.json'), ...ann.files('.lic')]), ['600', '644']);
     expectEqual('the activations', await ann.run((one) => one.activations(), {}, as.annAgain), [first]);
     ann.pass(35);
     expectEqual("the other program's seat", await ann.checkout({}, as.annAgain), await ann.checkout());
     ann.expectRefreshes(1, 'for both programs');
     ann.pass(25);
-    ann.site.fault = (response) => response.writeHead(503).end();
+    ann.site.fault = down;
     for (const process of [as.ann, as.annAgain]) await ann.checkout({}, process);
     ann.expectRefreshes(1, 'in an outage');
+    const [seen] = await ann.run((one) => one.activations(), {}, as.annAgain);
+    expectFields("the other program's activation", seen!, { problem: 'ACTIVATION_UNAVAILABLE' });
+    // Version 0.5.0 writes such a file.
+    ann.desk.machine.write(`${ann.directory()}/activated-${first.licenseId}.paused`, '');
     ann.site.fault = undefined;
     await ann.run((one) => one.deactivate(), {}, as.annAgain);
     expectEqual('the files', ann.files(), []);
+  },
+
+  async "denied programs wait for another's request"(ann) {
+    await ann.activate();
+    await ann.site.order({ add: { cad: 4 } });
+    const products = await Promise.all([0, 1, 0, 1, 0, 1].map((process) => ann.open({}, process)));
+    ann.site.delay = () => sleep(300);
+    ann.pass(35);
+    await Promise.all(products.map((product) => product.checkout('cad')));
+    ann.expectRefreshes(1, 'for six programs');
   },
 });
 
@@ -48,7 +64,11 @@ export const directoryCases = activationCases({
   async 'root activates for all users'(ann) {
     const { licenseId } = await ann.activate({}, as.sudo);
     const directory = `/etc/${ann.vendor}/licenses`;
-    expectEqual('the modes', modesOf([directory, ...ann.files('', directory)]), ['755', '644', '644']);
+    expectEqual('the modes', modesOf([directory, ...ann.files('.json', directory), ...ann.files('.lic', directory)]), [
+      '755',
+      '644',
+      '644',
+    ]);
     ann.pass(35);
     const seat = await ann.checkout({}, as.bob);
     expectFields("a user's seat", seat, { licenseId, sourcePath: ann.files('.lic', ann.directory('bob'))[0] });
@@ -93,7 +113,7 @@ export const directoryCases = activationCases({
 
   async 'damaged files stop nothing'(ann) {
     const { machine } = ann.desk;
-    const { licenseId } = await ann.activate();
+    await ann.activate();
     const [sourcePath = ''] = ann.files('.lic');
     const old = readFileSync(sourcePath);
     const named = (name: string): string => `${ann.directory()}/activated-${name}`;
@@ -101,12 +121,12 @@ export const directoryCases = activationCases({
       machine.write(named(`${at}.a.json`), text);
     machine.makeDirectory(named('directory.a.json'), '755');
     execFileSync('mkfifo', [named('pipe.a.json')]);
-    machine.write(named(`${licenseId}.paused`), 'soon');
+    machine.write(sourcePath.replace(/lic$/, 'attempt'), '{"atMs":"soon"}');
     ann.pass(25);
     await ann.checkout();
-    ann.expectRefreshes(1, 'with a damaged pause');
+    ann.expectRefreshes(1, 'with a damaged attempt');
     ann.pass(10);
-    ann.site.fault = (response) => response.writeHead(503).end();
+    ann.site.fault = down;
     machine.write(sourcePath, old);
     expectFields('the seat with an older .lic', await ann.checkout(), { sourcePath });
     machine.remove(sourcePath);

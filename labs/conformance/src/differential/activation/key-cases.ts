@@ -2,10 +2,11 @@
 import { keyIdOf } from '@lic/core';
 import { dayMs } from '@lic/interfaces';
 import { vendor as vendorKey } from '@lic/support/fake-server';
-import { until } from '@lic/support/waiting';
+import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
 import { nextKey, strangersKey } from '../../servers/vendor-keys.ts';
 import { activationCases, as, expectMessage } from './customer.ts';
+import { addCard, addDisk, dock, undock } from './laptop.ts';
 
 export const keyCases = activationCases({
   async 'from the trial to a key, a refresh, and another machine'(ann) {
@@ -108,15 +109,16 @@ export const keyCases = activationCases({
     expectEqual("the file's end", ann.record()['fileEndsAtMs'], fileEndsAtMs! + 25 * dayMs);
   },
 
-  async 'an add-on arrives in the background'(ann) {
+  async 'a short program gets an add-on by the next day'(ann) {
     await ann.activate();
     await ann.site.order({ add: { cam: 1 } });
-    ann.pass(2);
-    const product = await ann.open();
-    const seat = await product.checkout('cad');
-    await until('the add-on', () => product.checkout('cam'));
-    await seat.expectKept();
-    ann.expectRefreshes(1, 'in the background');
+    ann.site.delay = () => sleep(200);
+    ann.pass(1.01);
+    await ann.run((one) => one.checkout('cam'));
+    ann.expectRefreshes(1, 'on the next day');
+    ann.pass(0.95);
+    await ann.checkout();
+    ann.expectRefreshes(0, 'within a day of a refresh');
   },
 
   async "a held seat outlasts its file's end"(ann) {
@@ -142,7 +144,7 @@ export const keyCases = activationCases({
     ann.pass(25);
     const refusal = await ann.run(async (product) => {
       await product.checkout('cad');
-      expectFields('the activation', (await product.activations())[0]!, { problem: 'SALE_ENDED', isRunningOut: true });
+      expectFields('the activation', (await product.activations())[0]!, { problem: 'SALE_ENDED', isRunningOut: false });
       return expectError(product.refresh(), 'SALE_ENDED');
     });
     ann.pass(6);
@@ -187,7 +189,8 @@ export const keyCases = activationCases({
     );
     await ann.site.sales.release('ann', 'desk');
     ann.pass(1);
-    await expectError(product.refresh(), 'MACHINE_RELEASED');
+    const problems = (await product.refresh()).flatMap(({ problem }) => problem ?? []);
+    expectEqual('the problems', problems, ['MACHINE_RELEASED']);
     await expectError(product.deactivate('other'), 'NOT_ACTIVATED');
     await product.deactivate(own.licenseId);
     expectEqual('the other activation', await product.activations(), [
@@ -207,18 +210,29 @@ export const keyCases = activationCases({
   },
 
   async 'one more network card takes no further place'(ann) {
-    const addCard = (number: number): void => {
-      const facts = { 'device/vendor': '0x8086', addr_assign_type: '0', address: `00:1b:21:3a:4f:0${number}` };
-      for (const [name, text] of Object.entries(facts))
-        ann.desk.machine.write(`/sys/class/net/eth${number}/${name}`, text);
-    };
-    addCard(1);
+    addCard(ann.desk.machine, 11);
     const first = await ann.activate();
     expectFields('the request', JSON.parse(ann.site.requests[0]!.body) as object, { cardsVary: false });
-    addCard(2);
+    addCard(ann.desk.machine, 12);
     ann.desk.machine.remove(ann.directory());
     expectEqual('the second activation', await ann.activate(), first);
     await ann.checkout();
+  },
+
+  async 'a laptop leaves the docks in which it was activated'(ann) {
+    const { machine } = ann.desk;
+    const docks = [21, 22, 23, 24, 25, 26];
+    addCard(machine, 11);
+    addDisk(machine, 11);
+    const hostId = await ann.desk.hostId();
+    for (const number of docks) dock(machine, number, number % 2 === 0 ? 'usb' : 'thunderbolt');
+    await ann.activate();
+    for (const number of docks) undock(machine, number);
+    await ann.checkout();
+    await ann.run((one) => one.refresh());
+    for (const { path, body } of ann.site.requests)
+      expectFields(`the body of ${path}`, JSON.parse(body) as object, { hostId, cardsVary: false });
+    await ann.run((one) => one.deactivate());
   },
 
   async 'a machine without a network'(ann) {

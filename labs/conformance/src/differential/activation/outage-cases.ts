@@ -3,27 +3,18 @@
 import { dayMs } from '@lic/interfaces';
 import { until } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
-import { activationCases, as, expectMessage } from './customer.ts';
-import type { Fault } from './vendor-site.ts';
+import { activationCases, as, expectBounded, expectMessage } from './customer.ts';
+import { down, type Fault } from './vendor-site.ts';
 
 const unavailable = 'ACTIVATION_UNAVAILABLE';
 const answerBytesMax = 4 * 1024 * 1024;
-/** A call that takes this long has waited for the request's own limit of 30 s. */
-const tooLongMs = 25_000;
 
 /** Answers in chunks. */
 const answer =
   (status: number, body: string | object, headers = {}): Fault =>
   (response) =>
     response.writeHead(status, headers).end(typeof body === 'string' ? body : JSON.stringify(body));
-const down = answer(503, 'Service Unavailable');
 const hang: Fault = () => {};
-
-async function expectBounded(what: string, call: Promise<unknown>): Promise<void> {
-  const beganMs = performance.now();
-  await call;
-  expectThat(performance.now() - beganMs < tooLongMs, `${what} has waited until the request gave up.`);
-}
 
 export const outageCases = activationCases({
   async 'a hanging service delays only one program an hour'(ann) {
@@ -31,26 +22,25 @@ export const outageCases = activationCases({
     ann.site.fault = hang;
     ann.pass(2);
     const product = await ann.open({}, as.annAgain);
-    await product.checkout('cad');
-    await until('the refresh in the background', () => ann.site.requests.length === 2);
+    await expectBounded('The checkout', product.checkout('cad'));
     const { driver } = await ann.desk.channel(as.annAgain);
     await expectBounded('Closing', product.close());
     await expectBounded('The exit', driver.end());
     await ann.desk.processes.kill(as.annAgain);
-    expectEqual('the pauses after a checkout that need not wait', ann.files('.paused'), []);
-    ann.pass(23);
-    await expectBounded('The checkout', ann.checkout());
-    ann.expectRefreshes(2, 'of a due and of an urgent file');
+    ann.expectRefreshes(1, 'of a due file');
     ann.pass(0.5 / 24);
     await ann.checkout();
-    ann.expectRefreshes(0, 'during the pause');
+    await ann.run((one) => one.features());
+    expectFields('the activation', (await ann.run((one) => one.activations()))[0]!, { problem: unavailable });
+    ann.expectRefreshes(0, 'within the hour');
     ann.site.fault = undefined;
     ann.pass(0.6 / 24);
     await ann.checkout();
-    ann.expectRefreshes(1, 'after the pause');
+    ann.expectRefreshes(1, 'after the hour');
+    expectFields('the activation', (await ann.run((one) => one.activations()))[0]!, { problem: undefined });
   },
 
-  async 'an expired file is refreshed despite a pause'(ann) {
+  async 'an expired file is refreshed within the hour of a failure'(ann) {
     await ann.activate();
     ann.site.fault = down;
     ann.pass(35);
@@ -63,7 +53,7 @@ export const outageCases = activationCases({
     await ann.checkout();
   },
 
-  async 'a wrong clock neither floods the service nor pauses for good'(ann) {
+  async 'a wrong clock neither floods the service nor stops the refreshes'(ann) {
     await ann.activate();
     ann.desk.machine.moveClock(27 * dayMs);
     for (const _ of [1, 2, 3]) await ann.checkout();
@@ -71,7 +61,7 @@ export const outageCases = activationCases({
     ann.desk.machine.moveClock(-27 * dayMs);
     ann.pass(25);
     await ann.checkout();
-    ann.expectRefreshes(1, 'with a pause in the future');
+    ann.expectRefreshes(1, 'with an attempt in the future');
   },
 
   async 'wrong answers change nothing'(ann) {
@@ -123,6 +113,13 @@ export const outageCases = activationCases({
       ann.site.fault = fault;
       expectFields('the activation', (await product.refresh())[0]!, { licenseId, problem: undefined });
     }
+  },
+
+  async "a redirect's error names its target, without secrets"(ann) {
+    ann.site.fault = answer(308, '', { location: 'https://ann:secret@new.vendor.test/keys?session=secret' });
+    const error = await expectError(ann.activate(), unavailable);
+    expectMessage(error, 'it redirects to https://new.vendor.test/keys');
+    expectThat(!error.message.includes('secret'), `The message has a secret. ${error.message}`);
   },
 
   async 'a late answer does not undo a deactivation'(ann) {

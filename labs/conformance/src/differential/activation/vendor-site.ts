@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { Office, type Order, Sales } from '@lic/vendor';
@@ -14,12 +14,17 @@ const prefix = '/some/prefix';
 /** Takes a request in the service's place. */
 export type Fault = (response: ServerResponse) => void;
 
+/** The answer of a reverse proxy whose service is down. */
+export const down: Fault = (response) => response.writeHead(503).end('Service Unavailable');
+
 /** A real office and its service with two vendor keys, behind a reverse proxy that can fail. */
 export class VendorSite implements AsyncDisposable {
   readonly sales: Sales;
   /** The path and body of each request that has arrived. */
   readonly requests: { readonly path: string; readonly body: string }[] = [];
   fault: Fault | undefined;
+  /** Holds each request back before the fault or the service takes it. */
+  delay: (() => Promise<unknown>) | undefined;
   readonly #office: Office;
   readonly #service: OfficeService;
   readonly #server = createServer(
@@ -36,7 +41,11 @@ export class VendorSite implements AsyncDisposable {
     // The machine's /tmp ends with its namespace.
     const path = await mkdtemp('/tmp/office-');
     const office = await Office.create(path, { vendor, runtime: { ...new Office(path).directory.runtime, now } });
-    const products = { cad: { features: [cad] }, cam: { features: [{ ...cad, name: 'cam' }] } };
+    const products = {
+      cad: { features: [cad] },
+      cam: { features: [{ ...cad, name: 'cam' }] },
+      overdrawn: { features: [{ ...cad, overdraft: 1 }] },
+    };
     await writeFile(`${path}/catalog.yaml`, JSON.stringify({ vendor, activation: { offline: true }, products }));
     const signers = [vendorKey.privateKeyPem, nextKey.privateKeyPem];
     const site = new VendorSite(office, await OfficeService.open(office, { signers, version: '0.0.0' }));
@@ -46,6 +55,16 @@ export class VendorSite implements AsyncDisposable {
 
   get url(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}${prefix}/`;
+  }
+
+  /** The service's URL under a name of network.ts. */
+  urlAt(host: string): string {
+    return `https://${host}${prefix}/`;
+  }
+
+  /** Serves a connection that has arrived on another port. */
+  accept(socket: Socket): void {
+    this.#server.emit('connection', socket);
   }
 
   /** Records a sale, by default of two seats on one machine for a year, and returns its key. */
@@ -78,6 +97,9 @@ export class VendorSite implements AsyncDisposable {
     const body = await buffer(request);
     const path = url.startsWith(prefix) ? url.slice(prefix.length) : '/outside-the-prefix';
     this.requests.push({ path, body: body.toString() });
+    // A connection that is kept would hide a change of its route.
+    if ('encrypted' in request.socket) response.setHeader('connection', 'close');
+    await this.delay?.();
     if (this.fault !== undefined) return this.fault(response);
     this.#service.handle({
       address: '127.0.0.1',

@@ -1,0 +1,79 @@
+import { X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
+import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
+import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
+import { proxyTo } from '../../servers/http-proxy.ts';
+import { type Listener, listen } from '../../servers/listener.ts';
+import type { Machine } from '../machine/machine.ts';
+import type { VendorSite } from './vendor-site.ts';
+
+/** The service's names. Clients use no proxy for loopback, and only the proxies can look `hidden` up. */
+export const hosts = { known: 'keys.vendor.test', hidden: 'hidden.vendor.test' } as const;
+
+/** The ports are fixed, because a process keeps its variables for many cases. */
+const ports = { direct: 443, variable: 3128, option: 3129 } as const;
+const credentials = 'ann:secret';
+
+/** A way to the service: without a proxy, or through the proxy that a variable or an option names. */
+export type Route = keyof typeof ports;
+
+/** What a route does with a connection. Only a proxy can be `refusing`. */
+export type RouteState = 'open' | 'dead' | 'refusing' | 'silent';
+
+/** The URL of a route's proxy. */
+export const proxyUrl = (route: Route): string => `http://${credentials}@127.0.0.1:${ports[route]}`;
+
+let secureContext: SecureContext | undefined;
+
+/** Gives the machine the service's name, and makes its certificate the only trusted one, where Debian keeps those. */
+export async function introduceService(machine: Machine): Promise<void> {
+  const certificate = await makeCertificate(Object.values(hosts), Date.UTC(2020, 0));
+  secureContext = createSecureContext(certificate);
+  machine.write('/etc/hosts', `127.0.0.1 localhost ${hosts.known}\n::1 localhost\n`);
+  machine.remove('/etc/ssl/certs');
+  machine.write('/etc/ssl/certs/ca-certificates.crt', certificate.cert);
+  machine.write('/etc/ssl/certs/java/cacerts', javaKeyStore(new X509Certificate(certificate.cert).raw));
+}
+
+/** The format JKS with one trusted certificate. Java reads its trust store without checking the final digest. */
+function javaKeyStore(der: Buffer): Buffer {
+  const [head, alias, date, type] = ['feedfeed000000020000000100000002', '000161', '00'.repeat(8), '0005582e353039'];
+  const length = der.length.toString(16).padStart(8, '0');
+  return Buffer.concat([Buffer.from(head + alias + date + type + length, 'hex'), der, Buffer.alloc(20)]);
+}
+
+/** The routes from the machine to the vendor's service under its `https` names. */
+export class Network implements AsyncDisposable {
+  readonly states: Record<Route, RouteState> = { direct: 'open', variable: 'open', option: 'open' };
+  /** The route of each connection that the machine has opened. */
+  readonly connections: Route[] = [];
+  readonly #listeners: Listener[] = [];
+
+  static async open(site: VendorSite): Promise<Network> {
+    const network = new Network();
+    const serve = (socket: Socket): void => site.accept(new TLSSocket(socket, { isServer: true, secureContext }));
+    const behindProxies = await listen(serve);
+    const targets = Object.values(hosts).map((host) => `${host}:${ports.direct}`);
+    const tunnel = proxyTo(targets, behindProxies.address, credentials);
+    network.#listeners.push(behindProxies);
+    await network.#add('direct', serve);
+    await network.#add('variable', tunnel);
+    await network.#add('option', tunnel);
+    return network;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const listener of this.#listeners) await listener[Symbol.asyncDispose]();
+  }
+
+  async #add(route: Route, pass: (socket: Socket) => void): Promise<void> {
+    const onSocket = (socket: Socket): void => {
+      const state = this.states[route];
+      this.connections.push(route);
+      if (state === 'open') pass(socket);
+      else if (state === 'dead') socket.resetAndDestroy();
+      else if (state === 'refusing') socket.once('data', () => socket.end('HTTP/1.1 403 Forbidden\r\n\r\n'));
+    };
+    this.#listeners.push(await listen(onSocket, ports[route]));
+  }
+}
