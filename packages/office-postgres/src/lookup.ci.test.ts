@@ -1,5 +1,7 @@
+import { ed25519Scheme, keyIdOf } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { Office, Shop } from '@lic/vendor';
+import { until } from '@lic/support/waiting';
+import { Activations, Office, Shop } from '@lic/vendor';
 import { type CallInput, type CallName, runCall } from '@lic/vendor/internal';
 import { expect, it } from 'vitest';
 import { describePostgres } from './testing/describe-postgres.ts';
@@ -26,5 +28,23 @@ describePostgres('a search in PostgreSQL', (cluster) => {
     await sell('a');
     expect([await found('po-2'), await found('@example')]).toEqual([['a'], ['c07', 'c40']]);
     expect(await callIn(other, 'waiting', {})).toMatchObject({ approvals: [], isRestorePending: false, damaged: [] });
+  });
+
+  it('lists a place whose machines have refreshed at two services', async () => {
+    await using directory = await TemporaryDirectory.make();
+    const [url, secret] = [await cluster().createDatabase(), directory.at('secret')];
+    const [one, other] = [new Office(await create(url), { secret }), new Office(open(url), { secret })];
+    const { privateKeyPem, publicKey } = await ed25519Scheme.generate();
+    const [signers, vendorKeys, hostId] = [[privateKeyPem], [keyIdOf(publicKey)], `host:m${'0'.repeat(16)}`];
+    const services = [await Activations.open(one, { signers }), await Activations.open(other, { signers })] as const;
+    const { key } = await services[0].sales.sell({ customer: 'a', products: { studio: 1 }, for: '1y', machines: 1 });
+    const { vendor } = await one.catalog();
+    const { token } = await services[0].activate({ licActivation: 1, vendor, key, name: 'vm', hostId, vendorKeys });
+    await Promise.all(
+      services.map((service, at) => service.refresh({ token, vendorKeys, hostId: `${hostId}.d${`${at}`.repeat(16)}` })),
+    );
+    await until('both reports', async () => (await callIn(other, 'waiting', {})).sharedPlacesCount === 1);
+    expect(await services[1].find(key)).toMatchObject({ machines: [{ usedBy: 2 }] });
+    for (const service of services) await service.close();
   });
 });

@@ -152,7 +152,7 @@ export async function resolveAccess(options: ServerListOptions): Promise<Access>
   return { ...(await resolveTrust(options)), transports };
 }
 
-/** `HTTPS_PROXY` is not read: it is meant for the internet, and license servers are usually not there. */
+/** `HTTPS_PROXY` is meant for the internet, where license servers usually are not. Only `postToVendor` reads it. */
 export function resolveProxy({ proxy }: ServerListOptions): TcpOptions['proxy'] {
   try {
     return httpProxy(proxy ?? process.env['LIC_PROXY']);

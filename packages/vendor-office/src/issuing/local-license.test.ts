@@ -1,5 +1,7 @@
 import { parseLicense } from '@lic/core';
 import { expect, it } from 'vitest';
+import { Sales } from '../sales/sales.ts';
+import { Shop } from '../shop/shop.ts';
 import { compare, products, refusal, SampleOffice } from '../testing/sample-office.ts';
 
 const [laptop, desktop] = [`host:m${'a'.repeat(16)}`, `host:m${'b'.repeat(16)}`];
@@ -42,6 +44,20 @@ it('says when only products in JavaScript accept a file', async () => {
   expect(
     [seat, withOverdraft, served].map(({ plan }) => plan?.notes.filter((note) => note.includes('JavaScript'))),
   ).toEqual([[], ['Only products in JavaScript accept this file: the other clients need servers for overdraft.'], []]);
+});
+
+it('warns of such terms on desktops, and lets the order pass without a confirmation', { tags: 'slow' }, async () => {
+  await using sample = await SampleOffice.make();
+  const sale = { products: { graceful: 1 }, for: '1y', machines: 1 };
+  const sell = async (customer: string, order: object) =>
+    (await new Sales(sample.office).sell({ ...sale, customer, ...order })).plan?.cautions;
+  const cautions = [expect.stringContaining('only products in JavaScript support overdraft')];
+  expect(await sell('desktops', {})).toEqual(cautions);
+  expect(await sell('servers', { machines: undefined })).toBeUndefined();
+  expect(await sell('plain', { products: { studio: 1 } })).toBeUndefined();
+  expect(await sample.office.plan({ customer: 'plain', add: { graceful: 1 } })).toMatchObject({ cautions });
+  const posted = await new Shop(sample.office).post({ ...sale, type: 'sale', customer: 'buyer', reference: 'in_1' });
+  expect(posted.state).toBe('recorded');
 });
 
 it('asks before an add-on moves all seats to a second machine', async () => {

@@ -36,7 +36,7 @@ import type { PoolChange } from './pools/pool-change.ts';
 import { poolsOf } from './pools/pools.ts';
 import { inUseConcerns } from './pools/seats-in-use.ts';
 import { checkSteps, reasonsOf } from './reasons.ts';
-import { type Draft, notesOn, reportedLicenses, warningsOn } from './remarks.ts';
+import { cautionsOn, type Draft, notesOn, reportedLicenses, warningsOn } from './remarks.ts';
 import { type StartingPoint, startingPoint } from './starting-point.ts';
 import { hasStep, type Step, startsAnew, stepsOf } from './steps.ts';
 import { isPaidFor, nextSubscription, withDatedMachines } from './subscription/subscription.ts';
@@ -66,6 +66,8 @@ export interface IssuePlan {
   readonly warnings: readonly string[];
   /** The entries of `warnings`, each with its kind. */
   readonly concerns?: readonly Concern[];
+  /** Warnings that need no confirmation: terms of desktops that only JavaScript supports. Absent if there are none. */
+  readonly cautions?: readonly string[];
   /** Remarks that need no confirmation, but that the vendor should know or tell the customer. */
   readonly notes: readonly string[];
 }
@@ -230,7 +232,8 @@ function review(draft: Compared): IssuePlan {
   const ends = { before: maintenanceDates(draft.had, editions), after: maintenanceDates(draft.holdings, editions) };
   const { customer, file } = draft.entry;
   const plan = { customer, file, licenses, before, after, losses, maintenance: ends, warnings, concerns, notes };
-  return { ...plan, ...(sale !== undefined && { sale }) };
+  const cautions = isCancelled ? [] : cautionsOn(draft);
+  return { ...plan, ...(sale !== undefined && { sale }), ...(cautions.length > 0 && { cautions }) };
 }
 
 function entryFor(licenses: readonly PlannedLicense[], applied: Applied): PlannedIssue['entry'] {

@@ -163,12 +163,10 @@ export function notesOn({ catalog, order, steps, editions, earlier, entry, licen
       entry.stocks?.some((one) => one.name === name && compareVersions(one.version, version) > 0) === true
     )
       notes.push(`${count} units of "${name}" stay at version ${version}, because they have a counter of their own.`);
-  const unportable = new Set(licenses.flatMap(({ terms }) => terms.features.flatMap(unportableTerms)));
+  const unportable = unportableIn(licenses);
   const isLocal = entry.sale === undefined ? entry.servers.length === 0 : entry.sale.machines !== undefined;
-  if (isLocal && unportable.size > 0)
-    notes.push(
-      `Only products in JavaScript accept this file: the other clients need servers for ${[...unportable].join(', ')}.`,
-    );
+  if (isLocal && entry.sale === undefined && unportable !== '')
+    notes.push(`Only products in JavaScript accept this file: the other clients need servers for ${unportable}.`);
   const single = licenses.flatMap(({ terms }) =>
     terms.features.filter(allowsOneProcess).map(({ name }) => `"${name}"`),
   );
@@ -211,6 +209,19 @@ export function notesOn({ catalog, order, steps, editions, earlier, entry, licen
     notes.push('A single server is not exchanged while it runs: the customer starts the new one with this file.');
   if (hasStep(steps, 'rekey')) notes.push("The customer's products and servers must list the new vendor key first.");
   return notes;
+}
+
+/** Warnings that need no confirmation. A product in JavaScript may rightly have them in each of its automatic orders. */
+export function cautionsOn({ entry, licenses }: Draft): string[] {
+  const unportable = unportableIn(licenses);
+  if (entry.sale?.machines === undefined || unportable === '') return [];
+  return [
+    `On desktops, only products in JavaScript support ${unportable}. In any other client, the key takes a place, and the whole license is refused.`,
+  ];
+}
+
+function unportableIn(licenses: Draft['licenses']): string {
+  return [...new Set(licenses.flatMap(({ terms }) => terms.features.flatMap(unportableTerms)))].join(', ');
 }
 
 function hasPermanentDesktops(entry: Draft['entry'] | undefined): boolean {

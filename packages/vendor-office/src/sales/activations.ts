@@ -60,7 +60,7 @@ export class Activations implements AsyncDisposable {
     this.sales = new Sales(office);
     this.signers = parts.signers;
     this.restoredAt = parts.startup.restoredAt;
-    this.close = parts.close;
+    this.close = () => this.#desktops.close().then(parts.close);
     this.#context = new ServiceContext(office, parts);
     this.problems = this.#context.problems;
     this.#desktops = new Desktops(this.#context);
@@ -134,7 +134,7 @@ export class Activations implements AsyncDisposable {
 
   /**
    * Signs a machine's next file. It takes no lock and writes nothing, except once after a restore, or after the vendor
-   * has changed the places or lengthened the files.
+   * has changed the places or lengthened the files. A host id that is new for the place is recorded in the background.
    *
    * @throws `LICENSE_KEY_UNKNOWN`, `MACHINE_RELEASED`, `SALE_ENDED`, `NO_PLACES` or `NO_COMMON_VENDOR_KEY`, or
    * `ACTIVATION_UNAVAILABLE` instead of a shorter file while a restored sale awaits approval.

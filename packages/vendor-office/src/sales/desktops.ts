@@ -9,6 +9,7 @@ import type { ActivateRequest, ActivationRecord, RefreshRequest } from './messag
 import { Places } from './places.ts';
 import { assertRunning, type SaleState, saleIn } from './sale.ts';
 import { placesOf, readSale } from './sales.ts';
+import { HostRecorder } from './seen-hosts.ts';
 import { type ServiceContext, saleOfKey, unknownKey } from './service-context.ts';
 import { SigningTurns } from './signing-turns.ts';
 import { type Claim, claimOf, tokenOf, unknownToken } from './token.ts';
@@ -19,10 +20,16 @@ type Outcome<Result> = { readonly value: Result } | { readonly error: unknown };
 export class Desktops {
   readonly #context: ServiceContext;
   readonly #signingTurns: SigningTurns;
+  readonly #hosts: HostRecorder;
 
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#signingTurns = new SigningTurns(context.office.store.runtime);
+    this.#hosts = new HostRecorder(context.office.store, context.logger);
+  }
+
+  close(): Promise<void> {
+    return this.#hosts.close();
   }
 
   async activate(request: ActivateRequest, { isOffline }: { readonly isOffline: boolean }): Promise<ActivationRecord> {
@@ -48,7 +55,8 @@ export class Desktops {
     return record;
   }
 
-  async refresh({ token, vendorKeys }: RefreshRequest): Promise<ActivationRecord> {
+  async refresh(request: RefreshRequest): Promise<ActivationRecord> {
+    const { token, vendorKeys } = request;
     const secret = await this.#context.startup.secret();
     const claim = claimOf(token, secret);
     const record = await this.#refresh(claim, vendorKeys).catch(async (error: unknown) => {
@@ -56,7 +64,9 @@ export class Desktops {
         await this.#assertMayShorten(claim);
       return this.#context.problems.rethrow(claim.machine.customer, error);
     });
-    if (claimOf(record.token, secret).fileUntil < claim.fileUntil) await this.#assertMayShorten(claim);
+    const next = claimOf(record.token, secret);
+    if (next.fileUntil < claim.fileUntil) await this.#assertMayShorten(claim);
+    this.#hosts.report(next.machine, request);
     return record;
   }
 

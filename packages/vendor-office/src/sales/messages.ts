@@ -17,8 +17,14 @@ export const activateRequestSchema = z.object({
   vendorKeys,
 });
 
+/** What a refresh says about its machine. A malformed field counts as absent, so that it costs nobody a license. */
+export const hostReportSchema = z.object({
+  hostId: hostIdSchema.optional().catch(undefined).describe("The machine's present host id. It is never signed."),
+  cardsVary: activateRequestSchema.shape.cardsVary.catch(undefined),
+});
+
 /** The Zod schema of a {@link RefreshRequest}. */
-export const refreshRequestSchema = z.object({ token, vendorKeys });
+export const refreshRequestSchema = z.object({ token, vendorKeys, ...hostReportSchema.shape });
 
 /** The Zod schema of a {@link DeactivateRequest}. */
 export const deactivateRequestSchema = z.object({ token });
@@ -61,6 +67,7 @@ export const saleSchema = z.object({
       activatedAt: z.string(),
       isOffline: z.boolean().describe('The machine has a file for the whole term, so only a clerk releases it.'),
       isReleased: z.boolean(),
+      usedBy: z.int().optional().describe('At least this many machines have used the place. Absent unless several.'),
       heldUntil: z.iso.date().nullable().optional().describe("The last day of a released machine's file. Null: none."),
     }),
   ),
@@ -76,6 +83,7 @@ export type ActivateRequest = z.infer<typeof activateRequestSchema>;
  * A desktop's request for its next license file: the body of `/v1/refresh`.
  *
  * `token` is from its last {@link ActivationRecord}, and `vendorKeys` has the ids of the keys that the product trusts.
+ * `hostId` and `cardsVary` only reveal a place that several machines use.
  */
 export type RefreshRequest = z.infer<typeof refreshRequestSchema>;
 /** A desktop's request to release its place: the body of `/v1/deactivate`, with the machine's `token`. */

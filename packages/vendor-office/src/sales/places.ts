@@ -198,13 +198,15 @@ export class Places {
     return { heldUntil: this.#heldUntil(machine), earlyMoves, held, blockedUntil: after.#blockedUntil() };
   }
 
-  /** The active machines, and the released ones whose files may still be valid. */
-  list(): Sale['machines'] {
+  /** The active machines, and the released ones whose files may still be valid. `shared` is from `sharedPlaces`. */
+  list(shared?: ReadonlyMap<string, number>): Sale['machines'] {
     return [...this.active(), ...this.#held()].map((one) => {
       const { id, name, hostId, licenseId, sinceMs, release } = one;
       const hold = release && { heldUntil: this.#heldUntil(one) === forever ? null : this.#heldUntil(one) };
       const state = { isOffline: this.isOffline(one), isReleased: release !== undefined, ...hold };
-      return { id, name, hostId, licenseId, activatedAt: new Date(sinceMs).toISOString(), ...state };
+      const usedBy = release === undefined ? shared?.get(id) : undefined;
+      const activatedAt = new Date(sinceMs).toISOString();
+      return { id, name, hostId, licenseId, activatedAt, ...state, ...(usedBy !== undefined && { usedBy }) };
     });
   }
 

@@ -17,6 +17,7 @@ import { Places } from './places.ts';
 import { Restores } from './restores.ts';
 import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } from './sale.ts';
 import { Secret } from './secret.ts';
+import { sharedPlaces } from './seen-hosts.ts';
 
 /** A sale that the journal records. */
 export interface RecordedSale {
@@ -130,7 +131,7 @@ export class Sales {
       needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
       servers: head.servers,
       places: machinesOn(head.sale, places.at),
-      machines: kind === 'desktops' ? places.settle().list() : [],
+      machines: kind === 'desktops' ? places.settle().list(await sharedPlaces(this.#store, customer)) : [],
     };
   }
 

@@ -94,13 +94,17 @@ function support({ record, email }: CallResult<'customer'>, { may }: Visit): Con
 }
 
 function machines({ customer, machines: all, places }: Sale, { may }: Visit): Content {
-  const rows = all.map(({ id, name, activatedAt, isOffline, isReleased, heldUntil }) => [
+  const rows = all.map(({ id, name, activatedAt, isOffline, isReleased, heldUntil, usedBy }) => [
     name,
     id,
     day(activatedAt),
     isReleased
       ? [badge('released'), html`<small>Its file may work ${heldUntil ? `until ${heldUntil}` : 'permanently'}.</small>`]
-      : [badge('active'), isOffline && [' ', badge('offline')]],
+      : [
+          badge('active'),
+          isOffline && [' ', badge('offline')],
+          usedBy !== undefined && [' ', badge(`used by at least ${usedBy} machines`, 'warning')],
+        ],
     !isReleased && may('release') && button('Release', 'release', { customer, machine: id, subject: name }),
   ]);
   const used = html`<p>${all.filter(({ isReleased }) => !isReleased).length} of ${places} in use</p>`;

@@ -33,7 +33,7 @@ async function preview({ call, fields }: Visit, problem?: Content): Promise<View
     problem,
     planCard(plan),
     plan.notes.map((note) => notice('info', html`<b>Note:</b> ${note}`)),
-    plan.warnings.map((warning) => notice('warning', html`<b>Warning:</b> ${warning}`)),
+    [...(plan.cautions ?? []), ...plan.warnings].map((warning) => notice('warning', html`<b>Warning:</b> ${warning}`)),
     form('order', { ...fields, step: undefined, digest }, buttons),
   ];
   return { title, detail: html`<small>Preview: nothing is recorded yet.</small>`, body };

@@ -14,8 +14,9 @@ const outcomes = new Map([
 
 /** Lists all that needs a clerk. */
 export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit): Promise<View> {
-  const { orders, approvals, isRestorePending, forks, damaged, ...totals } = await call('waiting', {});
-  const count = totals.ordersCount + totals.approvalsCount + totals.forksCount + totals.damagedCount;
+  const { orders, approvals, isRestorePending, forks, sharedPlaces, damaged, ...totals } = await call('waiting', {});
+  const count =
+    totals.ordersCount + totals.approvalsCount + totals.forksCount + totals.sharedPlacesCount + totals.damagedCount;
   const rows: Content[][] = [
     ...orders.map(({ at, order, reasons, digest }) => {
       const fields = { customer: order.customer, reference: order.reference, subject: order.reference };
@@ -41,6 +42,12 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
       // No call's role says it, but this order needs an admin.
       hasRole(clerk, 'admin') &&
         html`<a class="button" href="${urlOf('order', { kind: 'merge', customer })}">Merge</a>`,
+    ]),
+    ...sharedPlaces.map(({ customer, licensee, machine, name, usedBy }) => [
+      customerLink(customer, licensee),
+      badge('shared place', 'warning'),
+      `At least ${usedBy} machines have used the place of ${name}, as the clones of an image do.`,
+      may('release') && button('Release', 'release', { customer, machine, subject: name }),
     ]),
   ];
   const more = count - rows.length - damaged.length;

@@ -1,10 +1,13 @@
 import * as z from 'zod';
 import type { Customer } from '../customers/customer-list.ts';
 import { dateOf } from '../input/calendar.ts';
+import { machinesOf } from '../journal/machines.ts';
 import { search } from '../lookup/search.ts';
 import { type Known, type Snapshot, saleIfReadable, snapshotOf } from '../lookup/summaries.ts';
 import { customerIn, weeksShown } from '../lookup/summary.ts';
 import { Restores } from '../sales/restores.ts';
+import { whyEnded } from '../sales/sale.ts';
+import { customersWithSharedPlaces, sharedPlaces } from '../sales/seen-hosts.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { call, objectOfType } from './declare-call.ts';
 import { orderCalls, waitingOrderSchema } from './order-calls.ts';
@@ -14,6 +17,7 @@ const listedMax = 100;
 const expiringDays = 90;
 
 const named = z.object({ customer: z.string(), licensee: z.string() });
+const sharedPlace = named.extend({ machine: z.string(), name: z.string(), usedBy: z.int() });
 const byName = (a: Known, b: Known): number => (a.customer < b.customer ? -1 : 1);
 
 /** The calls that look at all customers. They select by summaries, and read only the journals that they show. */
@@ -40,6 +44,8 @@ export const lookupCalls = {
       isRestorePending: z.boolean(),
       forks: z.array(z.object({ customer: z.string(), fork: z.string() })),
       forksCount: z.int(),
+      sharedPlaces: z.array(sharedPlace).describe('Active places that at least `usedBy` machines have used.'),
+      sharedPlacesCount: z.int(),
       damaged: z.array(z.string()),
       damagedCount: z.int(),
     }),
@@ -50,12 +56,15 @@ export const lookupCalls = {
       const forked = summaries.filter(({ fork }) => fork !== undefined).sort(byName);
       const known = (await store.damage()).map(({ message }) => message);
       const damaged = [...new Set([...known, ...journals, ...orders])];
+      const shared = await sharedPlacesIn(store);
       return {
         orders: waiting.slice(0, listedMax),
         ordersCount: waiting.length,
         ...(await approvalsAmong(summaries, store)),
         forks: forked.slice(0, listedMax).map(({ customer, fork = '' }) => ({ customer, fork })),
         forksCount: forked.length,
+        sharedPlaces: shared.slice(0, listedMax),
+        sharedPlacesCount: shared.length,
         damaged: damaged.slice(0, listedMax),
         damagedCount: damaged.length,
       };
@@ -110,6 +119,20 @@ async function approvalsAmong(summaries: readonly Known[], store: OfficeStore) {
     }
   }
   return { approvals, approvalsCount, isRestorePending: !isApproved && (state !== undefined || approvalsCount > 0) };
+}
+
+/** The active places of running sales that several machines have used. */
+async function sharedPlacesIn(store: OfficeStore): Promise<z.infer<typeof sharedPlace>[]> {
+  const places: z.infer<typeof sharedPlace>[] = [];
+  for (const customer of await customersWithSharedPlaces(store)) {
+    const [sale, shared] = [await saleIfReadable(store, customer), await sharedPlaces(store, customer)];
+    if (sale === undefined || whyEnded(sale, store.now()) !== undefined) continue;
+    for (const { id, name, release } of machinesOf(sale.history)) {
+      const usedBy = release === undefined ? shared.get(id) : undefined;
+      if (usedBy !== undefined) places.push({ customer, licensee: sale.head.licensee, machine: id, name, usedBy });
+    }
+  }
+  return places;
 }
 
 function weeksOf({ summaries, today }: Snapshot): { from: string; sales: number; activations: number }[] {

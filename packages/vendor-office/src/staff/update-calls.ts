@@ -22,6 +22,7 @@ const plannedSchema = z.object({
   digest: digestSchema,
   change: z.string(),
   warnings: z.array(z.string()).readonly(),
+  cautions: z.array(z.string()).readonly().optional().describe('Warnings that need no confirmation.'),
   isSigned: z.boolean(),
 });
 
@@ -60,8 +61,9 @@ export const updateCalls = {
         customers.map((customer) => ({ customer })),
         async ({ customer }): Promise<z.infer<typeof plannedSchema>> => {
           const plan = await context.office.plan(orderOf(customer, scope), optionsFor(context));
-          const { warnings, sale } = plan;
-          return { customer, digest: digestOf(plan), change: changeOf(plan), warnings, isSigned: sale === undefined };
+          const { warnings, cautions, sale } = plan;
+          const remarks = { warnings, ...(cautions && { cautions }) };
+          return { customer, digest: digestOf(plan), change: changeOf(plan), ...remarks, isSigned: sale === undefined };
         },
       ),
   }),

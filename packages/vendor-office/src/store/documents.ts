@@ -19,6 +19,7 @@ export const folders = {
   staff: '.lic/staff',
   changes: '.lic/changes',
   emails: '.lic/emails',
+  hosts: '.lic/hosts',
   witnesses: '.lic/restores/customers',
 } as const;
 

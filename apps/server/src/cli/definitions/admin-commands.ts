@@ -45,6 +45,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .command('pull')
     .description("on a server: fetch the vendors' latest files, and load those by which nobody loses anything")
     .option('--dir <dir>', 'the directory that lic setup was given')
+    .option('--proxy <url>', 'use only this HTTP proxy (LIC_PROXY; default: that of lic setup, or try HTTPS_PROXY)')
     .option('--json', 'one line of JSON for each vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenseCommand('list', 'list the licenses in force, and the seats of each feature over time').action(

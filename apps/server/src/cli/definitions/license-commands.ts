@@ -42,7 +42,10 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
       '--vendor-key <key>',
       "accept only this public key of the vendor, or its file (default: the service's keys)",
     )
-    .option('--proxy <url>', 'connect through this HTTP proxy: http://[user:password@]host:port (LIC_PROXY)')
+    .option(
+      '--proxy <url>',
+      'use only this HTTP proxy: http://[user:password@]host:port (LIC_PROXY; default: try HTTPS_PROXY)',
+    )
     .option('--machine', 'activate it for all users (the default for root)')
     .addOption(new Option('--user', 'activate it only for this user').conflicts('machine'))
     .option('--json', 'one line of JSON')

@@ -41,7 +41,7 @@ function month(text: string): string {
 /** Adds the option that names a vendor's office. */
 export const withOfficeOption = optionSet((command) =>
   command.addOption(
-    new Option('--office <dir>', "the vendor's office: a directory or a URL (LIC_OFFICE)")
+    new Option('--office <dir>', 'a directory, or a URL (LIC_OFFICE; via LIC_PROXY, else HTTPS_PROXY)')
       .env('LIC_OFFICE')
       .default('.', 'this directory'),
   ),

@@ -16,7 +16,10 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--as <address>', 'the entry that is this machine (default: the one with an address of this machine)')
     .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
     .option('--name <name>', "the name of a further vendor's directory and service (default: the vendor's)")
-    .option('--proxy <url>', 'the HTTP proxy on the way to the vendor, also for later pulls')
+    .option(
+      '--proxy <url>',
+      'reach the vendor only through this HTTP proxy, also in later pulls (LIC_PROXY; default: try HTTPS_PROXY)',
+    )
     .option('--offline', "write the request for the vendor's page without trying to connect")
     .option('--answer <file>', "finish with the file from the vendor's page")
     .action(runs(() => import('../servers/setup.ts'), 'setup'));

@@ -3,7 +3,7 @@ import { activateLicense, type VendorProxy } from '@lic/client/node';
 import { endText } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
-import { plain, print } from '../../output/print.ts';
+import { plain, print, printError } from '../../output/print.ts';
 import { resolveProxy, resolveVendorKey } from '../../remote/server-list.ts';
 import { type InstallOptions, scopeOf } from './install.ts';
 
@@ -30,6 +30,10 @@ export async function activate(
       ? JSON.stringify(activation)
       : `Activated license ${licenseId} for ${plain(licensee)}, ${paid}.${file}`,
   );
+  if (proxy !== undefined && !process.env['https_proxy'] && !process.env['HTTPS_PROXY'])
+    printError(
+      'Note: Products read HTTPS_PROXY, not --proxy or LIC_PROXY. Set it, so that they can refresh the license.',
+    );
   return 0;
 }
 

@@ -1,4 +1,5 @@
 import { type HostFactKind, type HostFacts, hostFactHashes, hostIdOf } from '@lic/core';
+import { builtInFacts } from '@lic/core/internal';
 import { print, printTable } from '../../output/print.ts';
 
 const titles: Readonly<Record<HostFactKind, string>> = {
@@ -8,14 +9,27 @@ const titles: Readonly<Record<HostFactKind, string>> = {
   disks: 'disks',
 };
 
+/** The hashes of the cards and disks that enter no new host id. */
+export function removableHashes(facts: HostFacts): string[] {
+  const builtIn = Object.values(hostFactHashes(builtInFacts(facts))).flat();
+  return Object.values(hostFactHashes(facts)).flatMap((hashes) => hashes.filter((hash) => !builtIn.includes(hash)));
+}
+
 /** Prints the machine facts that make up the host id, and the single-fact host id that version 0.0.0 needs. */
 export function explainHost(facts: HostFacts): void {
   const known = Object.entries(hostFactHashes(facts)) as readonly [HostFactKind, readonly string[]][];
+  const removable = removableHashes(facts);
+  const marked = (hash: string): string => (removable.includes(hash) ? `${hash} (removable)` : hash);
+  const counts = (kind: HostFactKind, hashes: readonly string[]): string => {
+    if (hashes.length === 0) return unknownText(kind);
+    return hashes.every((hash) => removable.includes(hash)) ? 'no: removable' : 'yes';
+  };
   print('');
   printTable(
     ['FACT', 'COUNTS', 'HASH'],
-    known.map(([kind, hashes]) => [titles[kind], hashes.length > 0 ? 'yes' : unknownText(kind), hashes.join(' ')]),
+    known.map(([kind, hashes]) => [titles[kind], counts(kind, hashes), hashes.map(marked).join(' ')]),
   );
+  if (removable.length > 0) print('Removable devices enter no new host id, but existing ids still match them.');
   if (facts.unreadable !== undefined || known.every(([, hashes]) => hashes.length === 0)) return;
   print('');
   print('A license bound to this hostId stays valid while more than half of the readable machine facts are unchanged.');

@@ -18,7 +18,7 @@ import { type SignerOptions, signerOf } from '../../keys/vendor-signer.ts';
 import { standaloneText } from '../../output/license-kind.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { requestedAddress } from '../../site/setup/server-addresses.ts';
-import { explainHost } from './explain-host.ts';
+import { explainHost, removableHashes } from './explain-host.ts';
 import { signWarnings } from './sign-warnings.ts';
 
 /** `lic keygen -o DIR`: generates a vendor's key pair. */
@@ -54,7 +54,8 @@ export async function identity(options: {
   const { unreadable } = hostFacts;
   if (unreadable !== undefined) printError(`Warning: This machine has no host id: ${unreadable}.`);
   if (options.json === true) {
-    const facts = options.explain === true ? { facts: hostFactHashes(hostFacts) } : {};
+    const facts =
+      options.explain === true ? { facts: hostFactHashes(hostFacts), removable: removableHashes(hostFacts) } : {};
     print(JSON.stringify({ key: publicKey, hostId: hostId ?? null, address, ...facts }));
     return 0;
   }

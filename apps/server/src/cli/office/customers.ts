@@ -108,9 +108,10 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
 function printMachines(machines: Sale['machines']): void {
   printTable(
     ['MACHINE', 'NAME', 'ACTIVATED', 'LICENSE', 'STATE'],
-    machines.map(({ id, name, activatedAt, licenseId, isOffline, isReleased, heldUntil }) => {
+    machines.map(({ id, name, activatedAt, licenseId, isOffline, isReleased, heldUntil, usedBy }) => {
       const state = isReleased ? `released, held ${heldUntil ? `until ${heldUntil}` : 'permanently'}` : 'active';
-      return [id, plain(name), activatedAt.slice(0, 10), licenseId, `${state}${isOffline ? ', offline' : ''}`];
+      const shared = usedBy === undefined ? '' : `, used by at least ${usedBy} machines`;
+      return [id, plain(name), activatedAt.slice(0, 10), licenseId, `${state}${isOffline ? ', offline' : ''}${shared}`];
     }),
   );
   print('');

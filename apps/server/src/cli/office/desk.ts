@@ -12,6 +12,7 @@ import {
   runCall,
 } from '@lic/vendor/internal';
 import { printError } from '../../output/print.ts';
+import { resolveProxy } from '../../remote/server-list.ts';
 import { userName } from '../../system/own-user.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { openOffice, type SecretOptions } from './open-office.ts';
@@ -79,11 +80,12 @@ function remoteDesk({ office, key, signer }: DeskOptions): Desk {
   const token = process.env['LIC_OFFICE_TOKEN']?.trim() ?? '';
   if (!/^[!-~]+$/.test(token))
     throw usageError("Set LIC_OFFICE_TOKEN to your token for the office's service, from lic office staff add.");
+  const proxy = resolveProxy({});
   return {
     isRemote: true,
     hasFiles: false,
     async call<Name extends CallName>(name: Name, body: CallInput<Name>) {
-      const request = { url, path: pathOfCall(name), body, token, codes: 'all', limits: remoteLimits } as const;
+      const request = { url, path: pathOfCall(name), body, token, proxy, codes: 'all', limits: remoteLimits } as const;
       try {
         return JSON.parse(await postToVendor(request)) as CallResult<Name>;
       } catch (cause) {

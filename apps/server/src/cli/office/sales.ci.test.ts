@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { keyIdOf } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Activations, Office } from '@lic/vendor';
@@ -56,4 +56,28 @@ it('a clerk sells, renews, releases and refunds without the signing key', async 
   );
   expect(await clerk('office key seat')).toMatch(/add --yes.*exit 2/s);
   expect(await service.find(await clerk('office key seat --yes'))).toMatchObject({ machines: [{ isOffline: true }] });
+});
+
+it('warns of terms that only JavaScript supports, and lists a place that several machines use', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const clerk = (line: string) => lic(...line.split(' '), '--office', directory.path);
+  await clerk('office init --vendor acme');
+  await lic('keygen', '-o', directory.path);
+  const products = { studio: { features: [{ name: 'cad', version: '1', overdraft: 1 }] } };
+  writeFileSync(directory.at('catalog.yaml'), JSON.stringify({ vendor: 'acme', products }));
+  expect(await clerk('sell solo --product studio=1 --for 1y --machines 1')).toMatchObject({
+    code: 0,
+    stderr: expect.stringMatching(/Warning: .*only products in JavaScript support overdraft/),
+  });
+
+  const signers = [readFileSync(directory.at('vendor.key'), 'utf8')];
+  const service = await Activations.open(new Office(directory.path), { signers });
+  const vendorKeys = service.signers.map(({ publicKey }) => keyIdOf(publicKey));
+  const [key, hostId] = [await service.sales.key('solo'), `host:m${'0'.repeat(16)}`];
+  const { token } = await service.activate({ licActivation: 1, vendor: 'acme', key, name: 'vm', hostId, vendorKeys });
+  for (const own of ['a'.repeat(16), 'b'.repeat(16)])
+    await service.refresh({ token, vendorKeys, hostId: `${hostId}.c${own}.d${own}` });
+  await service.close();
+  expect((await clerk('customers solo')).stdout).toMatch(/ vm .* active, used by at least 2 machines\n/);
+  expect(JSON.parse((await clerk('customers solo --json')).stdout)).toMatchObject({ machines: [{ usedBy: 2 }] });
 });

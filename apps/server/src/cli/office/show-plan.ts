@@ -18,5 +18,6 @@ export function showPlan(plan: IssuePlan): void {
   if (text.rest !== undefined) print(`\n${text.rest}`);
   print('');
   for (const note of plan.notes) printError(`Note: ${plain(note)}`);
-  for (const warning of plan.warnings) printError(`${style('yellow', 'Warning:', process.stderr)} ${plain(warning)}`);
+  for (const warning of [...(plan.cautions ?? []), ...plan.warnings])
+    printError(`${style('yellow', 'Warning:', process.stderr)} ${plain(warning)}`);
 }

@@ -74,8 +74,8 @@ function preview(plans: readonly Planned[]): void {
     const named = `${names.slice(0, namedMax).join(', ')}${names.length > namedMax ? ', …' : ''}`;
     print(plain(`${counted(names.length)} (${named}): ${change}`));
   }
-  for (const { customer, warnings } of plans)
-    for (const warning of warnings) printError(plain(`Warning: ${customer}: ${warning}`));
+  for (const { customer, warnings, cautions = [] } of plans)
+    for (const warning of [...cautions, ...warnings]) printError(plain(`Warning: ${customer}: ${warning}`));
 }
 
 async function isConfirmed(count: number): Promise<boolean> {

@@ -2,21 +2,32 @@ import { postToVendor } from '@lic/client/internal';
 import { LicError } from '@lic/interfaces';
 import { httpProxy } from '@lic/transport-tcp';
 import { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from '@lic/vendor';
+import { resolveProxy } from '../../remote/server-list.ts';
 
 /** The way to a vendor's service. */
 export interface VendorRoute {
   readonly url: string;
+  /** The URL of a proxy without a fallback. If it is absent or empty, `HTTPS_PROXY` applies. */
   readonly proxy?: string | undefined;
+  /** Gets the value of `HTTPS_PROXY` after each connection through it, and undefined after any other. */
+  readonly onProxy?: (url: string | undefined) => void;
+}
+
+/** The value of `--proxy`, or else of `LIC_PROXY`. Throws `USAGE` if it is invalid. */
+export function namedProxy(options: { readonly proxy?: string | undefined }): string | undefined {
+  const { proxy } = options;
+  resolveProxy(proxy === undefined ? {} : { proxy });
+  return proxy ?? (process.env['LIC_PROXY'] || undefined);
 }
 
 /** Posts a request. Throws the service's refusal, or `ACTIVATION_UNAVAILABLE`. */
 export async function callVendor<Call extends ServerCall>(
-  { url, proxy }: VendorRoute,
+  { url, proxy, onProxy }: VendorRoute,
   call: Call,
   body: ServerBody<Call>,
 ): Promise<ServerAnswer<Call>> {
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED'];
-  const text = await postToVendor({ url, path: serverCalls[call].path, body, proxy: httpProxy(proxy), codes });
+  const text = await postToVendor({ url, path: serverCalls[call].path, body, proxy: httpProxy(proxy), onProxy, codes });
   const answer = answerIn(call, text);
   if (answer !== undefined) return answer;
   throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not answer as a vendor's service does.`);
