@@ -44,8 +44,9 @@ class ActivationCalls:
             return self._with_activations(lambda calls: calls.refresh())
 
     def deactivate(self, license_id: str | None = None) -> None:
-        """Releases this machine's place, by default for every key, and removes its files. Seats that are held stay.
+        """Releases this machine's place, and removes its files. Seats that are held stay.
 
+        Without an id, it also releases the vendor's other products.
         Raises what `refresh` does, or `STORE_FAILED` if the place is released and a file remains.
         """
         with ShortTraceback():

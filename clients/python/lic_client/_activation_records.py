@@ -12,16 +12,17 @@ from typing import Iterator, NamedTuple
 from ._encoding import Message
 from ._host_facts import host_facts
 from ._host_ids import is_host
-from ._lease import Clock
+from ._lease import Clock, Instant
 from ._license_texts import LicenseChecks, Usable
 from ._permissions import make_machine_directory, make_own_directory
+from ._refresh_attempts import Attempts
 from ._settings import Site
-from ._shared_file import SharedFile
+from ._shared_file import SharedFile, has_ended
 from ._text_files import content_of
 from ._vendor_service import ANSWER_BYTES_MAX, object_in
 from .errors import LicenseError
 
-DIRECTORY_RECORDS_MAX, PAUSE_MS, PAUSE_BYTES_MAX = 256, 3_600_000, 32
+DIRECTORY_RECORDS_MAX, HOUR_MS, RUNNING_MS, WAIT_MS = 256, 3_600_000, 40_000, 5_000
 
 _ID = "[A-Za-z0-9._-]{1,128}"
 _TEXTS = {"license": ".*", "licenseId": _ID, "keyId": _ID, "hostId": ".+", "licensee": ".*", "token": ".{1,1024}"}
@@ -37,7 +38,9 @@ class Record(NamedTuple):
     license: Usable | LicenseError
     directory: str
     read_at_ms: float
-    is_paused: bool = False
+    # The fields of the last attempt that count for this record.
+    attempt: Message = {}
+    attempt_age_ms: float = math.inf
 
     @property
     def id(self) -> str:
@@ -48,12 +51,22 @@ class Record(NamedTuple):
         return not isinstance(self.license, Usable) or self.read_at_ms >= self.time_ms("fileEndsAtMs")
 
     @property
-    def is_urgent(self) -> bool:
-        return self.is_spent or self.read_at_ms >= self.time_ms("urgentAtMs")
+    def is_wanted(self) -> bool:
+        """Whether it is due, and no process has taken the hour."""
+        is_due = self.is_spent or self.read_at_ms >= self.time_ms("refreshAtMs")
+        return is_due and not 0 <= self.attempt_age_ms < HOUR_MS
 
     @property
-    def is_due(self) -> bool:
-        return self.is_urgent or self.read_at_ms >= self.time_ms("refreshAtMs")
+    def is_being_refreshed(self) -> bool:
+        process = self.attempt.get("processId")
+        return process is not None and 0 <= self.attempt_age_ms < RUNNING_MS and not has_ended(process)
+
+    def is_paid_after(self, time_ms: float) -> bool:
+        return time_ms < self.time_ms("paidUntilMs") and "refusal" not in self.attempt
+
+    def request(self, began: Instant) -> Message:
+        """The first fields of an attempt to replace it."""
+        return {"atMs": int(began.wall_ms), "issuedAtMs": int(self.fields["issuedAtMs"])}
 
     def is_of_this_host(self) -> bool:
         # The check of a usable license has read the machine's facts already, which starts programs on some systems.
@@ -75,7 +88,7 @@ class Records:
         self._of_user = site.directories[0]
         self._lock = threading.RLock()
         self._unsaved: dict[str, Record] = {}
-        self._paused_at_ms: dict[str, float] = {}
+        self.attempts = Attempts(self._of_user, checks.trust.key_ids[0])
         # The last content of each path, and its record unless that is ignored.
         self._known: dict[str, tuple[bytes, Record | None]] = {}
 
@@ -95,8 +108,12 @@ class Records:
         with self._lock:
             found = [*self._unsaved.values(), *(one for path in self._site.directories for one in self._in(path))]
             ranked = sorted(found[::-1], key=lambda one: (isinstance(one.license, Usable), one.time_ms("issuedAtMs")))
-            best, now_ms = {one.id: one for one in ranked}, self._clock().wall_ms
-            return [best[id]._replace(read_at_ms=now_ms, is_paused=self._is_paused(id, now_ms)) for id in sorted(best)]
+        return [self._now(one, self.attempts.read(id)) for id, one in sorted({one.id: one for one in ranked}.items())]
+
+    def with_attempt(self, id: str) -> tuple[Message, Record | None]:
+        """Reads the attempt first: whoever has finished it has saved the record before."""
+        seen = self.attempts.read(id)
+        return seen, next((self._now(one, seen) for one in self.read() if one.id == id), None)
 
     def save(self, record: Record, old: Record | None = None) -> None:
         """A refresh passes the `old` record. If no directory takes the new one, it stays in memory: `STORE_FAILED`."""
@@ -105,7 +122,6 @@ class Records:
                 return
             directories = self._site.directories if old is None else [old.directory, self._of_user]
             self._unsaved[record.id], causes = record._replace(directory=directories[0]), []
-            self._end_pause(record.id)
             for placed in (record._replace(directory=one) for one in dict.fromkeys(directories)):
                 try:
                     mode = 0o600 if placed.directory == self._of_user else 0o644
@@ -119,10 +135,10 @@ class Records:
 
     def remove(self, id: str) -> None:
         """Removes the files of a released place. Raises `STORE_FAILED` if one remains."""
-        causes, name = [], rf"activated-{re.escape(id)}\.[^.]+\.(json|lic)"
+        causes, name = [], rf"activated-{re.escape(id)}\.([^.]+\.(json|lic|attempt)|paused)"
         with self._lock:
             self._unsaved.pop(id, None)
-            self._end_pause(id)
+            self.attempts.forget(id)
             for path in (one for directory in self._site.directories for one in _files_in(directory, name)):
                 try:
                     with suppress(FileNotFoundError):
@@ -132,25 +148,15 @@ class Records:
         if causes:
             raise LicenseError("STORE_FAILED", f"This machine's place is released, but {'; '.join(causes)}.")
 
-    def pause(self, id: str) -> None:
-        with self._lock, suppress(LicenseError):
-            if any(one.id == id for one in self.read()):
-                self._paused_at_ms[id] = now_ms = int(self._clock().wall_ms)
-                self._write(self._pause_path(id), b"%d" % now_ms)
+    def note(self, id: str, result: Message) -> None:
+        if any(one.id == id for one in self.read()):
+            self.attempts.write(id, result)
 
-    def _is_paused(self, id: str, now_ms: float) -> bool:
-        times_ms = [self._paused_at_ms.get(id, math.inf)]
-        with suppress(OSError, ValueError):
-            times_ms.append(int(content_of(self._pause_path(id), PAUSE_BYTES_MAX)))
-        return any(0 <= now_ms - one < PAUSE_MS for one in times_ms)
-
-    def _end_pause(self, id: str) -> None:
-        self._paused_at_ms.pop(id, None)
-        with suppress(OSError):
-            os.remove(self._pause_path(id))
-
-    def _pause_path(self, id: str) -> str:
-        return os.path.join(self._of_user, f"activated-{id}.paused")
+    def _now(self, record: Record, attempt: Message) -> Record:
+        # The clock is read last, so that an attempt that has just begun is not in the future.
+        now_ms = self._clock().wall_ms
+        fields = attempt if attempt.get("issuedAtMs") == record.fields["issuedAtMs"] else {}
+        return record._replace(read_at_ms=now_ms, attempt=fields, attempt_age_ms=now_ms - attempt.get("atMs", math.inf))
 
     def _in(self, directory: str) -> Iterator[Record]:
         for path in _files_in(directory, r"activated-.+\.json")[:DIRECTORY_RECORDS_MAX]:
@@ -164,7 +170,7 @@ class Records:
 
     def _write(self, path: str, content: bytes, mode: int = 0o644) -> None:
         make = make_own_directory if os.path.dirname(path) == self._of_user else make_machine_directory
-        SharedFile(path, make, mode).replace(content)
+        SharedFile(path, make, mode).write(lambda: content)
 
 
 def _is_well_formed(fields: Message) -> bool:

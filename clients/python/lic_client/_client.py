@@ -77,6 +77,7 @@ class Client(ActivationCalls):
         license_store: The file in which such licenses keep their first use, time and seats, in place of the default.
         retake: A seat that was reclaimed, as after a laptop's sleep, is `lost` until the client has taken it again.
         activation: The URL of the vendor's service, for `activate`. It implies `local_licenses`, and needs `vendor`.
+        activation_proxy: A proxy for that service alone. By default `proxy`, or else the variable `HTTPS_PROXY`.
     """
 
     def __init__(
@@ -101,6 +102,7 @@ class Client(ActivationCalls):
         license_store: str | os.PathLike[str] | None = None,
         retake: bool = False,
         activation: str | None = None,
+        activation_proxy: str | None = None,
     ) -> None:
         with ShortTraceback():
             identity = given(
@@ -116,14 +118,16 @@ class Client(ActivationCalls):
             self._tls_only = checked.flag("tls_only", tls_only)
             self._accepts_local = checked.flag("local_licenses", local_licenses) or activation is not None
             vendor = checked.optional_name("vendor", vendor)
-            self._site = site_of(servers, vendor, tls_only=tls_only, accepts_local=self._accepts_local)
+            site = site_of(servers, vendor, tls_only=tls_only, accepts_local=self._accepts_local)
+            self._site = site._replace(activation=activation)
             if activation is not None and self._site.vendor is None:
                 raise checked.invalid("vendor", "is needed for activation")
             if not (self._site.settings or self._site.directories or trial):
                 raise no_entry(tls_only) if vendor is None else self._site.not_configured()
             store = None if license_store is None else checked.path("license_store", license_store)
             new_session = partial(Session, identity, system_clock, random_id, _booking_key(booking))
-            self._refresher = None if activation is None else self._open_activation(activation, _proxy(proxy))
+            service_proxy = _proxy(activation_proxy, "activation_proxy") or _proxy(proxy)
+            self._refresher = None if activation is None else self._open_activation(activation, service_proxy)
             self._sources = self._open_sources(trial, store)
             routing = Routing(self._sources, new_session, checked.flag("retake", retake))
             checked.flag("close_at_exit", close_at_exit)
@@ -290,7 +294,8 @@ class Client(ActivationCalls):
 
         service, records = VendorService(url, proxy), Records(self._site, self._license_checks(), system_clock)
         product = {"vendor": self._site.vendor, "name": self._host, "vendorKeys": self._trust.key_ids}
-        return Refresher(Activations(service, records, product, lambda text: self._runner.log(text)), system_clock)
+        activations = Activations(service, records, product, system_clock, lambda text: self._runner.log(text))
+        return Refresher(activations, system_clock)
 
     def _license_checks(self) -> LicenseChecks:
         from ._license_texts import LicenseChecks
@@ -400,9 +405,9 @@ def _booking_key(given_key: object) -> str | None:
     return None
 
 
-def _proxy(proxy: object) -> Proxy | None:
+def _proxy(proxy: object, option: str = "proxy") -> Proxy | None:
     if proxy is None or proxy == "":
         return None
     from ._proxy import parse_proxy
 
-    return parse_proxy(proxy)
+    return parse_proxy(proxy, option)

@@ -2,10 +2,17 @@
 
 from __future__ import annotations
 
+from typing import TYPE_CHECKING, Sequence
+
 from ._encoding import given
 from ._held import SERVER
-from ._sources import Source
+from ._sources import Source, Sources
+from ._terms import time_text
+from ._text_files import is_activated_file
 from .errors import LicenseError
+
+if TYPE_CHECKING:
+    from ._activation_records import Record
 
 # What a source leaves for the trial. The strictest is the largest.
 MAY_START, IF_BEGUN, NEVER = range(3)
@@ -18,10 +25,16 @@ _FOREIGN_SERVERS_RANK = 3
 
 
 class Failures(dict[Source, LicenseError]):
-    """The errors of one call, in the order tried. `vendor` is the product's."""
+    """The errors of one call, in the order tried."""
 
-    def __init__(self, vendor: str | None) -> None:
-        self._vendor = vendor
+    def __init__(self, sources: Sources) -> None:
+        self._sources, self._vendor = sources, sources.site.vendor
+
+    def spent_of(self, records: Sequence[Record]) -> dict[Source, Record]:
+        """The spent activations that have failed as `EXPIRED` or unusable."""
+        by_path = {one.path("lic"): one for one in records if one.is_spent}
+        denials = (one for one, why in self.items() if one.error or why.code == "EXPIRED")
+        return {one: by_path[one.name.path] for one in denials if one.name.path in by_path}
 
     @property
     def trial_use(self) -> int:
@@ -45,12 +58,27 @@ class Failures(dict[Source, LicenseError]):
 
     def most_telling(self) -> LicenseError:
         source = min(self, key=self._rank_of)
-        error = self[source]
+        error = self._expiry(source) if self[source].code == "EXPIRED" else self[source]
         if source.name == SERVER and len(self) == 1:
             return type(error)(error.code, error.message, error.details)
         sources = [given(**one.name._asdict(), code=why.code, message=why.message) for one, why in self.items()]
         tried = ", ".join(f"{one.name} ({why.code})" for one, why in self.items())
         return type(error)(error.code, f"{error.message} Tried: {tried}.", {**error.details, "sources": sources})
+
+    def _expiry(self, source: Source) -> LicenseError:
+        """Says what the user can do (docs/reference/activation.md, Advice in errors)."""
+        site, spent = self._sources.site, self.spent_of(self._sources.activated)
+        ended = {one: record for one, record in spent.items() if one.local}
+        source = min(ended, key=lambda one: "refusal" in ended[one].attempt, default=source)
+        message = (error := self[source]).message
+        if source in ended and "code" in (attempt := ended[source].attempt):
+            day = time_text(ended[source].time_ms("fileEndsAtMs") - 1)[:10]
+            cure = "Go online, and try again. " if attempt["code"] == "ACTIVATION_UNAVAILABLE" else ""
+            message = f"This machine's license file ended on {day}, and could not be refreshed. {cure}"
+            message += attempt.get("message", attempt["code"])
+        elif source.name.kind == "trial" and site.activation:
+            message += f" {site.key_advice}"
+        return type(error)(error.code, message, error.details)
 
     def _rank_of(self, source: Source) -> tuple[int, bool, bool]:
         error = self[source]
@@ -59,7 +87,8 @@ class Failures(dict[Source, LicenseError]):
 
     def _trial_use_after(self, source: Source) -> int:
         error = self[source]
-        if self._is_foreign(error):
+        is_of_others = error.code in ("HOST_ID_MISMATCH", "LICENSE_SIGNATURE") and is_activated_file(source.name.path)
+        if is_of_others or self._is_foreign(error):
             return MAY_START
         if not source.addresses:
             return MAY_START if error.code in _NOT_LICENSED else NEVER if error.code == "NO_SEATS" else IF_BEGUN

@@ -83,12 +83,12 @@ class FileSources:
             for seat in source.seats:
                 seat.end(reason)
 
-    def run(self, job: Callable[[], Message], call: Call, post: Post | None = None) -> None:
+    def run(self, job: Callable[[], Message | None], call: Call, post: Post | None = None) -> None:
         """`post` replaces the worker for a job that waits for the network."""
 
         def report() -> None:
             try:
-                call.report(job())
+                call.report(job() or {})
             except LicenseError as error:
                 call.report(error)
             except Exception as error:
@@ -100,11 +100,10 @@ class FileSources:
         except OSError as error:
             call.report(no_resources(error))
 
-    def _give_back(self, seats: Sequence[Held] = ()) -> Message:
+    def _give_back(self, seats: Sequence[Held] = ()) -> None:
         for seat in seats:
             seat.end("checkedIn")
         for source in self._used.copy():
             # The next round tries again.
             with suppress(LicenseError):
                 source.maintain()
-        return {}

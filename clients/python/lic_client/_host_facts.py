@@ -49,16 +49,26 @@ def host_facts() -> Message:
     return {"win32": _windows_facts, "darwin": _macos_facts}.get(sys.platform, _linux_facts)()
 
 
-def _linux_facts() -> Message:
-    cards = [one for one in _entries(Path("/sys/class/net")) if _entries(one / "device")]
-    disks = [one for one in _entries(Path("/sys/block")) if _text(one, "removable") != "1"]
+def _linux_facts(system: Path = Path("/sys")) -> Message:
+    cards = {one: _permanent_address(one) for one in _entries(system / "class/net") if _entries(one / "device")}
+    fixed = [one for one in _entries(system / "block") if _text(one, "removable") != "1"]
+    disks = {one: _text(one, "serial", "device/serial", "device/wwid", "wwid") for one in fixed}
     return {
         "machineId": _text(Path("/"), "etc/machine-id", "var/lib/dbus/machine-id"),
-        "productUuid": _text(Path("/sys/class/dmi/id"), "product_uuid"),
-        "cards": [address for address in map(_permanent_address, cards) if address],
-        "disks": [_text(one, "serial", "device/serial", "device/wwid", "wwid") for one in disks],
+        "productUuid": _text(system / "class/dmi/id", "product_uuid"),
+        "cards": list(filter(None, cards.values())),
+        "disks": list(disks.values()),
         "macs": _linux_macs(),
+        "removable": [value for one, value in {**cards, **disks}.items() if value and _is_removable(one)],
     }
+
+
+def _is_removable(entry: Path) -> bool:
+    device = Path(os.path.realpath(entry / "device"))
+    return _text(device, "type") == "SD" or any(
+        re.fullmatch("usb[0-9]+", one.name) or _text(one, "removable") == "removable"
+        for one in (device, *device.parents)
+    )
 
 
 def _permanent_address(card: Path) -> str:

@@ -15,17 +15,25 @@ SERIAL_DIGITS_MIN = 6
 _PLACEHOLDER = "0*|f+|uninitialized|03000200040005000006000700080009"
 
 
+def built_in(facts: Message) -> Message:
+    """The facts without removable devices. The addresses in `macs` may be spelled differently."""
+    removable = {_bare(one) for one in facts.get("removable", ())}
+    kinds = ("cards", "disks", "macs")
+    return {**facts, **{kind: [one for one in facts.get(kind, ()) if _bare(one) not in removable] for kind in kinds}}
+
+
 def host_id_of(facts: Message) -> str | None:
-    parts = [part for parts in _parts_of(facts).values() for part in parts[:DEVICES_MAX]]
+    parts = [part for parts in _parts_of(built_in(facts)).values() for part in parts[:DEVICES_MAX]]
     return f"host:{'.'.join(parts)}" if parts else None
 
 
 def is_host(host_id: str, facts: Message) -> bool:
     """The interfaces that are up never count against a machine: a laptop changes them with its dock."""
+    views = (facts, built_in(facts))
     if not host_id.startswith("host:"):
-        return host_id in _single_fact_ids(facts)
+        return any(host_id in _single_fact_ids(one) for one in views)
     named = set(host_id.removeprefix("host:").split("."))
-    return _has_majority(named, facts) or _has_majority(named, {**facts, "macs": []})
+    return any(_has_majority(named, one) or _has_majority(named, {**one, "macs": []}) for one in views)
 
 
 def _has_majority(named: set[str], facts: Message) -> bool:
@@ -58,9 +66,12 @@ def _ids(facts: Message) -> dict[str, list[str]]:
     return {kind: [] if re.fullmatch(_PLACEHOLDER, one) else [one] for kind, one in bare.items()}
 
 
+def _bare(text: str) -> str:
+    return re.sub("[:.-]", "", text.strip().lower())
+
+
 def _addresses(texts: Iterable[str]) -> list[str]:
-    bare = {re.sub("[:.-]", "", text.strip().lower()) for text in texts}
-    return sorted(one for one in bare if re.fullmatch("(?!0+$|f+$)[0-9a-f]{12}", one))
+    return sorted(one for one in set(map(_bare, texts)) if re.fullmatch("(?!0+$|f+$)[0-9a-f]{12}", one))
 
 
 def _of_manufacturers(texts: Iterable[str]) -> list[str]:

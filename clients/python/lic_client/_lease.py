@@ -63,3 +63,8 @@ class Lease:
             return 0
         self._skewed_since = min(self._skewed_since, now.monotonic)
         return max(0, min(self._skewed_since + SKEW_GRACE_S, start.monotonic + lease_s) - now.monotonic)
+
+
+def seconds_between(then: Instant, now: Instant) -> float:
+    """By the clock that has advanced more, since the monotonic one may miss a sleep."""
+    return max(now.monotonic - then.monotonic, now.wall - then.wall)

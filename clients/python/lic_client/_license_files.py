@@ -7,12 +7,13 @@ import os
 from typing import TYPE_CHECKING, Union
 
 from ._held import SeatSource
+from ._host_facts import host_facts, host_id_clause
 from ._license_texts import FILE_BYTES_MAX, LicenseChecks, Usable, unusable
 from ._local_license import Holder, LocalLicense
 from ._settings import Setting, Site
 from ._sources import Source, Sources, sources_of, without_repeats
 from ._terms import start_ms
-from ._text_files import content_of, license_files_in
+from ._text_files import content_of, is_activated_file, license_files_in
 from .errors import LicenseError
 
 if TYPE_CHECKING:
@@ -82,7 +83,7 @@ class LicenseFiles(Sources):
             if files_min is not None and (files_min == 0 or os.path.isdir(path)):
                 content, found = None, [one for file in _files_in(path, files_min) for one in self._read(file)]
             elif (new := content_of(path, FILE_BYTES_MAX)) != content:
-                content, found = new, [(name, one) for one in self._checks.of(new, path)]
+                content, found = new, [(name, self._advised(path, one)) for one in self._checks.of(new, path)]
         except (OSError, ValueError) as error:
             if files_min == 0 and isinstance(error, (FileNotFoundError, NotADirectoryError, PermissionError)):
                 return []
@@ -90,6 +91,12 @@ class LicenseFiles(Sources):
                 return [(name, unusable(path, "LICENSE_UNREADABLE", str(getattr(error, "strerror", error))))]
         self._known[path] = content, found
         return found
+
+    def _advised(self, path: str, one: Usable | LicenseError) -> Usable | LicenseError:
+        if isinstance(one, Usable) or one.code != "HOST_ID_MISMATCH" or not is_activated_file(path):
+            return one
+        cause = "This license was activated for another machine, or this machine has changed."
+        return LicenseError(one.code, f"{cause} {self.site.key_advice} T{host_id_clause(host_facts())[1:]}.")
 
 
 def _files_in(directory: str, files_min: int) -> list[str]:

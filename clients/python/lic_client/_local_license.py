@@ -12,7 +12,7 @@ from ._features import Feature, features_of
 from ._file_sources import FileSource
 from ._held import Held, SeatSource
 from ._host_facts import host_facts, host_id_clause
-from ._lease import Clock, Instant
+from ._lease import Clock, seconds_between
 from ._local_decision import Decision, pool_of
 from ._local_time import is_trial
 from ._local_transaction import Requester, Transaction
@@ -65,13 +65,13 @@ class _LocalSeat(Held):
 
     @property
     def is_confirmed(self) -> bool:
-        return _seconds_between(self._lease[0], self.clock()) < LEASE_S
+        return seconds_between(self._lease[0], self.clock()) < LEASE_S
 
     @property
     def ended(self) -> str | None:
         confirmed_at, left_s = self._lease
         # After its lease the seat is lost, and a transaction decides: the clock may only have been corrected.
-        if left_s <= min(LEASE_S, _seconds_between(confirmed_at, self.clock())):
+        if left_s <= min(LEASE_S, seconds_between(confirmed_at, self.clock())):
             self.end("expired")
         return self._ended
 
@@ -111,7 +111,7 @@ class LocalLicense(FileSource):
         return features_of(entitlements_of([self._file], time.first_use_ms), self.name)
 
     def maintain(self) -> None:
-        is_due = _seconds_between(self._finished_at, self.holder.clock()) >= RENEW_S
+        is_due = seconds_between(self._finished_at, self.holder.clock()) >= RENEW_S
         if is_due and self.seats:
             self.holder.before_renewal()
         if any(is_due or seat.state != "holding" for seat in self.seats):
@@ -149,8 +149,3 @@ class LocalLicense(FileSource):
         if self.name.kind == "trial" or is_trial(self._file):
             message += f" Ask the vendor for a license; {host_id_clause(host_facts())}."
         return Denied(denial.code, message, denial.details)
-
-
-def _seconds_between(then: Instant, now: Instant) -> float:
-    """By the clock that has advanced more, since the monotonic one may miss a sleep."""
-    return max(now.monotonic - then.monotonic, now.wall - then.wall)

@@ -37,7 +37,7 @@ class Names:
         self._running: dict[Address, _Lookup] = {}
         self._answers: dict[Address, Targets] = {}
 
-    def targets_of(self, address: Address, on_waiting: Callable[[], object]) -> Targets:
+    def targets_of(self, address: Address, on_waiting: Callable[[], object], left_s: float = LOOKUP_S_MAX) -> Targets:
         """Blocks, and calls `on_waiting` first if that may take long. Raises an OSError that names the resolver."""
         if _is_numeric(address.host):
             return self._resolve(address)
@@ -46,10 +46,10 @@ class Names:
             lookup.done.wait(max(0, lookup.began_at + WAIT_S - time.monotonic()))
         else:
             on_waiting()
-            lookup.done.wait(LOOKUP_S_MAX)
+            lookup.done.wait(left_s := min(left_s, LOOKUP_S_MAX))
         if targets := self._answers.get(address):
             return targets
-        raise OSError(0, lookup.failure or f"the DNS resolver did not answer within {LOOKUP_S_MAX} s; {ADVICE}")
+        raise OSError(0, lookup.failure or f"the DNS resolver did not answer within {left_s:.0f} s; {ADVICE}")
 
     def prefetch(self, addresses: Iterable[Address]) -> None:
         """Looks up, in the background, the names that a failover may need. Never raises."""

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import base64
+import os
 import re
+import sys
 from contextlib import suppress
 from typing import Callable, Protocol, TypeVar
 from urllib.parse import unquote_to_bytes, urlsplit
@@ -66,7 +68,7 @@ class Proxy:
             raise OSError(f"it answered with status {status}{_ADVICE.get(status, '')}")
 
 
-def parse_proxy(url: object) -> Proxy:
+def parse_proxy(url: object, option: str = "proxy") -> Proxy:
     """No message contains the password."""
     with suppress(ValueError):
         parts = urlsplit(url if "://" in url else f"http://{url}") if isinstance(url, str) else urlsplit("")
@@ -75,4 +77,19 @@ def parse_proxy(url: object) -> Proxy:
             credentials = base64.b64encode(unquote_to_bytes(f"{parts.username}:{parts.password or ''}")).decode()
             authorization = f"Proxy-Authorization: Basic {credentials}\r\n" if parts.username else ""
             return Proxy(Address("http", host, parts.port or 80), authorization)
-    raise invalid("proxy", "must be http://host:port or http://user:password@host:port")
+    raise invalid(option, "must be http://host:port or http://user:password@host:port")
+
+
+def site_proxy(to: Address) -> Proxy | None:
+    """The proxy that the variables name for the vendor's service (docs/reference/activation.md, The proxy)."""
+    if sys.platform != "win32" and (os.getuid(), os.getgid()) != (os.geteuid(), os.getegid()):
+        return None
+    host = f"[{to.host}]" if ":" in to.host else to.host
+    for entry in (os.environ.get("no_proxy") or os.environ.get("NO_PROXY") or "").lower().replace(",", " ").split():
+        suffix = "." + re.sub(r"^\*?\.", "", entry)
+        if entry == "*" or any(f".{one}".endswith(suffix) for one in (to.host, host, f"{host}:{to.port}")):
+            return None
+    for variable in ("https_proxy", "HTTPS_PROXY"):
+        with suppress(ValueError):
+            return parse_proxy(os.environ.get(variable))
+    return None

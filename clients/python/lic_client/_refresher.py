@@ -7,81 +7,75 @@ import threading
 import time
 from contextlib import suppress
 from functools import partial
-from typing import Callable, NamedTuple, Sequence
+from typing import Callable, Iterable, Sequence
 
-from ._activation_records import Record
+from ._activation_records import WAIT_MS, Record
 from ._activations import Activations
-from ._lease import Clock
+from ._encoding import Message
+from ._lease import Clock, Instant, seconds_between
+from ._shared_file import process_id
 from ._threads import start_thread
-from .errors import Denied, LicenseError
+from .errors import LicenseError
 
-CHECK_S, WAIT_S, RETRY_S = 600, 5, 10
+RETRY_S, LOOK_S = 10, 0.1
 # Closing waits no longer for a thread that can't be woken: one that looks up a name, connects or writes.
 JOIN_S = 0.2
 
 
-class Flight(NamedTuple):
-    """An automatic refresh. `began_at` is monotonic, and `pending` has the license ids that it has not finished."""
+class Flight:
+    """The automatic refresh of one activation. It `is_denied` once a call that this one has denied waits for it."""
 
-    began_at: float
-    pending: set[str]
-
-    @property
-    def awaited_until(self) -> float:
-        return self.began_at + WAIT_S
+    def __init__(self, id: str, is_denied: bool) -> None:
+        self.id, self.is_denied, self.is_running = id, is_denied, True
+        # Until when other calls wait for it, monotonic.
+        self.awaited_until = -math.inf
+        # Stays None if the hour was another process's.
+        self.ended: Instant | None = None
 
 
 class Refresher:
-    """The client's thread passes it the records of the last scan. Only `give_up` and `join` block."""
+    """Only `check`, `cut_short` and `join` block."""
 
     def __init__(self, activations: Activations, clock: Clock) -> None:
-        self.activations, self._clock = activations, clock
+        self.activations, self._records, self._clock = activations, activations.records, clock
         self._lock = threading.RLock()
         self._threads: list[threading.Thread] = []
-        self._flight = Flight(-math.inf, set())
-        self._is_checking = False
+        # The last one of each license id.
+        self._flights: dict[str, Flight] = {}
 
-    def before_call(self, records: Sequence[Record], lists: bool) -> Flight | None:
-        """Returns the refresh that a checkout, consumption or list of features has to wait for."""
-        flight = self.for_spent(records) if lists else None
-        if flight is None and any(one.is_urgent and not one.is_paused for one in records):
-            flight = self._begin(records)
-        if not self._is_checking:
-            with suppress(OSError):
-                self.in_thread(self._keep_checking)
-                self._is_checking = True
-            if flight is None:
-                self._begin(records)
-        return flight
+    def for_due(self, records: Sequence[Record]) -> list[Flight]:
+        """Refreshes the activations that are due and whose hour is free. Returns all flights that are running."""
+        with self._lock:
+            running = {id: one for id, one in self._flights.items() if one.is_running}
+            due = [one.id for one in records if one.is_wanted and one.id not in running]
+            return [*running.values(), *(self._begin(Flight(id, is_denied=False)) for id in due)]
 
-    def for_spent(self, records: Sequence[Record]) -> Flight | None:
-        """Returns the refresh to wait for despite a pause. A recent one takes the place of a new one."""
-        if not any(one.is_spent for one in records):
-            return None
-        is_recent = self._clock().monotonic < self._flight.began_at + RETRY_S
-        return self._flight if is_recent else self._begin(records, with_spent=True)
+    def for_denied(self, records: Iterable[Record], awaited: Sequence[Flight]) -> list[Flight]:
+        """Returns the flights that a call has to wait for, which these records have denied after the `awaited` ones."""
 
-    def give_up(self, flight: Flight) -> None:
-        """Pauses the activations that a call has waited for in vain. Their refresh goes on."""
-        error = self.activations.service.unavailable(f"it did not answer within {WAIT_S} s")
-        for record in self.activations.records.read():
-            is_noted = record.is_paused and record.id in self.activations.problems
-            if record.id in flight.pending and record.is_due and not is_noted:
-                self.activations.note_failure(record.id, error)
+        def flight_of(id: str) -> Flight:
+            if last := self._flights.get(id):
+                is_recent = last.is_denied and last.ended and seconds_between(last.ended, self._clock()) < RETRY_S
+                if last.is_running or is_recent or (last.ended and last in awaited):
+                    last.is_denied = True
+                    return last
+            return self._begin(Flight(id, is_denied=True))
 
-    def explained(self, error: LicenseError, records: Sequence[Record]) -> LicenseError:
-        """Adds to `EXPIRED` why a spent activation was not refreshed."""
-        for record in records:
-            if error.code == "EXPIRED" and record.is_spent and (why := self.activations.problems.get(record.id)):
-                denial, tried, sources = error.message.partition(" Tried: ")
-                message = f"{denial} The license could not be refreshed. {why.message}{tried}{sources}"
-                return Denied(error.code, message, error.details)
-        return error
+        with self._lock:
+            return [flight_of(one.id) for one in records]
+
+    def check(self) -> None:
+        self.for_due(self._records.read())
 
     def in_thread(self, job: Callable[[], object]) -> None:
         """Raises OSError if the process has no thread to spare."""
         with self._lock:
             self._threads = [*(one for one in self._threads if one.is_alive()), start_thread("lic-activation", job)]
+
+    def cut_short(self) -> None:
+        """Does not wait for the threads, which may be looking up a name."""
+        self.activations.service.closed.set()
+        self._records.attempts.cut_short()
 
     def stop(self) -> None:
         self.activations.service.close()
@@ -92,29 +86,45 @@ class Refresher:
             if thread.ident != threading.get_ident():
                 thread.join(max(0, deadline - time.monotonic()))
 
-    def _begin(self, records: Sequence[Record], with_spent: bool = False) -> Flight:
-        def is_wanted(record: Record) -> bool:
-            return (record.is_due and not record.is_paused) or (with_spent and record.is_spent)
-
-        with self._lock, suppress(OSError):
-            if not self._flight.pending and (ids := {one.id for one in records if is_wanted(one)}):
-                flight = Flight(self._clock().monotonic, ids)
-                self.in_thread(partial(self._refresh, flight, is_wanted))
-                self._flight = flight
-        return self._flight
-
-    def _refresh(self, flight: Flight, is_wanted: Callable[[Record], bool]) -> None:
+    def _begin(self, flight: Flight) -> Flight:
+        now, self._flights[flight.id] = self._clock(), flight
+        if not flight.is_denied:
+            flight.awaited_until = now.monotonic + WAIT_MS / 1000
         try:
-            # Another refresh may have ended since the scan.
-            for record in self.activations.records.read():
-                with suppress(LicenseError):
-                    if record.id in flight.pending and is_wanted(record):
-                        self.activations.refresh_one(record)
-                flight.pending.discard(record.id)
-        finally:
-            flight.pending.clear()
+            self.in_thread(partial(self._run, flight, now))
+        except OSError:
+            flight.is_running = False
+        return flight
 
-    def _keep_checking(self) -> None:
-        while not self.activations.service.closed.wait(CHECK_S):
-            with suppress(MemoryError):
-                self._begin(self.activations.records.read())
+    def _run(self, flight: Flight, began: Instant) -> None:
+        try:
+            seen, record = self._records.with_attempt(flight.id)
+            if not (record and record.is_wanted and self._request(flight, record, seen, began)):
+                with self._lock:
+                    if not flight.is_denied:
+                        flight.is_running = False
+                        return
+                self._despite_hour(flight)
+            flight.ended = self._clock()
+        finally:
+            flight.is_running = False
+
+    def _despite_hour(self, flight: Flight) -> None:
+        has_waited = False
+        while True:
+            flight.awaited_until, (seen, record) = -math.inf, self._records.with_attempt(flight.id)
+            if record is None or not record.is_spent or (has_waited and "code" in record.attempt):
+                return
+            if not record.is_being_refreshed and self._request(flight, record, seen, self._clock()):
+                return
+            has_waited = True
+            if self.activations.service.closed.wait(LOOK_S):
+                return
+
+    def _request(self, flight: Flight, record: Record, seen: Message, began: Instant) -> bool:
+        """Returns False if another process was faster."""
+        flight.awaited_until, request = began.monotonic + WAIT_MS / 1000, record.request(began)
+        if is_own := self._records.attempts.write(record.id, {**request, "processId": process_id()}, seen):
+            with suppress(LicenseError):
+                self.activations.refresh_one(record, request)
+        return is_own

@@ -8,6 +8,7 @@ from ._calls import Call
 from ._coverage import Covered
 from ._encoding import Message
 from ._held import Held
+from ._sources import Sources
 from .errors import LicenseError
 
 # The ends of a grant that nobody has decided on.
@@ -19,9 +20,9 @@ RETRY_S = 15
 class Retaken(Held):
     """Stands for a series of grants, and is lost between them."""
 
-    def __init__(self, first: Held, request: Message, call: Call) -> None:
+    def __init__(self, first: Held, request: Message, call: Call, sources: Sources) -> None:
         super().__init__(first.grant, first.source, first.clock)
-        self.current = first
+        self.current, self._sources = first, sources
         self.attempt: Call | None = None
         self._retry_at = -math.inf
         wanted = {name: value for name, value in request.items() if name not in ("more", "countMin")}
@@ -39,7 +40,7 @@ class Retaken(Held):
     @property
     def ended(self) -> str | None:
         current = self.current
-        if (reason := current.ended) and reason not in ACCIDENTS:
+        if (reason := current.ended) and reason not in ACCIDENTS and not self._is_refreshable(current):
             self.end(reason, current.note)
         return self._ended
 
@@ -59,13 +60,19 @@ class Retaken(Held):
         attempt.fallback, attempt.on_update = self._fallback, lambda: self._answered(attempt)
         return attempt
 
+    def _is_refreshable(self, seat: Held) -> bool:
+        is_expired = seat.ended == "expired" and seat.source.kind == "file"
+        return is_expired and any(one.id == seat.terms.license_id for one in self._sources.activated)
+
     def _answered(self, attempt: Call) -> None:
         result = attempt.updates.get()
         if isinstance(result, LicenseError):
             self.attempt, self._retry_at = None, self.clock().monotonic + RETRY_S
             # An ended trial's error comes before that of servers which may be back soon.
             is_outage = any(one["code"] == "NO_SERVER" for one in result.details.get("sources", ()))
-            if result.code in FINAL_DENIALS and not is_outage:
+            spent = (one for one in self._sources.activated if one.is_spent)
+            may_return = result.code == "EXPIRED" and any(one.is_paid_after(one.read_at_ms) for one in spent)
+            if result.code in FINAL_DENIALS and not is_outage and not may_return:
                 self.end(self.current.ended or "reclaimed", result.message)
         elif attempt.seats:
             [seat] = attempt.seats

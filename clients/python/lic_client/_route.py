@@ -19,12 +19,14 @@ from ._triad import Triad
 from .errors import Denied, LicenseError
 
 if TYPE_CHECKING:
-    from ._refresher import Flight, Refresher
+    from ._refresher import Flight
 
 # How often a checkout that waits for a local seat tries again.
 RETRY_S = 0.5
 # If the disk hangs for longer, a call goes on with the license files as they were.
 SCAN_WAIT_S = 10
+# A denied call may wait for another process's refresh and then for its own. Only a disk that hangs takes longer.
+REFRESH_WAIT_S = 80
 
 Result = Union[Message, LicenseError]
 Value = TypeVar("Value")
@@ -56,7 +58,7 @@ class Route:
         self._kind: str = call.body["t"]
         self._needs_servers = self._kind not in ("checkout", "features")
         self._has_borrow = self._is_polling = False
-        self._failures = Failures(parts.sources.site.vendor)
+        self._failures = Failures(parts.sources)
         self._answers: dict[Source, Message] = {}
         self.steps = {"checkout": self._checkout, "activation": self._activation}.get(self._kind, self._round)()
 
@@ -92,27 +94,27 @@ class Route:
         sources, refresher = self._parts.sources, self._parts.sources.refresher
         if refresher is None or self._is_polling or self._kind not in ("checkout", "consume", "features"):
             return (yield from self._try_sources())
-        yield from self._await(refresher, refresher.before_call(sources.activated, lists=self._kind == "features"))
+        yield from self._await(awaited := refresher.for_due(sources.activated), is_denied=False)
         tried = sources.activated
-        # A list has waited for spent activations already, and only servers count units.
-        if isinstance(result := (yield from self._try_sources()), dict) or self._kind != "checkout":
+        if isinstance(result := (yield from self._try_sources()), dict):
             return result
-        yield from self._await(refresher, refresher.for_spent(tried))
-        if [one.content for one in tried] != [one.content for one in sources.activated]:
-            result = yield from self._try_sources()
-        return result if isinstance(result, dict) else refresher.explained(result, sources.activated)
+        # A scan for another call may have found the new file meanwhile.
+        if not (spent := self._failures.spent_of(tried)):
+            return result
+        yield from self._await(refresher.for_denied(spent.values(), awaited), is_denied=True)
+        if [one.content for one in tried] == [one.content for one in sources.activated]:
+            return self._failures.most_telling()
+        return (yield from self._try_sources())
 
-    def _await(self, refresher: Refresher, flight: Flight | None) -> Steps[None]:
-        if flight is None:
-            return
-        while flight.pending and (now := self._parts.clock().monotonic) < flight.awaited_until:
+    def _await(self, flights: list[Flight], is_denied: bool) -> Steps[None]:
+        until = (now := self._parts.clock().monotonic) + REFRESH_WAIT_S
+        while any(one.is_running and now < (until if is_denied else one.awaited_until) for one in flights):
             # The router resumes the route at its next tick.
             self.resume_at = now
             yield
-        if flight.pending:
-            self.resume_at = self._parts.clock().monotonic + SCAN_WAIT_S
-            yield from self._with_files(partial(refresher.give_up, flight))
-        yield from self._scan()
+            now = self._parts.clock().monotonic
+        if flights:
+            yield from self._scan()
 
     def _scan(self) -> Steps[None]:
         if self._parts.sources.site.has_files:
@@ -131,7 +133,8 @@ class Route:
             return result
         if self._answers:
             return {"features": self._features()}
-        return self._failures.most_telling() if self._failures else self._parts.sources.site.not_configured()
+        site = self._parts.sources.site
+        return self._failures.most_telling() if self._failures else site.not_configured(not self._needs_servers)
 
     def _walk(self, sources: list[Source], outages: dict[Source, LicenseError]) -> Steps[Result | None]:
         """Returns the result that ends the call, if there is one. Sources in `outages` are not asked."""

@@ -24,6 +24,8 @@ from .errors import LicenseError
 
 # How often the clocks are read for local seats.
 MAINTAIN_S = 1
+# How often a client that holds a seat looks for activations that are due.
+CHECK_S = 600
 
 
 class Routing(NamedTuple):
@@ -45,7 +47,7 @@ class Router:
         self._updated: deque[Route] = deque()
         self._parts = Parts(routing.sources, self.files, self._triad_at, self._clock, self._updated.append)
         self._retaken: set[Retaken] = set()
-        self._maintain_at = -math.inf
+        self._maintain_at, self._checked_at = -math.inf, self._clock().monotonic
 
     def step(self) -> float:
         """Does what is due. Returns the seconds until the next step, unless a call or a connection needs one sooner."""
@@ -153,6 +155,12 @@ class Router:
             self._maintain_at = now + MAINTAIN_S
             if self.files.worker.backlog == 0:
                 self.files.maintain(Call({}))
+        # Renewals and heartbeats cause steps while a seat is held, so this needs no timer.
+        if not (self.files.are_in_use or any(one.calls.holdings.by_id for one in self._triads.values())):
+            self._checked_at = now
+        elif (refresher := self._routing.sources.refresher) and now >= self._checked_at + CHECK_S:
+            self._checked_at = now
+            self.files.run(refresher.check, Call({}))
 
     def _due_at(self) -> float:
         due = [*(one.resume_at for one in self._routes.values()), *(one.due_at for one in self._retaken)]
@@ -196,7 +204,8 @@ class Router:
         else:
             call.seats = route.attempt.seats or route.attempt.holdings
         if route.retakes:
-            call.seats = retaken = [Retaken(seat, request, call) for seat, request in zip(call.seats, call.items)]
+            pairs = zip(call.seats, call.items)
+            call.seats = retaken = [Retaken(seat, request, call, self._routing.sources) for seat, request in pairs]
             self._retaken.update(retaken)
         for seat in call.seats:
             self._log(f"checkout of {seat.grant['feature']} granted by {seat.source}")

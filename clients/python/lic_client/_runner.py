@@ -52,8 +52,9 @@ class Runner:
             dialler = dialler._replace(prefetch=names.prefetch)
         self._router = Router(dialler, routing._replace(wake=self.wake))
         self._workers: list[Worker | Refresher] = [self._router.files.worker, self._diagnostics.worker]
-        if routing.sources.refresher is not None:
-            self._workers.append(routing.sources.refresher)
+        self._refresher = routing.sources.refresher
+        if self._refresher is not None:
+            self._workers.append(self._refresher)
         self._pid = os.getpid()
         self._is_closed = self._is_stopped = False
         self._closed_by = 0.0
@@ -141,7 +142,10 @@ class Runner:
         self.post(lambda: self._router.say_goodbye(goodbye))
         checkins = Call({})
         self.post(lambda: self._router.files.maintain(checkins))
-        return [checkins, goodbye]
+        if self._refresher is None:
+            return [checkins, goodbye]
+        self.post(partial(self._router.files.run, self._refresher.cut_short, requests := Call({})))
+        return [checkins, goodbye, requests]
 
     def release_deadline(self) -> float:
         """Until when a checkin or goodbye is awaited. Silent servers cost that time once, not once for each seat."""

@@ -33,6 +33,14 @@ class Site(NamedTuple):
     settings: Sequence[Setting]
     vendor: str | None = None
     directories: Sequence[str] = ()
+    # The URL of the vendor's service.
+    activation: str | None = None
+
+    @property
+    def key_advice(self) -> str:
+        page = f"the customers' page at {self.activation}" if self.activation else "the vendor's page for customers"
+        advice = "If you have a license key, enter it in the product."
+        return f"{advice} If its places are taken, release a machine on {page}."
 
     @property
     def allows_trial(self) -> bool:
@@ -42,7 +50,7 @@ class Site(NamedTuple):
     def has_files(self) -> bool:
         return bool(self.directories) or any(one.paths for one in self.settings)
 
-    def not_configured(self) -> LicenseError:
+    def not_configured(self, accepts_key: bool = False) -> LicenseError:
         if self.vendor is None:
             return LicenseError("SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.")
         variables, files = _variables_of(self.vendor), [*_files_of(self.vendor), *_files_of("lic")]
@@ -52,7 +60,8 @@ class Site(NamedTuple):
         from pathlib import Path
 
         details = {"variables": variables, "files": list(map(Path, files))}
-        return LicenseError("SERVERS_NOT_CONFIGURED", f"No license servers are configured. {advice}", details)
+        first = f"This product is not activated. {self.key_advice} " if accepts_key and self.activation else ""
+        return LicenseError("SERVERS_NOT_CONFIGURED", f"{first}No license servers are configured. {advice}", details)
 
 
 class _Found(list[str]):

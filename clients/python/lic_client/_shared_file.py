@@ -77,13 +77,10 @@ class SharedFile:
             raise self._failure(error) from None
 
     def update(self, change: Change) -> None:
-        self._write(lambda: change(self.read()))
+        self.write(lambda: change(self.read()))
 
-    def replace(self, content: bytes) -> None:
+    def write(self, new_content: Callable[[], bytes | None]) -> None:
         """Unlike `update`, this needs no permission to read the old file."""
-        self._write(lambda: content)
-
-    def _write(self, new_content: Callable[[], bytes | None]) -> None:
         until, pause_s = time.monotonic() + 3 * self._patience_s, 0.001
         first_seen: dict[str, float] = {}
         try:

@@ -49,6 +49,10 @@ def license_files_in(directory: str) -> list[str]:
     return [os.path.join(directory, name) for name in names]
 
 
+def is_activated_file(path: str | None) -> bool:
+    return re.fullmatch(r"activated-.*\.lic", os.path.basename(path or "")) is not None
+
+
 def has_license_file(directory: str) -> bool:
     with suppress(OSError, ValueError):
         return bool(license_files_in(directory))

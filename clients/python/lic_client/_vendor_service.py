@@ -12,7 +12,7 @@ import threading
 import time
 from contextlib import ExitStack, closing, suppress
 from typing import Any, Callable, TypeVar
-from urllib.parse import quote
+from urllib.parse import quote, urljoin
 
 from ._address_race import connect_to_first
 from ._addresses import Address
@@ -21,10 +21,10 @@ from ._connection import WOULD_BLOCK
 from ._encoding import Message
 from ._fork_guard import ForkGuard
 from ._names import Names
-from ._proxy import Proxy
+from ._proxy import Proxy, site_proxy
 from .errors import Denied, Unavailable
 
-REQUEST_S_MAX, ANSWER_BYTES_MAX = 30, 4 * 1024 * 1024
+REQUEST_S_MAX, SITE_PROXY_S_MAX, ANSWER_BYTES_MAX, TARGET_CHARACTERS_MAX = 30, 15, 4 * 1024 * 1024, 200
 # A request that waits for the network notices this soon that the client is closed.
 POLL_S = 0.02
 REFUSALS = (
@@ -64,25 +64,28 @@ class VendorService:
         # With a guard of its own, loading the trust store delays no heartbeat.
         self._url, self._guard, self.closed = url, ForkGuard(), threading.Event()
         self._names = Names(self._guard)
-        self._proxy = None if re.fullmatch(_LOOPBACK, self._address.host) else proxy
+        is_remote = not re.fullmatch(_LOOPBACK, self._address.host)
+        self._proxy = proxy if is_remote else None
+        self._site_proxy = site_proxy(self._address) if is_remote and proxy is None else None
 
     def post(self, path: str, body: Message) -> bytes:
         """Returns an answer with status 200. Raises the service's refusal, or `ACTIVATION_UNAVAILABLE`."""
+        stream, first_cause = _Stream(self._names, self._guard, self.closed), ""
         try:
-            status, answer = self._exchange(path, json.dumps(body).encode())
+            with closing(stream.sockets):
+                if self._site_proxy is not None:
+                    try:
+                        stream.open(self._address, self._site_proxy, SITE_PROXY_S_MAX)
+                    except (OSError, UnicodeError) as error:
+                        first_cause = f"through the proxy of HTTPS_PROXY, {_cause_of(error)}; directly, "
+                if self._site_proxy is None or first_cause:
+                    stream.open(self._address, self._proxy, REQUEST_S_MAX)
+                return self._exchange(stream, path, json.dumps(body).encode())
         except OSError as error:
-            raise self.unavailable(error.strerror or str(error) or "it does not answer") from None
+            raise self.unavailable(first_cause + _cause_of(error)) from None
         except (http.client.HTTPException, ValueError) as error:
             # The error's text may quote the answer, and so an echo of the key.
-            raise self.unavailable(f"the HTTP exchange failed ({type(error).__name__})") from None
-        if len(answer) > ANSWER_BYTES_MAX:
-            raise self.unavailable(f"its answer has more than {ANSWER_BYTES_MAX} bytes")
-        if status == 200:
-            return answer
-        refusal = object_in(answer).get("error")
-        if isinstance(refusal, dict) and refusal.get("code") in REFUSALS and isinstance(refusal.get("message"), str):
-            raise Denied(refusal["code"], refusal["message"])
-        raise self.unavailable(f"it answered with status {status}")
+            raise self.unavailable(f"{first_cause}the HTTP exchange failed ({type(error).__name__})") from None
 
     def unavailable(self, cause: str) -> Unavailable:
         return Unavailable("ACTIVATION_UNAVAILABLE", f"The vendor's service at {self._url} can't be used: {cause}.")
@@ -93,18 +96,29 @@ class VendorService:
         with self._guard.lock:
             self._guard.close()
 
-    def _exchange(self, path: str, body: bytes) -> tuple[int, bytes]:
-        address, stream = self._address, _Stream(self._names, self._guard, self.closed)
-        with closing(stream.sockets):
-            connection = http.client.HTTPConnection(address.host, address.port)
-            connection.sock = self._proxy.connect(address, stream.dial) if self._proxy else stream.dial(address)
-            if address.scheme == "https":
-                connection.default_port = http.client.HTTPS_PORT
-                stream.secure(address.host)
-            headers = {"Content-Type": "application/json", "User-Agent": "lic-client", "Connection": "close"}
-            connection.request("POST", self._prefix + path, body, headers)
-            with connection.getresponse() as response:
-                return response.status, response.read(ANSWER_BYTES_MAX + 1)
+    def _exchange(self, stream: _Stream, path: str, body: bytes) -> bytes:
+        connection = http.client.HTTPConnection(self._address.host, self._address.port)
+        connection.sock = stream
+        if self._address.scheme == "https":
+            connection.default_port = http.client.HTTPS_PORT
+        headers = {"Content-Type": "application/json", "User-Agent": "lic-client", "Connection": "close"}
+        connection.request("POST", self._prefix + path, body, headers)
+        with connection.getresponse() as response:
+            if len(answer := response.read(ANSWER_BYTES_MAX + 1)) > ANSWER_BYTES_MAX:
+                raise OSError(f"its answer has more than {ANSWER_BYTES_MAX} bytes")
+        if response.status == 200:
+            return answer
+        refusal = object_in(answer).get("error")
+        if isinstance(refusal, dict) and refusal.get("code") in REFUSALS and isinstance(refusal.get("message"), str):
+            raise Denied(refusal["code"], refusal["message"])
+        if response.status // 100 == 3 and (location := response.getheader("Location")):
+            target = urljoin(self._url.rstrip("/") + path, "".join(filter(str.isprintable, location)))
+            raise OSError(f"it redirects to {re.sub('(?<=//)[^/?#]*@|[?#].*', '', target)[:TARGET_CHARACTERS_MAX]}")
+        raise OSError(f"it answered with status {response.status}")
+
+
+def _cause_of(error: Exception) -> str:
+    return getattr(error, "strerror", None) or str(error) or "it does not answer"
 
 
 class _Stream(io.RawIOBase):
@@ -112,17 +126,30 @@ class _Stream(io.RawIOBase):
 
     def __init__(self, names: Names, guard: ForkGuard, closed: threading.Event) -> None:
         self._names, self._guard, self._client_closed = names, guard, closed
-        self._deadline = time.monotonic() + REQUEST_S_MAX
+        self._began_at, self._limit_s = time.monotonic(), REQUEST_S_MAX
         self.sockets = ExitStack()
 
-    def dial(self, address: Address) -> _Stream:
-        targets = self._names.targets_of(address, self._check)
+    def open(self, address: Address, proxy: Proxy | None, limit_s: int) -> None:
+        """Reaches the service within `limit_s` of the request's beginning, in place of an earlier connection."""
+        self.sockets.close()
+        self._limit_s = limit_s
+        self._check()
+        if proxy is None:
+            self._dial(address)
+        else:
+            proxy.connect(address, self._dial)
+        if address.scheme == "https":
+            self._secure(address.host)
+        self._limit_s = REQUEST_S_MAX
+
+    def _dial(self, address: Address) -> _Stream:
+        targets = self._names.targets_of(address, self._check, self._began_at + self._limit_s - time.monotonic())
         self._check()
         self._socket = self.sockets.enter_context(connect_to_first(targets, self._guard))
         self._socket.setblocking(False)
         return self
 
-    def secure(self, host: str) -> None:
+    def _secure(self, host: str) -> None:
         with self._guard.lock:
             self._check()
             # Python's default context would also write the session's secrets into SSLKEYLOGFILE.
@@ -164,5 +191,5 @@ class _Stream(io.RawIOBase):
     def _check(self) -> None:
         if self._client_closed.is_set():
             raise OSError("the client is closed")
-        if time.monotonic() >= self._deadline:
-            raise OSError(f"it did not answer within {REQUEST_S_MAX} s")
+        if time.monotonic() >= self._began_at + self._limit_s:
+            raise OSError(f"it did not answer within {self._limit_s} s")

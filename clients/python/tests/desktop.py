@@ -40,6 +40,8 @@ class DesktopCase(unittest.TestCase):
         self.now = Instant(0, START_S)
         bases = Bases(str(self.root / "home"), str(self.root / "machine"))
         enter(mock.patch.dict(os.environ, HOME=bases.of_user, ACME_LICENSE_SERVERS="", LIC_SERVERS=""))
+        for variable in [one for one in os.environ if one.lower().endswith("_proxy")]:
+            del os.environ[variable]
         enter(mock.patch("lic_client._settings.config_bases", lambda: bases))
         enter(mock.patch("lic_client._store_chain.state_bases", lambda: bases))
         enter(mock.patch("lic_client._store_chain.registered_state_base", lambda: str(self.root / "root")))

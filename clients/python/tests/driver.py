@@ -34,6 +34,7 @@ OPTIONS = {
     "retake": "retake",
     "proxy": "proxy",
     "activation": "activation",
+    "activationProxy": "activation_proxy",
 }
 TRUST = {"vendor", "vendorKeys", *REVOKED}
 # The fields of each command, beside `id` and `do`.

@@ -55,6 +55,7 @@ def license_file(
     supersedes: list[str] | None = None,
     vendor: str = "acme",
     issued_at: str = "2020-01-01T00:00:00Z",
+    host_id: str | None = None,
     **compare: Any,
 ) -> Message:
     """One seat of "compare" 12.0, or what `compare` says, and other features."""
@@ -66,6 +67,7 @@ def license_file(
         licensee="Contoso",
         issuedAt=issued_at,
         supersedes=supersedes,
+        hostId=host_id,
         servers=[{"key": server.public} for server in servers],
         features=[{"version": "12.0", "count": 1, **one} for one in (compare, *others)],
         signature={"alg": "Ed25519"},

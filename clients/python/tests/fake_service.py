@@ -33,8 +33,12 @@ def record(day: int = 0, **changes: Any) -> bytes:
     ).encode()
 
 
-def sending(body: bytes) -> Callable[[socket.socket], object]:
-    return lambda client: client.sendall(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(body), body))
+def sending(body: bytes, status: int = 200) -> Callable[[socket.socket], object]:
+    return lambda client: client.sendall(b"HTTP/1.1 %d OK\r\nContent-Length: %d\r\n\r\n%s" % (status, len(body), body))
+
+
+def refusing(code: str) -> Callable[[socket.socket], object]:
+    return sending(json.dumps({"error": {"code": code, "message": "The vendor refuses."}}).encode(), 409)
 
 
 def hanging(client: socket.socket) -> None:
@@ -42,7 +46,7 @@ def hanging(client: socket.socket) -> None:
 
 
 class FakeService:
-    """`heads` gets the head of each request, and `ends` an entry for each connection that has ended."""
+    """`heads` gets the text of each request, and `ends` an entry for each connection that has ended."""
 
     def __init__(self) -> None:
         self.answer = sending(record())
@@ -79,5 +83,5 @@ class FakeService:
     def _read(self, client: socket.socket) -> None:
         with client.makefile("rb") as stream:
             line, headers = stream.readline().decode(), http.client.parse_headers(stream)
-            stream.read(int(headers.get("Content-Length", 0)))
-        self.heads.put(f"{line}{headers}")
+            body = stream.read(int(headers.get("Content-Length", 0))).decode()
+        self.heads.put(f"{line}{headers}{body}")

@@ -11,6 +11,7 @@ import threading
 import warnings
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from typing import Any
 from unittest import mock
 
 from lic_client import AsyncClient, Cancelled, Client, LicenseError
@@ -21,7 +22,7 @@ from .fake_server import BOUND_S
 from .fake_service import FakeService, hanging, record, sending
 
 
-class Activated(DesktopCase):
+class ActivatedCase(DesktopCase):
     def setUp(self) -> None:
         super().setUp()
         self.service = self.cleanups.enter_context(closing(FakeService()))
@@ -29,12 +30,14 @@ class Activated(DesktopCase):
         self.cleanups.enter_context(mock.patch("lic_client._refresher.JOIN_S", BOUND_S))
         self.file = self.write("home/acme/licenses/activated-L1.k1.json", record().decode())
 
-    def product(self) -> Client:
-        return self.client(activation=self.service.url)
+    def product(self, **options: Any) -> Client:
+        return self.client(activation=self.service.url, **options)
 
     def go_to(self, day: int) -> None:
         self.now, self.service.answer = Instant(self.now.monotonic + 1, START_S + day * DAY_S), sending(record(day))
 
+
+class Activated(ActivatedCase):
     def test_threads_share_one_refresh(self) -> None:
         self.go_to(35)
         lists = list(self.pool.map(Client.features, [self.product()] * 8))
@@ -42,9 +45,10 @@ class Activated(DesktopCase):
         self.assertEqual(self.service.heads.qsize(), 1)
 
     def test_a_product_that_makes_no_more_calls_refreshes(self) -> None:
-        with mock.patch("lic_client._refresher.CHECK_S", 0.01):
-            self.product().seat("compare")
+        with mock.patch("lic_client._router.CHECK_S", 1):
+            (client := self.product()).seat("compare")
             self.go_to(2)
+            client._runner.wake()
             self.assertIn("/v1/refresh", self.service.heads.get(timeout=BOUND_S))
 
     def test_an_idle_holder_continues_under_the_file_of_another_process(self) -> None:
@@ -65,7 +69,7 @@ class Activated(DesktopCase):
         self.go_to(35)
         self.assertTrue(client.seat("compare").holds)
 
-    def test_closing_ends_requests_and_threads_without_a_pause(self) -> None:
+    def test_closing_ends_requests_and_threads_without_a_failure(self) -> None:
         self.go_to(35)
         client, self.service.answer, cancel = self.product(), hanging, threading.Event()
         checkout, refresh = self.pool.submit(client.seat, "compare", cancel=cancel), self.pool.submit(client.refresh)
@@ -76,7 +80,8 @@ class Activated(DesktopCase):
         client.close()
         self.assertRaisesRegex(LicenseError, "CLOSED", refresh.result, BOUND_S)
         self.assertNotIn("lic-activation", [one.name for one in threading.enumerate()])
-        self.assertEqual(list(self.file.parent.iterdir()), [self.file])
+        [attempt] = set(self.file.parent.iterdir()) - {self.file}
+        self.assertEqual(json.loads(attempt.read_text()).keys(), {"atMs", "issuedAtMs"})
 
     def test_a_late_refresh_does_not_undo_a_deactivation(self) -> None:
         def late(connection: socket.socket) -> None:

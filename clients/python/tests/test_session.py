@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from lic_client import Denied
 from lic_client._retaken import Retaken
+from lic_client._settings import Site
+from lic_client._sources import Sources
 
 from .fixtures import GRANT, ScriptedCase
 
@@ -44,7 +46,7 @@ class Sessions(ScriptedCase):
         self.assertEqual((self.last["idle"], holding.ended), ([{"grant": "g1", "ms": 15_000}], "idle"))
 
     def test_an_ended_trial_stops_no_retake_while_the_servers_are_out_of_reach(self) -> None:
-        seat = Retaken(self.take(), {}, self.checkout())
+        seat = Retaken(self.take(), {}, self.checkout(), Sources(Site([])))
         seat.current.end("reclaimed")
         for code, state in (("NO_SERVER", "lost"), ("EXPIRED", "ended")):
             seat.begin_attempt().report(Denied("EXPIRED", "", {"sources": [{"code": code}, {"code": "EXPIRED"}]}))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import os
 import select
 import shutil
@@ -13,11 +14,13 @@ from functools import partial
 from typing import Any
 from unittest import mock
 
-from lic_client import InvalidArgument, Unavailable
-from lic_client._vendor_service import ANSWER_BYTES_MAX, parse_url
+from lic_client import InvalidArgument, Unavailable, host_id
+from lic_client._proxy import parse_proxy
+from lic_client._vendor_service import ANSWER_BYTES_MAX, VendorService, parse_url
 
 from .desktop import DesktopCase
-from .fake_service import FakeService, record, sending
+from .fake_service import FakeService, hanging, record, sending
+from .test_local_vectors import cases
 
 
 def dripping(beginning: bytes, client: socket.socket) -> None:
@@ -68,6 +71,60 @@ class Requests(DesktopCase):
         self.assertEqual([call.args for call in self.lookups.call_args_list], [(b"proxy.test", 3128)])
         self.service.proxy_status = 407
         self.assertRegex(self.failure("https://vendor.test", proxy=proxy), "http://proxy.test:3128: .* 407")
+
+    def site_proxy(self) -> FakeService:
+        """Returns a proxy that has the name proxy.test, and that HTTPS_PROXY names."""
+        proxy = self.cleanups.enter_context(closing(FakeService()))
+        ports = {b"proxy.test": proxy.port, b"vendor.test": self.service.port}
+        self.lookups.side_effect = lambda host, *_, **__: [(socket.AF_INET, 0, 0, "", ("127.0.0.1", ports[host]))]
+        os.environ.update(SSL_CERT_FILE=self.serve_tls(), HTTPS_PROXY="http://ann:secret@proxy.test:3128")
+        return proxy
+
+    def test_the_variables_choose_the_proxy(self) -> None:
+        for case in cases("proxies"):
+            with self.subTest(case), mock.patch.dict(os.environ, case["environment"]):
+                with closing(VendorService(case["url"], None)) as service:
+                    expected = case["proxy"] and vars(parse_proxy(case["proxy"]))
+                    self.assertEqual(service._site_proxy and vars(service._site_proxy), expected)
+
+    def test_the_proxy_of_the_variable_is_tried_first_unless_the_program_is_setuid(self) -> None:
+        proxy = self.site_proxy()
+        proxy.proxy_status, proxy.tls = 200, self.service.tls
+        self.client(activation="https://vendor.test").activate("KEY")
+        self.assertEqual((proxy.heads.qsize(), self.service.heads.qsize()), (2, 0))
+        with mock.patch("os.getuid", return_value=os.geteuid() + 1):
+            self.client(activation="https://vendor.test").activate("KEY")
+        self.assertEqual((proxy.heads.qsize(), self.service.heads.qsize()), (2, 1))
+
+    def test_only_the_proxy_of_the_variable_has_a_fallback(self) -> None:
+        (proxy := self.site_proxy()).answer = hanging
+        with mock.patch("lic_client._vendor_service.SITE_PROXY_S_MAX", 0.05):
+            self.client(activation="https://vendor.test").activate("KEY")
+        proxy.answer, self.service.answer = sending(b"", 403), sending(b"", 503)
+        message = self.failure("https://vendor.test")
+        self.assertRegex(message, "through the proxy of HTTPS_PROXY, .* 403.*; directly, it answered with status 503")
+        self.assertNotIn("secret", message)
+        message = self.failure("https://vendor.test", activation_proxy="proxy.test:1", proxy="vendor.test:2")
+        self.assertRegex(message, "can't be used: the proxy http://proxy.test:1: [^;]* 403[^;]*$")
+        self.assertRaisesRegex(InvalidArgument, "activation_proxy", self.client, activation_proxy="socks5://proxy.test")
+
+    def test_a_redirect_names_its_target_without_secrets(self) -> None:
+        targets = {"https://ann:pw@new.test/a\x1b?key=KEY": "https://new.test/a", "/b#KEY": f"{self.service.url}/b"}
+        for location, target in targets.items():
+            self.service.answer = lambda one: one.sendall(f"HTTP/1.1 308 OK\r\nLocation: {location}\r\n\r\n".encode())
+            self.assertEqual(self.failure(self.service.url).partition("it redirects to ")[2], f"{target}.")
+
+    def test_a_refresh_reports_the_host_id_if_there_is_one(self) -> None:
+        def body() -> Any:
+            return json.loads(self.service.heads.get_nowait().partition("\n\n")[2])
+
+        (client := self.client(activation=self.service.url)).activate("KEY")
+        cards_vary = body()["cardsVary"]
+        client.refresh()
+        self.assertEqual(((sent := body())["hostId"], sent["cardsVary"]), (host_id(), cards_vary))
+        with mock.patch("lic_client._activations.host_facts", return_value={}):
+            client.refresh()
+        self.assertEqual(body().keys(), {"token", "vendorKeys"})
 
     def test_a_dripping_answer_ends_at_the_deadline(self) -> None:
         for beginning in (b"HTTP/1.1 200 OK\r\nName: ", b"HTTP/1.1 200 OK\r\n\r\n"):
