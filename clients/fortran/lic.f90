@@ -91,6 +91,7 @@ module lic
     integer(c_int32_t) :: timeout_ms = 0, offline = 0, local_licenses = 0, retake = 0
     type(c_ptr) :: trial = c_null_ptr, license_store = c_null_ptr, proxy = c_null_ptr, activation = c_null_ptr
     type(c_funptr) :: post = c_null_funptr
+    type(c_ptr) :: post_context = c_null_ptr, free_post_context = c_null_ptr, activation_proxy = c_null_ptr
   end type c_options
 
   type, bind(c) :: c_request
@@ -218,16 +219,17 @@ module lic
 contains
 
   !> Makes the client, which connects at its first checkout. `vendor_keys` is the text of vendor.pub.
-  !> `activation` is the URL of the vendor's service for license keys, and needs `post`.
+  !> `activation` is the URL of the vendor's service for license keys, and needs `post`. `activation_proxy` is for it alone.
   subroutine open_client(client, vendor, vendor_keys, error, servers, local_licenses, trial, license_store, retake, &
-    proxy, activation, post)
+    proxy, activation, post, activation_proxy)
     class(lic_client), intent(out) :: client
     character(*), intent(in) :: vendor, vendor_keys
     type(lic_error), intent(out) :: error
-    character(*), intent(in), optional :: servers, trial, license_store, proxy, activation
+    character(*), intent(in), optional :: servers, trial, license_store, proxy, activation, activation_proxy
     procedure(lic_post_function), optional :: post
     logical, intent(in), optional :: local_licenses, retake
     character(kind=c_char, len=:), allocatable, target :: c_vendor, c_keys, c_servers, c_trial, c_store, c_proxy, c_url
+    character(kind=c_char, len=:), allocatable, target :: c_url_proxy
     type(c_options) :: options
     type(c_error) :: failure
 
@@ -239,6 +241,7 @@ contains
     if (present(license_store)) call pass_text(license_store, c_store, options%license_store)
     if (present(proxy)) call pass_text(proxy, c_proxy, options%proxy)
     if (present(activation)) call pass_text(activation, c_url, options%activation)
+    if (present(activation_proxy)) call pass_text(activation_proxy, c_url_proxy, options%activation_proxy)
     if (present(post)) options%post = c_funloc(post)
     if (present(local_licenses)) options%local_licenses = merge(1_c_int32_t, 0_c_int32_t, local_licenses)
     if (present(retake)) options%retake = merge(1_c_int32_t, 0_c_int32_t, retake)

@@ -1,6 +1,7 @@
 #include "curl_post.h"
 
 #include <curl/curl.h>
+#include <stdio.h>
 
 /** How soon a cancellation is noticed. curl_easy_perform() would take up to a second. */
 enum { POLL_MS = 20 };
@@ -42,6 +43,24 @@ static CURLcode transfer(CURL *curl, const lic_post *post) {
   return code;
 }
 
+/** A target may have secrets in its credentials and its query. */
+static void report_redirect(CURL *curl, lic_post *post) {
+  static const CURLUPart secrets[] = {CURLUPART_USER, CURLUPART_PASSWORD, CURLUPART_QUERY, CURLUPART_FRAGMENT};
+  char *location = NULL;
+  if (curl_easy_getinfo(curl, CURLINFO_REDIRECT_URL, &location) != CURLE_OK || location == NULL) return;
+  CURLU *url = curl_url();
+  char *target = NULL;
+  if (url != NULL && curl_url_set(url, CURLUPART_URL, location, CURLU_NON_SUPPORT_SCHEME) == CURLUE_OK) {
+    for (size_t i = 0; i < sizeof secrets / sizeof *secrets; i++) curl_url_set(url, secrets[i], NULL, 0);
+    curl_url_get(url, CURLUPART_URL, &target, 0);
+  }
+  char cause[256];
+  snprintf(cause, sizeof cause, "it redirects to %.200s", target == NULL ? "an invalid URL" : target);
+  lic_post_fail(post, cause);
+  curl_free(target);
+  curl_url_cleanup(url);
+}
+
 int32_t post_with_curl(void *context, lic_post *post) {
   (void)context;
   char cause[CURL_ERROR_SIZE] = "";
@@ -52,6 +71,7 @@ int32_t post_with_curl(void *context, lic_post *post) {
   if (code == CURLE_OK) code = curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, cause);
   if (code == CURLE_OK) code = transfer(curl, post);
   if (code == CURLE_OK) code = curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
+  if (code == CURLE_OK) report_redirect(curl, post);
   if (code != CURLE_OK) lic_post_fail(post, cause[0] == '\0' ? curl_easy_strerror(code) : cause);
   curl_easy_cleanup(curl);
   curl_slist_free_all(headers);

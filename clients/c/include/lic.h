@@ -103,11 +103,14 @@ typedef struct lic_post {
 
 /**
  * Posts a request with the product's HTTP library, as examples/curl_post.c does. It verifies the server's certificate,
- * reads no proxy variable, and follows no redirect. It passes the answer's body to lic_post_receive(), whatever the
- * HTTP status is, and returns that status. Without a whole answer, it calls lic_post_fail() and returns 0.
+ * and reads no proxy variable, since the library has done that. It passes the answer's body to lic_post_receive(),
+ * whatever the HTTP status is, and returns that status. Without a whole answer, it calls lic_post_fail() and returns 0.
+ * It follows no redirect, but passes "it redirects to TARGET" to lic_post_fail(), without credentials or a query, and
+ * returns the status.
  *
  * Each call runs in a new thread of the library, and several may run at once. It should return soon after
  * lic_post_is_cancelled(). If it does not, it may outlast lic_close(), so the shared object that has it stays loaded.
+ * A request runs only during a call or while a seat is held. The last of those cancels it, and waits up to 2 s.
  */
 typedef int32_t lic_post_function(void *context, lic_post *post);
 
@@ -145,7 +148,10 @@ typedef struct lic_options {
   int32_t offline;
   /** Nonzero: accept licenses without servers, which are easier to abuse, and search the license directories. */
   int32_t local_licenses;
-  /** Nonzero: a seat that was reclaimed, as after a laptop's sleep, is LIC_LOST until its source grants it again. */
+  /**
+   * Nonzero: a seat that was reclaimed, as after a laptop's sleep, is LIC_LOST until its source grants it again. So is
+   * one whose activation has to be refreshed.
+   */
   int32_t retake;
   /**
    * The text of a license without servers, as the last source. It is not used if `servers` or the vendor's own variable
@@ -170,6 +176,11 @@ typedef struct lic_options {
    * It is not called if lic_open() fails.
    */
   void (*free_post_context)(void *context);
+  /**
+   * An HTTP proxy for that service alone. Default: `proxy`, or else the variable `https_proxy` or `HTTPS_PROXY` unless
+   * `no_proxy` or `NO_PROXY` exempts the service. If a variable's proxy fails, `post` is called again without it.
+   */
+  const char *activation_proxy;
 } lic_options;
 
 /** What a checkout, a consumption or a borrow asks for. Each function ignores the members that it does not name. */
@@ -243,13 +254,13 @@ typedef struct lic_activation {
   size_t size;
   const char *license_id;
   const char *licensee;
-  /** The error code of this client's last refresh if that has failed; otherwise NULL. */
+  /** The error code of this user's last refresh if that has failed, also in an earlier process; otherwise NULL. */
   const char *problem;
   /** The end of what was paid for, without grace; 0 if it is permanent. */
   int64_t paid_until_ms;
   /** When the license file stops working unless it is refreshed; 0 if never. */
   int64_t file_ends_at_ms;
-  /** Nonzero if the file ends soon, and before the paid end: ask the user to go online. */
+  /** Nonzero if the file ends soon, before the paid end and without a final refusal: ask the user to go online. */
   int32_t is_running_out;
 } lic_activation;
 
@@ -435,9 +446,13 @@ LIC_API lic_status lic_activate(lic_client *client, const char *key, lic_cancell
 /** Calls `on_activation` for each of this machine's activations, by license id. It needs no network. */
 LIC_API lic_status lic_list_activations(lic_client *client, lic_activation_function *on_activation, void *context,
                                         lic_error *error);
-/** Fetches a new license for each activation, and then fails with the first error. A failure removes nothing. */
+/**
+ * Fetches a new license for each activation, and then fails with the first error. A final refusal is no error if
+ * another activation was refreshed. A failure removes nothing.
+ */
 LIC_API lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *error);
-/** Releases this machine's place, and removes its files. NULL as the id means all. Seats that are held stay. */
+/** Releases this machine's place, and removes its files. Seats that are held stay. NULL as the id means all, also those
+ * of the vendor's other products. */
 LIC_API lic_status lic_deactivate(lic_client *client, const char *license_id, lic_canceller *canceller,
                                   lic_error *error);
 /** Writes the text that a user without a network exchanges on the service's page for a license for lic_install(). */

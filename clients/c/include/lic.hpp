@@ -65,6 +65,8 @@ struct Options {
    * may be after the client's destructor, so the function must own what it uses.
    */
   std::function<int32_t(lic_post *)> post{};
+  /** An HTTP proxy for that service alone. Default: `proxy`, or else the variable `HTTPS_PROXY`. */
+  std::string activation_proxy{};
 };
 
 class Canceller;
@@ -361,6 +363,7 @@ class Client {
     native.license_store = detail::or_default(options.license_store);
     native.proxy = detail::or_default(options.proxy);
     native.activation = detail::or_default(options.activation);
+    native.activation_proxy = detail::or_default(options.activation_proxy);
     auto post = options.post ? std::make_unique<detail::Post>(options.post) : nullptr;
     native.post = post ? detail::run_post : nullptr;
     native.post_context = post.get();

@@ -6,7 +6,7 @@ namespace Lic;
 /// <param name="PaidUntil">The end of what was paid for, without grace. Null if it is permanent.</param>
 /// <param name="FileEndsAt">When the license file stops working unless it is refreshed. Null if never.</param>
 /// <param name="IsRunningOut">The file ends soon, and before the paid end: ask the user to go online.</param>
-/// <param name="Problem">The error code of this client's last refresh, if that has failed.</param>
+/// <param name="Problem">The error code of this user's last refresh, if that has failed.</param>
 public sealed record Activation(
     string LicenseId,
     string Licensee,

@@ -10,6 +10,7 @@ namespace Lic;
 internal static unsafe class HttpPost
 {
     private const int AnswerBytesMax = 4 * 1024 * 1024;
+    private const int TargetCharsMax = 200;
 
     /// <summary>How soon a cancellation is noticed.</summary>
     private const int PollMs = 20;
@@ -24,15 +25,20 @@ internal static unsafe class HttpPost
         }
         catch (Exception exception)
         {
-            fixed (byte* cause = Encoding.UTF8.GetBytes(exception.GetBaseException().Message + '\0'))
-            {
-                Native.lic_post_fail(post, cause);
-            }
+            Fail(post, exception.GetBaseException().Message);
             return 0;
         }
         finally
         {
             Unloading.LeaveCallback();
+        }
+    }
+
+    private static void Fail(Native.Post* post, string cause)
+    {
+        fixed (byte* text = Encoding.UTF8.GetBytes(cause + '\0'))
+        {
+            Native.lic_post_fail(post, text);
         }
     }
 
@@ -57,6 +63,13 @@ internal static unsafe class HttpPost
             }
         }
         using var response = pending.GetAwaiter().GetResult();
+        if ((int)response.StatusCode / 100 == 3 && response.Headers.Location is { } location)
+        {
+            var target = new Uri(new Uri(Native.TextAt(post->Url) ?? ""), location)
+                .GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
+            Fail(post, "it redirects to " + string.Concat(target.Take(TargetCharsMax)));
+            return (int)response.StatusCode;
+        }
         var answer = response.Content.ReadAsByteArrayAsync().GetAwaiter().GetResult();
         fixed (byte* bytes = answer)
         {

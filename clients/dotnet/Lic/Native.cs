@@ -32,7 +32,7 @@ internal static unsafe class Native
         public nint Size, Vendor, VendorKeys, Servers, User, Host, Project, Product, Booking;
         public nint RevokedLicenses, RevokedServerKeys;
         public int TimeoutMs, Offline, LocalLicenses, Retake;
-        public nint Trial, LicenseStore, Proxy, Activation, Post;
+        public nint Trial, LicenseStore, Proxy, Activation, Post, PostContext, FreePostContext, ActivationProxy;
     }
 
     [StructLayout(LayoutKind.Sequential)]

@@ -31,6 +31,7 @@ internal sealed unsafe class NativeCall : IDisposable
         LicenseStore = Text(options.LicenseStore),
         Proxy = Text(options.Proxy),
         Activation = Text(options.Activation),
+        ActivationProxy = Text(options.ActivationProxy),
         Post = options.Activation is null ? 0 : Callbacks.OnPost,
     };
 

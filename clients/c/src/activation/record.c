@@ -2,7 +2,10 @@
 
 #include <string.h>
 
+#include "base/failure.h"
 #include "json/shape.h"
+#include "json/write.h"
+#include "local/attempts.h"
 #include "system/files.h"
 #include "system/machine.h"
 
@@ -57,15 +60,40 @@ bool record_is_of_this_machine(const struct record *record) {
   return matches;
 }
 
-enum record_stage record_stage(const struct record *record, int64_t wall_ms) {
-  if (!record->is_usable || wall_ms >= json_whole_or(&record->fields, "fileEndsAtMs", NEVER_MS)) return RECORD_SPENT;
-  if (wall_ms >= json_whole(&record->fields, "urgentAtMs")) return RECORD_URGENT;
-  return wall_ms >= json_whole(&record->fields, "refreshAtMs") ? RECORD_DUE : RECORD_FRESH;
+bool record_put_host(struct buffer *body, lic_error *error) {
+  char host_id[LIC_HOST_ID_SIZE];
+  if (!machine_host_id(host_id, error)) return false;
+  struct host_facts facts = machine_facts();
+  json_put_text(body, "hostId", host_id);
+  json_put_flag(body, "cardsVary", host_facts_cards_vary(&facts));
+  host_facts_free(&facts);
+  return true;
+}
+
+int64_t record_issued_ms(const struct record *record) { return json_whole(&record->fields, "issuedAtMs"); }
+
+int64_t record_spent_ms(const struct record *record) {
+  return record->is_usable ? json_whole_or(&record->fields, "fileEndsAtMs", NEVER_MS) : LONG_AGO_MS;
+}
+
+bool record_is_spent(const struct record *record, int64_t wall_ms) { return wall_ms >= record_spent_ms(record); }
+
+bool record_is_due(const struct record *record, int64_t wall_ms) {
+  return record_is_spent(record, wall_ms) || wall_ms >= json_whole(&record->fields, "refreshAtMs");
+}
+
+const struct attempt *record_expiry_among(const struct record *record, const struct attempts *attempts,
+                                          int64_t wall_ms) {
+  for (const struct attempt *one = attempts->first; one != NULL && record_is_spent(record, wall_ms); one = one->next) {
+    bool is_own = one->kind == ATTEMPT_FILE && one->local != NULL && json_is(one->local->file, "id", record->id);
+    if (is_own && record->is_usable && failure_is(&one->error, "EXPIRED")) return one;
+  }
+  return NULL;
 }
 
 static bool outranks(const struct record *one, const struct record *other) {
   if (one->is_usable != other->is_usable) return one->is_usable;
-  return json_whole(&one->fields, "issuedAtMs") > json_whole(&other->fields, "issuedAtMs");
+  return record_issued_ms(one) > record_issued_ms(other);
 }
 
 void records_add(struct record **first, struct record *record) {

@@ -5,7 +5,7 @@
 #include "local/site.h"
 #include "local/sources.h"
 
-#define RECORD_PREFIX "activated-"
+struct attempts;
 
 struct record {
   struct record *next;
@@ -19,13 +19,7 @@ struct record {
   /** The verdict on its license, after record_check(). */
   const struct local_source *source;
   bool is_usable;
-  /** Only the refresher sets these. */
-  bool is_paused;
-  bool is_chosen;
 };
-
-/** Each stage implies the earlier ones. */
-enum record_stage { RECORD_FRESH, RECORD_DUE, RECORD_URGENT, RECORD_SPENT };
 
 /** Returns NULL if the text is damaged, or if there is no memory. */
 struct record *record_parse(const struct buffer *text);
@@ -36,7 +30,19 @@ bool record_check(struct record *record, struct sources *sources, const struct s
 /** The record must be checked. */
 bool record_is_of_this_machine(const struct record *record);
 
-enum record_stage record_stage(const struct record *record, int64_t wall_ms);
+/** Adds `hostId` and `cardsVary` to the body of a request, or fails as machine_host_id() does. */
+bool record_put_host(struct buffer *body, lic_error *error);
+
+int64_t record_issued_ms(const struct record *record);
+
+/** From when the activation is spent: LONG_AGO_MS if its license is not usable. */
+int64_t record_spent_ms(const struct record *record);
+bool record_is_spent(const struct record *record, int64_t wall_ms);
+bool record_is_due(const struct record *record, int64_t wall_ms);
+
+/** The attempt in which this activation, being spent, has denied a call as EXPIRED; otherwise NULL. */
+const struct attempt *record_expiry_among(const struct record *record, const struct attempts *attempts,
+                                          int64_t wall_ms);
 
 /** Takes a checked record into a list that is sorted by id, and keeps only the record that counts for each id. */
 void records_add(struct record **first, struct record *record);

@@ -4,21 +4,15 @@
 #include <string.h>
 
 #include "activation/service.h"
-#include "json/write.h"
 #include "system/files.h"
 
-enum { RECORDS_MAX = 256, PAUSE_BYTES_MAX = 64 };
+enum { RECORDS_MAX = 256 };
 
-/** A path that can be returned by value. It is empty if its directory is unknown, or if it would be too long. */
-struct path {
-  char text[LIC_PATH_SIZE];
-};
-
-static struct path path_in(const struct site *site, size_t directory, const char *stem, const char *ending) {
-  struct path path = {""};
+static struct record_path path_in(const struct site *site, size_t directory, const char *stem, const char *ending) {
+  struct record_path path = {""};
   const char *parts[] = {buffer_text(&site->directories[directory]), SLASH, stem, ending};
   for (size_t i = 0, length = 0; parts[0][0] != '\0' && i < sizeof parts / sizeof *parts; i++) {
-    if (length + strlen(parts[i]) >= sizeof path.text) return (struct path){""};
+    if (length + strlen(parts[i]) >= sizeof path.text) return (struct record_path){""};
     memcpy(path.text + length, parts[i], strlen(parts[i]) + 1);
     length += strlen(parts[i]);
   }
@@ -59,7 +53,7 @@ static int write_file(const struct site *site, size_t directory, const char *pat
                       bool is_private) {
   char random[ID_SIZE];
   crypto_random_id(random, sizeof random);
-  struct path draft = path_in(site, directory, ".activated.draft.", random);
+  struct record_path draft = path_in(site, directory, ".activated.draft.", random);
 #ifndef _WIN32
   // Under `sudo -E`, root's file would replace one that the user can read.
   if (is_private && file_would_lock_out(draft.text)) return EPERM;
@@ -80,7 +74,7 @@ bool record_files_save(const struct site *site, const struct record *record, con
   size_t directory = record->directory;
   if (site->directories[directory].length == 0) return false;
   const struct buffer license = {.bytes = record->source->text, .length = strlen(record->source->text)};
-  struct path path = path_in(site, directory, record->stem, ".json");
+  struct record_path path = path_in(site, directory, record->stem, ".json");
   int cause = write_file(site, directory, path.text, text, directory == OF_USER);
   path = path_in(site, directory, record->stem, ".lic");
   if (cause == 0) cause = write_file(site, directory, path.text, &license, false);
@@ -92,7 +86,9 @@ bool record_files_save(const struct site *site, const struct record *record, con
 static bool is_file_of(const char *name, const struct record *record) {
   size_t length = strlen(RECORD_PREFIX) + strlen(record->id) + 1;
   if (strncmp(name, record->stem, length) != 0) return false;
-  return text_is_among(has_stem(name, record->stem) ? strrchr(name, '.') : strchr(name + length, '.'), ".json .lic");
+  const char *ending = has_stem(name, record->stem) ? strrchr(name, '.') : strchr(name + length, '.');
+  // Version 0.5.0 writes the file `.paused`.
+  return text_is_among(ending, ".json .lic .attempt") || text_equal(name + length, "paused");
 }
 
 void record_files_remove(const struct site *site, const struct record *record, struct buffer *causes) {
@@ -103,37 +99,19 @@ void record_files_remove(const struct site *site, const struct record *record, s
       add_cause(causes, site->directories[directory].bytes, cause);
     for (size_t at = 0; at < names.length; at += strlen(names.bytes + at) + 1) {
       if (!is_file_of(names.bytes + at, record)) continue;
-      struct path path = path_in(site, directory, names.bytes + at, "");
+      struct record_path path = path_in(site, directory, names.bytes + at, "");
       add_cause(causes, path.text, file_remove(path.text));
     }
     buffer_free(&names);
   }
 }
 
-static struct path pause_path(const struct site *site, const char *id) {
+struct record_path record_files_attempt_path(const struct site *site, const struct record *record, const char *key_id) {
   char stem[NAME_SIZE];
-  text_format(stem, sizeof stem, RECORD_PREFIX "%s", id);
-  return path_in(site, OF_USER, stem, ".paused");
+  text_format(stem, sizeof stem, RECORD_PREFIX "%s.%s", record->id, key_id);
+  return path_in(site, OF_USER, stem, ".attempt");
 }
 
-int64_t record_files_read_pause(const struct site *site, const char *id) {
-  struct buffer text = {0};
-  bool is_number = file_read(pause_path(site, id).text, PAUSE_BYTES_MAX, &text) == 0 && text.length > 0 &&
-                   text_consists_of(text.bytes, DIGITS WHITE_SPACE);
-  int64_t wall_ms = is_number ? lesser(strtoll(text.bytes, NULL, 10), NEVER_MS) : LONG_AGO_MS;
-  buffer_free(&text);
-  return wall_ms;
-}
-
-void record_files_write_pause(const struct site *site, const char *id, int64_t wall_ms) {
-  struct path path = pause_path(site, id);
-  if (path.text[0] == '\0') return;
-  if (wall_ms == LONG_AGO_MS) {
-    file_remove(path.text);
-    return;
-  }
-  struct buffer text = {0};
-  json_put_whole(&text, NULL, wall_ms);
-  if (!text.has_failed) write_file(site, OF_USER, path.text, &text, false);
-  buffer_free(&text);
+bool record_files_write_attempt(const struct site *site, const char *path, const struct buffer *text) {
+  return path[0] != '\0' && write_file(site, OF_USER, path, text, false) == 0;
 }

@@ -1,8 +1,13 @@
-// The files of activations in the license directories: records, their licenses, and pauses.
+// The files of activations in the license directories: records, their licenses, and last attempts.
 #ifndef LIC_ACTIVATION_RECORD_FILES_H
 #define LIC_ACTIVATION_RECORD_FILES_H
 
 #include "activation/record.h"
+
+/** A path that can be returned by value. It is empty if its directory is unknown, or if it would be too long. */
+struct record_path {
+  char text[LIC_PATH_SIZE];
+};
 
 /** Adds this machine's records in one directory to a list. */
 void record_files_read(struct record **first, struct sources *sources, const struct site *site, size_t directory);
@@ -14,10 +19,8 @@ bool record_files_save(const struct site *site, const struct record *record, con
 /** Removes the files of the record's id from both directories, and adds a reason to `causes` for each that remains. */
 void record_files_remove(const struct site *site, const struct record *record, struct buffer *causes);
 
-/** When a process of this user has paused the activation, by the wall clock; otherwise LONG_AGO_MS. */
-int64_t record_files_read_pause(const struct site *site, const char *id);
+struct record_path record_files_attempt_path(const struct site *site, const struct record *record, const char *key_id);
 
-/** LONG_AGO_MS ends the pause. Failures are ignored. */
-void record_files_write_pause(const struct site *site, const char *id, int64_t wall_ms);
+bool record_files_write_attempt(const struct site *site, const char *path, const struct buffer *text);
 
 #endif

@@ -102,9 +102,8 @@ static bool show_source(void *context, struct attempt *attempt) {
 static bool list_features(lic_client *client, void *argument, lic_error *error) {
   struct survey survey = {.client = client, .listing = argument};
   if (survey.listing->on_feature == NULL) return fail_argument(error, "on_feature", "must not be NULL");
-  refresher_await_urgent(client, NULL);
-  refresher_await_spent(client, NULL, NEVER_MS);
-  bool is_done = order_run_once((struct order){.client = client, .ask = show_source, .context = &survey}, error);
+  struct order order = {.client = client, .ask = show_source, .context = &survey, .refreshes = true};
+  bool is_done = order_run_once(order, error);
   buffer_free(&survey.names);
   return is_done;
 }

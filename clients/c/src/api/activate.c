@@ -5,7 +5,6 @@
 #include "api/client.h"
 #include "base/failure.h"
 #include "json/write.h"
-#include "system/machine.h"
 
 /** The arguments of any of the calls. */
 struct activation_call {
@@ -24,38 +23,35 @@ static bool check_option(const lic_client *client, lic_error *error) {
 }
 
 static bool write_request(const lic_client *client, const char *key, struct buffer *body, lic_error *error) {
-  char host_id[LIC_HOST_ID_SIZE];
   if (!check_option(client, error)) return false;
   if (key == NULL) return fail_argument(error, "key", "must not be NULL");
   if (key[0] == '\0' || strlen(key) > LICENSE_KEY_BYTES_MAX)
     return fail(error, "LICENSE_KEY_INVALID", "The license key is %s.", key[0] == '\0' ? "empty" : "too long");
-  if (!machine_host_id(host_id, error)) return false;
-  struct host_facts facts = machine_facts();
   json_open(body, NULL, '{');
   json_put_whole(body, "licActivation", 1);
   json_put_text(body, "vendor", client->trust.vendor);
   json_put_text(body, "key", key);
-  json_put_text(body, "hostId", host_id);
-  json_put_flag(body, "cardsVary", facts.values[FACT_CARDS].length == 0);
+  if (!record_put_host(body, error)) return false;
   json_put_text(body, "name", client->identity.host);
   service_put_key_ids(body, client->trust.vendor_keys);
   json_close(body, '}');
-  host_facts_free(&facts);
   return true;
 }
 
 static void show(lic_client *client, const struct record *record, const struct activation_call *call) {
   const struct json *fields = &record->fields;
-  lic_error problem;
+  struct last_attempt last = activations_attempt(&client->activations, record);
+  int64_t wall_ms = system_now().wall_ms;
+  bool is_urgent = wall_ms >= json_whole(fields, "urgentAtMs") || record_is_spent(record, wall_ms);
   bool ends_early = json_whole_or(fields, "fileEndsAtMs", NEVER_MS) < json_whole_or(fields, "paidUntilMs", NEVER_MS);
   lic_activation activation = {
       .size = sizeof activation,
       .license_id = record->id,
       .licensee = json_text(fields, "licensee"),
-      .problem = activations_problem(client, record->id, &problem) ? problem.code : NULL,
+      .problem = last_attempt_problem(&last, wall_ms),
       .paid_until_ms = json_whole(fields, "paidUntilMs"),
       .file_ends_at_ms = json_whole(fields, "fileEndsAtMs"),
-      .is_running_out = ends_early && record_stage(record, system_now().wall_ms) >= RECORD_URGENT,
+      .is_running_out = ends_early && is_urgent && last.refusal[0] == '\0',
   };
   call->on_activation(call->context, &activation);
 }
@@ -65,7 +61,9 @@ static bool activate(lic_client *client, void *argument, lic_error *error) {
   struct exchange exchange = {.path = "/v1/activate", .canceller = call->canceller};
   bool is_answered =
       write_request(client, call->key, &exchange.body, error) && poster_exchange(client, &exchange, error);
-  struct record *record = is_answered ? activations_accept(client, &exchange.answer, NULL, error) : NULL;
+  struct record *record = is_answered ? refresher_accept(client, &exchange.answer, NULL, error) : NULL;
+  refresher_review(client);
+  buffer_free(&exchange.body);
   buffer_free(&exchange.answer);
   if (record == NULL) return false;
   if (call->on_activation != NULL) show(client, record, call);
@@ -84,7 +82,7 @@ static bool list(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   if (!check_option(client, error)) return false;
   if (call->on_activation == NULL) return fail_argument(error, "on_activation", "must not be NULL");
-  struct record *records = activations_read(client);
+  struct record *records = activations_read(&client->activations);
   for (const struct record *record = records; record != NULL; record = record->next) show(client, record, call);
   records_free(records);
   return true;
@@ -96,21 +94,30 @@ lic_status lic_list_activations(lic_client *client, lic_activation_function *on_
   return client_perform(client, list, &call, error);
 }
 
-/** Tries each activation, and then fails with the first error. */
+/** Tries each activation, and then fails with the first error. Beside a refresh, a final refusal is none. */
 static bool act_on_each(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   if (!check_option(client, error)) return false;
-  struct record *records = activations_read(client);
+  struct record *records = activations_read(&client->activations);
   bool is_done = (call->license_id == NULL ? records : records_find(records, call->license_id)) != NULL ||
                  fail(error, "NOT_ACTIVATED", "This machine has no activation%s.",
                       call->license_id == NULL ? "" : " with that license id");
+  bool is_refreshed = false;
+  lic_error first_other = {.status = LIC_OK};
   for (const struct record *record = records; record != NULL; record = record->next) {
-    lic_error later;
+    lic_error failure;
     if (call->license_id != NULL && !text_equal(record->id, call->license_id)) continue;
-    if (!call->act(client, record, call->canceller, is_done ? error : &later)) is_done = false;
+    if (call->act(client, record, call->canceller, &failure)) {
+      is_refreshed = call->act == refresher_refresh;
+      continue;
+    }
+    if (is_done) *error = failure;
+    if (first_other.status == LIC_OK && !service_is_final_refusal(&failure)) first_other = failure;
+    is_done = false;
   }
   records_free(records);
-  return is_done;
+  if (is_refreshed) *error = first_other;
+  return is_refreshed ? error->status == LIC_OK : is_done;
 }
 
 lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *error) {
@@ -130,8 +137,9 @@ static bool release(lic_client *client, const struct record *record, const lic_c
   json_free(&answer);
   buffer_free(&exchange.answer);
   if (!is_answered) return false;
-  if (!is_released) return service_fail(client->poster.url.bytes, "the answer does not confirm the release", error);
-  return activations_remove(client, record, error);
+  if (!is_released)
+    return service_fail(client->activations.url.bytes, "the answer does not confirm the release", error);
+  return activations_remove(&client->activations, record, error);
 }
 
 lic_status lic_deactivate(lic_client *client, const char *license_id, lic_canceller *canceller, lic_error *error) {

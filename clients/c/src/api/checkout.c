@@ -143,45 +143,29 @@ static bool ask_borrow(const struct checkout *checkout, const struct attempts *a
   return false;
 }
 
-static bool is_cancelled(const lic_client *client, const void *canceller) {
-  lic_error ignored;
-  return !waiting_may_continue(client, canceller, &ignored);
-}
-
-static bool ask_with_refresh(const struct checkout *checkout, struct order *order, lic_error *error) {
-  refresher_await_urgent(checkout->client, checkout->first.canceller);
-  int64_t since_ms = system_now().monotonic_ms;
-  if (order_run(order, error)) return true;
-  return error->status != LIC_CANCELLED &&
-         refresher_await_spent(checkout->client, checkout->first.canceller, since_ms) && order_run(order, error);
-}
-
 /** A local license has no queue, so a checkout that waits for one asks again and again. */
 static bool ask_until_served(const struct checkout *checkout, struct order *order, lic_error *error) {
   const lic_request *request = &checkout->first;
   for (bool is_first = true;; is_first = false) {
-    if (is_first ? ask_with_refresh(checkout, order, error) : order_run(order, error)) return true;
+    if (order_run(order, error)) return true;
     if (error->status == LIC_CANCELLED) return false;
     if (ask_borrow(checkout, &order->attempts)) return true;
     if (request->wait_ms == 0 || !attempts_have(&order->attempts, attempt_is_full)) return false;
     int64_t now_ms = system_now().monotonic_ms;
     if (now_ms >= checkout->until_ms || failure_is(error, "WAIT_OVER")) break;
     if (is_first && request->on_queued != NULL) request->on_queued(request->context, 1);
-    client_lock(checkout->client);
-    client_await(checkout->client, is_cancelled, request->canceller,
-                 lesser(now_ms + LOCAL_RETRY_MS, checkout->until_ms));
-    monitor_unlock(&checkout->client->monitor);
+    waiting_pause(checkout->client, request->canceller, lesser(now_ms + LOCAL_RETRY_MS, checkout->until_ms));
   }
   text_copy(error->code, sizeof error->code, "WAIT_OVER");
   return false;
 }
 
 static bool ask_sources(lic_client *client, struct checkout *checkout, const struct call *call, lic_error *error) {
-  struct order order = {.client = client, .ask = ask_source, .context = checkout};
+  struct order order = {.client = client, .ask = ask_source, .context = checkout, .refreshes = true};
+  order.canceller = checkout->first.canceller;
   checkout->call = call;
   checkout->until_ms = system_now().monotonic_ms + checkout->first.wait_ms;
   bool is_done = ask_until_served(checkout, &order, error);
-  if (!is_done) refresher_explain(client, error);
   attempts_free(&order.attempts);
   return is_done;
 }

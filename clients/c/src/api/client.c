@@ -18,6 +18,7 @@ void client_release(lic_client *client) {
   if (atomic_add(&client->references, -1) > 1) return;
   triads_free(client->triads);
   disk_free(&client->disk);
+  refresher_free(&client->refresher);
   poster_free(&client->poster);
   activations_free(&client->activations);
   sources_free(&client->sources);
@@ -107,7 +108,13 @@ lic_status client_perform(lic_client *client, client_action *action, void *argum
   if (may_wait(client, error)) {
     int entry = library_enter();
     client_retain(client);
+    monitor_lock(&client->monitor);
+    client->refresher.call_count++;
+    monitor_unlock(&client->monitor);
     if (action(client, argument, error)) failure_clear(error);
+    client_lock(client);
+    client->refresher.call_count--;
+    refresher_settle_and_unlock(client);
     client_release(client);
     library_leave(entry);
   }
@@ -134,15 +141,16 @@ static bool check_sources(lic_client *client, lic_error *error) {
 static bool configure(lic_client *client, const lic_options *options, lic_error *error) {
   log_init(&client->log);
   sources_init(&client->sources, &client->trust, options->local_licenses != 0);
-  activations_init(&client->activations);
-  refresher_init(&client->refresher);
+  activations_init(&client->activations, &client->sources, &client->site);
+  client->refresher.due_ms = NEVER_MS;
   client->retakes = options->retake != 0;
   client->timeout_ms = options->timeout_ms == 0 ? TIMEOUT_MS_DEFAULT : options->timeout_ms;
   return disk_init(&client->disk, options->license_store, error) && trust_init(&client->trust, options, error) &&
          arguments_read_identity(&client->identity, options, error) &&
          arguments_check_duration(options->timeout_ms, "timeout_ms", error) &&
-         proxy_parse(&client->proxy, options->proxy, error) &&
-         poster_init(&client->poster, options, &client->proxy, error) && site_find(&client->site, options, error);
+         proxy_parse(&client->proxy, options->proxy, error) && poster_init(&client->poster, options, error) &&
+         activations_configure(&client->activations, options->activation, error) &&
+         site_find(&client->site, options, error);
 }
 
 static bool start(lic_client *client, lic_error *error) {
@@ -197,6 +205,7 @@ lic_status lic_open(const lic_options *options, lic_client **client, lic_error *
 void client_begin_closing(lic_client *client) {
   client->is_closed = true;
   seats_end_all(client);
+  refresher_cancel_unused(client);
   for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_say_goodbye(&triad->engine);
   client_wake_waiters(client);
 }
@@ -205,8 +214,7 @@ static bool is_all_answered(const lic_client *client, const void *unused) {
   for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
     if (calls_are_pending(&triad->engine.calls)) return false;
   }
-  if (client->poster.running_count > 0 || client->refresher.worker.is_working) return false;
-  return disk_is_idle(client, unused) && log_writer_is_idle(client);
+  return refresher_is_idle(client) && disk_is_idle(client, unused) && log_writer_is_idle(client);
 }
 
 /** False if the client is closed already: a running `on_change` can't know that another thread is closing it. */
@@ -229,7 +237,7 @@ void lic_close(lic_client *client) {
   if (end_session(client)) {
     thread_join(&client->thread);
     disk_stop(client);
-    worker_stop(&client->refresher.worker);
+    refresher_stop(client);
     poster_stop(client);
     callbacks_stop(client);
     client_release(client);

@@ -5,10 +5,10 @@
 #include <stdbool.h>
 
 #include "activation/activations.h"
-#include "activation/poster.h"
-#include "activation/refresher.h"
 #include "api/callbacks.h"
 #include "api/disk.h"
+#include "api/poster.h"
+#include "api/refresher.h"
 #include "api/triad.h"
 #include "local/site.h"
 #include "local/sources.h"

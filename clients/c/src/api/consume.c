@@ -35,7 +35,8 @@ static bool consume_units(lic_client *client, void *argument, lic_error *error) 
       !arguments_check_consumption(consume->result, error)) {
     return false;
   }
-  refresher_await_urgent(client, consume->request.canceller);
+  order.refreshes = true;
+  order.canceller = consume->request.canceller;
   return order_run_once(order, error);
 }
 

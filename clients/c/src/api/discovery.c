@@ -44,12 +44,13 @@ static void add_servers(lic_client *client, struct attempts *attempts, const str
 
 /** A license that can't be used is left to its file if that exists, so that its error appears only once. */
 static void add_activations(lic_client *client, struct attempts *attempts) {
-  struct record *records = activations_read(client);
+  struct record *records = activations_read(&client->activations);
   for (const struct record *record = records; record != NULL; record = record->next) {
     const struct local_source *source = record->source;
     if (!record->is_usable && (source->file != NULL || file_exists(source->path))) continue;
     struct attempt *attempt = attempts_add(attempts, ATTEMPT_FILE, source->path, &source->failure);
     if (attempt != NULL && record->is_usable) attempt->local = source;
+    if (attempt != NULL) attempt->is_foreign = source->is_foreign;
   }
   records_free(records);
 }

@@ -22,7 +22,10 @@ static struct local_holder *first_due(const lic_client *client) {
   return first != NULL && first->due_ms <= client->clock.now.monotonic_ms ? first : NULL;
 }
 
-static bool has_work(const lic_client *client) { return client->disk.marks != NULL || first_due(client) != NULL; }
+static bool has_work(const lic_client *client) {
+  return client->disk.marks != NULL || first_due(client) != NULL ||
+         client->refresher.due_ms <= client->clock.now.monotonic_ms;
+}
 
 bool disk_is_idle(const lic_client *client, const void *unused) {
   (void)unused;
@@ -61,7 +64,7 @@ void disk_work(lic_client *client) {
   monitor_unlock(&client->monitor);
   for (const struct borrow_mark *mark = marks; mark != NULL; mark = mark->next) save_mark(client, mark);
   borrow_marks_free(marks);
-  if (holder != NULL) activations_continue_seats(client);
+  refresher_review(client);
   bool is_done = holder == NULL || transaction_renew(client, holder, &error);
   client_lock(client);
   if (!is_done) log_add(&client->log, "renewal failed: %s", error.message);

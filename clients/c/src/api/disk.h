@@ -1,4 +1,5 @@
-// A thread that writes the store and the marks of borrows, so that a slow disk delays no heartbeat.
+// A thread that writes the store and the marks of borrows, and reads activations, so that a slow disk delays no
+// heartbeat.
 #ifndef LIC_API_DISK_H
 #define LIC_API_DISK_H
 

@@ -14,7 +14,7 @@ struct local_holder *local_holder_find(struct local_holder *first, const struct 
 struct local_holder *local_holder_add(struct local_holder **first, const struct local_source *source) {
   struct local_holder *holder = malloc(sizeof *holder);
   if (holder == NULL) return NULL;
-  *holder = (struct local_holder){.next = *first, .source = source, .due_ms = NEVER_MS};
+  *holder = (struct local_holder){.next = *first, .source = source, .due_ms = NEVER_MS, .retakes_from_ms = NEVER_MS};
   crypto_random_id(holder->key, sizeof holder->key);
   *first = holder;
   return holder;

@@ -19,6 +19,8 @@ struct local_holder {
   bool is_busy;
   /** When the next one is due; LONG_AGO_MS after a checkin. */
   int64_t due_ms;
+  /** From this wall time on, an expired seat waits for its activation's next file; NEVER_MS if it does not. */
+  int64_t retakes_from_ms;
   /** Of the last written transaction. */
   struct time_record record;
   int64_t written_at_ms;

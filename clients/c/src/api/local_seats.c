@@ -30,12 +30,16 @@ static struct holding *new_holding(const struct local_seats *seats, const struct
   return holding;
 }
 
+static bool awaits_file(const struct local_seats *seats) {
+  return seats->tally.time.at_ms >= seats->holder->retakes_from_ms;
+}
+
 static void take_again(struct local_seats *seats, lic_seat *seat) {
   lic_error error;
   struct wanted wanted = retake_wanted(seat);
   struct local_item item = {.wanted = &wanted};
   if (!local_tally_take(&seats->tally, &item, 1, &error)) {
-    retake_note_failure(seat, &error);
+    if (!failure_is(&error, "EXPIRED") || !awaits_file(seats)) retake_note_failure(seat, &error);
     return;
   }
   struct holding *holding = new_holding(seats, &item);
@@ -86,11 +90,12 @@ static void extend(const struct local_seats *seats, struct holding *holding) {
 }
 
 void local_seats_confirm(const struct local_seats *seats) {
-  for (const lic_seat *seat = seats->client->seats; seat != NULL; seat = seat->next) {
+  for (lic_seat *seat = seats->client->seats; seat != NULL; seat = seat->next) {
     if (seat->holder != seats->holder || holding_has_ended(seat->holding)) continue;
     if (seat->planned_end == NULL) {
       extend(seats, seat->holding);
     } else {
+      if (text_equal(seat->planned_end, "expired") && !awaits_file(seats)) seat->retakes = false;
       holding_end(seat->holding, seat->planned_end, NULL);
       if (retake_is_wanted(seat)) seats->holder->due_ms = LONG_AGO_MS;
     }

@@ -13,6 +13,7 @@ void client_step(lic_client *client) {
     clock_reached(&client->clock, holder->due_ms);
   }
   clock_reached(&client->clock, client->refresher.due_ms);
+  refresher_cancel_unused(client);
   client_wake_waiters(client);
 }
 

@@ -1,5 +1,6 @@
 #include "api/order.h"
 #include <string.h>
+#include "activation/advice.h"
 #include "api/client.h"
 #include "api/discovery.h"
 #include "api/transaction.h"
@@ -104,21 +105,28 @@ static bool ask_all(const struct order *order, const struct attempts *earlier, l
     return attempt_has_succeeded(last);
   }
   if (attempts_have(&order->attempts, attempt_has_succeeded)) return true;
-  if (order->attempts.first == NULL) {
-    *error = order->client->site.absence;
-    return false;
-  }
   fail(error, "SERVERS_NOT_CONFIGURED", "This call needs license servers, and none are configured.");
+  if (order->attempts.first == NULL) *error = order->client->site.absence;
   attempts_explain(&order->attempts, error);
+  if (!order->needs_servers) advice_add(&order->client->activations, &order->attempts, error);
   return false;
 }
 
-bool order_run(struct order *order, lic_error *error) {
+static bool run(struct order *order, lic_error *error) {
   struct attempts earlier = order->attempts;
   order->attempts = (struct attempts){0};
   bool is_done = discovery_list_sources(order->client, &order->attempts, error) && ask_all(order, &earlier, error);
   attempts_free(&earlier);
   return is_done;
+}
+
+bool order_run(struct order *order, lic_error *error) {
+  if (!order->refreshes) return run(order, error);
+  order->refreshes = false;
+  struct refresher_call call = refresher_await_due(order->client, order->canceller);
+  if (run(order, error)) return true;
+  return error->status != LIC_CANCELLED && !order->needs_servers &&
+         refresher_await_denied(order->client, &call, &order->attempts, error) && run(order, error);
 }
 
 bool order_run_once(struct order order, lic_error *error) {

@@ -11,6 +11,9 @@ struct order {
   void *context;
   /** Local licenses can't serve the call. */
   bool needs_servers;
+  /** The next run refreshes activations, and waits for that unless the canceller, which may be NULL, ends it. */
+  bool refreshes;
+  const lic_canceller *canceller;
   /** Those of the last run. The owner frees them. */
   struct attempts attempts;
 };

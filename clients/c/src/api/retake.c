@@ -5,7 +5,10 @@
 enum { RETRY_AFTER_MS = 15000 };
 
 bool retake_is_wanted(const lic_seat *seat) {
-  return seat->retakes && text_is_among(seat->holding->end_reason, "reclaimed disconnected sessionEnded recovered");
+  if (!seat->retakes) return false;
+  // An expired local seat keeps `retakes` only if it is that of a spent activation.
+  return text_is_among(seat->holding->end_reason, "reclaimed disconnected sessionEnded recovered") ||
+         (seat->local != NULL && text_equal(seat->holding->end_reason, "expired"));
 }
 
 struct wanted retake_wanted(const lic_seat *seat) {

@@ -173,6 +173,7 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   seat->on_freed = on_freed;
   unlist(client, seat);
   end_seat(seat);
+  refresher_cancel_unused(client);
   if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
   if ((seat->local != NULL || seat->borrowed != NULL) && waits) disk_await(client);
   if (seat->triad != NULL) give_back(client, &seat->triad->engine.calls, seat->holding, waits);
@@ -187,7 +188,8 @@ static void check_in(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   client_retain(client);
   client_lock(client);
   bool is_unused = withdraw(seat, waits && !callbacks_are_calling(client), on_freed);
-  client_unlock(client);
+  waker_wake(client->waker);
+  refresher_settle_and_unlock(client);
   if (is_unused) seat_free(seat);
   client_release(client);
   library_leave(entry);

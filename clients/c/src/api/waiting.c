@@ -4,11 +4,6 @@
 
 #include "base/failure.h"
 
-struct lic_canceller {
-  lic_client *client;
-  struct atomic is_cancelled;
-};
-
 lic_canceller *lic_canceller_new(lic_client *client) {
   lic_canceller *canceller = client == NULL ? NULL : malloc(sizeof *canceller);
   if (canceller == NULL) return NULL;
@@ -48,6 +43,19 @@ bool waiting_may_continue(const lic_client *client, const lic_canceller *cancell
   if (canceller == NULL) return true;
   if (canceller->client != client) return fail_argument(error, "canceller", "belongs to another client");
   return !atomic_get(&canceller->is_cancelled) || fail(error, "CANCELLED", "The call was cancelled.");
+}
+
+static bool is_cancelled(const lic_client *client, const void *canceller) {
+  lic_error ignored;
+  return !waiting_may_continue(client, canceller, &ignored);
+}
+
+bool waiting_pause(lic_client *client, const lic_canceller *canceller, int64_t until_ms) {
+  client_lock(client);
+  client_await(client, is_cancelled, canceller, until_ms);
+  bool continues = !is_cancelled(client, canceller);
+  monitor_unlock(&client->monitor);
+  return continues;
 }
 
 static void announce_position(lic_client *client, const lic_request *request, int32_t position) {

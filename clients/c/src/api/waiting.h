@@ -6,6 +6,11 @@
 
 #include "api/client.h"
 
+struct lic_canceller {
+  lic_client *client;
+  struct atomic is_cancelled;
+};
+
 /** A call with the client's timeout; NULL, with an error, if there is no memory. Pass it to waiting_run() or free(). */
 struct call *waiting_new_call(const lic_client *client, enum call_kind kind, size_t item_count, lic_error *error);
 
@@ -18,5 +23,8 @@ bool waiting_run(lic_client *client, struct triad *triad, struct call *call, con
 
 /** With the lock: returns false, with the reason, if the call must not go on. */
 bool waiting_may_continue(const lic_client *client, const lic_canceller *canceller, lic_error *error);
+
+/** Without the lock: sleeps until a monotonic time. Returns false as soon as the call must not go on. */
+bool waiting_pause(lic_client *client, const lic_canceller *canceller, int64_t until_ms);
 
 #endif

@@ -23,6 +23,7 @@ void host_facts_add(struct host_facts *facts, enum fact_kind kind, const char *v
 
 void host_facts_free(struct host_facts *facts) {
   for (size_t i = 0; i < FACT_KINDS; i++) buffer_free(&facts->values[i]);
+  buffer_free(&facts->removable);
 }
 
 static bool normalize_serial(char *value) {
@@ -50,6 +51,38 @@ static bool normalize(char *value, enum fact_kind kind) {
   if (!is_address) return !text_is_among(value, "uninitialized 03000200040005000006000700080009");
   return end - value == MAC_DIGITS && text_consists_of(value, DIGITS "abcdef") &&
          (kind == FACT_CARDS || strchr("048c", value[1]) != NULL);
+}
+
+/** An address is spelled differently among the cards and among the interfaces that are up. */
+static bool is_removable(const struct host_facts *facts, enum fact_kind kind, const char *value) {
+  char own[VALUE_SIZE];
+  char other[VALUE_SIZE];
+  text_copy(own, sizeof own, value);
+  normalize(own, kind);
+  for (const char *list = buffer_text(&facts->removable); text_next_entry(&list, "\n", other, sizeof other);) {
+    normalize(other, kind);
+    if (text_equal(own, other)) return true;
+  }
+  return false;
+}
+
+/** The facts without those of removable devices, for host_facts_free(). */
+static struct host_facts built_in(const struct host_facts *facts) {
+  struct host_facts rest = {0};
+  char value[VALUE_SIZE];
+  for (enum fact_kind kind = FACT_MACHINE; kind < FACT_KINDS; kind++) {
+    for (const char *list = buffer_text(&facts->values[kind]); text_next_entry(&list, "\n", value, sizeof value);) {
+      if (kind < FACT_CARDS || !is_removable(facts, kind, value)) host_facts_add(&rest, kind, value);
+    }
+  }
+  return rest;
+}
+
+bool host_facts_cards_vary(const struct host_facts *facts) {
+  struct host_facts rest = built_in(facts);
+  bool vary = rest.values[FACT_CARDS].length == 0;
+  host_facts_free(&rest);
+  return vary;
 }
 
 static void hash_fact(char hash[HASH_SIZE], const char *purpose, const char *kind, const char *value) {
@@ -84,14 +117,16 @@ static bool next_part(char part[VALUE_SIZE], const struct host_facts *facts, enu
 }
 
 void host_id_of(char id[LIC_HOST_ID_SIZE], const struct host_facts *facts) {
+  struct host_facts rest = built_in(facts);
   id[0] = '\0';
   for (enum fact_kind kind = FACT_MACHINE; kind < FACT_MACS; kind++) {
     char part[VALUE_SIZE] = "";
-    for (size_t i = 0; i < DEVICES_MAX && next_part(part, facts, kind); i++) {
+    for (size_t i = 0; i < DEVICES_MAX && next_part(part, &rest, kind); i++) {
       size_t length = strlen(id);
       text_format(id + length, LIC_HOST_ID_SIZE - length, "%s%s", length == 0 ? "host:" : ".", part);
     }
   }
+  host_facts_free(&rest);
 }
 
 /** Each kind has a vote if both the id and the machine have it. */
@@ -123,7 +158,7 @@ static bool is_single_fact(const char *id, const struct buffer *values, enum fac
   return matches;
 }
 
-bool host_id_matches(const char *id, const struct host_facts *facts) {
+static bool fits(const char *id, const struct host_facts *facts) {
   const struct buffer *values = facts->values;
   if (!text_starts_with(id, "host:")) {
     return is_single_fact(id, &values[FACT_MACHINE], FACT_MACHINE) ||
@@ -134,4 +169,11 @@ bool host_id_matches(const char *id, const struct host_facts *facts) {
   struct host_facts undocked = *facts;
   undocked.values[FACT_MACS] = (struct buffer){0};
   return has_majority(id + strlen("host:"), facts) || has_majority(id + strlen("host:"), &undocked);
+}
+
+bool host_id_matches(const char *id, const struct host_facts *facts) {
+  struct host_facts rest = built_in(facts);
+  bool matches = fits(id, facts) || fits(id, &rest);
+  host_facts_free(&rest);
+  return matches;
 }

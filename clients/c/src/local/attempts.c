@@ -101,7 +101,7 @@ static void describe(const struct attempt *attempt, struct buffer *names, struct
   json_close(details, '}');
 }
 
-static void list_sources(const struct attempts *attempts, const lic_error *telling, lic_error *error) {
+void attempts_list_sources(const struct attempts *attempts, const lic_error *telling, lic_error *error) {
   struct buffer names = {0};
   struct buffer details = {0};
   buffer_add_text(&details, "{\"sources\":[");
@@ -127,5 +127,5 @@ void attempts_explain(const struct attempts *attempts, lic_error *error) {
   }
   if (telling == NULL) return;
   *error = telling->error;
-  if (count > 1 || telling->kind != ATTEMPT_SERVERS) list_sources(attempts, &telling->error, error);
+  if (count > 1 || telling->kind != ATTEMPT_SERVERS) attempts_list_sources(attempts, &telling->error, error);
 }

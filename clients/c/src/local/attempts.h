@@ -20,7 +20,7 @@ struct attempt {
   bool has_result;
   /** The result is that of an earlier call. */
   bool is_remembered;
-  /** The license, or the welcome of every server that has answered, names another vendor. */
+  /** The license is foreign, or the welcome of every server that has answered names another vendor. */
   bool is_foreign;
   lic_error error;
   /** The path of a file, or where the addresses of servers are from. */
@@ -64,5 +64,8 @@ bool attempts_allow_borrow(const struct attempts *attempts);
 
 /** Makes one error of the failures. It leaves `error` as it is if there are none. */
 void attempts_explain(const struct attempts *attempts, lic_error *error);
+
+/** Writes the message and the details of `telling` into another error, with the sources that were tried. */
+void attempts_list_sources(const struct attempts *attempts, const lic_error *telling, lic_error *error);
 
 #endif

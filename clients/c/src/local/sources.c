@@ -1,10 +1,13 @@
 #include "local/sources.h"
 #include <stdlib.h>
+#include <string.h>
 #include "base/failure.h"
+#include "system/files.h"
 #include "system/machine.h"
 
 enum { RANK_MAX = 9 };
 
+#define ADVICE "If you have a license key, enter it in the product. If its places are taken, release a machine on "
 #define SUPPORTED_TERMS "name version count suite partOf startsAt expiresAt days graceDays supportedUntil vendorData"
 
 const char *source_kind(const struct local_source *source) {
@@ -61,7 +64,12 @@ static bool check_terms(const struct json *features, lic_error *error) {
   return true;
 }
 
-static bool check_host(const struct json *file, lic_error *error) {
+static bool is_activated(const char *path) {
+  const char *slash = path == NULL ? NULL : strrchr(path, SLASH[0]);
+  return slash != NULL && text_starts_with(slash + 1, RECORD_PREFIX) && text_equal(strrchr(slash, '.'), ".lic");
+}
+
+static bool check_host(const struct sources *sources, const char *path, const struct json *file, lic_error *error) {
   if (json_member(file, "hostId") == NULL) return true;
   struct host_facts facts = machine_facts();
   bool matches = host_id_matches(json_text(file, "hostId"), &facts);
@@ -69,9 +77,13 @@ static bool check_host(const struct json *file, lic_error *error) {
   if (matches) return true;
   char own[LIC_HOST_ID_SIZE];
   lic_error cause;
-  if (!machine_host_id(own, &cause))
+  if (machine_host_id(own, &cause))
+    text_format(cause.message, sizeof cause.message, "This machine's host id is %s.", own);
+  if (!is_activated(path))
     return fail(error, "HOST_ID_MISMATCH", "The license is for another machine. %s", cause.message);
-  return fail(error, "HOST_ID_MISMATCH", "The license is for another machine. This machine's host id is %s.", own);
+  return fail(error, "HOST_ID_MISMATCH",
+              "This license was activated for another machine, or this machine has changed. %s %s", sources->advice,
+              cause.message);
 }
 
 static bool admit(const struct sources *sources, struct local_source *source, lic_error *error) {
@@ -85,7 +97,7 @@ static bool admit(const struct sources *sources, struct local_source *source, li
   if (source->path != NULL && !sources->accepts_local) {
     return fail(error, "LOCAL_LICENSES_DISABLED", "This product accepts only licenses with servers.");
   }
-  return check_terms(json_list(file, "features"), error) && check_host(file, error);
+  return check_terms(json_list(file, "features"), error) && check_host(sources, source->path, file, error);
 }
 
 static void free_source(struct local_source *source) {
@@ -106,6 +118,8 @@ static struct local_source *add_source(struct sources *sources, const char *path
     free_source(source);
     return NULL;
   }
+  if (is_activated(path) && text_is_among(source->failure.code, "HOST_ID_MISMATCH LICENSE_SIGNATURE"))
+    source->is_foreign = true;
   source->next = sources->first;
   sources->first = source;
   return source;
@@ -123,6 +137,11 @@ const struct local_source *sources_check(struct sources *sources, const char *pa
 void sources_init(struct sources *sources, const struct trust *trust, bool accepts_local) {
   *sources = (struct sources){.trust = trust, .accepts_local = accepts_local};
   monitor_init(&sources->monitor);
+  text_copy(sources->advice, sizeof sources->advice, ADVICE "the vendor's page for customers.");
+}
+
+void sources_advise(struct sources *sources, const char *url) {
+  text_format(sources->advice, sizeof sources->advice, ADVICE "the customers' page at %s.", url);
 }
 
 void sources_free(struct sources *sources) {

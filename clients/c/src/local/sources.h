@@ -3,10 +3,14 @@
 #ifndef LIC_LOCAL_SOURCES_H
 #define LIC_LOCAL_SOURCES_H
 
+#include "base/text.h"
 #include "license/local_time.h"
 #include "license/trust.h"
 #include "logic/address.h"
 #include "system/system.h"
+
+/** What the names of an activation's files begin with. */
+#define RECORD_PREFIX "activated-"
 
 /** One edition of a license in one place. It never changes. */
 struct local_source {
@@ -18,13 +22,15 @@ struct local_source {
   /** NULL if the license can't be used, and then `failure` says why. */
   const struct json *file;
   lic_error failure;
-  /** It can't be used, and names another vendor. */
+  /** It can't be used, and names another vendor, or was activated for another machine or signing key. */
   bool is_foreign;
 };
 
 struct sources {
   const struct trust *trust;
   bool accepts_local;
+  /** How a user gets a license with a key. */
+  char advice[SENTENCE_SIZE];
   /** Guards the list. */
   struct monitor monitor;
   /** Replaced editions stay too, since seats point into them. */
@@ -34,6 +40,9 @@ struct sources {
 /** The trust must outlive the sources. */
 void sources_init(struct sources *sources, const struct trust *trust, bool accepts_local);
 void sources_free(struct sources *sources);
+
+/** Names the service in the advice, before the first check. */
+void sources_advise(struct sources *sources, const char *url);
 
 /** The verdict on the text of one license, which is checked only once. NULL if there is no memory. */
 const struct local_source *sources_check(struct sources *sources, const char *path, const char *text);

@@ -36,8 +36,13 @@ bool store_lock_init(struct store_lock *lock, const char *path, const char *proc
   return !lock->directory.has_failed && !lock->prefix.has_failed && !lock->draft.has_failed;
 }
 
-void store_lock_free(struct store_lock *lock) {
+void store_lock_release(struct store_lock *lock) {
   if (lock->is_held) file_remove_draft(lock->draft.bytes);
+  lock->is_held = false;
+}
+
+void store_lock_free(struct store_lock *lock) {
+  store_lock_release(lock);
   buffer_free(&lock->directory);
   buffer_free(&lock->prefix);
   buffer_free(&lock->draft);

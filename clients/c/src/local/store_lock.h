@@ -26,6 +26,7 @@ void store_lock_free(struct store_lock *lock);
 
 /** One attempt, which sets `is_held`. Returns 0 or an error number. */
 int store_lock_try(struct store_lock *lock);
+void store_lock_release(struct store_lock *lock);
 
 /** The id of this process. False if there is no memory. */
 bool store_process_id(char id[PROCESS_ID_SIZE]);

@@ -42,7 +42,7 @@ bool proxy_parse(struct proxy *proxy, const char *url, lic_error *error) {
   const char *scheme = "http://";
   for (; *scheme != '\0' && text_lower(*url) == *scheme; scheme++) url++;
   if (*scheme == '\0' && read_authority(proxy, url)) return true;
-  return fail_argument(error, "proxy", "must be http://[user:password@]host:port, with percent-encoded credentials");
+  return fail_argument(error, "proxy", PROXY_FORM);
 }
 
 void proxy_write_request(struct buffer *out, const struct proxy *proxy, const struct address *server) {

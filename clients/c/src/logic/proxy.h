@@ -12,6 +12,8 @@ struct proxy {
   char credentials[2 * SENTENCE_SIZE];
 };
 
+#define PROXY_FORM "must be http://[user:password@]host:port, with percent-encoded credentials"
+
 enum { PROXY_INCOMPLETE = 0, PROXY_MALFORMED = -1 };
 
 /** `url` may be NULL or empty. No message repeats it, since it may have a password. */

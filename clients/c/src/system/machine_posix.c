@@ -1,5 +1,6 @@
 #include <errno.h>
 #include <ifaddrs.h>
+#include <limits.h>
 #include <net/if.h>
 #include <signal.h>
 #include <string.h>
@@ -65,6 +66,25 @@ static struct line first_line(const char *directory, const char *names) {
   return line;
 }
 
+/** `entry` is a card or a disk in /sys. */
+static bool is_removable(const char *entry) {
+  char device[SENTENCE_SIZE];
+  char path[PATH_MAX];
+  text_format(device, sizeof device, "%s/device", entry);
+  if (realpath(device, path) == NULL) return false;
+  for (char *slash = strrchr(path, '/'); slash != NULL; slash = strrchr(path, '/')) {
+    bool is_usb = text_starts_with(slash, "/usb") && slash[4] != '\0' && text_consists_of(slash + 4, DIGITS);
+    if (is_usb || text_equal(first_line(path, "removable").text, "removable")) return true;
+    *slash = '\0';
+  }
+  return text_equal(first_line(device, "type").text, "SD");
+}
+
+static void add_device(struct host_facts *facts, enum fact_kind kind, const char *entry, const char *value) {
+  host_facts_add(facts, kind, value);
+  if (value[0] != '\0' && is_removable(entry)) BUFFER_JOIN(&facts->removable, value, "\n");
+}
+
 static void add_card(struct host_facts *facts, const char *card) {
   char device[SENTENCE_SIZE];
   text_format(device, sizeof device, "%s/device", card);
@@ -72,12 +92,12 @@ static void add_card(struct host_facts *facts, const char *card) {
   struct line address = first_line(card, "bonding_slave/perm_hwaddr");
   if (address.text[0] == '\0' && text_equal(first_line(card, "addr_assign_type").text, "0"))
     address = first_line(card, "address");
-  host_facts_add(facts, FACT_CARDS, address.text);
+  add_device(facts, FACT_CARDS, card, address.text);
 }
 
 static void add_disk(struct host_facts *facts, const char *disk) {
   if (text_equal(first_line(disk, "removable").text, "1")) return;
-  host_facts_add(facts, FACT_DISKS, first_line(disk, "serial device/serial device/wwid wwid").text);
+  add_device(facts, FACT_DISKS, disk, first_line(disk, "serial device/serial device/wwid wwid").text);
 }
 
 static void add_each(struct host_facts *facts, const char *directory, void (*add)(struct host_facts *, const char *)) {

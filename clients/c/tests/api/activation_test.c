@@ -1,10 +1,10 @@
 // The threads of activation, and the lifetime of the posting function. The conformance suite has the shared rules.
+#include <string.h>
 #ifndef _WIN32
 #include <sys/wait.h>
 #include <unistd.h>
 #endif
 
-#include "activation/record_files.h"
 #include "api.h"
 #include "api/client.h"
 #include "service.h"
@@ -16,6 +16,8 @@ struct service {
   /** While it is set, a request blocks, and ignores its cancellation unless `obeys` is set. */
   struct atomic hangs;
   bool obeys;
+  /** If it is set, the service refuses with this code. */
+  const char *refusal;
   struct atomic begun;
   struct atomic returned;
   struct atomic freed;
@@ -43,7 +45,12 @@ static int32_t serve(void *context, lic_post *post) {
   while (atomic_get(&service->hangs) && !(service->obeys && lic_post_is_cancelled(post))) yield();
   CHECK_FOR(post->url, text_starts_with(post->url, "https://vendor.example/keys/v1/") && post->body[0] == '{');
   CHECK_FOR(post->proxy, text_equal(post->proxy, "http://a:b%40@proxy.example:80"));
-  int32_t status = answer_with(service->record.bytes, post);
+  CHECK_FOR(post->body, strstr(post->url, "/deactivate") != NULL || strstr(post->body, "\"hostId\":\"host:") != NULL);
+  char refusal[SENTENCE_SIZE];
+  text_format(refusal, sizeof refusal, "{\"error\":{\"code\":\"%s\",\"message\":\"No.\"}}",
+              service->refusal == NULL ? "" : service->refusal);
+  int32_t status = answer_with(service->refusal == NULL ? service->record.bytes : refusal, post);
+  if (service->refusal != NULL) status = 403;
   atomic_add(&service->returned, 1);
   return status;
 }
@@ -59,7 +66,8 @@ static lic_client *open_with(struct service *service, int64_t refresh_at_ms) {
   service->record = make_record(refresh_at_ms);
   service->client = open_local((lic_options){
       .activation = "https://vendor.example/keys//",
-      .proxy = "http://a:b%40@proxy.example/",
+      .proxy = "http://for-servers.example:1",
+      .activation_proxy = "http://a:b%40@proxy.example/",
       .license_store = "activation.store",
       .post = serve,
       .post_context = service,
@@ -117,31 +125,122 @@ static void survives_a_stuck_function(void) {
   await_count(&service.freed, 1);
 }
 
-static bool is_round_over(const lic_client *client, const void *unused) {
-  (void)unused;
-  return !client->refresher.worker.is_working && client->refresher.due_ms > client->clock.now.monotonic_ms;
+static struct last_attempt last_attempt_of(lic_client *client) {
+  struct record *record = activations_read(&client->activations);
+  struct last_attempt last = activations_attempt(&client->activations, record);
+  records_free(record);
+  return last;
 }
 
-static void refreshes_in_a_later_round(void) {
-  struct service first = {0};
-  struct service second = {.obeys = true};
+static void save_attempt(lic_client *client, struct last_attempt attempt) {
+  struct record *record = activations_read(&client->activations);
+  activations_save_attempt(&client->activations, record, &attempt);
+  records_free(record);
+}
+
+/** Leaves an activation that is due, and a seat whose checkout has found the hour taken. */
+static lic_seat *hold_due_seat(struct service *service) {
   lic_request request = request_for("solve");
-  // The record is due at once, which pauses it.
-  CHECK(lic_activate(open_with(&first, 0), "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
-  atomic_set(&second.hangs, true);
+  CHECK(lic_activate(open_with(service, 0), "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  save_attempt(service->client, (struct last_attempt){.at_ms = system_now().wall_ms});
+  lic_seat *seat = take(service->client, &request);
+  CHECK(atomic_get(&service->begun) == 1);
+  return seat;
+}
+
+/** A program that exited after its last checkin crashed, since the function was still inside its HTTP library. */
+static void ends_the_request_with_the_last_seat(void) {
+  struct service service = {.obeys = true};
+  lic_request request = request_for("solve");
+  lic_seat *first = hold_due_seat(&service);
+  lic_client *client = service.client;
+  lic_seat *last = take(client, &request);
+  save_attempt(client, (struct last_attempt){.at_ms = 0});
+  atomic_set(&service.hangs, true);
+  client_lock(client);
+  CHECK(client->refresher.due_ms <= client->clock.now.monotonic_ms + 600000);
+  client->refresher.due_ms = client->clock.now.monotonic_ms + 50;
+  client_unlock(client);
+  await_count(&service.begun, 2);
+  lic_checkin(first);
+  CHECK(atomic_get(&service.returned) == 1 && last_attempt_of(client).process_id[0] != '\0');
+  lic_checkin(last);
+  CHECK(atomic_get(&service.returned) == 2);
+  // The attempt has taken the hour, although it was cut short.
+  while (last_attempt_of(client).process_id[0] != '\0') yield();
+  lic_checkin(take(client, &request));
+  CHECK(atomic_get(&service.begun) == 2 && last_attempt_of(client).code[0] == '\0');
+  close_with(&service);
+}
+
+static void ends_the_request_with_the_last_call(void) {
+  struct service service = {.obeys = true};
+  struct thread caller;
+  atomic_set(&service.hangs, true);
+  service.canceller = lic_canceller_new(open_with(&service, 0));
+  CHECK(thread_start(&caller, activate, &service));
+  await_count(&service.begun, 1);
+  lic_cancel(service.canceller);
+  thread_join(&caller);
+  CHECK(failure_is(&service.error, "CANCELLED") && atomic_get(&service.returned) == 1);
+  lic_canceller_free(service.canceller);
+  close_with(&service);
+}
+
+static void expect_problem(void *code, const lic_activation *activation) {
+  CHECK(text_equal(activation->problem, code));
+}
+
+static void shares_the_last_attempt(void) {
+  struct service first = {0};
+  struct service second = {0};
+  lic_request request = request_for("solve");
+  lic_checkin(hold_due_seat(&first));
+  save_attempt(first.client, (struct last_attempt){.at_ms = JSON_WHOLE_MAX});
+  first.refusal = "SALE_ENDED";
+  lic_seat *seat = take(first.client, &request);
+  while (last_attempt_of(first.client).code[0] == '\0') yield();
+  lic_checkin(seat);
   lic_client *client = open_with(&second, 0);
   lic_checkin(take(client, &request));
-  client_lock(client);
-  client_await(client, is_round_over, NULL, NEVER_MS);
-  CHECK(atomic_get(&second.begun) == 0 && client->refresher.due_ms <= client->clock.now.monotonic_ms + 600000);
-  record_files_write_pause(&client->site, "TRIAL", LONG_AGO_MS);
-  client->refresher.due_ms = system_now().monotonic_ms + 50;
-  client_unlock(client);
-  await_count(&second.begun, 1);
-  lic_checkin(take(client, &request));
+  CHECK(atomic_get(&first.begun) == 2 && atomic_get(&second.begun) == 0);
+  CHECK(lic_list_activations(client, expect_problem, "SALE_ENDED", NULL) == LIC_OK);
+  second.refusal = "NEEDS_CLERK";
+  CHECK(lic_refresh(client, NULL, NULL) == LIC_DENIED && text_equal(last_attempt_of(client).refusal, "SALE_ENDED"));
+  second.refusal = NULL;
+  CHECK(lic_refresh(client, NULL, NULL) == LIC_OK &&
+        lic_list_activations(client, expect_problem, NULL, NULL) == LIC_OK);
   close_with(&second);
-  CHECK(record_files_read_pause(&first.client->site, "TRIAL") == LONG_AGO_MS);
   close_with(&first);
+}
+
+static int32_t fail_either_way(void *context, lic_post *post) {
+  (void)context;
+  CHECK(post->timeout_ms <= (post->proxy[0] == '\0' ? 30000 : 15000));
+  lic_post_fail(post, post->proxy[0] == '\0' ? "no route" : post->proxy);
+  return 0;
+}
+
+static void tries_directly_after_the_proxy_of_the_site(void) {
+  lic_error error;
+  lic_client *client = open_local((lic_options){
+      .activation = "https://vendor.example", .activation_proxy = "http://site.example:1", .post = fail_either_way});
+  // The unit tests choose the route, so this one needs no variable.
+  client->poster.route.has_fallback = true;
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, &error) == LIC_UNAVAILABLE);
+  CHECK_FOR(error.message, strstr(error.message, "HTTPS_PROXY, http://site.example:1; directly, no route.") != NULL);
+  lic_close(client);
+}
+
+static void advises_a_key(void) {
+  struct service service = {0};
+  lic_request request = request_for("solve");
+  lic_seat *seat = NULL;
+  lic_error error;
+  CHECK(lic_checkout(open_with(&service, 0), &request, &seat, &error) == LIC_INVALID);
+  CHECK_FOR(error.message, text_starts_with(error.message, "This product is not activated. If you have a license key"));
+  CHECK_FOR(error.message, strstr(error.message, "page at https://vendor.example/keys. No license servers") != NULL);
+  close_with(&service);
 }
 
 static void use_key(void *client) {
@@ -185,6 +284,8 @@ static void checks_options(void) {
       "http://127.0.0.1.a http://127.0.0.08 http://127.0.0.256 http://127.0 http://localhost\\.a https://";
   while (text_next_entry(&urls, " ", url, sizeof url))
     CHECK_FOR(url, lic_open(&options, &client, &error) == LIC_INVALID && text_equal(error.reason, "activation"));
+  options.activation_proxy = "socks5://proxy.example";
+  CHECK(lic_open(&options, &client, &error) == LIC_INVALID && text_equal(error.reason, "activation_proxy"));
   client = open_local((lic_options){.activation = "http://[::1]:1", .post = serve, .offline = 1});
   CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, &error) == LIC_UNAVAILABLE);
   CHECK(lic_activate(client, NULL, NULL, NULL, NULL, &error) == LIC_INVALID);
@@ -196,6 +297,10 @@ static void checks_options(void) {
 void test_activation(void) {
   checks_options();
   survives_a_stuck_function();
-  refreshes_in_a_later_round();
+  ends_the_request_with_the_last_call();
+  ends_the_request_with_the_last_seat();
+  shares_the_last_attempt();
+  tries_directly_after_the_proxy_of_the_site();
   serves_many_threads();
+  advises_a_key();
 }

@@ -61,6 +61,7 @@ static lic_status open_client(const struct json *fields, lic_client **client, li
       .trial = optional(fields, "trial"),
       .license_store = optional(fields, "licenseStore"),
       .proxy = optional(fields, "proxy"),
+      .activation_proxy = optional(fields, "activationProxy"),
       .activation = optional(fields, "activation"),
       .offline = json_is(fields, "do", "openBorrow"),
   };
@@ -273,7 +274,7 @@ static const char *known_fields(const struct json *fields) {
   static const char *const commands[][2] = {
       {"open",
        "id do client servers user host controlWaitMs localLicenses trial licenseStore retake proxy "
-       "activation" TRUST_FIELDS},
+       "activation activationProxy" TRUST_FIELDS},
       {"checkout", "id do client requests waitMs orBorrowed"},
       {"features", "id do client"},
       {"install", "id do client text"},

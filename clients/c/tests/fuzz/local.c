@@ -134,8 +134,9 @@ void fuzz_proxy(const struct buffer *input) {
 
 void fuzz_activation(const struct buffer *input) {
   lic_error error;
-  bool is_loopback = false;
-  if (service_check_url(input->bytes, &is_loopback, &error)) CHECK(is_loopback || text_lower(input->bytes[4]) == 's');
+  struct address service;
+  if (service_check_url(input->bytes, &service, &error))
+    CHECK(service_is_loopback(&service) || text_lower(input->bytes[4]) == 's');
   service_read_refusal("https://vendor.example", 400, input, &error);
   CHECK(error.status == LIC_DENIED || text_equal(error.code, "ACTIVATION_UNAVAILABLE"));
   CHECK(strpbrk(error.message, "\r\n\x1b") == NULL);
@@ -143,7 +144,7 @@ void fuzz_activation(const struct buffer *input) {
   if (record == NULL) return;
   CHECK_FOR(record->stem, text_consists_of(record->stem, LETTERS DIGITS "._-") && strstr(record->stem, record->id));
   record->is_usable = true;
-  CHECK(record_stage(record, LONG_AGO_MS) == RECORD_FRESH && record_stage(record, NEVER_MS) == RECORD_SPENT);
+  CHECK(!record_is_due(record, LONG_AGO_MS) && record_is_spent(record, NEVER_MS));
   records_add(&record, record_parse(input));
   CHECK(record->is_usable && record->next == NULL);
   records_free(record);

@@ -37,6 +37,8 @@ void test_host_id_case(const struct json *vector) {
     host_facts_add(&facts, kind, json_text(given, keys[kind]));
     for (size_t i = 0; i < list->count; i++) host_facts_add(&facts, kind, list->items[i].text);
   }
+  const struct json *removable = json_list(given, "removable");
+  for (size_t i = 0; i < removable->count; i++) BUFFER_JOIN(&facts.removable, removable->items[i].text, "\n");
   char id[LIC_HOST_ID_SIZE];
   host_id_of(id, &facts);
   CHECK_FOR(id, text_equal(id, json_text(vector, "hostId")));

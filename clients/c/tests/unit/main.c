@@ -37,6 +37,7 @@ int main(int argc, char **argv) {
       {"welcomes", NULL, test_welcome_case},
       {"settings", NULL, test_setting_case},
       {"host-ids", NULL, test_host_id_case},
+      {"proxies", NULL, test_proxy_case},
       {"local-decisions", NULL, test_decision_case},
       {"local-time", NULL, test_time_case},
       {"local-stores", NULL, test_store_case},

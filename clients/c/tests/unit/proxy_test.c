@@ -2,6 +2,8 @@
 
 #include <string.h>
 
+#include "activation/route.h"
+#include "activation/service.h"
 #include "check.h"
 #include "unit.h"
 
@@ -52,4 +54,31 @@ void test_proxy(void) {
   check_answer("HTTPS", PROXY_MALFORMED);
   bounds_the_header();
   reads_urls();
+}
+
+static const struct json *environment;
+
+static void read_variable(const char *name, struct buffer *value) {
+  buffer_add_text(value, json_text(environment, name));
+}
+
+void test_proxy_case(const struct json *vector) {
+  const char *url = json_text(vector, "url");
+  const char *chosen = json_text(vector, "proxy");
+  struct address service;
+  lic_error error;
+  environment = json_member(vector, "environment");
+  CHECK_FOR(url, service_check_url(url, &service, &error));
+  // The product's function gets a URL with a scheme, and without a path.
+  char expected[SENTENCE_SIZE] = "";
+  if (text_starts_with(chosen, "http://")) chosen += strlen("http://");
+  if (chosen[0] != '\0') text_format(expected, sizeof expected, "http://%.*s", (int)strcspn(chosen, "/"), chosen);
+  struct route route = route_choose(&service, NULL, read_variable);
+  CHECK_FOR(json_text(environment, "NO_PROXY"), text_equal(buffer_text(&route.proxy), expected));
+  CHECK(route.has_fallback == (chosen[0] != '\0'));
+  buffer_free(&route.proxy);
+  CHECK(route_choose(&service, NULL, NULL).proxy.length == 0);
+  route = route_choose(&service, "http://own:1", read_variable);
+  CHECK(!route.has_fallback && text_equal(route.proxy.bytes, service_is_loopback(&service) ? NULL : "http://own:1"));
+  buffer_free(&route.proxy);
 }

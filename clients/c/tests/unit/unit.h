@@ -17,6 +17,7 @@ void test_coverage_case(const struct json *vector);
 void test_welcome_case(const struct json *vector);
 void test_setting_case(const struct json *vector);
 void test_host_id_case(const struct json *vector);
+void test_proxy_case(const struct json *vector);
 void test_decision_case(const struct json *vector);
 void test_time_case(const struct json *vector);
 void test_store_case(const struct json *vector);

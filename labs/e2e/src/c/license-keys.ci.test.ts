@@ -35,7 +35,7 @@ const trial = await signLicense({
 
 /** The first part of the path selects what goes wrong. */
 const faulty = createServer(({ url = '' }, response) => {
-  if (url.startsWith('/redirect')) response.writeHead(307, { location: '/huge' }).end();
+  if (url.startsWith('/redirect')) response.writeHead(307, { location: '/huge?secret' }).end();
   else if (url.startsWith('/huge')) response.writeHead(200).end(' '.repeat(4 * 2 ** 20 + 1));
   else {
     const timer = setInterval(() => response.write(' '), 100);
@@ -151,7 +151,7 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
     it("refuses another name's certificate, a redirect and a huge answer", async () => {
       const ask = (url: string) => runIn(language, 'activate', { machine: `${language}-faults`, key: 'KEY', url });
       expect(await ask(serviceAt('127.0.0.1'))).toEqual([unavailable('certificate.*name')]);
-      expect(await ask(`http://127.0.0.1:${faultyPort()}/redirect`)).toEqual([unavailable('status 307')]);
+      expect(await ask(`http://127.0.0.1:${faultyPort()}/redirect`)).toEqual([unavailable('it redirects to http://[\\d.:]+/huge\\.$')]);
       expect(await ask(`http://127.0.0.1:${faultyPort()}/huge`)).toEqual([unavailable('4 MiB|4194304')]);
     });
 
@@ -161,11 +161,12 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
       await runIn(language, 'activate', { machine, key });
       const names = () => readdirSync(at(machine, 'acme/licenses'));
       const record = at(machine, 'acme/licenses', names().find((name) => name.endsWith('.json')) ?? '');
-      writeFileSync(record, JSON.stringify({ ...JSON.parse(readFileSync(record, 'utf8')), urgentAtMs: 1 }));
+      const urgent = { ...JSON.parse(readFileSync(record, 'utf8')), refreshAtMs: 1, urgentAtMs: 1 };
+      writeFileSync(record, JSON.stringify(urgent));
       const dripping = { machine, key, url: `http://127.0.0.1:${faultyPort()}/drip` };
-      const isRunningOut = expect.stringMatching(/ other \S+ \(\)$/);
+      const isRunningOut = expect.stringMatching(/ other \S+ \(ACTIVATION_UNAVAILABLE\)$/);
       expect(await runIn(language, 'checkout list', dripping)).toEqual(['file', isRunningOut]);
-      expect(names()).toContainEqual(expect.stringMatching(/\.paused$/));
+      expect(names()).toContainEqual(expect.stringMatching(/\.attempt$/));
       if (process.env.LIC_LONG === '1')
         expect(await runIn(language, 'refresh', dripping)).toEqual([unavailable('30 s|timed out')]);
     });

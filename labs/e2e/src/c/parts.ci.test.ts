@@ -93,7 +93,7 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, path)).toBe('');
     });
 
-    it.for(['settings', 'host-ids', 'local-decisions', 'local-time', 'local-stores', 'license-texts'])(
+    it.for(['settings', 'host-ids', 'proxies', 'local-decisions', 'local-time', 'local-stores', 'license-texts'])(
       'the C client agrees with the vectors of %s',
       async (group) => {
         expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');

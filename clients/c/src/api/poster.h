@@ -1,18 +1,16 @@
 // Runs the product's posting function. Each request has a thread of its own, so that the time limit, a canceller and
 // the closing hold whatever the function does.
-#ifndef LIC_ACTIVATION_POSTER_H
-#define LIC_ACTIVATION_POSTER_H
+#ifndef LIC_API_POSTER_H
+#define LIC_API_POSTER_H
 
-#include "base/buffer.h"
-#include "logic/proxy.h"
+#include "activation/route.h"
 
 struct posting;
 
 struct poster {
   // These never change once the client is open.
-  /** Without trailing slashes. Empty if the product has no activation. */
-  struct buffer url;
-  struct buffer proxy;
+  struct route route;
+  /** NULL if the product has no activation. */
   lic_post_function *post;
   void *context;
   void (*free_context)(void *context);
@@ -21,6 +19,8 @@ struct poster {
   struct posting *postings;
   /** How many calls of `post` have not returned. */
   size_t running_count;
+  /** When a request was last cancelled, monotonic. */
+  int64_t cancelled_ms;
   /** The closing has passed, so the last call frees the context. */
   bool is_stopped;
 };
@@ -36,11 +36,14 @@ struct exchange {
 };
 
 /** Leaves `free_context` unset, since a failed lic_open() frees nothing. Call poster_free() in either case. */
-bool poster_init(struct poster *poster, const lic_options *options, const struct proxy *proxy, lic_error *error);
+bool poster_init(struct poster *poster, const lic_options *options, lic_error *error);
 void poster_free(struct poster *poster);
 
 /** Without the lock: posts and frees the body, and waits for the answer. */
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error);
+
+/** With the lock, which it releases: frees what nobody uses. Joining lets a thread's destructors end before an exit. */
+void poster_reap_and_unlock(lic_client *client, bool stops);
 
 /** For a client that is stopping. It does not wait for a running function. */
 void poster_stop(lic_client *client);

@@ -1,4 +1,4 @@
-#include "activation/poster.h"
+#include "api/poster.h"
 
 #include <string.h>
 
@@ -6,8 +6,18 @@
 #include "api/waiting.h"
 #include "base/failure.h"
 #include "system/forks.h"
+#include "system/machine.h"
 
-enum { REQUEST_MS = 30000, HTTP_OK = 200 };
+enum { REQUEST_MS = 30000, HTTP_OK = 200, HTTP_PROXY_REFUSAL = 407 };
+
+/** One way to the service, and its result. */
+struct leg {
+  const char *proxy;
+  int64_t until_ms;
+  int32_t status;
+  /** Empty if there is a whole answer. Two causes fit into one message, with the advice before them. */
+  char cause[320];
+};
 
 struct posting {
   /** It is the first member, so the product's pointer is that of the posting. */
@@ -48,33 +58,26 @@ int lic_post_receive(lic_post *post, const void *bytes, size_t length) {
   return posting->cause[0] == '\0' && !posting->answer.has_failed;
 }
 
-/** The URL always gets its port, since HTTP libraries differ in their default. */
-static void write_proxy(struct buffer *url, const char *given, const struct address *address) {
-  const char *at = strrchr(given, '@');
-  buffer_add(url, given, at == NULL ? strlen("http://") : (size_t)(at + 1 - given));
-  buffer_add_text(url, address_format(address).text + strlen("tls://"));
-}
-
-bool poster_init(struct poster *poster, const lic_options *options, const struct proxy *proxy, lic_error *error) {
-  bool is_loopback = false;
+bool poster_init(struct poster *poster, const lic_options *options, lic_error *error) {
+  struct address service;
+  const char *proxy = options->activation_proxy;
   poster->context = options->post_context;
+  if (!proxy_parse(&(struct proxy){0}, proxy, error)) return fail_argument(error, "activation_proxy", PROXY_FORM);
   if (options->activation == NULL) return true;
-  if (!service_check_url(options->activation, &is_loopback, error) || !site_check_vendor(options->vendor, error))
+  if (!service_check_url(options->activation, &service, error) || !site_check_vendor(options->vendor, error))
     return false;
   if (options->post == NULL) return fail_argument(error, "post", "is required with \"activation\"");
   if (options->post_context != NULL && options->free_post_context == NULL)
     return fail_argument(error, "free_post_context",
                          "is required with \"post_context\", which may outlast lic_close()");
-  size_t length = strlen(options->activation);
-  while (options->activation[length - 1] == '/') length--;
-  buffer_add(&poster->url, options->activation, length);
-  if (!is_loopback && proxy->address.port != 0) write_proxy(&poster->proxy, options->proxy, &proxy->address);
+  if (proxy == NULL || proxy[0] == '\0') proxy = options->proxy;
+  poster->route = route_choose(&service, proxy, machine_is_privileged() ? NULL : system_variable);
   poster->post = options->post;
   // ISO C has no cast from a function to an address.
   const void *address = NULL;
   memcpy(&address, &poster->post, sizeof address);
   system_pin_library_at(address);
-  return (!poster->url.has_failed && !poster->proxy.has_failed) || fail_without_memory(error);
+  return !poster->route.proxy.has_failed || fail_without_memory(error);
 }
 
 static void free_postings(struct posting *first) {
@@ -89,8 +92,7 @@ static void free_postings(struct posting *first) {
 
 void poster_free(struct poster *poster) {
   free_postings(poster->postings);
-  buffer_free(&poster->url);
-  buffer_free(&poster->proxy);
+  buffer_free(&poster->route.proxy);
 }
 
 static void run(void *argument) {
@@ -112,8 +114,7 @@ static void run(void *argument) {
   client_release(client);
 }
 
-/** With the lock, which it releases: frees what nobody uses. Joining lets a thread's destructors end before an exit. */
-static void reap_and_unlock(lic_client *client, bool stops) {
+void poster_reap_and_unlock(lic_client *client, bool stops) {
   struct posting *ended = NULL;
   for (struct posting **at = &client->poster.postings; !client->poster.is_stopped && *at != NULL;) {
     struct posting *posting = *at;
@@ -133,16 +134,16 @@ static void reap_and_unlock(lic_client *client, bool stops) {
 }
 
 /** With the lock. Returns NULL after a failure. */
-static struct posting *start(lic_client *client, const struct exchange *exchange) {
+static struct posting *start(lic_client *client, const struct exchange *exchange, const struct leg *leg) {
   struct poster *poster = &client->poster;
   struct posting *posting = calloc(1, sizeof *posting);
   if (posting == NULL) return NULL;
   posting->client = client;
   posting->canceller = exchange->canceller;
-  BUFFER_JOIN(&posting->url, poster->url.bytes, exchange->path);
+  BUFFER_JOIN(&posting->url, client->activations.url.bytes, exchange->path);
   buffer_add_text(&posting->body, buffer_text(&exchange->body));
-  posting->post =
-      (lic_post){sizeof(lic_post), posting->url.bytes, posting->body.bytes, buffer_text(&poster->proxy), REQUEST_MS};
+  int32_t timeout_ms = (int32_t)greater(leg->until_ms - client->clock.now.monotonic_ms, 1);
+  posting->post = (lic_post){sizeof(lic_post), posting->url.bytes, posting->body.bytes, leg->proxy, timeout_ms};
   if (exchange->body.has_failed || posting->url.has_failed || posting->body.has_failed ||
       !thread_start(&posting->thread, run, posting)) {
     free_postings(posting);
@@ -161,40 +162,61 @@ static bool is_over(const lic_client *client, const void *subject) {
   return posting->has_returned || !waiting_may_continue(client, posting->canceller, &ignored);
 }
 
-/** With the lock. */
-static bool await_answer(lic_client *client, struct exchange *exchange, int32_t *status, lic_error *error) {
-  const char *url = client->poster.url.bytes;
-  if (client->site.is_offline) return service_fail(url, "the product has opened its client offline", error);
-  struct posting *posting = start(client, exchange);
+/** With the lock. Returns false if the request can't go on. */
+static bool travel(lic_client *client, struct exchange *exchange, struct leg *leg, lic_error *error) {
+  if (!waiting_may_continue(client, exchange->canceller, error)) return false;
+  struct posting *posting = start(client, exchange, leg);
   if (posting == NULL) return fail(error, "SYSTEM", "The license client lacks the memory or a thread for a request.");
-  client_await(client, is_over, posting, client->clock.now.monotonic_ms + REQUEST_MS);
+  client_await(client, is_over, posting, leg->until_ms);
   atomic_set(&posting->is_abandoned, true);
   if (!posting->has_returned) {
-    return waiting_may_continue(client, exchange->canceller, error) &&
-           service_fail(url, "there is no answer after 30 s", error);
+    client->poster.cancelled_ms = client->clock.now.monotonic_ms;
+    text_format(leg->cause, sizeof leg->cause, "there is no answer after %d s",
+                (posting->post.timeout_ms + 500) / 1000);
+    return waiting_may_continue(client, exchange->canceller, error);
   }
-  *status = posting->status;
+  leg->status = posting->status;
+  if (leg->status == HTTP_PROXY_REFUSAL) lic_post_fail(&posting->post, "the answer has the HTTP status 407");
+  text_copy(leg->cause, sizeof leg->cause, posting->cause);
+  buffer_free(&exchange->answer);
   exchange->answer = posting->answer;
   posting->answer = (struct buffer){0};
-  if (exchange->answer.has_failed) return fail_without_memory(error);
-  return posting->cause[0] == '\0' || service_fail(url, posting->cause, error);
+  return !exchange->answer.has_failed || fail_without_memory(error);
+}
+
+/** With the lock. */
+static bool await_answer(lic_client *client, struct exchange *exchange, struct leg *leg, lic_error *error) {
+  const char *url = client->activations.url.bytes;
+  const struct route *route = &client->poster.route;
+  if (client->site.is_offline) return service_fail(url, "the product has opened its client offline", error);
+  int64_t until_ms = client->clock.now.monotonic_ms + REQUEST_MS;
+  *leg = (struct leg){.proxy = buffer_text(&route->proxy), .until_ms = until_ms};
+  if (route->has_fallback) leg->until_ms -= REQUEST_MS / 2;
+  if (!travel(client, exchange, leg, error)) return false;
+  if (!route->has_fallback || (leg->status > 0 && leg->status != HTTP_PROXY_REFUSAL))
+    return leg->cause[0] == '\0' || service_fail(url, leg->cause, error);
+  const struct leg first = *leg;
+  *leg = (struct leg){.proxy = "", .until_ms = until_ms};
+  if (!travel(client, exchange, leg, error)) return false;
+  char causes[sizeof error->message];
+  text_format(causes, sizeof causes, "through the proxy of HTTPS_PROXY, %s; directly, %s", first.cause, leg->cause);
+  return leg->cause[0] == '\0' || service_fail(url, causes, error);
 }
 
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error) {
-  int32_t status = 0;
+  struct leg leg = {0};
   client_lock(client);
-  bool is_answered =
-      waiting_may_continue(client, exchange->canceller, error) && await_answer(client, exchange, &status, error);
-  reap_and_unlock(client, false);
+  bool is_answered = await_answer(client, exchange, &leg, error);
+  poster_reap_and_unlock(client, false);
   buffer_free(&exchange->body);
-  return is_answered &&
-         (status == HTTP_OK || service_read_refusal(client->poster.url.bytes, status, &exchange->answer, error));
+  return is_answered && (leg.status == HTTP_OK ||
+                         service_read_refusal(client->activations.url.bytes, leg.status, &exchange->answer, error));
 }
 
 void poster_stop(lic_client *client) {
   const struct poster *poster = &client->poster;
   monitor_lock(&client->monitor);
   bool is_unused = poster->running_count == 0;
-  reap_and_unlock(client, true);
+  poster_reap_and_unlock(client, true);
   if (is_unused && poster->free_context != NULL) poster->free_context(poster->context);
 }

@@ -1,0 +1,27 @@
+// Decides among a user's processes which one refreshes an activation, and tells the others the result.
+#ifndef LIC_ACTIVATION_REFRESH_CLAIM_H
+#define LIC_ACTIVATION_REFRESH_CLAIM_H
+
+#include "activation/activations.h"
+
+struct refresh_claim {
+  struct activations *activations;
+  const struct record *record;
+  /** By the wall clock. A denied call's claim sets it when it is taken. */
+  int64_t at_ms;
+  /** The activation has denied a call, so the claim ignores the hour, and waits for another process's request. */
+  bool is_denied;
+  /** Sleeps, and returns false if the claim should be given up. */
+  bool (*pause)(void *context, int64_t pause_ms);
+  void *context;
+  /** Empty until refresh_claim_take() is called. */
+  char process_id[PROCESS_ID_SIZE];
+};
+
+/** Returns whether this process has to make the request. */
+bool refresh_claim_take(struct refresh_claim *claim);
+
+/** Writes the result of a request, which needs no claim. `failure` is NULL after a success. */
+void refresh_claim_finish(const struct refresh_claim *claim, const lic_error *failure);
+
+#endif
