@@ -131,6 +131,9 @@ final class Driver {
     if (command.has("proxy")) {
       builder.proxy(command.text("proxy"));
     }
+    if (command.has("activationProxy")) {
+      builder.activationProxy(command.text("activationProxy"));
+    }
     if (command.has("activation")) {
       builder.activation(command.text("activation"));
     }
@@ -195,7 +198,7 @@ final class Driver {
     return switch (command) {
       case "open" ->
           "client servers user controlWaitMs localLicenses trial licenseStore retake proxy"
-              + " activation"
+              + " activation activationProxy"
               + BUILDER;
       case "checkout" -> "client requests waitMs orBorrowed";
       case "install" -> "client text";

@@ -27,7 +27,7 @@ export async function expectJunitToPass(command: string): Promise<void> {
   const others = [...javaFilesIn('conformance'), join(sources, 'Build.java')];
   await compileJava([...javaFilesIn('src/test'), ...others], libraries, classes.path);
   // With this file the JVM asks no name server.
-  writeFileSync(classes.at('hosts'), '127.0.0.1 localhost\n');
+  writeFileSync(classes.at('hosts'), '127.0.0.1 localhost direct.test\n');
   const hosts = `-Djdk.net.hosts.file=${classes.at('hosts')}`;
   const java = [command, ...shortRun, hosts, '-cp', [classes.path, ...libraries].join(delimiter)];
   const options = ['--scan-class-path', classes.path, '--fail-if-no-tests', '--details=summary'];

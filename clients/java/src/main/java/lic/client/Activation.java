@@ -10,9 +10,10 @@ import java.util.Optional;
  * @param licensee the customer that the license is for
  * @param paidUntil the end of what was paid for, without grace; empty if the license is permanent
  * @param fileEndsAt when the license file stops working unless it is refreshed; empty for never
- * @param isRunningOut whether the file ends soon, and before the paid end: ask the user to go
- *     online
- * @param problem the error code of this client's last refresh, if that failed
+ * @param isRunningOut whether the file ends soon, before the paid end, and without the vendor's
+ *     final refusal: ask the user to go online
+ * @param problem the error code of this user's last refresh, if that failed, also in another
+ *     process
  */
 public record Activation(
     String licenseId,

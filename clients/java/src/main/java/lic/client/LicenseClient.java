@@ -145,7 +145,10 @@ public final class LicenseClient implements AutoCloseable {
     return activationCalls().refresh();
   }
 
-  /** Releases this machine's place of every key, as {@link #deactivate(String)} does for one. */
+  /**
+   * Releases this machine's place of every key, also those of the vendor's other products. Prefer
+   * {@link #deactivate(String)}.
+   */
   public void deactivate() {
     activationCalls().deactivate(null);
   }

@@ -47,6 +47,7 @@ public final class LicenseClientBuilder {
   private boolean retakes;
   private HttpProxy proxy;
   private URI activation;
+  private HttpProxy activationProxy;
 
   LicenseClientBuilder(String vendor, String... keys) {
     Arguments.check(
@@ -234,8 +235,8 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Takes a seat again after it was reclaimed, as after a laptop's sleep. Until that succeeds, the
-   * seat is {@code LOST}.
+   * Takes a seat again after it was reclaimed, as after a laptop's sleep, or after its activated
+   * file has ended. Until that succeeds, the seat is {@code LOST}.
    *
    * @param takesAgain by default false
    * @return this builder
@@ -246,17 +247,27 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Connects through an HTTP proxy. The JVM's proxy settings are never used.
+   * Connects to license servers through an HTTP proxy, and also to the vendor's service unless that
+   * has an {@link #activationProxy}. The JVM's proxy settings are never used.
    *
    * @param url {@code http://[user:password@]host:port}, with percent-encoded credentials
    * @return this builder
    */
   public LicenseClientBuilder proxy(String url) {
-    try {
-      proxy = new HttpProxy(Arguments.given("proxy", url));
-    } catch (IllegalArgumentException cause) {
-      throw Arguments.invalid("proxy", "http://[user:password@]host:port");
-    }
+    proxy = parseProxy("proxy", url);
+    return this;
+  }
+
+  /**
+   * Connects only to the vendor's service through an HTTP proxy. Without this option and {@link
+   * #proxy}, the client follows {@code HTTPS_PROXY} and {@code NO_PROXY}, and connects directly if
+   * that proxy fails.
+   *
+   * @param url as for {@link #proxy}
+   * @return this builder
+   */
+  public LicenseClientBuilder activationProxy(String url) {
+    activationProxy = parseProxy("activationProxy", url);
     return this;
   }
 
@@ -300,6 +311,7 @@ public final class LicenseClientBuilder {
             retakes,
             proxy,
             activation,
+            activationProxy == null ? proxy : activationProxy,
             new Log(site.variable("LIC_LOG", "")));
     return new LicenseClient(options);
   }
@@ -307,6 +319,14 @@ public final class LicenseClientBuilder {
   private LicenseClientBuilder opening(String argument, String value) {
     opening = opening.with(argument, Arguments.name(argument, value));
     return this;
+  }
+
+  private static HttpProxy parseProxy(String argument, String url) {
+    try {
+      return new HttpProxy(Arguments.given(argument, url));
+    } catch (IllegalArgumentException cause) {
+      throw Arguments.invalid(argument, "http://[user:password@]host:port");
+    }
   }
 
   private Setting parse(String argument, String... addresses) {

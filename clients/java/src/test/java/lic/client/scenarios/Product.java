@@ -207,7 +207,9 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
       result(name, "OK");
       if (!done.holdings().isEmpty()) {
         LicensedSeat seat =
-            retakes ? new RetakenSeat(seatOf(done), attempts(wanted(step)), threads) : seatOf(done);
+            retakes
+                ? new RetakenSeat(seatOf(done), attempts(wanted(step)), source -> false, threads)
+                : seatOf(done);
         seats.put(name, seat);
         grants.put(name, done.holdings().get(0));
         seat.watch(state -> changed(name, state, seat.end().orElse(null)));

@@ -54,6 +54,7 @@ public final class Desktop {
         false,
         null,
         activation,
+        null,
         log);
   }
 

@@ -37,6 +37,7 @@ public final class FakeService implements AutoCloseable {
   public volatile Answer answer = sending("{}");
   public volatile SSLContext tls;
   public volatile int proxyStatus;
+  public volatile String lastBody;
   private final ServerSocket listener = new ServerSocket(0, 0, InetAddress.getByName("127.0.0.1"));
 
   /** Listens on a free port. */
@@ -110,7 +111,8 @@ public final class FakeService implements AutoCloseable {
       head.append((char) next);
     }
     Matcher length = Pattern.compile("Content-Length: (\\d+)").matcher(head);
-    input.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
+    byte[] body = input.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
+    lastBody = new String(body, StandardCharsets.UTF_8);
     heads.add(head.toString());
   }
 }

@@ -12,15 +12,17 @@ import lic.client.internal.license.Encodings;
  * What identifies a machine, as packages/core/vectors/host-ids.json defines it. Unknown facts are
  * empty.
  *
- * @param cards the permanent addresses of the built-in network cards
+ * @param cards the permanent addresses of the network cards
  * @param macs the addresses of the interfaces that are up
+ * @param removable the values of {@code cards} and {@code disks} that belong to removable devices
  */
 public record HostFacts(
     String machineId,
     String productUuid,
     List<String> cards,
     List<String> disks,
-    List<String> macs) {
+    List<String> macs,
+    List<String> removable) {
   private static final int DEVICES_MAX = 4;
 
   /** Emulated disks of many machines share shorter serial numbers. */
@@ -29,10 +31,12 @@ public record HostFacts(
   /** Values that many machines share. */
   private static final String PLACEHOLDER = "0*|f+|uninitialized|03000200040005000006000700080009";
 
-  /** The id of all known facts. Empty if there are none. */
+  /** The id of the built-in facts. Empty if there are none. */
   public Optional<String> hostId() {
     List<String> parts =
-        hashesByKind().stream().flatMap(kind -> kind.stream().limit(DEVICES_MAX)).toList();
+        builtIn().hashesByKind().stream()
+            .flatMap(kind -> kind.stream().limit(DEVICES_MAX))
+            .toList();
     return parts.isEmpty() ? Optional.empty() : Optional.of("host:" + String.join(".", parts));
   }
 
@@ -41,10 +45,27 @@ public record HostFacts(
    * changes them.
    */
   public boolean isHost(String id) {
+    return matches(id) || builtIn().matches(id);
+  }
+
+  /** The facts without removable devices. The JDK spells addresses in another way than Linux. */
+  HostFacts builtIn() {
+    List<String> removableMacs = addresses(removable).toList();
+    return new HostFacts(
+        machineId,
+        productUuid,
+        cards.stream().filter(card -> !removable.contains(card)).toList(),
+        disks.stream().filter(disk -> !removable.contains(disk)).toList(),
+        addresses(macs).filter(mac -> !removableMacs.contains(mac)).toList(),
+        List.of());
+  }
+
+  private boolean matches(String id) {
     if (id.startsWith("host:")) {
       List<String> named = List.of(id.substring("host:".length()).split("\\."));
       return hasMostOf(named)
-          || new HostFacts(machineId, productUuid, cards, disks, List.of()).hasMostOf(named);
+          || new HostFacts(machineId, productUuid, cards, disks, List.of(), removable)
+              .hasMostOf(named);
     }
     return isIdOf(id, "machine", normalized(machineId))
         || isIdOf(id, "product", normalized(productUuid))

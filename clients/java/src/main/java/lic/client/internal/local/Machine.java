@@ -51,7 +51,7 @@ public final class Machine {
 
   /** Whether the host id has only the network cards that are up. */
   public boolean doCardsVary() {
-    return facts().cards().isEmpty();
+    return facts().builtIn().cards().isEmpty();
   }
 
   /** Whether this is the named host. */
@@ -59,8 +59,11 @@ public final class Machine {
     return facts().isHost(id);
   }
 
-  /** Without its registry, Windows shows only the cards that are up, and a dock changes those. */
-  private Optional<String> knownId() {
+  /**
+   * Empty without a host id. Without its registry, Windows shows only the cards that are up, and a
+   * dock changes those.
+   */
+  public Optional<String> knownId() {
     return site.isWindows() && facts().machineId().isEmpty() ? Optional.empty() : facts().hostId();
   }
 
@@ -77,7 +80,8 @@ public final class Machine {
           registry("SYSTEM\\HardwareConfig", "LastConfig"),
           List.of(),
           List.of(),
-          macs());
+          macs(),
+          List.of());
     } else if (site.osName().startsWith("Mac")) {
       String id =
           printed(
@@ -86,15 +90,40 @@ public final class Machine {
               "-rd1",
               "-c",
               "IOPlatformExpertDevice");
-      return new HostFacts(id, "", List.of(), List.of(), macs());
+      return new HostFacts(id, "", List.of(), List.of(), macs(), List.of());
     }
-    Path root = Path.of("/");
+    return linuxFacts(Path.of("/"), macs());
+  }
+
+  static HostFacts linuxFacts(Path root, List<String> macs) {
+    Path cards = root.resolve("sys/class/net");
+    Path disks = root.resolve("sys/block");
+    var removable =
+        new ArrayList<>(devices(cards, one -> isRemovable(one) ? cardAddress(one) : ""));
+    removable.addAll(devices(disks, one -> isRemovable(one) ? diskSerial(one) : ""));
     return new HostFacts(
         firstText(root, "etc/machine-id", "var/lib/dbus/machine-id"),
         firstText(root, "sys/class/dmi/id/product_uuid"),
-        devices("/sys/class/net", Machine::cardAddress),
-        devices("/sys/block", Machine::diskSerial),
-        macs());
+        devices(cards, Machine::cardAddress),
+        devices(disks, Machine::diskSerial),
+        macs,
+        removable);
+  }
+
+  private static boolean isRemovable(Path entry) {
+    try {
+      for (Path at = entry.resolve("device").toRealPath();
+          at.getParent() != null;
+          at = at.getParent()) {
+        if (at.getFileName().toString().matches("usb\\d+")
+            || firstText(at, "removable").equals("removable")) {
+          return true;
+        }
+      }
+      return firstText(entry, "device/type").equals("SD");
+    } catch (IOException noDevice) {
+      return false;
+    }
   }
 
   private static String cardAddress(Path card) {
@@ -113,9 +142,9 @@ public final class Machine {
         : firstText(disk, "serial", "device/serial", "device/wwid", "wwid");
   }
 
-  private static List<String> devices(String directory, Function<Path, String> read) {
+  private static List<String> devices(Path directory, Function<Path, String> read) {
     try {
-      return Disk.list(Path.of(directory), name -> true).stream()
+      return Disk.list(directory, name -> true).stream()
           .map(read)
           .filter(fact -> !fact.isEmpty())
           .toList();

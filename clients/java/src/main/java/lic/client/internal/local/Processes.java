@@ -11,7 +11,7 @@ import lic.client.internal.site.Site;
 /**
  * The ids of the processes that share a store. Containers and other machines have another scope.
  */
-final class Processes {
+public final class Processes {
   private static final String SCOPE =
       Encodings.shortHash(Site.here().host() + " " + namespace(), 16);
   private static final boolean IS_WINDOWS = Site.here().isWindows();
@@ -19,12 +19,13 @@ final class Processes {
 
   private Processes() {}
 
-  static String ownId() {
+  /** The id of this process. */
+  public static String ownId() {
     return SCOPE + "-" + ProcessHandle.current().pid();
   }
 
   /** False if that is unknown. */
-  static boolean hasEnded(String id) {
+  public static boolean hasEnded(String id) {
     Matcher known = IN_SCOPE.matcher(id);
     if (!known.matches()) {
       return false;

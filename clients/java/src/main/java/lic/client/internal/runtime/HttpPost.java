@@ -1,157 +1,110 @@
 package lic.client.internal.runtime;
 
-import java.io.ByteArrayOutputStream;
+import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
-import java.net.URI;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.HttpsURLConnection;
-import lic.client.LicenseException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.SSLSocketFactory;
+import lic.client.internal.servers.Address;
 
 /**
- * One request. It runs in a thread of its own, because {@link HttpURLConnection} ignores interrupts
- * and has no deadline for a whole request.
+ * One request on one connection. It runs in a thread of its own, because sockets ignore interrupts.
+ * The JDK's {@code HttpURLConnection} can't serve: it either looks up the name that only a proxy
+ * has to know, or sends the proxy's password only if the whole JVM is configured for that.
  */
 final class HttpPost {
-  record Answer(int status, String text) {}
-
   /** Nobody waits longer for a thread that can't be woken, as during the lookup of a name. */
   private static final Duration JOIN_MAX = Duration.ofMillis(200);
 
-  private static final int READ_BYTES = 8192;
-  private static final long DISCONNECT_MS = 10;
-
-  private final URI url;
-  private final int requestMsMax;
-  private final HttpsSockets sockets;
+  private final Address service;
+  private final HttpProxy proxy;
+  private final byte[] request;
+  private final Socket socket = new Socket(Proxy.NO_PROXY);
   private final Threads threads = new Threads();
-  private final CompletableFuture<Answer> answer = new CompletableFuture<>();
+  private final CompletableFuture<Void> connected = new CompletableFuture<>();
+  private final CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+  private boolean hasConnected;
 
-  /** The connection while a request without TLS uses it. */
-  private volatile HttpURLConnection plain;
-
-  HttpPost(URI url, HttpProxy proxy, int requestMsMax) {
-    this.url = url;
-    this.requestMsMax = requestMsMax;
-    sockets = new HttpsSockets(proxy);
+  /** {@code proxy} is null for a direct connection, and {@code request} has the head and body. */
+  HttpPost(Address service, HttpProxy proxy, String request) {
+    this.service = service;
+    this.proxy = proxy;
+    this.request = request.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Blocks, and closes the connection in any case. */
-  Answer send(String body) throws InterruptedException, ExecutionException, TimeoutException {
-    if (Thread.interrupted()) {
-      throw new InterruptedException();
-    }
-    try {
-      threads.start("lic-post", () -> run(body.getBytes(StandardCharsets.UTF_8)));
-      return answer.get(requestMsMax, TimeUnit.MILLISECONDS);
+  /** Blocks, and closes the connection in any case. Both limits count from now. */
+  HttpAnswer send(long connectMsMax, long answerMsMax) throws IOException {
+    long sinceNanos = System.nanoTime();
+    try (socket) {
+      if (Thread.interrupted()) {
+        throw Engine.cancelled();
+      }
+      threads.start("lic-post", this::run);
+      connected.get(connectMsMax, TimeUnit.MILLISECONDS);
+      hasConnected = true;
+      return answer.get(answerMsMax - msSince(sinceNanos), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException cause) {
+      throw Engine.cancelled();
+    } catch (TimeoutException cause) {
+      long seconds = Math.round((hasConnected ? answerMsMax : connectMsMax) / 1000.0);
+      throw new IOException("it did not answer within " + seconds + " s", cause);
+    } catch (ExecutionException failure) {
+      throw new IOException(failure.getCause().toString(), failure);
     } finally {
-      cancel();
-      disconnect();
       threads.join(JOIN_MAX);
     }
   }
 
+  /** Whether {@link #send} has got as far as the service, and has verified its certificate. */
+  boolean hasConnected() {
+    return hasConnected;
+  }
+
   /** Makes {@link #send} throw a {@code CancellationException}. Any thread may call it. */
   void cancel() {
+    connected.cancel(false);
     answer.cancel(false);
   }
 
-  private void run(byte[] body) {
+  static long msSince(long nanos) {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - nanos);
+  }
+
+  private void run() {
     try {
-      answer.complete(exchange(body));
+      Address next = proxy == null ? service : proxy.address;
+      socket.connect(new InetSocketAddress(next.host(), next.port()));
+      if (proxy != null) {
+        proxy.tunnel(socket, service, 0);
+      }
+      Socket channel = service.scheme().equals("https") ? secured() : socket;
+      connected.complete(null);
+      channel.getOutputStream().write(request);
+      answer.complete(HttpAnswer.read(new BufferedInputStream(channel.getInputStream())));
     } catch (Throwable cause) {
+      connected.completeExceptionally(cause);
       answer.completeExceptionally(cause);
     }
   }
 
-  private Answer exchange(byte[] body) throws IOException {
-    var connection = (HttpURLConnection) url.toURL().openConnection(Proxy.NO_PROXY);
-    if (connection instanceof HttpsURLConnection secure) {
-      secure.setSSLSocketFactory(sockets);
-      // The JDK asks this about a certificate for another name. The host's default may accept all.
-      secure.setHostnameVerifier((host, session) -> false);
-    } else {
-      plain = connection;
-    }
-    // These only end a thread that could not be disconnected at the deadline.
-    connection.setConnectTimeout(2 * requestMsMax);
-    connection.setReadTimeout(2 * requestMsMax);
-    connection.setInstanceFollowRedirects(false);
-    connection.setUseCaches(false);
-    connection.setDoOutput(true);
-    // A streamed request is never repeated, and never asks the host's Authenticator.
-    connection.setFixedLengthStreamingMode(body.length);
-    connection.setRequestProperty("Content-Type", "application/json");
-    connection.setRequestProperty("Accept", "application/json");
-    // A connection that is kept alive would leave a thread of the JDK behind.
-    connection.setRequestProperty("Connection", "close");
-    try {
-      try (OutputStream output = connection.getOutputStream()) {
-        checkAwaited();
-        output.write(body);
-      }
-      int status = connection.getResponseCode();
-      InputStream input = status < 400 ? connection.getInputStream() : connection.getErrorStream();
-      return new Answer(status, input == null ? "" : textOf(input));
-    } finally {
-      plain = null;
-      // An orderly end of TLS could wait for the service.
-      sockets.close();
-      connection.disconnect();
-    }
-  }
-
-  private String textOf(InputStream input) throws IOException {
-    var all = new ByteArrayOutputStream();
-    byte[] chunk = new byte[READ_BYTES];
-    for (int count = input.read(chunk); count >= 0; count = input.read(chunk)) {
-      checkAwaited();
-      all.write(chunk, 0, count);
-      if (all.size() > VendorService.ANSWER_BYTES_MAX) {
-        throw new IOException(
-            "its answer has more than " + VendorService.ANSWER_BYTES_MAX + " bytes");
-      }
-    }
-    return all.toString(StandardCharsets.UTF_8);
-  }
-
-  private void checkAwaited() throws IOException {
-    if (answer.isDone()) {
-      throw new IOException("the request was given up");
-    }
-  }
-
-  private void disconnect() {
-    sockets.close();
-    try {
-      if (plain != null) {
-        threads.start("lic-disconnect", this::keepDisconnecting);
-      }
-    } catch (LicenseException leftToTheReadTimeout) {
-      return;
-    }
-  }
-
-  /**
-   * The JDK connects again after a disconnect between two calls, and delays one during a read of
-   * the body.
-   */
-  private void keepDisconnecting() {
-    for (HttpURLConnection connection = plain; connection != null; connection = plain) {
-      try {
-        Thread.sleep(DISCONNECT_MS);
-        connection.disconnect();
-      } catch (InterruptedException | RuntimeException raceWithTheRequest) {
-        continue;
-      }
-    }
+  /** Uses the JVM's default TLS, with its trust store. */
+  private Socket secured() throws IOException {
+    var platform = (SSLSocketFactory) SSLSocketFactory.getDefault();
+    String name = service.host().replaceAll("[\\[\\]]", "");
+    var tls = (SSLSocket) platform.createSocket(socket, name, service.port(), true);
+    SSLParameters parameters = tls.getSSLParameters();
+    parameters.setEndpointIdentificationAlgorithm("HTTPS");
+    tls.setSSLParameters(parameters);
+    tls.startHandshake();
+    return tls;
   }
 }

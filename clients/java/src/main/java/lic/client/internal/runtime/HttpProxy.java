@@ -1,24 +1,22 @@
 package lic.client.internal.runtime;
 
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.Socket;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import lic.client.internal.servers.Address;
+import lic.client.internal.site.Site;
 
-/** An HTTP proxy that allows {@code CONNECT} to the servers. */
+/** An HTTP proxy that allows {@code CONNECT} to the servers, or to the vendor's service. */
 public final class HttpProxy {
-  private static final int HEAD_BYTES_MAX = 16_384;
-  private static final int ANSWER_MS_MAX = 10_000;
   private static final Pattern URL =
       Pattern.compile("(?i)http://(?:([^/]*)@)?([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5}))?/?");
-  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})\\b");
 
   final Address address;
   private final String authorization;
@@ -34,35 +32,43 @@ public final class HttpProxy {
     authorization = url.group(1) == null ? "" : headerFor(url.group(1));
   }
 
-  /** Turns a connection to the proxy into one to the server. */
-  void tunnel(Socket socket, Address server) throws IOException {
+  /** The proxy that the site's variables choose for a service, or null. */
+  static HttpProxy ofSite(Site site, Address service) {
+    String exempt = site.proxyVariable("no_proxy").stream().findFirst().orElse("");
+    if (Stream.of(exempt.toLowerCase(Locale.ROOT).split("[,\\s]+"))
+        .anyMatch(entry -> matches(entry, service))) {
+      return null;
+    }
+    for (String url : site.proxyVariable("https_proxy")) {
+      try {
+        return new HttpProxy(url.contains("://") ? url : "http://" + url);
+      } catch (IllegalArgumentException countsAsUnset) {
+        continue;
+      }
+    }
+    return null;
+  }
+
+  private static boolean matches(String entry, Address service) {
+    String name = entry.replaceFirst(":" + service.port() + "$", "").replaceFirst("^\\*?\\.", "");
+    String host = service.host().toLowerCase(Locale.ROOT);
+    return name.equals("*")
+        || host.equals("[" + entry + "]")
+        || !name.isEmpty() && ("." + host).endsWith("." + name);
+  }
+
+  /** Turns a connection to the proxy into one to the server. A limit of 0 is none. */
+  void tunnel(Socket socket, Address server, int answerMsMax) throws IOException {
     String target = server.host() + ":" + server.port();
     String request =
         "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + authorization + "\r\n";
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-    socket.setSoTimeout(ANSWER_MS_MAX);
-    Matcher status = STATUS.matcher(readHead(socket.getInputStream()));
-    if (!status.lookingAt()) {
-      throw new IOException("the answer is not HTTP");
-    } else if (!status.group(1).startsWith("2")) {
-      throw new IOException("refused with status " + status.group(1));
+    socket.setSoTimeout(answerMsMax);
+    int status = HttpAnswer.statusOf(HttpAnswer.readHead(socket.getInputStream()));
+    if (status / 100 != 2) {
+      throw new IOException("refused with status " + status);
     }
     socket.setSoTimeout(0);
-  }
-
-  /** Reads single bytes, since whatever follows the head belongs to TLS. */
-  private static String readHead(InputStream input) throws IOException {
-    var head = new StringBuilder();
-    while (head.indexOf("\r\n\r\n", head.length() - 4) < 0) {
-      int next = input.read();
-      if (next < 0) {
-        throw new EOFException();
-      } else if (head.length() == HEAD_BYTES_MAX) {
-        throw new IOException("the answer is too long");
-      }
-      head.append((char) next);
-    }
-    return head.toString();
   }
 
   private static String headerFor(String userInfo) {

@@ -11,7 +11,7 @@ import lic.client.internal.site.Site;
 
 /**
  * What the product has decided. {@code servers}, {@code fallback}, {@code trial}, {@code
- * licenseStore}, {@code proxy} and {@code activation} may be null.
+ * licenseStore}, {@code activation} and the proxies may be null.
  */
 public record Options(
     String vendorName,
@@ -28,6 +28,7 @@ public record Options(
     boolean retakes,
     HttpProxy proxy,
     URI activation,
+    HttpProxy activationProxy,
     Log log) {
   /** Where the site names this vendor's servers and licenses. */
   public SettingPlaces places() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import lic.client.LicenseException;
 import lic.client.Source;
 import lic.client.internal.license.Claim;
@@ -23,7 +24,8 @@ public final class RetakenSeat extends LicensedSeat {
     Runnable begin(long afterMs, Consumer<LicensedSeat> granted, Consumer<LicenseException> failed);
   }
 
-  private static final long RETRY_MS = 15_000;
+  /** The pause after a checkout that has failed. */
+  public static final long RETRY_MS = 15_000;
 
   /** The ends that nobody has decided on. */
   private static final Set<String> ACCIDENTS =
@@ -35,16 +37,19 @@ public final class RetakenSeat extends LicensedSeat {
   private static final Set<String> UNDECIDED = Set.of("NO_SERVER", "NO_QUORUM", "TIMEOUT", "BUSY");
 
   private final Attempts attempts;
+  private final Predicate<Source> isActivated;
   private final Watchers watchers = new Watchers();
   private volatile LicensedSeat current;
   private volatile End end;
   private volatile boolean wasActive;
   private Runnable cancel = () -> {};
 
-  /** Continues {@code first}. */
-  public RetakenSeat(LicensedSeat first, Attempts attempts, Threads threads) {
+  /** Continues {@code first}, also after the expiry of a source that {@code isActivated}. */
+  public RetakenSeat(
+      LicensedSeat first, Attempts attempts, Predicate<Source> isActivated, Threads threads) {
     super(threads);
     this.attempts = attempts;
+    this.isActivated = isActivated;
     current = first;
     first.watch(this::changed);
   }
@@ -75,9 +80,8 @@ public final class RetakenSeat extends LicensedSeat {
 
   @Override
   public Optional<End> end() {
-    return end != null
-        ? Optional.of(end)
-        : current.end().filter(why -> !ACCIDENTS.contains(why.code()));
+    LicensedSeat seat = current;
+    return end != null ? Optional.of(end) : seat.end().filter(why -> !isAccident(seat, why));
   }
 
   @Override
@@ -123,12 +127,17 @@ public final class RetakenSeat extends LicensedSeat {
       return;
     }
     End why = current.end().orElseThrow();
-    if (ACCIDENTS.contains(why.code())) {
+    if (isAccident(current, why)) {
       watchers.tell(State.LOST);
       attempt(0, why);
     } else {
       finish(why);
     }
+  }
+
+  private boolean isAccident(LicensedSeat seat, End why) {
+    return ACCIDENTS.contains(why.code())
+        || why.code().equals("expired") && isActivated.test(seat.source());
   }
 
   private synchronized void attempt(long afterMs, End why) {

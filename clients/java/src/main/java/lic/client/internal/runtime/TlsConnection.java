@@ -33,6 +33,8 @@ import lic.client.internal.wire.Frame;
  * the logic.
  */
 final class TlsConnection implements Connection {
+  private static final int TUNNEL_MS_MAX = 10_000;
+
   /** The reader waits while so many messages are on their way to the logic. */
   private static final int UNHANDLED_MAX = 512;
 
@@ -130,7 +132,7 @@ final class TlsConnection implements Connection {
     try {
       connect(proxy == null ? address : proxy.address);
       if (proxy != null) {
-        proxy.tunnel(socket, address);
+        proxy.tunnel(socket, address, TUNNEL_MS_MAX);
       }
       tell(listener::accepted);
       SSLSocket tls = handshake();

@@ -1,17 +1,22 @@
 package lic.client.internal.runtime;
 
+import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
 import lic.client.internal.json.MalformedException;
+import lic.client.internal.servers.Address;
+import lic.client.internal.site.Site;
 
 /** Posts requests to the vendor's service (docs/reference/activation.md). Any thread may post. */
 public final class VendorService {
@@ -19,6 +24,7 @@ public final class VendorService {
   public static final int ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
   private static final int REQUEST_MS_MAX = 30_000;
+  private static final int TARGET_CHARS_MAX = 200;
   private static final Pattern URL =
       Pattern.compile("(?i)(https?)://([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5}))?(/[^?#]*)?");
   private static final Pattern LOOPBACK =
@@ -35,20 +41,36 @@ public final class VendorService {
           "NO_COMMON_VENDOR_KEY");
 
   private final URI url;
+  private final Address address;
+
+  /** Null for a direct connection. */
   private final HttpProxy proxy;
+
+  private final boolean isProxyOfSite;
   private final int requestMsMax;
   private final Set<HttpPost> pending = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosed;
 
-  /** {@code url} is a result of {@link #parse}, and {@code proxy} may be null. */
-  public VendorService(URI url, HttpProxy proxy) {
-    this(url, proxy, REQUEST_MS_MAX);
+  /** {@code url} is a result of {@link #parse}, and the product's {@code proxy} may be null. */
+  public VendorService(URI url, HttpProxy proxy, Site site) {
+    this(url, proxy, site, REQUEST_MS_MAX);
   }
 
-  VendorService(URI url, HttpProxy proxy, int requestMsMax) {
+  VendorService(URI url, HttpProxy proxy, Site site, int requestMsMax) {
     this.url = url;
-    this.proxy = url.getHost() != null && LOOPBACK.matcher(url.getHost()).matches() ? null : proxy;
     this.requestMsMax = requestMsMax;
+    MatchResult parts = URL.matcher(url.toString()).results().findFirst().orElseThrow();
+    String scheme = parts.group(1).toLowerCase(Locale.ROOT);
+    String port = Objects.requireNonNullElse(parts.group(3), scheme.equals("https") ? "443" : "80");
+    address = new Address(scheme, parts.group(2), Integer.parseInt(port));
+    HttpProxy chosen = proxy == null ? HttpProxy.ofSite(site, address) : proxy;
+    this.proxy = LOOPBACK.matcher(address.host()).matches() ? null : chosen;
+    isProxyOfSite = proxy == null && this.proxy != null;
+  }
+
+  /** Null for a direct connection. */
+  HttpProxy proxy() {
+    return proxy;
   }
 
   /** Returns the URL without its trailing slashes. Throws {@link IllegalArgumentException}. */
@@ -78,8 +100,7 @@ public final class VendorService {
    * ACTIVATION_UNAVAILABLE}, {@code CANCELLED} or {@code CLOSED}.
    */
   public String post(String path, JsonObject body) {
-    HttpPost.Answer answer =
-        exchange(new HttpPost(URI.create(url.toASCIIString() + path), proxy, requestMsMax), body);
+    HttpAnswer answer = exchange(requestOf(path, body.toString()));
     if (answer.status() == 200) {
       return answer.text();
     } else if (objectIn(answer.text()).value("error") instanceof JsonObject error
@@ -87,6 +108,11 @@ public final class VendorService {
         && error.value("message") instanceof String message
         && REFUSALS.contains(code)) {
       throw new LicenseException(code, message);
+    } else if (answer.status() / 100 == 3 && !answer.location().isEmpty()) {
+      String target =
+          answer.location().replaceAll("\\p{Cc}", "").replaceAll("(?<=//)[^/?#]*@|[?#].*", "");
+      throw unavailable(
+          "it redirects to " + target.substring(0, Math.min(target.length(), TARGET_CHARS_MAX)));
     }
     throw unavailable("it answered with status " + answer.status());
   }
@@ -104,22 +130,51 @@ public final class VendorService {
     pending.forEach(HttpPost::cancel);
   }
 
-  private HttpPost.Answer exchange(HttpPost post, JsonObject body) {
+  private String requestOf(String path, String body) {
+    return String.join(
+        "\r\n",
+        "POST " + URI.create(url.toASCIIString()).getRawPath() + path + " HTTP/1.1",
+        "Host: " + url.getRawAuthority(),
+        "User-Agent: lic-java",
+        "Accept: application/json",
+        "Content-Type: application/json",
+        "Content-Length: " + body.getBytes(StandardCharsets.UTF_8).length,
+        "Connection: close",
+        "",
+        body);
+  }
+
+  /** The site's proxy gets half of the time to lead to the service. */
+  private HttpAnswer exchange(String request) {
+    long sinceNanos = System.nanoTime();
+    var first = new HttpPost(address, proxy, request);
+    try {
+      return send(first, isProxyOfSite ? requestMsMax / 2 : requestMsMax, requestMsMax);
+    } catch (IOException cause) {
+      String why = cause.getMessage();
+      if (!isProxyOfSite || first.hasConnected()) {
+        throw unavailable(
+            why + (proxy == null ? "" : " (through the proxy " + proxy.address + ")"));
+      }
+      long leftMs = requestMsMax - HttpPost.msSince(sinceNanos);
+      try {
+        return send(new HttpPost(address, null, request), leftMs, leftMs);
+      } catch (IOException direct) {
+        throw unavailable(
+            "through the proxy of HTTPS_PROXY, " + why + "; directly, " + direct.getMessage());
+      }
+    }
+  }
+
+  private HttpAnswer send(HttpPost post, long connectMsMax, long answerMsMax) throws IOException {
     pending.add(post);
     try {
       if (isClosed) {
         throw Engine.closed();
       }
-      return post.send(body.toString());
-    } catch (InterruptedException cause) {
-      throw Engine.cancelled();
+      return post.send(connectMsMax, answerMsMax);
     } catch (CancellationException cause) {
       throw Engine.closed();
-    } catch (TimeoutException cause) {
-      throw unavailable("it did not answer within " + requestMsMax / 1000 + " s");
-    } catch (ExecutionException failure) {
-      throw unavailable(
-          failure.getCause() + (proxy == null ? "" : " (through the proxy " + proxy.address + ")"));
     } finally {
       pending.remove(post);
     }

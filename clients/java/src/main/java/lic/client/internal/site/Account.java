@@ -7,6 +7,8 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The user and the environment of this process. What the JVM has garbled for want of a locale is
@@ -44,14 +46,14 @@ final class Account {
   }
 
   static boolean isRoot() {
-    List<String> ids = ids();
+    List<String> ids = ids("Uid:");
     return ids.isEmpty() ? name().equals("root") : ids.get(1).equals("0");
   }
 
   /** The JVM's properties describe the real user id, which may not be the effective one. */
   private static String field(String property, int index) {
     String known = System.getProperty(property, "?");
-    List<String> ids = ids();
+    List<String> ids = ids("Uid:");
     if (ids.isEmpty() || ids.get(0).equals(ids.get(1)) && !FileNames.isGarbled(known)) {
       return known.equals("?") ? "" : known;
     }
@@ -65,10 +67,14 @@ final class Account {
     return "";
   }
 
-  /** The real and the effective user id. Empty on other systems than Linux. */
-  private static List<String> ids() {
+  static boolean isSetId() {
+    return Stream.of("Uid:", "Gid:").anyMatch(kind -> Set.copyOf(ids(kind)).size() > 1);
+  }
+
+  /** The real and the effective id of the user or group. Empty on other systems than Linux. */
+  private static List<String> ids(String kind) {
     for (String line : read("/proc/self/status", "\n")) {
-      if (line.startsWith("Uid:")) {
+      if (line.startsWith(kind)) {
         return List.of(line.split("\t")).subList(1, 3);
       }
     }

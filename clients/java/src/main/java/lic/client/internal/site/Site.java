@@ -7,9 +7,11 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * What the machine and its environment say: the directories, the user, the host, and a scheduler's
@@ -74,6 +76,16 @@ public record Site(Map<String, String> env, String osName) {
   /** A variable of the environment, unless it is missing or empty. */
   public String variable(String name, String otherwise) {
     return variable(name).isEmpty() ? otherwise : variable(name);
+  }
+
+  /**
+   * A variable in lower case, and then in upper case, if set. A setuid or setgid program has
+   * neither.
+   */
+  public List<String> proxyVariable(String name) {
+    return Stream.of(variable(name), variable(name.toUpperCase(Locale.ROOT)))
+        .filter(value -> !value.isEmpty() && !Account.isSetId())
+        .toList();
   }
 
   /** Empty if the user has none. */

@@ -1,10 +1,13 @@
 package lic.client.internal.sources;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import lic.client.LicenseException;
 import lic.client.Source;
 import lic.client.internal.json.JsonObject;
+import lic.client.internal.site.FileNames;
 
 /**
  * An answer of the vendor's service (docs/reference/activation.md, Records).
@@ -27,6 +30,13 @@ record ActivationRecord(
         && fields.text("keyId").matches(ID)
         && fields.text("token").matches("(?s).{1,1024}")
         && times.map(fields::value).allMatch(ActivationRecord::isWhole);
+  }
+
+  /** Whether a source has the name of a record's license. */
+  static boolean isActivated(Source name) {
+    return name.path()
+        .filter(path -> FileNames.name(path).matches("activated-.*\\.lic"))
+        .isPresent();
   }
 
   /** Returns the record as it is in a directory, where its license has a path. */
@@ -60,12 +70,17 @@ record ActivationRecord(
     return !isUsable() || nowMs >= timeMs("fileEndsAtMs");
   }
 
-  boolean isUrgent(double nowMs) {
-    return isSpent(nowMs) || nowMs >= timeMs("urgentAtMs");
+  boolean isDue(double nowMs) {
+    return isSpent(nowMs) || nowMs >= timeMs("refreshAtMs");
   }
 
-  boolean isDue(double nowMs) {
-    return isUrgent(nowMs) || nowMs >= timeMs("refreshAtMs");
+  /** Returns the error with which this record has failed a call as ended or unusable. */
+  Optional<LicenseException> denialIn(List<FailedSource> tried) {
+    return tried.stream()
+        .filter(one -> one.name().equals(license.name()))
+        .map(FailedSource::error)
+        .filter(error -> !isUsable() || error.code().equals("EXPIRED"))
+        .findFirst();
   }
 
   private static boolean isWhole(Object value) {

@@ -24,12 +24,10 @@ import lic.client.internal.runtime.VendorService;
 import lic.client.internal.site.Directories;
 import lic.client.internal.site.Disk;
 import lic.client.internal.site.FileNames;
-import lic.client.internal.time.Clocks;
 
-/** Keeps the records of activations, and their pauses, in the license directories. */
+/** Keeps the records of activations in the license directories. */
 final class ActivationRecords {
   private static final int DIRECTORY_RECORDS_MAX = 256;
-  private static final double PAUSE_MS = 3_600_000;
   private static final String PUBLIC = "rw-r--r--";
   private static final Comparator<ActivationRecord> RANK =
       Comparator.comparing(ActivationRecord::isUsable)
@@ -39,19 +37,16 @@ final class ActivationRecords {
 
   private final String vendor;
   private final LicenseChecks checks;
-  private final Clocks clocks;
 
   /** Each directory is null if it is unknown, or no valid path. */
-  private final Path ofUser;
+  final Path ofUser;
 
   private final Path ofMachine;
   private final Map<Path, Known> known = new HashMap<>();
   private final Map<String, ActivationRecord> unsaved = new HashMap<>();
-  private final Map<String, Double> pausedAtMs = new HashMap<>();
 
-  ActivationRecords(Options options, LicenseChecks checks, Clocks clocks) {
+  ActivationRecords(Options options, LicenseChecks checks) {
     this.checks = checks;
-    this.clocks = clocks;
     vendor = options.vendorName();
     List<String> directories = options.places().licenseDirectories();
     ofUser = directories.size() > 1 ? pathOf(directories.get(0)) : null;
@@ -92,6 +87,10 @@ final class ActivationRecords {
     return List.copyOf(best.values());
   }
 
+  Optional<ActivationRecord> find(String id) {
+    return read().stream().filter(one -> one.id().equals(id)).findFirst();
+  }
+
   /** Saves a new activation. If that throws {@code STORE_FAILED}, the record stays in memory. */
   synchronized void add(ActivationRecord record) {
     save(record, inOrder(ofUser, ofMachine));
@@ -99,7 +98,7 @@ final class ActivationRecords {
 
   /** Saves a refresh as {@link #add} does, unless the activation was removed meanwhile. */
   synchronized void replace(ActivationRecord old, ActivationRecord record) {
-    if (has(old.id())) {
+    if (find(old.id()).isPresent()) {
       save(record, inOrder(old.directory(), ofUser));
     }
   }
@@ -107,11 +106,10 @@ final class ActivationRecords {
   /** Removes the files of a released place. Throws {@code STORE_FAILED} if one remains. */
   synchronized void remove(String id) {
     unsaved.remove(id);
-    endPause(id);
+    String names = "activated-" + Pattern.quote(id) + "\\.([^.]+\\.(json|lic|attempt)|paused)";
     var causes = new StringJoiner("; ");
     for (Path directory : inOrder(ofUser, ofMachine)) {
-      for (Path path :
-          filesIn(directory, "activated-" + Pattern.quote(id) + "\\.[^.]+\\.(json|lic)")) {
+      for (Path path : filesIn(directory, names)) {
         try {
           Files.deleteIfExists(path);
         } catch (IOException cause) {
@@ -125,28 +123,7 @@ final class ActivationRecords {
     }
   }
 
-  synchronized void pause(String id) {
-    long nowMs = (long) clocks.now().wallMs();
-    pausedAtMs.put(id, (double) nowMs);
-    try {
-      if (ofUser != null && has(id)) {
-        write(pausePath(id), Long.toString(nowMs), PUBLIC);
-      }
-    } catch (IOException onlyRemembered) {
-      return;
-    }
-  }
-
-  synchronized boolean isPaused(String id) {
-    String written = ofUser == null ? "" : textOf(pausePath(id)).strip();
-    double nowMs = clocks.now().wallMs();
-    return Stream.of(
-            pausedAtMs.get(id), written.matches("\\d{1,16}") ? Double.valueOf(written) : null)
-        .anyMatch(atMs -> atMs != null && atMs <= nowMs && nowMs < atMs + PAUSE_MS);
-  }
-
   private void save(ActivationRecord record, List<Path> directories) {
-    endPause(record.id());
     var causes = new StringJoiner(" or ");
     for (Path directory : directories) {
       try {
@@ -173,25 +150,6 @@ final class ActivationRecords {
     Disk.replace(path, text, mode);
   }
 
-  private boolean has(String id) {
-    return read().stream().anyMatch(one -> one.id().equals(id));
-  }
-
-  private void endPause(String id) {
-    pausedAtMs.remove(id);
-    try {
-      if (ofUser != null) {
-        Files.deleteIfExists(pausePath(id));
-      }
-    } catch (IOException endsByItself) {
-      return;
-    }
-  }
-
-  private Path pausePath(String id) {
-    return ofUser.resolve("activated-" + id + ".paused");
-  }
-
   private Optional<ActivationRecord> inFile(Path path) {
     String text = textOf(path);
     if (!known.containsKey(path) || !known.get(path).text.equals(text)) {
@@ -201,7 +159,7 @@ final class ActivationRecords {
     return known.get(path).record;
   }
 
-  private static String textOf(Path path) {
+  static String textOf(Path path) {
     try {
       return new String(Disk.read(path, VendorService.ANSWER_BYTES_MAX), StandardCharsets.UTF_8);
     } catch (IOException unreadable) {

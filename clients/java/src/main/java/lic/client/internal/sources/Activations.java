@@ -1,10 +1,8 @@
 package lic.client.internal.sources;
 
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import lic.client.Activation;
 import lic.client.LicenseException;
@@ -22,9 +20,7 @@ public final class Activations {
 
   final VendorService service;
   final ActivationRecords records;
-
-  /** The error of the last refresh, by license id. */
-  final Map<String, LicenseException> problems = new ConcurrentHashMap<>();
+  final Attempts attempts;
 
   private final Options options;
   private final SourceList list;
@@ -35,7 +31,8 @@ public final class Activations {
     this.list = list;
     this.clocks = clocks;
     records = list.records;
-    service = new VendorService(options.activation(), options.proxy());
+    attempts = new Attempts(records, vendorKeys().get(0), clocks);
+    service = new VendorService(options.activation(), options.activationProxy(), options.site());
   }
 
   /** Returns the body of an activation for this machine. */
@@ -59,8 +56,16 @@ public final class Activations {
   /** Takes a place, and saves its record. */
   public Activation activate(String key) {
     ActivationRecord record = fetch("/v1/activate", request(key));
-    problems.remove(record.id());
-    records.add(record);
+    if (record.license() instanceof FailedSource failed
+        && failed.error().code().equals("LICENSE_TERM_UNSUPPORTED")
+        && records.isOfThisHost(record)) {
+      // The place is taken, and only the record's token can release it.
+      records.add(record);
+    }
+    records.add(checked(record));
+    // The service may repeat a record whose refresh has failed.
+    attempts.update(
+        record, last -> last.fields().has("issuedAtMs") ? Attempt.at(last.atMs()) : null);
     list.updateEditions();
     return describe(record);
   }
@@ -70,27 +75,48 @@ public final class Activations {
     return records.read().stream().map(this::describe).toList();
   }
 
-  /** Refreshes each activation, and then throws the first error. */
+  /** Refreshes each activation, and then throws the first error that counts. */
   public List<Activation> refresh() {
-    forEach(null, this::refreshOne);
+    List<ActivationRecord> all = chosen(null);
+    List<LicenseException> errors = errorsOf(all, one -> refreshOne(one, clocks.now().wallMs()));
+    if (errors.size() < all.size()) {
+      errors.removeIf(Attempt::isFinalRefusal);
+    }
+    throwFirst(errors);
     return current();
   }
 
   /** Releases one place, or all if the id is null. */
   public void deactivate(String licenseId) {
-    forEach(licenseId, this::release);
+    throwFirst(errorsOf(chosen(licenseId), this::release));
   }
 
-  void refreshOne(ActivationRecord old) {
+  List<ActivationRecord> spent() {
+    return records.read().stream().filter(one -> one.isSpent(clocks.now().wallMs())).toList();
+  }
+
+  boolean mayBeRefreshed(ActivationRecord record) {
+    return clocks.now().wallMs() < record.timeMs("paidUntilMs")
+        && !attempts.read(record).isRefused();
+  }
+
+  /** Makes the request, and writes its result as the attempt that began at {@code atMs}. */
+  void refreshOne(ActivationRecord old, double atMs) {
     ActivationRecord record;
     try {
-      record = fetch("/v1/refresh", tokenOf(old).with("vendorKeys", vendorKeys()));
+      var machine = new Machine(options.site());
+      JsonObject body = tokenOf(old).with("vendorKeys", vendorKeys());
+      if (machine.knownId().isPresent()) {
+        body = body.with("hostId", machine.hostId()).with("cardsVary", machine.doCardsVary());
+      }
+      record = checked(fetch("/v1/refresh", body));
       if (!record.id().equals(old.id())) {
         throw service.unavailable("it answered with another license");
       }
     } catch (LicenseException cause) {
       if (!isCutShort(cause)) {
-        noteFailure(old.id(), cause);
+        attempts.update(old, last -> last.next(old, atMs, Attempt.failure(cause)));
+        options.log().write("refresh failed", "licenseId", old.id(), "reason", cause);
       }
       throw cause;
     }
@@ -99,27 +125,25 @@ public final class Activations {
     } catch (LicenseException cause) {
       options.log().write("refresh kept in memory", "reason", cause.getMessage());
     }
-    if (record.isDue(clocks.now().wallMs())) {
-      records.pause(record.id());
-    }
-    problems.remove(record.id());
     list.updateEditions();
-  }
-
-  void noteFailure(String id, LicenseException cause) {
-    records.pause(id);
-    problems.put(id, cause);
-    options.log().write("refresh failed", "licenseId", id, "reason", cause);
+    attempts.update(record, last -> Attempt.at(atMs));
   }
 
   private ActivationRecord fetch(String path, JsonObject body) {
-    Optional<ActivationRecord> record = records.parse(service.post(path, body));
-    if (record.isPresent() && record.get().license() instanceof FailedSource failed) {
+    return records.parse(service.post(path, body)).orElseThrow(this::noLicense);
+  }
+
+  private ActivationRecord checked(ActivationRecord record) {
+    if (record.license() instanceof FailedSource failed) {
       throw failed.error();
+    } else if (!records.isOfThisHost(record)) {
+      throw noLicense();
     }
-    return record
-        .filter(records::isOfThisHost)
-        .orElseThrow(() -> service.unavailable("its answer is no license for this machine"));
+    return record;
+  }
+
+  private LicenseException noLicense() {
+    return service.unavailable("its answer is no license for this machine");
   }
 
   private void release(ActivationRecord record) {
@@ -127,38 +151,51 @@ public final class Activations {
     if (!VendorService.objectIn(answer).has("isReleased", true)) {
       throw service.unavailable("its answer does not confirm the release");
     }
+    attempts.forget(record.id());
     records.remove(record.id());
   }
 
-  private void forEach(String id, Consumer<ActivationRecord> action) {
+  private List<ActivationRecord> chosen(String id) {
     var chosen = records.read().stream().filter(one -> id == null || one.id().equals(id)).toList();
     if (chosen.isEmpty()) {
       throw new LicenseException(
           "NOT_ACTIVATED", "This machine has no " + (id == null ? "" : "such ") + "activation.");
     }
-    LicenseException first = null;
+    return chosen;
+  }
+
+  private static List<LicenseException> errorsOf(
+      List<ActivationRecord> chosen, Consumer<ActivationRecord> action) {
+    var errors = new ArrayList<LicenseException>();
     for (ActivationRecord record : chosen) {
       try {
         action.accept(record);
       } catch (LicenseException cause) {
-        first = first == null || isCutShort(cause) ? cause : first;
+        errors.add(isCutShort(cause) ? 0 : errors.size(), cause);
       }
     }
-    if (first != null) {
-      throw first;
+    return errors;
+  }
+
+  private static void throwFirst(List<LicenseException> errors) {
+    if (!errors.isEmpty()) {
+      throw errors.get(0);
     }
   }
 
   private Activation describe(ActivationRecord record) {
     double paidUntilMs = record.timeMs("paidUntilMs");
     double fileEndsAtMs = record.timeMs("fileEndsAtMs");
+    Attempt attempt = attempts.read(record);
+    double nowMs = clocks.now().wallMs();
+    boolean isUrgent = record.isSpent(nowMs) || nowMs >= record.timeMs("urgentAtMs");
     return new Activation(
         record.id(),
         record.fields().text("licensee"),
         Dates.instantIfEver(paidUntilMs),
         Dates.instantIfEver(fileEndsAtMs),
-        record.isUrgent(clocks.now().wallMs()) && fileEndsAtMs < paidUntilMs,
-        Optional.ofNullable(problems.get(record.id())).map(LicenseException::code));
+        isUrgent && fileEndsAtMs < paidUntilMs && !attempt.isRefused(),
+        attempt.problem(nowMs));
   }
 
   private List<String> vendorKeys() {
@@ -170,7 +207,7 @@ public final class Activations {
   }
 
   /** These errors say nothing about the service. */
-  private static boolean isCutShort(LicenseException error) {
+  static boolean isCutShort(LicenseException error) {
     return error.code().equals("CANCELLED") || error.code().equals("CLOSED");
   }
 }

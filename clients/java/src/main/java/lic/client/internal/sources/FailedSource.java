@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.function.Function;
 import lic.client.LicenseException;
 import lic.client.LicensedFeature;
 import lic.client.Source;
@@ -24,6 +25,8 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
         switch (error.code()) {
           case "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "RELEASE_NOT_COVERED" ->
               TrialUse.MAY_START;
+          case "HOST_ID_MISMATCH", "LICENSE_SIGNATURE" ->
+              ActivationRecord.isActivated(name) ? TrialUse.MAY_START : TrialUse.IF_BEGUN;
           case "NO_SEATS" -> TrialUse.NEVER;
           default -> TrialUse.IF_BEGUN;
         });
@@ -39,8 +42,11 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
     throw error;
   }
 
-  /** The most telling error, with the list of all sources. */
-  static LicenseException summary(List<FailedSource> tried) {
+  /**
+   * The error that {@code report} gives for the most telling failure, with the list of all sources.
+   */
+  static LicenseException summary(
+      List<FailedSource> tried, Function<FailedSource, LicenseException> report) {
     FailedSource best = tried.get(0);
     if (tried.size() == 1 && best.isServer()) {
       return best.error;
@@ -61,10 +67,10 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
               .with("message", one.error.getMessage())
               .toMap());
     }
-    var details = new HashMap<>(best.error.details());
+    LicenseException error = report.apply(best);
+    var details = new HashMap<>(error.details());
     details.put("sources", List.copyOf(sources));
-    return new LicenseException(
-        best.error.code(), best.error.getMessage() + list, details, best.error.getCause());
+    return new LicenseException(error.code(), error.getMessage() + list, details, error.getCause());
   }
 
   /** Whether no trusted server has answered. */

@@ -75,7 +75,9 @@ final class LicenseChecks {
           cause.code().equals("LICENSE_SIGNATURE")
               && !List.of("", options.vendorName())
                   .contains(LicenseText.claimedVendor(text.text()));
-      return new FailedSource(name, cause, isForeign ? TrialUse.MAY_START : TrialUse.IF_BEGUN);
+      return isForeign
+          ? new FailedSource(name, cause, TrialUse.MAY_START)
+          : new FailedSource(name, cause);
     }
   }
 
@@ -91,7 +93,12 @@ final class LicenseChecks {
     // A malformed date fails here, and not in a transaction.
     license.issuedAtMs();
     if (file.has("hostId") && !machine.isHost(file.text("hostId"))) {
-      throw refusal(file, "HOST_ID_MISMATCH", "is for another machine. " + machine.describe());
+      String why =
+          ActivationRecord.isActivated(name)
+              ? "This license was activated for another machine, or this machine has changed. "
+                  + Advice.onKey(options)
+              : "License " + file.text("id") + " is for another machine.";
+      throw new LicenseException("HOST_ID_MISMATCH", why + " " + machine.describe());
     }
   }
 

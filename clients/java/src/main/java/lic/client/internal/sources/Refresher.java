@@ -1,13 +1,16 @@
 package lic.client.internal.sources;
 
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
+import java.util.function.Predicate;
 import lic.client.LicenseException;
+import lic.client.internal.json.JsonObject;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.time.Clocks;
@@ -18,21 +21,26 @@ import lic.client.internal.time.Clocks;
  */
 final class Refresher {
   static final long CHECK_MS = 600_000;
-  private static final long WAIT_MS = 5000;
   private static final long RETRY_MS = 10_000;
+  private static final long POLL_MS = 100;
 
-  /** An automatic refresh. Its time is monotonic, and {@code pending} has license ids. */
-  private record Flight(double beganAtMs, Set<String> pending, CountDownLatch done) {}
+  /** An automatic refresh. Calls that were not denied wait for it until a monotonic time. */
+  private record Flight(double awaitedUntilMs, CountDownLatch done) {}
 
   final Activations activations;
   private final ActivationRecords records;
+  private final Attempts attempts;
   private final Clocks clocks;
   private final Threads threads;
   private final long checkMs;
   private final AtomicBoolean isChecking = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
-  private volatile Flight last =
-      new Flight(Double.NEGATIVE_INFINITY, Set.of(), new CountDownLatch(0));
+
+  /** The running flights, by license id. */
+  private final Map<String, Flight> flights = new ConcurrentHashMap<>();
+
+  /** When a request was last seen to end, monotonic, by license id. */
+  private final Map<String, Double> endedAtMs = new ConcurrentHashMap<>();
 
   Refresher(Activations activations, Clocks clocks, Threads threads, long checkMs) {
     this.activations = activations;
@@ -40,116 +48,141 @@ final class Refresher {
     this.threads = threads;
     this.checkMs = checkMs;
     records = activations.records;
+    attempts = activations.attempts;
   }
 
-  /** Waits for an urgent refresh. Returns the records that are spent after it. */
-  List<ActivationRecord> beforeCall() {
-    double nowMs = clocks.now().wallMs();
-    List<ActivationRecord> found = records.read();
-    boolean isFirst = isChecking.compareAndSet(false, true);
-    if (isFirst) {
+  /** Refreshes what is due, and waits briefly for this client's own requests. */
+  void beforeCall() {
+    if (isChecking.compareAndSet(false, true)) {
       isChecking.set(start(() -> Threads.despiteFullHeap(this::keepChecking)));
     }
-    if (found.stream().anyMatch(one -> one.isUrgent(nowMs) && !records.isPaused(one.id()))) {
-      await(begin(false));
-      found = records.read();
-    } else if (isFirst) {
-      begin(false);
+    beginDue();
+    for (Flight flight : flights.values()) {
+      await(flight, flight.awaitedUntilMs - clocks.now().monotonicMs());
     }
-    return found.stream().filter(one -> one.isSpent(nowMs)).toList();
   }
 
-  /** Waits for spent records despite a pause. Returns whether one of them was replaced. */
+  /** Waits for the refresh of records that have denied a call. Returns whether one was replaced. */
   boolean revive(List<ActivationRecord> spent) {
-    await(begin(true));
+    double recentMs = clocks.now().monotonicMs() - RETRY_MS;
+    awaitWhole(spent);
+    for (ActivationRecord record : spent) {
+      if (endedAtMs.getOrDefault(record.id(), recentMs) <= recentMs) {
+        begin(record, 0, () -> followOrRequest(record));
+      }
+    }
+    awaitWhole(spent);
     List<String> texts = records.read().stream().map(ActivationRecord::text).toList();
     return spent.stream().anyMatch(one -> !texts.contains(one.text()));
   }
 
-  /** Adds to {@code EXPIRED} why a spent activation was not refreshed. */
-  LicenseException explained(LicenseException error, List<ActivationRecord> spent) {
-    for (ActivationRecord record : spent) {
-      LicenseException why = activations.problems.get(record.id());
-      if (why != null && error.code().equals("EXPIRED")) {
-        String note =
-            Matcher.quoteReplacement(" The license could not be refreshed. " + why.getMessage());
-        String message = error.getMessage().replaceFirst("(?= Tried: )|$", note);
-        return new LicenseException(error.code(), message, error.details(), why);
-      }
-    }
-    return error;
-  }
-
-  /** Ends all requests without waiting for them. */
-  void close() {
+  /** Cuts all requests short. Returns the waits until their attempts say so. */
+  List<Runnable> beginClose() {
     closed.countDown();
     activations.service.close();
+    return flights.values().stream().map(flight -> threads.disk().begin(flight.done)).toList();
   }
 
-  /** Returns the last refresh, which is a new one if that is needed and allowed. */
-  private synchronized Flight begin(boolean withSpent) {
-    var now = clocks.now();
-    if (last.done.getCount() > 0 || withSpent && now.monotonicMs() < last.beganAtMs + RETRY_MS) {
-      return last;
-    }
-    List<ActivationRecord> due =
-        records.read().stream()
-            .filter(one -> one.isDue(now.wallMs()))
-            .filter(one -> withSpent && one.isSpent(now.wallMs()) || !records.isPaused(one.id()))
-            .toList();
-    var flight =
-        new Flight(now.monotonicMs(), ConcurrentHashMap.newKeySet(), new CountDownLatch(1));
-    due.forEach(one -> flight.pending.add(one.id()));
-    if (!due.isEmpty() && start(() -> refresh(flight, due))) {
-      last = flight;
-    }
-    return last;
-  }
-
-  private void refresh(Flight flight, List<ActivationRecord> due) {
-    try {
-      for (ActivationRecord record : due) {
-        try {
-          activations.refreshOne(record);
-        } catch (LicenseException alreadyNoted) {
-          continue;
-        } finally {
-          flight.pending.remove(record.id());
-        }
+  private void beginDue() {
+    Predicate<Attempt> isFree = last -> !last.takesHour(wallMs());
+    for (ActivationRecord record : records.read()) {
+      double atMs = wallMs();
+      if (record.isDue(atMs) && isFree.test(attempts.read(record))) {
+        begin(record, Attempt.WAIT_MS, () -> requestIf(isFree, record, atMs));
       }
-    } finally {
-      flight.done.countDown();
     }
   }
 
-  private void await(Flight flight) {
-    double leftMs = flight.beganAtMs + WAIT_MS - clocks.now().monotonicMs();
-    try {
-      if (flight.done.await((long) Math.ceil(leftMs), TimeUnit.MILLISECONDS)) {
+  /** Does nothing if the activation has a running flight. */
+  private void begin(ActivationRecord record, long waitMs, Runnable body) {
+    var flight = new Flight(clocks.now().monotonicMs() + waitMs, new CountDownLatch(1));
+    var task =
+        new FutureTask<>(body, null) {
+          @Override
+          protected void done() {
+            flights.remove(record.id());
+            flight.done.countDown();
+          }
+        };
+    if (flights.putIfAbsent(record.id(), flight) == null && !start(task)) {
+      task.cancel(false);
+    }
+  }
+
+  /** Waits for the request of another process, or else makes one despite the hour. */
+  private void followOrRequest(ActivationRecord record) {
+    Attempt first = attempts.read(record);
+    do {
+      Attempt seen = attempts.read(record);
+      // The record is read second, because a process saves it before it ends its attempt.
+      var spent = records.find(record.id()).filter(one -> one.isSpent(wallMs()));
+      if (seen.fields().has("code") && !seen.isSame(first)) {
+        endedAtMs.put(record.id(), clocks.now().monotonicMs());
+        return;
+      } else if (spent.isEmpty()
+          || !seen.isRunning(wallMs())
+              && requestIf(
+                  last -> last.atMs() <= seen.atMs() && !last.isRunning(wallMs()),
+                  spent.get(),
+                  wallMs())) {
         return;
       }
+    } while (isOpenAfter(POLL_MS));
+  }
+
+  /** Makes the request if the last attempt allows that under its lock. */
+  private boolean requestIf(Predicate<Attempt> isFree, ActivationRecord old, double atMs) {
+    if (!attempts.update(
+        old, last -> isFree.test(last) ? last.next(old, atMs, Attempt.running()) : null)) {
+      return false;
+    }
+    try {
+      activations.refreshOne(old, atMs);
+    } catch (LicenseException cause) {
+      if (Activations.isCutShort(cause)) {
+        attempts.update(
+            old,
+            last -> last.atMs() == (long) atMs ? last.next(old, atMs, JsonObject.EMPTY) : null);
+      }
+    }
+    endedAtMs.put(old.id(), clocks.now().monotonicMs());
+    return true;
+  }
+
+  private void awaitWhole(List<ActivationRecord> spent) {
+    spent.stream()
+        .map(one -> flights.get(one.id()))
+        .filter(Objects::nonNull)
+        .forEach(flight -> await(flight, Double.POSITIVE_INFINITY));
+  }
+
+  private void await(Flight flight, double ms) {
+    try {
+      flight.done.await((long) Math.ceil(ms), TimeUnit.MILLISECONDS);
     } catch (InterruptedException cause) {
       throw Engine.cancelled();
     }
-    var late = activations.service.unavailable("it did not answer within " + WAIT_MS / 1000 + " s");
-    for (ActivationRecord record : records.read()) {
-      String id = record.id();
-      boolean isNoted = records.isPaused(id) && activations.problems.containsKey(id);
-      if (flight.pending.contains(id) && record.isDue(clocks.now().wallMs()) && !isNoted) {
-        activations.noteFailure(id, late);
-      }
+    if (closed.getCount() == 0) {
+      throw Engine.closed();
     }
   }
 
   private void keepChecking() {
-    while (closed.getCount() > 0) {
+    while (isOpenAfter(checkMs)) {
       try {
-        if (!closed.await(checkMs, TimeUnit.MILLISECONDS)) {
-          begin(false);
-        }
-      } catch (InterruptedException | LicenseException interrupted) {
+        beginDue();
+      } catch (LicenseException interrupted) {
         continue;
       }
+    }
+  }
+
+  /** An interrupt only shortens the pause. */
+  private boolean isOpenAfter(long ms) {
+    try {
+      return !closed.await(ms, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException ignored) {
+      return closed.getCount() > 0;
     }
   }
 
@@ -161,5 +194,9 @@ final class Refresher {
     } catch (LicenseException noThread) {
       return false;
     }
+  }
+
+  private double wallMs() {
+    return clocks.now().wallMs();
   }
 }

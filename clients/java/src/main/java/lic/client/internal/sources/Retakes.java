@@ -30,7 +30,7 @@ public final class Retakes {
       Claim.Wanted wanted =
           order.wanted().get(seats.size()).withCount(first.count(), first.count());
       var again = new SeatSource.Order(List.of(wanted), 0, null, order.orBorrowed());
-      var seat = new RetakenSeat(first, attempts(sources, again), threads);
+      var seat = new RetakenSeat(first, attempts(sources, again), sources::isActivated, threads);
       open.add(seat);
       seat.watch(
           state -> {
@@ -56,7 +56,7 @@ public final class Retakes {
           () -> {
             try {
               Thread.sleep(afterMs);
-              granted.accept(sources.checkout(order).get(0));
+              granted.accept(checkoutOnceRefreshed(sources, order));
             } catch (InterruptedException cause) {
               failed.accept(Engine.cancelled());
             } catch (LicenseException cause) {
@@ -65,5 +65,23 @@ public final class Retakes {
           };
       return threads.start("lic-retake", () -> Threads.despiteFullHeap(attempt))::interrupt;
     };
+  }
+
+  /** {@code EXPIRED} is not final while the vendor may still refresh a spent activation. */
+  private static LicensedSeat checkoutOnceRefreshed(Sources sources, SeatSource.Order order)
+      throws InterruptedException {
+    while (true) {
+      // Another process may replace these records just after they have denied the checkout.
+      List<ActivationRecord> spent = sources.spent();
+      try {
+        return sources.checkout(order).get(0);
+      } catch (LicenseException cause) {
+        if (!cause.code().equals("EXPIRED")
+            || spent.stream().noneMatch(one -> sources.activations().mayBeRefreshed(one))) {
+          throw cause;
+        }
+      }
+      Thread.sleep(RetakenSeat.RETRY_MS);
+    }
   }
 }

@@ -50,7 +50,7 @@ final class SourceList {
     this.threads = threads;
     checks = new LicenseChecks(options);
     files = new LicenseFiles(checks);
-    records = options.activation() == null ? null : new ActivationRecords(options, checks, clocks);
+    records = options.activation() == null ? null : new ActivationRecords(options, checks);
   }
 
   /**

@@ -65,11 +65,10 @@ public final class Sources {
    * checkout that waits for them polls.
    */
   public List<LicensedSeat> checkout(SeatSource.Order order) {
-    List<ActivationRecord> spent = refreshIfUrgent();
+    refreshIfDue();
     double untilMs = clocks.now().monotonicMs() + order.waitMs();
     for (boolean isFirst = true; ; isFirst = false) {
-      Checkout round = isFirst ? firstRound(order, untilMs, spent) : laterRound(order);
-      round.tryBorrow();
+      Checkout round = isFirst ? firstRound(order, untilMs) : laterRound(order);
       if (round.isDone()) {
         if (log.isOn()) {
           round.results.get(0).forEach(this::logChanges);
@@ -79,7 +78,7 @@ public final class Sources {
       LicenseException error = errorOf(round);
       double leftMs = untilMs - clocks.now().monotonicMs();
       if (order.waitMs() == 0 || !round.isLocalFull || error.code().equals("WAIT_OVER")) {
-        throw spent.isEmpty() ? error : refresher.explained(error, spent);
+        throw error;
       } else if (isFirst && order.onQueued() != null) {
         order.onQueued().accept(1);
       }
@@ -93,21 +92,18 @@ public final class Sources {
 
   /** The features of all sources that answer. The trial adds only those that no other one lists. */
   public List<LicensedFeature> features() {
-    revive(refreshIfUrgent());
-    var round =
-        new Round<List<LicensedFeature>>() {
-          @Override
-          List<LicensedFeature> call(SeatSource source) {
-            return source.features();
-          }
-
-          @Override
-          boolean isDone() {
-            return false;
-          }
-        };
-    List<LicensedFeature> all =
-        resultsOf(round, list.scan()).stream().flatMap(List::stream).toList();
+    refreshIfDue();
+    List<ActivationRecord> spent = spent();
+    var round = new Features();
+    round.run(list.scan(), true);
+    if (revive(spent, round)) {
+      round = new Features();
+      round.run(list.scan(), false);
+    }
+    if (round.results.isEmpty()) {
+      throw errorOf(round);
+    }
+    List<LicensedFeature> all = round.results.stream().flatMap(List::stream).toList();
     Predicate<LicensedFeature> isPaid = one -> one.source().kind() != Source.Kind.TRIAL;
     Set<String> paid =
         all.stream().filter(isPaid).map(LicensedFeature::feature).collect(Collectors.toSet());
@@ -121,7 +117,7 @@ public final class Sources {
 
   /** Makes a consumption at the first servers that have the units. */
   public Body consume(Supplier<Call> calls) {
-    refreshIfUrgent();
+    refreshIfDue();
     return resultsOf(new AtServers(calls, true), servers()).get(0);
   }
 
@@ -138,35 +134,46 @@ public final class Sources {
   /** Gives all seats back, and fails pending calls. Idempotent. */
   public void close() {
     closed.countDown();
-    if (refresher != null) {
-      refresher.close();
-    }
-    var waits = new ArrayList<>(list.beginClose());
+    var waits = new ArrayList<Runnable>(refresher == null ? List.of() : refresher.beginClose());
+    waits.addAll(list.beginClose());
     waits.addAll(borrows.beginClose());
     waits.forEach(Runnable::run);
   }
 
-  private Checkout firstRound(
-      SeatSource.Order order, double untilMs, List<ActivationRecord> spent) {
+  List<ActivationRecord> spent() {
+    return refresher == null ? List.of() : activations().spent();
+  }
+
+  boolean isActivated(Source name) {
+    return refresher != null && ActivationRecord.isActivated(name);
+  }
+
+  private Checkout firstRound(SeatSource.Order order, double untilMs) {
+    List<ActivationRecord> spent = spent();
     var round = new Checkout(order, untilMs);
     round.run(list.scan(), true);
-    return !round.isDone() && revive(spent) ? laterRound(order) : round;
+    round.tryBorrow();
+    return revive(spent, round) ? laterRound(order) : round;
   }
 
   /** A later round waits in no queue, and skips servers with a recent outage. */
   private Checkout laterRound(SeatSource.Order order) {
     var round = new Checkout(order, Double.NEGATIVE_INFINITY);
     round.run(list.scan(), false);
+    round.tryBorrow();
     return round;
   }
 
-  /** Returns the activations that are still spent. */
-  private List<ActivationRecord> refreshIfUrgent() {
-    return refresher == null ? List.of() : refresher.beforeCall();
+  private void refreshIfDue() {
+    if (refresher != null) {
+      refresher.beforeCall();
+    }
   }
 
-  private boolean revive(List<ActivationRecord> spent) {
-    return !spent.isEmpty() && refresher.revive(spent);
+  /** Returns whether a record that was spent before a round, and has denied it, is replaced. */
+  private boolean revive(List<ActivationRecord> spent, Round<?> round) {
+    var denying = spent.stream().filter(one -> one.denialIn(round.failures()).isPresent()).toList();
+    return round.results.isEmpty() && !denying.isEmpty() && refresher.revive(denying);
   }
 
   private SourceList.Plan servers() {
@@ -195,9 +202,15 @@ public final class Sources {
   }
 
   private LicenseException errorOf(Round<?> round) {
-    return round.failures().isEmpty()
-        ? options.places().notConfigured(options.localLicenses())
-        : FailedSource.summary(round.failures());
+    List<FailedSource> tried = round.failures();
+    return tried.isEmpty()
+        ? Advice.notConfigured(options)
+        : FailedSource.summary(
+            tried,
+            best ->
+                refresher != null && best.error().code().equals("EXPIRED")
+                    ? Advice.onExpiry(best, tried, activations(), options)
+                    : best.error());
   }
 
   private void pause(double ms) {
@@ -266,6 +279,18 @@ public final class Sources {
       if (!isDone() && order.orBorrowed() != null && isUndecided()) {
         borrows.take(order.orBorrowed(), first).ifPresent(seat -> results.add(List.of(seat)));
       }
+    }
+  }
+
+  private static final class Features extends Round<List<LicensedFeature>> {
+    @Override
+    List<LicensedFeature> call(SeatSource source) {
+      return source.features();
+    }
+
+    @Override
+    boolean isDone() {
+      return false;
     }
   }
 

@@ -147,6 +147,7 @@ class LocalSourceTest {
               attempts.add(failed);
               return () -> {};
             },
+            source -> false,
             threads);
     first.end(new Seat.End("reclaimed", ""));
     for (String code : List.of("NO_SERVER", "UNKNOWN_FEATURE")) {

@@ -74,7 +74,8 @@ class VectorsTest {
                   json.text("productUuid", ""),
                   json.textsIfAny("cards"),
                   json.textsIfAny("disks"),
-                  json.textsIfAny("macs"));
+                  json.textsIfAny("macs"),
+                  json.textsIfAny("removable"));
           assertEquals(vector.value("hostId"), facts.hostId().orElse(null));
           vector
               .object("isHost")

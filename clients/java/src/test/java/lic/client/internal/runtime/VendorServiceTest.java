@@ -7,28 +7,39 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import javax.net.ssl.HostnameVerifier;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import lic.client.internal.json.JsonObject;
+import lic.client.internal.site.Site;
 import lic.client.testing.FakeService;
+import lic.client.testing.Repository;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 class VendorServiceTest {
-  /** This context has and trusts a certificate for vendor.test and 127.0.0.1. */
+  private static final Site NO_VARIABLES = new Site(Map.of(), "Linux");
+
+  /** This context has and trusts a certificate for vendor.test, direct.test and 127.0.0.1. */
   private static SSLContext vendor;
 
   private final FakeService service = new FakeService();
@@ -41,7 +52,7 @@ class VendorServiceTest {
   static void makeCertificate(@TempDir Path directory) throws Exception {
     String options =
         "-genkeypair -keyalg EC -keystore keys -storepass secret -dname CN=vendor"
-            + " -ext san=dns:vendor.test,ip:127.0.0.1 -J-XX:TieredStopAtLevel=1";
+            + " -ext san=dns:vendor.test,dns:direct.test,ip:127.0.0.1 -J-XX:TieredStopAtLevel=1";
     var command = new ArrayList<>(List.of(options.split(" ")));
     command.add(0, Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
     assertEquals(0, new ProcessBuilder(command).directory(directory.toFile()).start().waitFor());
@@ -62,7 +73,19 @@ class VendorServiceTest {
   }
 
   private static VendorService at(String url, HttpProxy proxy) {
-    return new VendorService(VendorService.parse(url), proxy);
+    return new VendorService(VendorService.parse(url), proxy, NO_VARIABLES);
+  }
+
+  /** The hosts file leads direct.test to loopback. A proxy of the site gets half of the time. */
+  private VendorService behind(FakeService ofSite, HttpProxy option, int requestMsMax) {
+    assumeTrue(
+        System.getProperty("jdk.net.hosts.file") != null,
+        "needs jdk.net.hosts.file, to ask no DNS");
+    service.tls = vendor;
+    SSLContext.setDefault(vendor);
+    var site = new Site(Map.of("HTTPS_PROXY", ofSite.at("http://ann:secret@127.0.0.1")), "Linux");
+    return new VendorService(
+        VendorService.parse(service.at("https://direct.test")), option, site, requestMsMax);
   }
 
   private static String post(VendorService to) {
@@ -91,7 +114,7 @@ class VendorServiceTest {
     assertUnavailable("certification path", at(service.at("https://127.0.0.1"), null));
     SSLContext.setDefault(vendor);
     HttpsURLConnection.setDefaultHostnameVerifier((host, session) -> true);
-    assertUnavailable("should be <localhost>", at(service.at("https://localhost"), null));
+    assertUnavailable("matching localhost", at(service.at("https://localhost"), null));
     assertEquals("{}", post(at(service.at("https://127.0.0.1") + "/cl\u00e9s//", null)));
     assertContains("POST /cl%C3%A9s/v1/activate ", service.nextHead());
   }
@@ -110,9 +133,97 @@ class VendorServiceTest {
         "vendor.test:443\r\nProxy-Authorization: Basic YW5uOnBAc3M=", service.nextHead());
     assertFalse(service.nextHead().contains("Basic"));
     // The certificate is valid for the proxy's address, which must not count.
-    assertUnavailable("should be <other.test>", at("https://other.test", proxy));
+    assertUnavailable("matching other.test", at("https://other.test", proxy));
     service.proxyStatus = 407;
     assertUnavailable("407 (through the proxy http://127.0.0.1:", at("https://vendor.test", proxy));
+  }
+
+  @TestFactory
+  Stream<DynamicTest> choosesTheProxyOfTheSite() {
+    return Repository.testEach(
+        "packages/core/vectors/proxies.json",
+        vector -> {
+          var env = new HashMap<String, String>();
+          vector
+              .object("environment")
+              .toMap()
+              .forEach((name, text) -> env.put(name, (String) text));
+          var url = VendorService.parse(vector.text("url"));
+          HttpProxy chosen = new VendorService(url, null, new Site(env, "Linux")).proxy();
+          String expected = vector.text("proxy", "").replaceAll("^http://(.*@)?|/$", "");
+          assertEquals(
+              expected,
+              chosen == null ? "" : chosen.address.host() + ":" + chosen.address.port(),
+              vector::toString);
+        });
+  }
+
+  @Test
+  void triesDirectlyOnlyIfTheProxyOfTheSiteHasNotLedToTheService() throws Exception {
+    try (var proxy = new FakeService()) {
+      proxy.proxyStatus = 200;
+      proxy.tls = vendor;
+      proxy.answer = client -> {};
+      assertUnavailable("(through the proxy http://127.0.0.1:", behind(proxy, null, 30_000));
+      proxy.proxyStatus = 403;
+      var option = new HttpProxy(proxy.at("http://127.0.0.1"));
+      assertUnavailable("403 (through the proxy", behind(proxy, option, 30_000));
+      assertEquals(0, service.heads.size());
+      assertEquals("{}", post(behind(proxy, null, 30_000)));
+      service.answer = client -> {};
+      assertUnavailable(
+          "through the proxy of HTTPS_PROXY, java.io.IOException: refused with status 403;"
+              + " directly, ",
+          behind(proxy, null, 30_000));
+    }
+  }
+
+  @Test
+  void leavesHalfOfTheTimeAfterASilentProxy() throws Exception {
+    try (var proxy = new FakeService()) {
+      proxy.answer = FakeService.HANGING;
+      service.answer = FakeService.HANGING;
+      assertUnavailable("within 1 s; directly, it did not answer", behind(proxy, null, 1200));
+    }
+  }
+
+  @Test
+  void namesTheTargetOfARedirectWithoutItsSecrets() {
+    String location = "https://ann:secret@new.test/\u001bv1?key=secret";
+    service.answer =
+        client ->
+            FakeService.write(client, "HTTP/1.1 308 Moved\r\nlocation: " + location + "\r\n\r\n");
+    assertUnavailable(
+        ": it redirects to https://new.test/v1.", at(service.at("http://127.0.0.1"), null));
+  }
+
+  @Test
+  void readsEachFramingOfAnAnswer() throws IOException {
+    String ok = "HTTP/1.1 200 OK\r\n";
+    String chunked = ok + "transfer-encoding: Chunked\r\n\r\n";
+    for (String whole :
+        List.of(
+            "HTTP/1.1 103 Hints\r\n\r\n"
+                + ok
+                + "Content-Length: 13\r\n\r\n{\"a\":\"b\u00e9cd\"}more",
+            chunked + "A;name\r\n{\"a\":\"b\u00e9c\r\n3\r\nd\"}\r\n0\r\n\r\n")) {
+      assertEquals("{\"a\":\"b\u00e9cd\"}", answerIn(whole).text());
+    }
+    for (String damaged :
+        List.of(
+            "",
+            "SSH-2.0\r\n\r\n",
+            ok + "Content-Length: 3\r\n\r\n{}",
+            ok + "Content-Length: -1\r\n\r\n",
+            chunked + "2\r\n{}\r\n",
+            chunked + "x\r\n",
+            ok + "x".repeat(70_000))) {
+      assertThrows(IOException.class, () -> answerIn(damaged));
+    }
+  }
+
+  private static HttpAnswer answerIn(String text) throws IOException {
+    return HttpAnswer.read(new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   @Test
@@ -120,7 +231,7 @@ class VendorServiceTest {
     for (String beginning : List.of("HTTP/1.1 200 OK\r\nName: ", "HTTP/1.1 200 OK\r\n\r\n")) {
       service.answer = client -> drip(client, beginning);
       var url = VendorService.parse(service.at("http://127.0.0.1"));
-      assertUnavailable("did not answer within", new VendorService(url, null, 200));
+      assertUnavailable("did not answer within", new VendorService(url, null, NO_VARIABLES, 200));
     }
   }
 

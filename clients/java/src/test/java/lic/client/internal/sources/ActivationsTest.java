@@ -7,97 +7,144 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import lic.client.Activation;
-import lic.client.LicenseClient;
 import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Dates;
-import lic.client.internal.runtime.Threads;
 import lic.client.internal.site.Disk;
 import lic.client.testing.Desktop;
 import lic.client.testing.FakeService;
-import lic.client.testing.Signer;
-import lic.client.testing.VirtualClocks;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Activation among threads. The rules that all clients share are tested in labs/conformance. */
-class ActivationsTest {
-  private final VirtualClocks clocks = new VirtualClocks(dayMs(0));
-  private final Threads threads = new Threads();
-  private FakeService service;
-  private Sources sources;
-  private Path file;
-
-  @BeforeEach
-  void saveARecord(@TempDir Path home) throws IOException {
-    service = new FakeService();
-    var desktop = new Desktop(home);
-    desktop.activation = URI.create(service.at("http://127.0.0.1"));
-    sources = new Sources(desktop.options(), clocks, threads);
-    file = home.resolve(".config/acme/licenses/activated-ACME-1.k1.json");
-    Files.createDirectories(file.getParent());
-    Files.writeString(file, recordOf(0).toString());
+class ActivationsTest extends ActivatedDesktop {
+  @Test
+  void refreshesOnceForEachUserAndHour() throws IOException {
+    goTo(2);
+    service.answer = FakeService.sending("<html>");
+    checkout();
+    clocks.advance(3_599_999);
+    restart().features();
+    assertEquals(Optional.of("ACTIVATION_UNAVAILABLE"), activation().problem());
+    assertEquals(1, service.heads.size());
+    clocks.advance(1);
+    service.answer = FakeService.sending(recordOf(2));
+    assertEquals(Dates.instantIfEver(dayMs(32)), checkout().expiresAt());
+    assertEquals(Set.of("atMs"), attempt().names());
+    assertEquals(Optional.empty(), activation().problem());
   }
 
-  @AfterEach
-  void close() throws IOException {
-    sources.close();
-    threads.join(Duration.ofMinutes(1));
-    service.close();
+  @Test
+  void ignoresAnAttemptThatIsDamagedOrInTheFuture() throws IOException {
+    goTo(2);
+    service.answer = FakeService.sending("<html>");
+    for (String text : List.of("{", "{\"atMs\":\"1\"}", Attempt.at(dayMs(3)).fields().toString())) {
+      Files.writeString(attemptFile, text);
+      sources.features();
+    }
+    assertEquals(3, service.heads.size());
   }
 
-  private static double dayMs(int day) {
-    return Dates.startMs("2030-01-01") + day * Dates.DAY_MS;
+  @Test
+  void keepsTheHourInMemoryIfTheAttemptCannotBeWritten() throws IOException {
+    Files.createDirectories(attemptFile.resolve("obstacle"));
+    goTo(2);
+    service.answer = FakeService.sending("<html>");
+    sources.features();
+    sources.features();
+    assertEquals(1, service.heads.size());
+    assertEquals(Optional.of("ACTIVATION_UNAVAILABLE"), activation().problem());
   }
 
-  private static JsonObject recordOf(int day) {
-    var license =
-        Signer.localLicense("\"count\":9,\"expiresAt\":\"" + Dates.instant(dayMs(day + 30)) + "\"");
-    license = Signer.changed(license, "issuedAt", Dates.instant(dayMs(day)).toString());
-    return JsonObject.EMPTY
-        .with("license", license.toString())
-        .with("licenseId", "ACME-1")
-        .with("keyId", "k1")
-        .with("hostId", LicenseClient.hostId())
-        .with("licensee", "Contoso")
-        .with("token", "secret")
-        .with("issuedAtMs", dayMs(day))
-        .with("refreshAtMs", dayMs(day + 1))
-        .with("urgentAtMs", dayMs(day + 20))
-        .with("fileEndsAtMs", dayMs(day + 30));
+  @Test
+  void letsOnlyADeniedCallWaitLongerThanFiveSeconds() throws Exception {
+    goTo(35);
+    var answered = new CountDownLatch(1);
+    service.answer = after(answered, service.answer);
+    var seat = inThread(this::checkout);
+    service.nextHead();
+    clocks.advance(4999);
+    assertEquals(Optional.empty(), activation().problem());
+    clocks.advance(1);
+    assertEquals(1, sources.features().size());
+    assertEquals(Optional.of("ACTIVATION_UNAVAILABLE"), activation().problem());
+    var later = inThread(this::checkout);
+    answered.countDown();
+    assertTrue(seat.get().holds() && later.get().holds());
+    assertEquals(0, service.heads.size());
   }
 
-  private void goTo(int day) {
-    service.answer = FakeService.sending(recordOf(day));
-    clocks.shiftWall(dayMs(day) - clocks.now().wallMs());
+  @Test
+  void sharesOneRefreshBetweenClients() throws Exception {
+    goTo(35);
+    var all = Stream.generate(this::restart).limit(6).toList();
+    for (var seats :
+        all.stream().map(one -> inThread(() -> one.checkout(Desktop.COMPARE))).toList()) {
+      assertTrue(seats.get().get(0).holds());
+    }
+    assertEquals(1, service.heads.size());
   }
 
-  private Seat checkout() {
-    return sources.checkout(Desktop.COMPARE).get(0);
+  @Test
+  void takesOverARequestThatHasRunForFortySeconds() throws Exception {
+    goTo(35);
+    JsonObject other = Attempt.at(dayMs(35)).fields().with("issuedAtMs", dayMs(0));
+    Files.writeString(attemptFile, other.with("processId", "elsewhere-1").toString());
+    assertEquals(1, sources.features().size());
+    var seat = inThread(this::checkout);
+    clocks.advance(40_000);
+    assertTrue(seat.get().holds());
+    assertEquals(dayMs(35) + 40_000, attempt().number("atMs"));
   }
 
-  private <T> Future<T> inThread(Callable<T> call) {
-    var task = new FutureTask<>(call);
-    threads.start("caller", task);
-    return task;
+  @Test
+  void retakesASeatThatHasSleptPastItsFile() throws Exception {
+    var seat = new Retakes(threads).checkout(sources, Desktop.COMPARE).get(0);
+    var states = new LinkedBlockingQueue<Seat.State>();
+    seat.watch(states::add);
+    goTo(35);
+    assertEquals(Seat.State.LOST, seat.state());
+    assertEquals(Seat.State.LOST, states.take());
+    assertEquals(Seat.State.HOLDING, states.take());
+    goTo(70);
+    clocks.advance(10_000);
+    service.answer = refusing("SALE_ENDED");
+    seat.state();
+    assertEquals(Seat.State.LOST, states.take());
+    assertEquals(Seat.State.ENDED, states.take());
+    assertEquals("expired", seat.end().orElseThrow().code());
+  }
+
+  @Test
+  void keepsRetakingWhileTheVendorIsOutOfReach() throws Exception {
+    var seat = new Retakes(threads).checkout(sources, Desktop.COMPARE).get(0);
+    goTo(35);
+    service.answer = FakeService.sending("<html>");
+    seat.state();
+    service.nextHead();
+    // The thread either pauses before its next checkout, or has given up.
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      while (thread.getName().equals("lic-retake") && thread.isAlive() && !isSleeping(thread)) {
+        thread.join(10);
+      }
+    }
+    assertEquals(Seat.State.LOST, seat.state());
+    seat.close();
+  }
+
+  private static boolean isSleeping(Thread thread) {
+    return Stream.of(thread.getStackTrace()).anyMatch(at -> at.getMethodName().equals("sleep"));
   }
 
   @Test
@@ -115,7 +162,7 @@ class ActivationsTest {
     refresher.beforeCall();
     goTo(2);
     assertTrue(service.nextHead().startsWith("POST /v1/refresh "));
-    refresher.close();
+    refresher.beginClose().forEach(Runnable::run);
   }
 
   @Test
@@ -135,8 +182,10 @@ class ActivationsTest {
   void triesASpentFileAgainAfterTenSeconds() {
     goTo(35);
     service.answer = FakeService.sending("<html>");
-    assertTrue(
-        assertFails("EXPIRED", this::checkout).getMessage().contains("could not be refreshed"));
+    assertDenied(
+        "EXPIRED",
+        "This machine's license file ended on 2030-01-30, and could not be refreshed. Go online,"
+            + " and try again. The vendor's service at ");
     goTo(35);
     clocks.advance(9999);
     assertFails("EXPIRED", this::checkout);
@@ -145,14 +194,16 @@ class ActivationsTest {
   }
 
   @Test
-  void leavesNoThreadAndNoPauseWhenItIsClosed() throws Exception {
+  void leavesNoThreadAndNoRunningAttemptWhenItIsClosed() throws Exception {
     goTo(2);
     service.answer = FakeService.HANGING;
-    checkout();
+    var seat = inThread(() -> assertFails("CLOSED", this::checkout));
     var refresh = inThread(() -> assertFails("CLOSED", sources.activations()::refresh));
     service.nextHead();
     service.nextHead();
     close();
+    assertEquals(Set.of("atMs", "issuedAtMs"), attempt().names());
+    seat.get();
     refresh.get();
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().matches("lic-(refresh|post|disconnect)")) {
@@ -160,7 +211,7 @@ class ActivationsTest {
         assertFalse(thread.isAlive(), thread.getName());
       }
     }
-    assertEquals(List.of(file), Disk.list(file.getParent(), name -> true));
+    assertEquals(Set.of(file, attemptFile), Set.copyOf(Disk.list(file.getParent(), name -> true)));
   }
 
   @Test

@@ -1,0 +1,91 @@
+package lic.client.internal.sources;
+
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import lic.client.LicenseException;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.local.Processes;
+
+/** A user's last refresh of one activation (docs/reference/activation.md, The last attempt). */
+record Attempt(JsonObject fields) {
+  /** How long a call waits for a refresh, unless it was denied. */
+  static final long WAIT_MS = 5000;
+
+  private static final double HOUR_MS = 3_600_000;
+  private static final double RUNNING_MS_MAX = 40_000;
+  private static final Set<String> FINAL_REFUSALS =
+      Set.of("SALE_ENDED", "MACHINE_RELEASED", "LICENSE_KEY_UNKNOWN");
+
+  /** An attempt that has succeeded. */
+  static Attempt at(double atMs) {
+    return new Attempt(JsonObject.EMPTY.with("atMs", (long) atMs));
+  }
+
+  /** Damaged fields count as no attempt. */
+  static Attempt parse(JsonObject fields) {
+    boolean isWellFormed =
+        fields.value("atMs") instanceof Number
+            && Stream.of("processId", "code", "message", "refusal")
+                .allMatch(name -> !fields.has(name) || fields.value(name) instanceof String);
+    return new Attempt(isWellFormed ? fields : JsonObject.EMPTY);
+  }
+
+  static boolean isFinalRefusal(LicenseException error) {
+    return FINAL_REFUSALS.contains(error.code());
+  }
+
+  /** Returns only the time if the attempt was made for another record. */
+  Attempt of(ActivationRecord record) {
+    return fields.value("issuedAtMs") instanceof Number issuedAtMs
+            && issuedAtMs.doubleValue() == record.timeMs("issuedAtMs")
+        ? this
+        : new Attempt(JsonObject.EMPTY.with("atMs", fields.value("atMs")));
+  }
+
+  double atMs() {
+    return fields.number("atMs", Double.NEGATIVE_INFINITY);
+  }
+
+  boolean takesHour(double nowMs) {
+    return atMs() <= nowMs && nowMs < atMs() + HOUR_MS;
+  }
+
+  boolean isRunning(double nowMs) {
+    return fields.has("processId")
+        && atMs() <= nowMs
+        && nowMs < atMs() + RUNNING_MS_MAX
+        && !Processes.hasEnded(fields.text("processId"));
+  }
+
+  boolean isSame(Attempt other) {
+    return fields.toMap().equals(other.fields.toMap());
+  }
+
+  boolean isRefused() {
+    return fields.has("refusal");
+  }
+
+  Optional<String> problem(double nowMs) {
+    boolean isLate = fields.has("issuedAtMs") && nowMs >= atMs() + WAIT_MS;
+    return Optional.ofNullable(
+        fields.text("code", isLate ? "ACTIVATION_UNAVAILABLE" : fields.text("refusal", null)));
+  }
+
+  /** Returns an attempt in a state, which is empty if it was cut short. It keeps the refusal. */
+  Attempt next(ActivationRecord record, double atMs, JsonObject state) {
+    JsonObject kept = at(atMs).fields.with("refusal", fields.value("refusal"));
+    return new Attempt(kept.with("issuedAtMs", (long) record.timeMs("issuedAtMs")).with(state));
+  }
+
+  static JsonObject running() {
+    return JsonObject.EMPTY.with("processId", Processes.ownId());
+  }
+
+  static JsonObject failure(LicenseException error) {
+    return JsonObject.EMPTY
+        .with("code", error.code())
+        .with("message", error.getMessage())
+        .with("refusal", isFinalRefusal(error) ? error.code() : null);
+  }
+}
