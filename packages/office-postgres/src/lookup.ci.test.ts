@@ -1,9 +1,10 @@
-import { ed25519Scheme, keyIdOf } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { Activations, Office, Shop } from '@lic/vendor';
 import { type CallInput, type CallName, runCall } from '@lic/vendor/internal';
 import { expect, it } from 'vitest';
+import { vendorKeys } from '../../vendor-office/src/testing/sales-office.ts';
+import { vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
 import { describePostgres } from './testing/describe-postgres.ts';
 import { create, open } from './testing/sample-store.ts';
 
@@ -34,8 +35,7 @@ describePostgres('a search in PostgreSQL', (cluster) => {
     await using directory = await TemporaryDirectory.make();
     const [url, secret] = [await cluster().createDatabase(), directory.at('secret')];
     const [one, other] = [new Office(await create(url), { secret }), new Office(open(url), { secret })];
-    const { privateKeyPem, publicKey } = await ed25519Scheme.generate();
-    const [signers, vendorKeys, hostId] = [[privateKeyPem], [keyIdOf(publicKey)], `host:m${'0'.repeat(16)}`];
+    const [signers, hostId] = [[vendorKey.privateKeyPem], `host:m${'0'.repeat(16)}`];
     const services = [await Activations.open(one, { signers }), await Activations.open(other, { signers })] as const;
     const { key } = await services[0].sales.sell({ customer: 'a', products: { studio: 1 }, for: '1y', machines: 1 });
     const { vendor } = await one.catalog();
