@@ -7,7 +7,7 @@ import { clientReleases, releasedClients } from '../clients/released.ts';
 import { fixedCases } from './fixed-cases.ts';
 import { type CaseId, caseNames } from './job.ts';
 import { missingForSearch, search } from './search.ts';
-import { freshSeed, seedsFrom } from './seeded-cases.ts';
+import { firstActivationSeed, freshSeed, seedsFrom } from './seeded-cases.ts';
 
 const casesDefault = 200;
 const casesMax = 100_000;
@@ -19,6 +19,7 @@ export const differentialUsage = `Usage: npm run conformance -- differential [CL
   CLIENT       javascript, c, java or python (default: all four); c@0.4.0 is the released client, and c+java share a machine
   --seed N     the first seed (default: a fresh one)
   --cases N    how many seeds (default: ${casesDefault}, or 1 with --seed)
+  --activation take the fresh seed from the histories of activation, which begin at ${firstActivationSeed}
   --fixed      play the quick fixed cases instead
   --only TEXT  play the fixed cases whose name contains TEXT instead
   --verbose    show every line of the drivers and fake servers`;
@@ -26,6 +27,7 @@ export const differentialUsage = `Usage: npm run conformance -- differential [CL
 const options = {
   seed: { type: 'string' },
   cases: { type: 'string' },
+  activation: { type: 'boolean' },
   fixed: { type: 'boolean' },
   only: { type: 'string' },
   verbose: { type: 'boolean', default: false },
@@ -55,14 +57,23 @@ export async function differential(args: readonly string[], print: (text: string
   return length === 0 ? 0 : 1;
 }
 
-function chooseCases(values: { seed?: string; cases?: string; fixed?: boolean; only?: string }): readonly CaseId[] {
-  const { seed, cases = seed === undefined ? casesDefault : 1, fixed, only } = values;
+function chooseCases(values: {
+  seed?: string;
+  cases?: string;
+  activation?: boolean;
+  fixed?: boolean;
+  only?: string;
+}): readonly CaseId[] {
+  const { seed, cases = seed === undefined ? casesDefault : 1, activation, fixed, only } = values;
   if (only !== undefined) {
     const names = caseNames.filter((name) => name.includes(only));
     return names.length > 0 ? names : refuse(`No fixed case has "${only}" in its name.`);
   }
   if (fixed) return Object.keys(fixedCases);
-  return seedsFrom(whole('--seed', seed ?? freshSeed(), [0, seedMax]), whole('--cases', cases, [1, casesMax]));
+  return seedsFrom(
+    whole('--seed', seed ?? freshSeed(activation ? firstActivationSeed : 0), [0, seedMax]),
+    whole('--cases', cases, [1, casesMax]),
+  );
 }
 
 function whole(option: string, given: string | number, [min, max]: readonly [number, number]): number {

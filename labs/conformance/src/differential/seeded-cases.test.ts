@@ -3,12 +3,13 @@ import { expect, it } from 'vitest';
 import { randomHistory } from './histories/history.ts';
 import { unexplained } from './histories/model.ts';
 import { anyRandomLogin } from './machine/login.ts';
-import { generateBatch } from './seeded-cases.ts';
+import { firstActivationSeed, generateBatch } from './seeded-cases.ts';
 
 it.each([
   ['histories', 0],
   ['sites', 1],
   ['files', 2],
+  ['histories of activation', firstActivationSeed],
 ])('a seed generates the same %s again', (_, number) => {
   const generate = (batch: number) => generateBatch(batch).map(({ logins, input }) => ({ logins, input }));
   const cases = generate(number);

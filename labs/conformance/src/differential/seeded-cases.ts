@@ -1,4 +1,6 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
+import { activationCase } from './activation/generated/activation-case.ts';
+import { processesOf, randomActivation } from './activation/generated/history.ts';
 import type { Case } from './desk.ts';
 import { randomHistory } from './histories/history.ts';
 import { historyCase } from './histories/history-case.ts';
@@ -10,6 +12,9 @@ import { siteCase, withVariables } from './settings/site-case.ts';
 
 /** So many consecutive seeds have the same logins, and so share their processes. */
 const batchSize = 50;
+
+/** The seeds from this one on are histories of activation, so that each lower seed keeps its case. */
+export const firstActivationSeed = 1_000_000_000;
 
 type Batch = (random: SeededRandom, vendors: readonly string[]) => readonly Case[];
 
@@ -41,7 +46,9 @@ const batches = new Map<number, readonly Case[]>();
 /** Generates the cases of the batch with this number. */
 export function generateBatch(number: number): readonly Case[] {
   const vendors = Array.from({ length: batchSize }, (_, at) => `acme${number * batchSize + at}`);
-  return rotation[number % rotation.length]!(seededRandom(number), vendors);
+  const random = seededRandom(number);
+  if (number * batchSize < firstActivationSeed) return rotation[number % rotation.length]!(random, vendors);
+  return vendors.map((vendor) => activationCase(vendor, randomActivation(random, processesOf(number))));
 }
 
 /** The case of a seed. */
@@ -56,5 +63,5 @@ export function seededCase(seed: number): Case {
 export const seedsFrom = (first: number, count: number): number[] =>
   Array.from({ length: count }, (_, at) => first + at);
 
-/** The first seed of a search that has not run before. */
-export const freshSeed = (): number => Math.floor(Math.random() * 1e7) * batchSize;
+/** The first seed of a search that has not run before, in the range that begins at `first`. */
+export const freshSeed = (first = 0): number => first + Math.floor(Math.random() * 1e7) * batchSize;

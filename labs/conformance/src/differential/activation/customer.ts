@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dayMs } from '@lic/interfaces';
+import type { Order } from '@lic/vendor';
 import type { ActivationFacts, SeatFacts } from '../../driver-protocol.ts';
 import { expectEqual, expectThat } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
@@ -42,6 +43,10 @@ export class Customer {
     this.key = parts.key;
     this.vendor = parts.vendor;
     this.#clock = clock;
+  }
+
+  nowMs(): number {
+    return Date.now() + this.#clock.aheadMs;
   }
 
   /** Lets days pass at the user's and at the vendor's. */
@@ -120,11 +125,14 @@ export async function expectBounded(what: string, call: Promise<unknown>): Promi
 type Story = (customer: Customer) => Promise<void>;
 
 /** Plays a story. It begins with a sale on machine 1 at 06:00 UTC, far from the midnight at which files end. */
-export async function playStory(desk: Desk, vendor: string, story: Story): Promise<void> {
+export async function playStory(
+  { desk, vendor, sale }: { desk: Desk; vendor: string; sale?: Partial<Order> },
+  story: Story,
+): Promise<void> {
   const clock = { aheadMs: 1.25 * dayMs - (Date.now() % dayMs) };
   desk.machine.moveClock(clock.aheadMs);
   await using site = await VendorSite.open(vendor, () => Date.now() + clock.aheadMs);
-  const customer = new Customer({ desk, site, vendor, key: await site.sell() }, clock);
+  const customer = new Customer({ desk, site, vendor, key: await site.sell(sale) }, clock);
   customer.moveTo(1);
   await story(customer);
 }
@@ -136,7 +144,7 @@ export function activationCases(stories: Readonly<Record<string, Story>>, group 
     logins,
     input: name,
     needsCurrentDriver: true,
-    play: (desk) => playStory(desk, vendor, stories[name]!),
+    play: (desk) => playStory({ desk, vendor }, stories[name]!),
   });
   return Object.fromEntries(
     Object.keys(stories).map((name) => [`${group}: ${name}`, (vendor: string) => caseOf(name, vendor)]),

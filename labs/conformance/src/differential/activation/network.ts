@@ -62,6 +62,12 @@ export class Network implements AsyncDisposable {
     return network;
   }
 
+  /** Cuts and forgets all connections. */
+  reset(): void {
+    for (const listener of this.#listeners) listener.cut();
+    this.connections.length = 0;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const listener of this.#listeners) await listener[Symbol.asyncDispose]();
   }

@@ -36,7 +36,7 @@ export const proxyCases = activationCases({
     expectThat(!error.message.includes('secret'), `The message has the password. ${error.message}`);
 
     Object.assign(network.states, { direct: 'open', variable: 'open' });
-    network.connections.length = 0;
+    network.reset();
     await activate({ proxy: proxyUrl('option') });
     await activate({ proxy: proxyUrl('variable'), activationProxy: proxyUrl('option') });
     network.states.option = 'refusing';
