@@ -75,11 +75,11 @@ class VendorService:
             with closing(stream.sockets):
                 if self._site_proxy is not None:
                     try:
-                        stream.open(self._address, self._site_proxy, SITE_PROXY_S_MAX)
+                        stream.reach(self._address, self._site_proxy, SITE_PROXY_S_MAX)
                     except (OSError, UnicodeError) as error:
                         first_cause = f"through the proxy of HTTPS_PROXY, {_cause_of(error)}; directly, "
                 if self._site_proxy is None or first_cause:
-                    stream.open(self._address, self._proxy, REQUEST_S_MAX)
+                    stream.reach(self._address, self._proxy, REQUEST_S_MAX)
                 return self._exchange(stream, path, json.dumps(body).encode())
         except OSError as error:
             raise self.unavailable(first_cause + _cause_of(error)) from None
@@ -129,7 +129,7 @@ class _Stream(io.RawIOBase):
         self._began_at, self._limit_s = time.monotonic(), REQUEST_S_MAX
         self.sockets = ExitStack()
 
-    def open(self, address: Address, proxy: Proxy | None, limit_s: int) -> None:
+    def reach(self, address: Address, proxy: Proxy | None, limit_s: int) -> None:
         """Reaches the service within `limit_s` of the request's beginning, in place of an earlier connection."""
         self.sockets.close()
         self._limit_s = limit_s
