@@ -62,7 +62,9 @@ class Rule(RefreshCase):
     def test_a_damaged_attempt_counts_as_none(self) -> None:
         self.go_to(2)
         client, self.service.answer = self.product(), sending(b"", 503)
-        for count, (name, value) in enumerate([("atMs", None), ("atMs", 10**400), ("processId", 1), ("code", [0])], 1):
+        for count, (name, value) in enumerate(
+            [("atMs", None), ("atMs", 10**400), ("processId", 1), ("code", [0])], 1
+        ):
             self.write_attempt(**{name: value})
             client.features()
             self.assertEqual(self.service.heads.qsize(), count)
