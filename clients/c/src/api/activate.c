@@ -66,6 +66,10 @@ static bool activate(lic_client *client, void *argument, lic_error *error) {
   buffer_free(&exchange.body);
   buffer_free(&exchange.answer);
   if (record == NULL) return false;
+  // The new record may have the `issuedAtMs` of one that was refused.
+  struct last_attempt last = activations_attempt(&client->activations, record);
+  if (last.is_unsuccessful)
+    activations_save_attempt(&client->activations, record, &(struct last_attempt){.at_ms = last.at_ms});
   if (call->on_activation != NULL) show(client, record, call);
   records_free(record);
   return true;

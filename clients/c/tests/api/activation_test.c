@@ -210,6 +210,8 @@ static void shares_the_last_attempt(void) {
   second.refusal = NULL;
   CHECK(lic_refresh(client, NULL, NULL) == LIC_OK &&
         lic_list_activations(client, expect_problem, NULL, NULL) == LIC_OK);
+  CHECK(lic_refresh(first.client, NULL, NULL) == LIC_DENIED);
+  CHECK(lic_activate(client, "KEY", NULL, expect_problem, NULL, NULL) == LIC_OK);
   close_with(&second);
   close_with(&first);
 }
