@@ -5,7 +5,7 @@ import { registeredClients } from './clients/registration.ts';
 import { sharedRecordCases } from './differential/activation/directory-cases.ts';
 import { fixedCases } from './differential/fixed-cases.ts';
 import { missingForSearch, search } from './differential/search.ts';
-import { seedsFrom } from './differential/seeded-cases.ts';
+import { firstActivationSeed, seedsFrom } from './differential/seeded-cases.ts';
 import { explanation } from './report.ts';
 import { exit, type Result, runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
@@ -57,5 +57,16 @@ it("each client refreshes and releases another language's activation", { timeout
   skip(missing !== '', missing);
   const teams = clients.map((client, at) => [client, clients.at(at - 1)!]);
   const findings = await search({ teams, ids: Object.keys(sharedRecordCases), directory: directory.path });
+  expect(findings.map(({ report }) => report)).toEqual([]);
+});
+
+it('all clients on one home pass the first histories of activation', { timeout: suiteMsMax }, async ({ skip }) => {
+  const missing = missingForSearch(clients);
+  skip(missing !== '', missing);
+  const findings = await search({
+    teams: [clients],
+    ids: seedsFrom(firstActivationSeed, 15),
+    directory: directory.path,
+  });
   expect(findings.map(({ report }) => report)).toEqual([]);
 });

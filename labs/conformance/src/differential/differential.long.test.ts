@@ -6,11 +6,12 @@ import { releasedClients } from '../clients/released.ts';
 import { sharedStoreCases, slowCases } from './fixed-cases.ts';
 import { type CaseId, caseOf } from './job.ts';
 import { missingForSearch, type SearchOptions, search } from './search.ts';
-import { freshSeed, seedsFrom } from './seeded-cases.ts';
+import { firstActivationSeed, freshSeed, seedsFrom } from './seeded-cases.ts';
 
 const directory = await TemporaryDirectory.make();
 const clients = [javascriptClient(directory.path), ...registeredClients()];
 const released = releasedClients(clients, '0.4.0');
+const firstToActivate = releasedClients(clients, '0.5.0');
 const eachAlone = clients.map((client) => [client]);
 
 async function reports(teams: SearchOptions['teams'], ids: readonly CaseId[]): Promise<readonly string[]> {
@@ -18,7 +19,7 @@ async function reports(teams: SearchOptions['teams'], ids: readonly CaseId[]): P
 }
 
 beforeEach(({ skip }) => {
-  const missing = missingForSearch([...clients, ...released]);
+  const missing = missingForSearch([...clients, ...released, ...firstToActivate]);
   skip(missing !== '', missing);
 });
 afterAll(() => directory[Symbol.asyncDispose]());
@@ -32,6 +33,16 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
     const pairs = clients.flatMap((client, at) => clients.slice(at + 1).map((other) => [client, other]));
     const histories = seedsFrom(freshSeed(), 250).filter((seed) => caseOf(seed).logins.length > 1);
     expect(await reports(pairs, histories)).toEqual([]);
+  });
+
+  it('passes fresh histories of activation, with each client and with all on one home', async () => {
+    expect(await reports([clients], seedsFrom(freshSeed(firstActivationSeed), 1000))).toEqual([]);
+    expect(await reports(eachAlone, seedsFrom(freshSeed(firstActivationSeed), 250))).toEqual([]);
+  });
+
+  it('passes fresh histories of an activation that is shared with 0.5.0', async () => {
+    const pairs = clients.map((client, at) => [client, firstToActivate.at(at - 1)!]);
+    expect(await reports(pairs, seedsFrom(freshSeed(firstActivationSeed), 100))).toEqual([]);
   });
 
   it('passes the slow cases', async () => {
@@ -62,6 +73,25 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
       'a wrapped line is not named': /does not name line/,
       'an ended trial has no host id': /does not name the host id/,
       'a local denial speaks of queues': /The advice is for servers/,
+    };
+    expect(Object.entries(faults).filter(([, pattern]) => !pattern.test(found))).toEqual([]);
+  });
+
+  it.for(firstToActivate)('finds the faults of activation in $name', async (old) => {
+    // The last two have a far vendor, and a refund late in the file's life.
+    const seeds = [...seedsFrom(firstActivationSeed, 15), firstActivationSeed + 171, firstActivationSeed + 146];
+    const found = (await reports([[old]], seeds)).join('\n');
+    const faults = {
+      'a far vendor locks a user out': /cad far\): expected the result after the end .* "ok", but got "EXPIRED"/,
+      'a short program misses an add-on': /cam slow\): expected the result to be "ok", but got "UNKNOWN_FEATURE"/,
+      'each start connects': /requests within an hour of a request to be 0, but got 1/,
+      'each process asks': /together \S+: expected the number of requests to be 1, but got [2-4]/,
+      'a sleep ends a seat': /despite retake" to be false, but got true/,
+      "the site's proxy is ignored": /routes to be \["variable"\], but got \["direct"\]/,
+      'a dock holds the seat': /to be "ok", but got "HOST_ID_MISMATCH"/,
+      'a dock holds the place': /The release: .* "NOT_ACTIVATED"/,
+      'the problem is lost': /to be \{"problem":"\w+",.*, but got \{"isRunningOut"/,
+      'a refunded activation runs out': /"SALE_ENDED","isRunningOut":false\}, but got \{"isRunningOut":true/,
     };
     expect(Object.entries(faults).filter(([, pattern]) => !pattern.test(found))).toEqual([]);
   });
