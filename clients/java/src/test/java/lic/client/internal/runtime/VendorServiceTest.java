@@ -9,9 +9,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -136,6 +139,17 @@ class VendorServiceTest {
     assertUnavailable("matching other.test", at("https://other.test", proxy));
     service.proxyStatus = 407;
     assertUnavailable("407 (through the proxy http://127.0.0.1:", at("https://vendor.test", proxy));
+  }
+
+  @Test
+  void leavesTheLookupOfTheNameToTheProxy() throws IOException {
+    String hosts = System.getProperty("jdk.net.hosts.file");
+    assumeTrue(hosts != null, "needs jdk.net.hosts.file, to ask no DNS");
+    service.proxyStatus = 403;
+    assertUnavailable("403", at("https://new.test", new HttpProxy(service.at("http://127.0.0.1"))));
+    // The JVM would remember for 10 s that a lookup has failed.
+    Files.writeString(Path.of(hosts), "127.0.0.1 new.test\n", StandardOpenOption.APPEND);
+    assertTrue(InetAddress.getByName("new.test").isLoopbackAddress());
   }
 
   @TestFactory
