@@ -56,8 +56,9 @@ class Activations:
         self.records.attempts.forget(record.id)
         if isinstance(record.license, LicenseError):
             # The place is taken, and only the record's token can free it.
-            with suppress(LicenseError):
-                self.records.save(record)
+            if all(one.id != record.id or isinstance(one.license, LicenseError) for one in self.records.read()):
+                with suppress(LicenseError):
+                    self.records.save(record)
             raise record.license
         self.records.save(record)
         return _described(record)

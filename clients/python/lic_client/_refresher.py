@@ -99,7 +99,7 @@ class Refresher:
     def _run(self, flight: Flight, began: Instant) -> None:
         try:
             seen, record = self._records.with_attempt(flight.id)
-            if not (record and record.is_wanted and self._request(flight, record, seen, began)):
+            if not (record and record.is_wanted and self._request(record, seen, began)):
                 with self._lock:
                     if not flight.is_denied:
                         flight.is_running = False
@@ -115,15 +115,15 @@ class Refresher:
             flight.awaited_until, (seen, record) = -math.inf, self._records.with_attempt(flight.id)
             if record is None or not record.is_spent or (has_waited and "code" in record.attempt):
                 return
-            if not record.is_being_refreshed and self._request(flight, record, seen, self._clock()):
+            if not record.is_being_refreshed and self._request(record, seen, self._clock()):
                 return
             has_waited = True
             if self.activations.service.closed.wait(LOOK_S):
                 return
 
-    def _request(self, flight: Flight, record: Record, seen: Message, began: Instant) -> bool:
+    def _request(self, record: Record, seen: Message, began: Instant) -> bool:
         """Returns False if another process was faster."""
-        flight.awaited_until, request = began.monotonic + WAIT_MS / 1000, record.request(began)
+        request = record.request(began)
         if is_own := self._records.attempts.write(record.id, {**request, "processId": process_id()}, seen):
             with suppress(LicenseError):
                 self.activations.refresh_one(record, request)

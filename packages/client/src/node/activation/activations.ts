@@ -94,16 +94,14 @@ export class Activations implements ActivationCalls {
     return JSON.stringify(await this.#request(key));
   }
 
-  /** Whether a spent activation is still paid for, so that a refresh is worth waiting for. */
+  /** Whether a paid activation waits for its refresh, or has only just got it, so that a denial may not last. */
   async awaitsRefresh(): Promise<boolean> {
     const nowMs = this.#parts.runtime.now();
-    for (const record of await this.#store.read())
-      if (
-        isSpent(record, nowMs) &&
-        nowMs < (record.paidUntilMs ?? Infinity) &&
-        !(await this.attempts.read(record)).refusal
-      )
-        return true;
+    for (const record of await this.#store.read()) {
+      const attempt = await this.attempts.read(record);
+      const isPaid = nowMs < (record.paidUntilMs ?? Infinity) && attempt.refusal === undefined;
+      if (isPaid && (isSpent(record, nowMs) || this.attempts.isWithin(attempt, refreshTiming.retryMs))) return true;
+    }
     return false;
   }
 

@@ -97,6 +97,7 @@ export class Attempts {
       await this.#store.sharedFile(path).update(async (text) => next(text));
       this.#unwritten.delete(record.licenseId);
     } catch (error) {
+      if (error === declined) this.#unwritten.delete(record.licenseId);
       const attempt = error === declined ? undefined : change(await this.read(record));
       if (attempt === undefined) return false;
       this.#unwritten.set(record.licenseId, JSON.stringify(attempt));

@@ -39,8 +39,10 @@ interface Flight {
 export class RefreshSchedule {
   readonly #parts: ScheduleParts;
   readonly #flights = new Map<string, Flight>();
-  /** When this client last saw a request for each activation end, monotonic ms. */
+  /** When this client has last seen a request for each activation end, monotonic ms. */
   readonly #endedMs = new Map<string, number>();
+  /** When a denied call has last seen that, by the wall clock, which also runs during a sleep. */
+  readonly #seenAtMs = new Map<string, number>();
   #timer: Timer | undefined;
 
   constructor(parts: ScheduleParts) {
@@ -59,14 +61,19 @@ export class RefreshSchedule {
     return this.#spent(await store.read());
   }
 
-  /** Refreshes spent activations that have denied a call, despite the hour. Returns whether one is usable again. */
-  async revive(denying: readonly StoredRecord[], signal?: AbortSignal): Promise<boolean> {
-    const { store, runtime } = this.#parts;
+  /**
+   * Refreshes spent activations that have denied a call, despite the hour. Returns whether one is usable again.
+   * `beganMs` is the call's monotonic start: one request is enough for a call.
+   */
+  async revive(denying: readonly StoredRecord[], beganMs: number, signal?: AbortSignal): Promise<boolean> {
+    const { store, runtime, attempts } = this.#parts;
     const reviveOne = async (record: StoredRecord): Promise<void> => {
       const { licenseId } = record;
       while (this.#flights.has(licenseId)) await this.#flights.get(licenseId)?.done;
-      if (runtime.monotonic() - (this.#endedMs.get(licenseId) ?? -Infinity) >= refreshTiming.retryMs)
+      if (attempts.isWithin({ atMs: this.#seenAtMs.get(licenseId) }, refreshTiming.retryMs)) return;
+      if ((this.#endedMs.get(licenseId) ?? -Infinity) < beganMs)
         await this.#begin(record, 0, () => this.#despiteHour(record));
+      this.#seenAtMs.set(licenseId, runtime.now());
     };
     await this.#wait(Promise.all(denying.map(reviveOne)), waitMsMax.denied, signal);
     const still = this.#spent(await store.read());

@@ -32,6 +32,8 @@ interface Round<Result> {
   /** Whether an error must not lead to the next source. */
   readonly isFinal?: (error: LicError, source: Source) => boolean;
   readonly needsServers?: boolean;
+  /** Whether a waiting checkout repeats the call, which no refresh may then hold up. */
+  readonly isPoll?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -56,16 +58,18 @@ export class SourceOrder implements AllSources {
     const { orBorrowed, ...first } = options;
     if (orBorrowed !== undefined) checkStore(orBorrowed, 'orBorrowed');
     const failures = new Map<Source, LicError>();
+    let isPoll = false;
     const ask = (how: CheckoutOptions): Promise<Grant> => {
       const call = (calls: SourceCalls, { servers }: Source): Promise<Grant> => {
         const hasWaited = [...failures.values()].some(({ code }) => code === 'WAIT_OVER');
         return calls.checkout(feature, servers && !hasWaited ? how : { ...how, wait: 0 });
       };
-      return this.#first({ call, signal: how.signal }, failures);
+      return this.#first({ call, isPoll, signal: how.signal }, failures);
     };
     const attempt = (): Promise<Grant> => {
       // While the checkout polls a local license, servers must not hold it up.
-      const how = failures.size === 0 ? first : { ...first, wait: 0, failFast: true };
+      isPoll = failures.size > 0;
+      const how = isPoll ? { ...first, wait: 0, failFast: true } : first;
       failures.clear();
       if (orBorrowed === undefined) return ask(how);
       const askFirst = (hasBorrow: boolean) => ask({ ...how, failFast: how.failFast ?? hasBorrow });
@@ -115,7 +119,7 @@ export class SourceOrder implements AllSources {
 
   #first<Result>(round: Round<Result>, failures = new Map<Source, LicError>()): Promise<Result> {
     const attempt = async () => (await this.#results(round, failures).next()).value as Result;
-    return round.needsServers ? attempt() : this.#refreshing(attempt, failures, round.signal);
+    return round.needsServers || round.isPoll ? attempt() : this.#refreshing(attempt, failures, round.signal);
   }
 
   /** Makes a call after the refreshes that are due, and once more if a spent activation has denied it and is revived. */
@@ -126,6 +130,7 @@ export class SourceOrder implements AllSources {
   ): Promise<Result> {
     const { activations } = this;
     if (activations === undefined) return attempt();
+    const beganMs = this.#parts.runtime.monotonic();
     const spent = await activations.schedule.beforeCall(signal);
     try {
       return await attempt();
@@ -134,12 +139,10 @@ export class SourceOrder implements AllSources {
       if (!isLicError(error) || !('sources' in error.details)) throw error;
       const denying = spentDenials(spent, failures);
       if (denying.length === 0) throw error;
-      if (
-        await activations.schedule.revive(
-          denying.map(({ record }) => record),
-          signal,
-        )
-      ) {
+      const records = denying.map(({ record }) => record);
+      const isRevived = await activations.schedule.revive(records, beganMs, signal);
+      this.#list.checkOpen();
+      if (isRevived) {
         for (const source of failures.keys()) if (!source.servers) failures.delete(source);
         return attempt();
       }
