@@ -70,6 +70,8 @@ it('lic setup saves the proxy that it has used, and pulls use it without the var
   expect(await runLic(pull, { LIC_PROXY: bad, HTTPS_PROXY: good })).toMatchObject(refused);
   expect(await runLic([...pull, '--proxy', good], { LIC_PROXY: bad })).toMatchObject({ code: 0 });
   expect([(await runLic(setup, { LIC_PROXY: bad })).code, await saved()]).toEqual([0, bad]);
+  // A proxy that was named stays ahead of the variable.
+  expect(await runLic(pull, { LIC_PROXY: good })).toMatchObject(refused);
   expect([(await runLic([...setup, '--proxy', ''], { HTTPS_PROXY: good })).code, await saved()]).toEqual([
     0,
     undefined,

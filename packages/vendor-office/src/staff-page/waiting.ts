@@ -46,7 +46,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...sharedPlaces.map(({ customer, licensee, machine, name, usedBy }) => [
       customerLink(customer, licensee),
       badge('shared place', 'warning'),
-      `At least ${usedBy} machines have used the place of ${name}, as the clones of an image do.`,
+      `At least ${usedBy} machines have used the place of ${name}, as the clones of an image do. A virtual machine with new hardware also looks like that.`,
       may('release') && button('Release', 'release', { customer, machine, subject: name }),
     ]),
   ];

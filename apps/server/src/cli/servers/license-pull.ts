@@ -6,7 +6,7 @@ import { plain, print, printError } from '../../output/print.ts';
 import { loadUnattended } from '../../site/by-key/load-unattended.ts';
 import { firstConfigIn, type LocalServer, localServers, type SetupRecord } from '../../site/by-key/local-site.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
-import { callVendor, namedProxy } from '../../site/by-key/vendor-calls.ts';
+import { callVendor, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -19,14 +19,14 @@ export interface PullOptions {
 
 /** `lic license pull`: asks each vendor of this machine. Exit code 2: a file needs an administrator. */
 export async function pullLicenses({ dir, json, ...options }: PullOptions): Promise<number> {
-  const proxy = namedProxy(options);
+  namedProxy(options);
   const first = firstConfigIn(dir);
   const exitCodes: number[] = [];
   for (const server of await localServers(first)) {
     const { vendor, record } = server;
     if (record === undefined) continue;
     try {
-      const outcome = await pull(server, { ...record, proxy: proxy ?? record.proxy });
+      const outcome = await pull(server, { ...record, ...laterProxy(options, record) });
       print(json === true ? JSON.stringify({ ok: true, vendor, ...outcome }) : plain(`${vendor}: ${outcome.message}`));
       exitCodes.push(0);
     } catch (error) {

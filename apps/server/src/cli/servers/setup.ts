@@ -19,7 +19,7 @@ import { finishSetup } from '../../site/by-key/finish-setup.ts';
 import { firstConfigIn, localServers, type SetupRecord, writeRecord } from '../../site/by-key/local-site.ts';
 import { type Issued, obtainLicense, offlineRequest, type SetupTask } from '../../site/by-key/obtain-license.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
-import { answerIn, namedProxy } from '../../site/by-key/vendor-calls.ts';
+import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
 import { startService, unitOf } from '../../site/setup/start-command.ts';
 import { actAsOwnerOf, becomeOwnerOf } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -43,7 +43,7 @@ interface Configured {
 export async function setup(url: string, typedKey: string, options: SetupOptions): Promise<number> {
   enlargeThreadPool();
   checkedVendorUrl(url);
-  const proxy = namedProxy(options);
+  namedProxy(options);
   const key = parseLicenseKey(typedKey);
   const first = firstConfigIn(options.dir);
   const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
@@ -51,7 +51,7 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
     throw usageError('Only root can set up the service. Use sudo, or serve in the foreground with --dir DIR.');
   const answer = options.answer === undefined ? undefined : await readAnswer(options.answer);
   await makeDirectory(dirname(first));
-  const task = { ...options, proxy, url, key, first, site: await localServers(first) };
+  const task = { ...options, url, key, first, site: await localServers(first) };
   const outcome = await asOwner(first, () => configure(task, answer));
   if ('licSetup' in outcome) return writeRequest(outcome, url);
 
@@ -88,20 +88,24 @@ async function configure(
       print(plain(`${path} exists, and stays as it is. lic license pull loads the vendor's latest file.`));
     const isEmpty = !existsSync(usageDirectory(server.config.data));
     const needsAdministrator = isEmpty || before?.record?.needsAdministrator === true;
-    const proxy = task.proxy?.trim() || usedProxy;
-    const record = { url: task.url, proxy, customer, keyHash, needsAdministrator };
+    const way = usedProxy === undefined ? laterProxy(task, before?.record) : { proxy: usedProxy, isSiteProxy: true };
+    if (usedProxy !== undefined)
+      print('The proxy of HTTPS_PROXY is saved in setup.json for renewals, with any password.');
+    const record = { url: task.url, ...way, customer, keyHash, needsAdministrator };
     await writeRecord(path, record);
     return { server, record, isNew: isFirst && isEmpty && before === undefined };
   };
   const known = task.site.find(({ record }) => record?.keyHash === keyHash);
-  if (task.proxy === undefined) usedProxy = known?.record?.proxy;
   if (known?.record !== undefined) return remember(known.path, { ...known.record, isFirst: false });
   // It might be this vendor's server, which must not get a second one beside it.
   const broken = task.site.find(({ servers }) => servers.length === 0)?.path;
   if (broken !== undefined)
     throw usageError(`${broken} or its license can't be used, and lic serve --check says why. Repair or remove it.`);
   const issued =
-    answer ?? (task.offline === true ? undefined : await obtainLicense({ ...task, onProxy }).catch(reportOutage));
+    answer ??
+    (task.offline === true
+      ? undefined
+      : await obtainLicense({ ...task, ...laterProxy(task), onProxy }).catch(reportOutage));
   return issued === undefined ? offlineRequest(task) : remember(await configureServer(task, issued), issued);
 }
 

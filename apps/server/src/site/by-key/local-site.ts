@@ -14,6 +14,8 @@ import { usageError } from '../../system/usage-error.ts';
 const recordSchema = z.object({
   url: z.string(),
   proxy: z.string().optional(),
+  /** The proxy came from `HTTPS_PROXY`, so a direct request follows its failure. */
+  isSiteProxy: z.boolean().optional(),
   customer: z.string(),
   /** Lets a repeated command find its server without the vendor. The key itself is not stored. */
   keyHash: z.string(),

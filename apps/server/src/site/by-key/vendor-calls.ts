@@ -9,9 +9,13 @@ export interface VendorRoute {
   readonly url: string;
   /** The URL of a proxy without a fallback. If it is absent or empty, `HTTPS_PROXY` applies. */
   readonly proxy?: string | undefined;
+  /** Makes `proxy` a mere default of `HTTPS_PROXY`. */
+  readonly isSiteProxy?: boolean | undefined;
   /** Gets the value of `HTTPS_PROXY` after each connection through it, and undefined after any other. */
   readonly onProxy?: (url: string | undefined) => void;
 }
+
+type SavedProxy = Pick<VendorRoute, 'proxy' | 'isSiteProxy'>;
 
 /** The value of `--proxy`, or else of `LIC_PROXY`. Throws `USAGE` if it is invalid. */
 export function namedProxy(options: { readonly proxy?: string | undefined }): string | undefined {
@@ -20,14 +24,23 @@ export function namedProxy(options: { readonly proxy?: string | undefined }): st
   return proxy ?? (process.env['LIC_PROXY'] || undefined);
 }
 
+/** The proxy of a later request: `--proxy`, else one that `lic setup` was given, else `LIC_PROXY`, else the site's. */
+export function laterProxy(options: { readonly proxy?: string | undefined }, saved?: SavedProxy): SavedProxy {
+  const named = namedProxy(options);
+  const isSavedFirst = options.proxy === undefined && (named === undefined || (saved?.proxy && !saved.isSiteProxy));
+  if (isSavedFirst) return { proxy: saved?.proxy, isSiteProxy: saved?.isSiteProxy };
+  return { proxy: named?.trim() || undefined, isSiteProxy: undefined };
+}
+
 /** Posts a request. Throws the service's refusal, or `ACTIVATION_UNAVAILABLE`. */
 export async function callVendor<Call extends ServerCall>(
-  { url, proxy, onProxy }: VendorRoute,
+  { url, proxy, isSiteProxy, onProxy }: VendorRoute,
   call: Call,
   body: ServerBody<Call>,
 ): Promise<ServerAnswer<Call>> {
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED'];
-  const text = await postToVendor({ url, path: serverCalls[call].path, body, proxy: httpProxy(proxy), onProxy, codes });
+  const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };
+  const text = await postToVendor({ url, path: serverCalls[call].path, body, ...way, onProxy, codes });
   const answer = answerIn(call, text);
   if (answer !== undefined) return answer;
   throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not answer as a vendor's service does.`);

@@ -118,7 +118,7 @@ const shownTarget = (location: string): string =>
 /** Opens the connection through the explicit proxy, or else through the site's, or else directly. */
 async function reach(url: URL, options: Exchange): Promise<Socket> {
   const { runtime, keepAlive, onProxy } = options;
-  const site = options.proxy === undefined ? siteProxy(url) : undefined;
+  const site = options.proxy === undefined ? siteProxy(url, undefined, options.siteProxy) : undefined;
   if (site !== undefined) {
     const end = new AbortController();
     const stop = (): void => end.abort();

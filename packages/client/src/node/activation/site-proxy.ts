@@ -14,10 +14,11 @@ const trustedEnvironment = (): Environment =>
 export function siteProxy(
   service: URL,
   env = trustedEnvironment(),
+  otherwise = '',
 ): { readonly url: string; readonly proxy: VendorProxy } | undefined {
   const exempt = (env['no_proxy'] || env['NO_PROXY'] || '').toLowerCase().split(/[\s,]+/);
   if (isLoopbackUrl(service) || exempt.some((entry) => matches(entry, service))) return undefined;
-  for (const url of [env['https_proxy'] ?? '', env['HTTPS_PROXY'] ?? '']) {
+  for (const url of [env['https_proxy'] ?? '', env['HTTPS_PROXY'] ?? '', otherwise]) {
     const proxy = orError(() => httpProxy(url));
     if (proxy !== undefined && !isLicError(proxy)) return { url, proxy };
   }

@@ -22,6 +22,8 @@ export interface VendorRequest {
   readonly body: object;
   /** The HTTP proxy, from `httpProxy(url)`. It is not used for loopback addresses. Default: that of `HTTPS_PROXY`. */
   readonly proxy?: VendorProxy | undefined;
+  /** The URL of a proxy that applies if `HTTPS_PROXY` is unset, with the same fallback. */
+  readonly siteProxy?: string | undefined;
   /** Called once the service is reached, with the value of `HTTPS_PROXY` if that proxy has led there. */
   readonly onProxy?: ((url: string | undefined) => void) | undefined;
   /** A signal that cancels the request. */
