@@ -219,7 +219,8 @@ module lic
 contains
 
   !> Makes the client, which connects at its first checkout. `vendor_keys` is the text of vendor.pub.
-  !> `activation` is the URL of the vendor's service for license keys, and needs `post`. `activation_proxy` is for it alone.
+  !> `activation` is the URL of the vendor's service for license keys, and needs `post`.
+  !> `activation_proxy` is an HTTP proxy for that service alone.
   subroutine open_client(client, vendor, vendor_keys, error, servers, local_licenses, trial, license_store, retake, &
     proxy, activation, post, activation_proxy)
     class(lic_client), intent(out) :: client

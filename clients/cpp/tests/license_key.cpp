@@ -36,6 +36,14 @@ bool survives_an_exception(lic::Options options) {
   return is_reported && cause.use_count() == 1;
 }
 
+bool refuses_a_bad_proxy(lic::Options options) try {
+  options.activation_proxy = "x";
+  const lic::Client client(options);
+  return false;
+} catch (const lic::Error &error) {
+  return error.reason() == "activation_proxy";
+}
+
 }  // namespace
 
 int main(int argc, char **argv) try {
@@ -47,7 +55,7 @@ int main(int argc, char **argv) try {
   options.post = [](lic_post *post) { return post_with_curl(nullptr, post); };
   lic::Client client(options);
   for (int at = 6; at < argc; ++at) std::cout << carry_out(client, argv[at], argv[5]) << '\n';
-  return survives_an_exception(options) ? 0 : 1;
+  return survives_an_exception(options) && refuses_a_bad_proxy(options) ? 0 : 1;
 } catch (const std::exception &error) {
   std::cerr << error.what() << '\n';
   return 1;

@@ -59,7 +59,7 @@ public sealed record LicenseOptions(string Vendor, string VendorKeys)
     /// </summary>
     public string? Activation { get; init; }
 
-    /// <summary>An HTTP proxy for that service alone. Default: <see cref="Proxy"/>, or else <c>HTTPS_PROXY</c>.</summary>
+    /// <summary>A proxy for that service alone. Default: <see cref="Proxy"/>, or else <c>HTTPS_PROXY</c>.</summary>
     public string? ActivationProxy { get; init; }
 
     /// <summary>The vendor's name. The key of a booking is a secret, which must not reach a log.</summary>

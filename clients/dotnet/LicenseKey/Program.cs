@@ -2,7 +2,8 @@
 // each step: checkout, activate, refresh, list, deactivate or request.
 using Lic;
 
-using var client = new LicenseClient(new("acme", args[0]) { Trial = args[1], Activation = args[2], Proxy = args[3] });
+using var client = new LicenseClient(
+    new("acme", args[0]) { Trial = args[1], Activation = args[2], ActivationProxy = args[3] });
 foreach (var step in args.Skip(5))
 {
     try

@@ -9,6 +9,8 @@ program license_key
   type(lic_error) :: error
   integer :: i
 
+  call client%open('acme', argument(1), error, activation_proxy='x')
+  if (index(error%message, 'activation_proxy') == 0) error stop 'a bad proxy was accepted'
   call client%open('acme', argument(1), error, trial=argument(2), activation=argument(3), proxy=argument(4), &
     post=post_with_curl)
   if (error%status /= lic_ok) error stop error%message

@@ -117,8 +117,14 @@ static bool check_answer(struct activations *activations, struct record *record,
   size_t directory = activations->site->directories[OF_USER].length > 0 ? OF_USER : OF_MACHINE;
   if (!record_check(record, activations->sources, activations->site, old == NULL ? directory : old->directory))
     return fail_without_memory(error);
-  // The activation has taken a place, which only its record can free.
-  if (old == NULL && failure_is(&record->source->failure, "LICENSE_TERM_UNSUPPORTED")) return true;
+  // The activation has taken a place, which only a record can free.
+  if (old == NULL && failure_is(&record->source->failure, "LICENSE_TERM_UNSUPPORTED")) {
+    struct record *records = activations_read(activations);
+    const struct record *present = records_find(records, record->id);
+    bool has_usable = present != NULL && present->is_usable;
+    records_free(records);
+    if (!has_usable) return true;
+  }
   if (record->source->file == NULL) {
     *error = record->source->failure;
     return false;
