@@ -316,7 +316,8 @@ LIC_API void lic_checkin(lic_seat *seat);
 /**
  * Like lic_checkin(), but it waits neither for the servers nor for `on_change`. One call of `on_change` may still be
  * running or about to run, and may use the handle until it returns. After that, `on_freed` gets the request's
- * `context`, unless it is NULL: in the thread of the callbacks, or before this function returns.
+ * `context`, unless it is NULL: in the thread of the callbacks, or before this function returns. The last seat's
+ * checkin cancels a running `post`, and still waits up to 2 s for that.
  */
 LIC_API void lic_checkin_nowait(lic_seat *seat, void (*on_freed)(void *context));
 

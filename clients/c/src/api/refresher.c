@@ -99,9 +99,6 @@ static bool claim_and_request(lic_client *client, struct refresh *refresh, struc
   const struct record *record = claim->record = records_find(records, refresh->id);
   bool is_taken = record != NULL && (claim->is_denied ? record_is_spent : record_is_due)(record, claim->at_ms) &&
                   refresh_claim_take(claim);
-  client_lock(client);
-  if (is_taken && claim->is_denied) refresh->awaited_until_ms = client->clock.now.monotonic_ms + REFRESH_WAIT_MS;
-  monitor_unlock(&client->monitor);
   if (is_taken) request(client, claim, &refresh->canceller, &ignored);
   records_free(records);
   return is_taken;
@@ -140,6 +137,7 @@ static void work(lic_client *client) {
 
 /** `denied_since_ms` is when the call began that the activation has denied, and otherwise NEVER_MS. */
 static void queue(lic_client *client, const char *id, int64_t denied_since_ms) {
+  if (client->site.is_offline) return;
   lic_error ignored;
   client_lock(client);
   struct refresh *refresh = find(client, id);

@@ -74,6 +74,13 @@ export const adviceCases = activationCases({
     expectFields('the refunded activation in an outage', refunded!, { isRunningOut: false });
   },
 
+  async 'an unsupported term does not replace a working activation'(ann) {
+    await ann.activate();
+    await ann.site.order({ add: { overdrawn: 1 } });
+    await orRefusal(ann.run((one) => one.activate(ann.key)));
+    await ann.checkout();
+  },
+
   async 'a place with an unsupported term can be freed'(ann) {
     const key = await ann.site.sell({ customer: 'firm', products: { overdrawn: 1 } });
     const activate = async (): Promise<void> => {

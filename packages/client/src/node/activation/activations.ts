@@ -61,6 +61,9 @@ export class Activations implements ActivationCalls {
     const record = await this.#accepted(await this.#post('/v1/activate', await this.#request(key)));
     const scopes = { user: [this.#store.userDirectory], machine: directories.slice(-1) };
     const failure = await runSerially(this, () => this.#store.save(record, scope ? scopes[scope] : directories));
+    // The service may repeat a record whose refresh has failed.
+    const { issuedAtMs, atMs = 0 } = await this.attempts.read(record);
+    if (issuedAtMs !== undefined) await this.attempts.end(record, atMs, 'refreshed');
     await rescan?.();
     if (failure === undefined) return this.#shown(record);
     throw new LicError('STORE_FAILED', `${failure} Check the disk and the permissions, and activate again.`);

@@ -58,7 +58,8 @@ public final class Activations {
     ActivationRecord record = fetch("/v1/activate", request(key));
     if (record.license() instanceof FailedSource failed
         && failed.error().code().equals("LICENSE_TERM_UNSUPPORTED")
-        && records.isOfThisHost(record)) {
+        && records.isOfThisHost(record)
+        && records.find(record.id()).filter(ActivationRecord::isUsable).isEmpty()) {
       // The place is taken, and only the record's token can release it.
       records.add(record);
     }
