@@ -11,7 +11,7 @@ import { plans } from './plans.ts';
 import { renderDocs, renderedFiles, saveRun, storedRun } from './report/docs.ts';
 import { assertQuiet, assertShippedNode, commitMeasured, machineFacts } from './report/machine.ts';
 import { Report } from './report/report.ts';
-import { withFailoversOf, withServiceOf } from './report/run.ts';
+import { withFailoversOf, withPartsOf } from './report/run.ts';
 import { negotiatedTlsGroup } from './report/tls-group.ts';
 
 async function main(): Promise<void> {
@@ -44,8 +44,11 @@ async function main(): Promise<void> {
   }
   if (!writesDocs) return;
   const run = { machine, tlsGroup, commit, plan, rows: report.rows };
-  const merge = (options.isOnlyFailovers && withFailoversOf) || (options.isOnlyService && withServiceOf);
-  const whole = merge ? merge(storedRun(), run) : run;
+  const whole = options.isOnlyFailovers
+    ? withFailoversOf(storedRun(), run)
+    : options.isOnlySeparate
+      ? withPartsOf(storedRun(), run, only?.split(',') ?? [])
+      : run;
   // This throws if a part was skipped, before the stored run is replaced.
   renderedFiles(whole);
   saveRun(whole);

@@ -17,22 +17,19 @@ export const benchOptions = {
 /** The parts of the table of failovers, which compares only its own figures and so may have its own run. */
 const failoverParts = 'kills,regions';
 
-/** The part of the service's table, for which the same holds. */
-const servicePart = 'activations';
+/** The parts of the ledger's and the service's tables, for each of which the same holds. */
+const separateParts = ['ledger', 'activations'];
 
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
-const docsParts = `throughput,${failoverParts},handovers,idle,sizing,peak-load,grants,clients,workers,ledger,office,${servicePart}`;
+const docsParts = `throughput,${failoverParts},handovers,idle,sizing,peak-load,grants,clients,workers,office,${separateParts.join()}`;
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {
   const { values } = parseArgs({ args: [...args], options: benchOptions });
   const { 'write-docs': writesDocs = false, tiny, quick } = values;
+  const isOnlySeparate = values.only?.split(',').every((part) => separateParts.includes(part)) ?? false;
   // A trial's figures must not enter a full run.
-  const allowed = [
-    'write-docs',
-    'json',
-    values.only === failoverParts || values.only === servicePart ? 'only' : 'tiny',
-  ];
+  const allowed = ['write-docs', 'json', values.only === failoverParts || isOnlySeparate ? 'only' : 'tiny'];
   const other = Object.keys(values).find((name) => !allowed.includes(name));
   if (writesDocs && other !== undefined)
     throw new Error(`--write-docs writes the whole page from one run, so it can't be combined with --${other}`);
@@ -43,7 +40,7 @@ export function parseOptions(args: readonly string[]) {
     rendersOnly: values.render ?? false,
     only: values.only ?? (writesDocs ? docsParts : undefined),
     isOnlyFailovers: values.only === failoverParts,
-    isOnlyService: values.only === servicePart,
+    isOnlySeparate,
     json: values.json,
     against: values.against,
     clients: values.clients,

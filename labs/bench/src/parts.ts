@@ -109,7 +109,7 @@ export const parts: Readonly<Record<string, Part>> = {
     await using triad = await startTlsTriad();
     await measureWorkers(triad, workers, report);
   },
-  ledger: ({ ledgerGrants }, report) => measureLedgerCosts(ledgerGrants, report),
+  ledger: ({ ledger }, report) => measureLedgerCosts(ledger, report),
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),
   activations: ({ office }, report) => measureActivations(office, report),

@@ -1,6 +1,7 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
 import type { WorkersPlan } from './clients/many-workers.ts';
 import type { FailoverPlan } from './failover/failovers.ts';
+import type { LedgerPlan } from './ledger/report.ts';
 import type { OfficePlan } from './office/office-costs.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
@@ -28,7 +29,7 @@ export interface Plan {
   readonly jobs: { readonly rounds: number; readonly firstCheckouts: number };
   readonly clients: ClientsPlan;
   readonly workers: WorkersPlan;
-  readonly ledgerGrants: readonly number[];
+  readonly ledger: LedgerPlan;
   readonly usage: UsagePlan;
   readonly office: OfficePlan;
 }
@@ -50,7 +51,7 @@ const full: Plan = {
   jobs: { rounds: 7, firstCheckouts: 20 },
   clients: { rounds: 15, cpuMsMin: 300, heartbeats: 12 },
   workers: { rounds: 5, workers: 400, turns: 20 },
-  ledgerGrants: [1_000, 100_000, 1_000_000],
+  ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
   office: { customers: 50_000, rounds: 5 },
 };
@@ -70,7 +71,7 @@ const quick: Plan = {
   newVersion: { ...full.newVersion, reloads: 3 },
   jobs: { rounds: 2, firstCheckouts: 5 },
   clients: { rounds: 7, cpuMsMin: 200, heartbeats: 8 },
-  ledgerGrants: [1_000, 100_000],
+  ledger: { grants: [1_000, 100_000], rounds: 3 },
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
   office: { customers: 5_000, rounds: 3 },
 };
@@ -83,8 +84,8 @@ const docs: Plan = {
   idle: { clients: 3_000, cpu: false },
   peakLoads: parseLoads('tls:2000'),
   grants: { ...full.grants, snapshots: 0 },
-  ledgerGrants: [100_000, 1_000_000],
-  office: { ...full.office, rounds: 3 },
+  ledger: { ...full.ledger, grants: [100_000, 1_000_000] },
+  office: full.office,
 };
 
 /** Only shows that every part works. Its figures mean nothing. */
@@ -105,7 +106,7 @@ const tiny: Plan = {
   jobs: { rounds: 1, firstCheckouts: 1 },
   clients: { rounds: 1, cpuMsMin: 10, heartbeats: 0.1 },
   workers: { rounds: 1, workers: 10, turns: 1 },
-  ledgerGrants: [1_000],
+  ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
   office: { customers: 100, rounds: 1 },
 };

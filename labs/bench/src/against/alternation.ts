@@ -73,7 +73,7 @@ function pairOf({ value: _, ...figure }: Figure, own: readonly number[], other: 
 }
 
 /** The interval of the sign test, by the normal approximation. With fewer than eight values it is their range. */
-function medianInterval(values: readonly number[]): { readonly low: number; readonly high: number } {
+export function medianInterval(values: readonly number[]): { readonly low: number; readonly high: number } {
   const sorted = values.toSorted((a, b) => a - b);
   const outside = Math.max(0, Math.floor((sorted.length - 1.96 * Math.sqrt(sorted.length) - 1) / 2));
   return { low: sorted[outside] ?? Number.NaN, high: sorted.at(-1 - outside) ?? Number.NaN };

@@ -40,6 +40,8 @@ async function measure(grants: number, isWithRules: boolean): Promise<LedgerCost
   const snapshot = await takeSnapshot(ledger);
   const restoreStopMs = await restore(snapshot.chunks);
 
+  // The restored copy is garbage, and collecting it would slow down the next batches.
+  heapBytes();
   for (let i = 0; i < warmUpPairs; i++) filled.checkOutAndIn(i);
   const pairsPerSecond = rateOf((i) => filled.checkOutAndIn(warmUpPairs + i));
   for (let i = 0; i < pairsPerBatch; i++) filled.checkOutDenied(i);

@@ -11,7 +11,7 @@ import { releases } from '@lic/support/releases';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { type Report, shownNumber } from '../report/report.ts';
 import { copyCustomer } from './generated-office.ts';
-import { atOnce, MeasuredService, type Site } from './measured-service.ts';
+import { atOnce, MeasuredService, type Site, warmUpRound } from './measured-service.ts';
 import type { OfficePlan } from './office-costs.ts';
 
 /** A product gives up after this time. */
@@ -58,10 +58,10 @@ export async function measureActivations({ customers, rounds }: OfficePlan, repo
     : undefined;
   const all = Object.entries({ [services.released]: old, [services.directory]: own, [services.database]: pooled });
 
-  for (const [, service] of all) await service?.sell(rounds);
   let changedFiles = 0;
-  for (let round = 1; round <= rounds; round++)
+  for (let round = warmUpRound; round <= rounds; round++)
     for (const [, service] of all) {
+      await service?.sell(round);
       await service?.activate(round);
       const before = service === own ? new Set(versionsIn(office)) : undefined;
       await service?.refresh(round);

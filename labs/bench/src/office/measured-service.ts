@@ -6,6 +6,9 @@ import { until } from '@lic/support/waiting';
 /** The number of simultaneous requests, each for another customer. */
 export const atOnce = 100;
 
+/** The round that is not recorded, because V8 is still compiling. */
+export const warmUpRound = 0;
+
 /** What the services of one vendor have in common. */
 export interface Site {
   /** The path of the vendor's private key. */
@@ -48,13 +51,14 @@ export class MeasuredService extends RunningProcess {
     return service;
   }
 
-  async sell(machines: number): Promise<void> {
-    const sale = { type: 'sale', reference: '1', products: { studio: 1 }, for: '1y', machines };
-    const orders = Array.from({ length: atOnce }, (_, number) => ({ ...sale, customer: `buyer-${number}` }));
-    this.#sales = await this.#postAll('sales', '/v1/orders', 0, orders);
+  /** Sells a desktop to new customers. */
+  async sell(round: number): Promise<void> {
+    const sale = { type: 'sale', reference: '1', products: { studio: 1 }, for: '1y', machines: 1 };
+    const orders = Array.from({ length: atOnce }, (_, number) => ({ ...sale, customer: `buyer-${round}-${number}` }));
+    this.#sales = await this.#postAll('sales', '/v1/orders', round, orders);
   }
 
-  /** Activates one more machine of each sale. */
+  /** Activates a machine for each of the last sales. */
   async activate(round: number): Promise<void> {
     const machine = { hostId: `host:m${String(round).padStart(16, '0')}`, cardsVary: false, name: `pc${round}` };
     const common = { licActivation: 1, vendor: 'acme', vendorKeys: this.#site.vendorKeys, ...machine };
@@ -73,7 +77,8 @@ export class MeasuredService extends RunningProcess {
     const [headers, token] = [{ 'x-forwarded-for': `192.0.2.${round}`, connection: 'close' }, this.#site.shopToken];
     const [beganMs, cpuBeforeMs] = [performance.now(), cpuMs(this.pid)];
     const all = await Promise.all(bodies.map((body) => askHttp(this.#url + path, { body, headers, token })));
-    this.bursts[kind].push({ ms: performance.now() - beganMs, cpuMs: cpuMs(this.pid) - cpuBeforeMs });
+    const burst = { ms: performance.now() - beganMs, cpuMs: cpuMs(this.pid) - cpuBeforeMs };
+    if (round !== warmUpRound) this.bursts[kind].push(burst);
     const refused = all.find(({ status }) => status !== 200);
     if (refused !== undefined) throw new Error(`${path} has refused: ${JSON.stringify(refused.body)}`);
     return all.map(({ body }) => body as Answer);

@@ -26,7 +26,11 @@ export function charts(run: Run): Readonly<Record<string, string>> {
   const overClients = (what: string): readonly PlotLine[] =>
     withThroughput.map((name) => ({
       name,
-      points: rowsOf(run, { ...contenders[name], what }).map(({ clients = 0, median }) => ({ x: clients, y: median })),
+      points: rowsOf(run, { ...contenders[name], what }).map(({ clients = 0, median, min, max }) => ({
+        x: clients,
+        y: median,
+        range: [min, max],
+      })),
     }));
   const kills = withFailover.map((name): PlotLine => {
     const sorted = (rowOf(run, { ...contenders[name], what: kill }).samples ?? []).toSorted((a, b) => a - b);
@@ -34,13 +38,13 @@ export function charts(run: Run): Readonly<Record<string, string>> {
   });
   return {
     throughput: linePlot({
-      title: 'Durable commands per second (higher is better)',
+      title: 'Durable commands per second, with the range of the rounds (higher is better)',
       x,
       y: { label: '/s', scale: 'linear' },
       lines: overClients('commands'),
     }),
     latency: linePlot({
-      title: 'p99 latency of a command (lower is better)',
+      title: 'p99 latency of a command, with the range of the rounds (lower is better)',
       x,
       y: { label: 'ms', scale: 'log' },
       lines: overClients('p99'),

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { renderedFiles, storedRun } from './docs.ts';
 import { withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
-import { rowsOf, withFailoversOf } from './run.ts';
+import { rowsOf, withFailoversOf, withPartsOf } from './run.ts';
 
 const read = (path: string): string => readFileSync(inRepository(path), 'utf8');
 const [run, page, readme] = [storedRun(), read('docs/internals/benchmarks.md'), read('README.md')];
@@ -17,7 +17,7 @@ it.each(Object.entries(renderedFiles(run)))('%s is as `npm run bench -- --render
 
 it('replaces the tables repeatably, and leaves the rest of the page unchanged', () => {
   const written = withTables(page, other);
-  expect(written).toContain('| memory for each client | 777 KB | 999 KB | 999 KB |');
+  expect(written).toContain('| memory for each client | ≈780 KB | ≈1,000 KBᵃ | ≈1,000 KBᵃ |');
   expect(withTables(written, run)).toBe(page);
 });
 
@@ -25,13 +25,13 @@ it('puts the figures of TLS into README.md, and leaves the rest unchanged', () =
   const changed = withHeadlines(readme, other)
     .split('\n')
     .filter((line) => !readme.includes(line));
-  expect(changed).toEqual(Array(5).fill(expect.stringMatching(/ \| 777 \S+ \|$/)));
+  expect(changed).toEqual(Array(8).fill(expect.stringMatching(/ \| 777 \S+ \|$/)));
 });
 
 it('shows the rate and the failures of many workers', () => {
-  const rate = { what: 'seats of many workers', of: 'C', unit: '/s', median: 900, min: 900, max: 900 };
+  const rate = { what: 'seats of many workers', of: 'C', unit: '/s', median: 900, min: 800, max: 950 };
   const failures = { ...rate, what: 'failed checkouts of many workers in C', of: 'triad', unit: '', median: 2 };
-  expect(withTables(page, { ...run, rows: [rate, failures, ...run.rows] })).toContain('| C | 900 /s | 2 |');
+  expect(withTables(page, { ...run, rows: [rate, failures, ...run.rows] })).toContain('| C | 900 /s (800–950)ᵃ | 2 |');
 });
 
 it('refuses a page without markers, a README without a headline, and an incomplete run', () => {
@@ -47,4 +47,20 @@ it('replaces only the kills and freezes with those of a later run', () => {
   expect(rowsOf(merged, kill)).toEqual([kill]);
   expect(rowsOf(merged, { what: 'silent cut → next command' })).toEqual([]);
   expect(rowsOf(merged, { what: 'peak load: kill -9 → all seats resumed' })).toHaveLength(1);
+});
+
+it("replaces only the ledger's figures with those of a later run", () => {
+  const rate = {
+    what: 'commands with the policy',
+    of: 'ledger',
+    grants: 100_000,
+    unit: '/s',
+    median: 2,
+    min: 1,
+    max: 3,
+  };
+  const merged = withPartsOf(run, { ...run, commit: 'later', rows: [rate] }, ['ledger']);
+  expect(merged).toMatchObject({ commit: run.commit, ledgerCommit: 'later', serviceCommit: run.serviceCommit });
+  expect(rowsOf(merged, rate)).toEqual([rate]);
+  expect(merged.rows).toHaveLength(run.rows.length);
 });

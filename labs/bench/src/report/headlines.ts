@@ -1,8 +1,15 @@
+import { loopback, regions } from '../failover/networks.ts';
+import { failoverName } from '../failover/report.ts';
 import { figure, type RowQuery, type Run } from './run.ts';
 
 /** The headline figures, by the label of their row in README.md. All are measured with TLS, which is the default. */
 const headlines: Readonly<Record<string, RowQuery>> = {
-  'from `kill -9` of the server in control to the next checkout': { what: 'kill -9 → next command' },
+  'from `kill -9` of the server in control to the next checkout, on loopback': {
+    what: failoverName('kills', loopback),
+  },
+  'the same between regions, with a round trip of 50 ms': { what: failoverName('kills', regions) },
+  'from a freeze of that server to the next checkout, on loopback': { what: failoverName('freezes', loopback) },
+  'the same between regions': { what: failoverName('freezes', regions) },
   'median latency of one checkout': { what: 'p50', clients: 1 },
   'checkouts and checkins of 64 clients': { what: 'commands', clients: 64 },
   'memory of a server for each idle client': { what: 'memory of an idle client' },

@@ -1,7 +1,8 @@
 /** One line of a plot. A gap is where `y` is not a number. */
 export interface PlotLine {
   readonly name: string;
-  readonly points: readonly { readonly x: number; readonly y: number }[];
+  /** A point's `range` is drawn as a vertical bar. */
+  readonly points: readonly { readonly x: number; readonly y: number; readonly range?: readonly [number, number] }[];
 }
 
 /** An axis. `linear` starts at zero. `log` is logarithmic, and omits values that are not positive. */
@@ -58,7 +59,7 @@ export function linePlot({ title, x, y, lines, shades = [] }: Plot): string {
   );
   const ys = scaleOf(
     y,
-    points.map((point) => point.y),
+    points.flatMap((point) => point.range ?? point.y),
     true,
   );
   const [right, bottom] = [size.width - frame.right, size.height - frame.bottom];
@@ -113,7 +114,9 @@ function drawn({ points }: PlotLine, at: number, x: Axis, y: Axis, px: Place, py
   const dot = (point: PlotLine['points'][number]): string =>
     `<circle class="dot c${at}" cx="${px(point.x)}" cy="${py(point.y)}" r="3"/>`;
   const dots = shown.length > dotsMax ? [] : shown.map(dot);
-  return `<path class="line c${at}" d="${path.join('')}"/>${dots.join('')}`;
+  const bars = shown.map(({ x, range }) => (range ? `M${px(x)} ${py(range[0])}V${py(range[1])}` : '')).join('');
+  const ranges = bars && `<path class="c${at}" stroke-width="${10 - 2 * at}" opacity="0.3" d="${bars}"/>`;
+  return `${ranges}<path class="line c${at}" d="${path.join('')}"/>${dots.join('')}`;
 }
 
 function isShown(value: number, { scale }: Axis): boolean {

@@ -5,7 +5,8 @@ import { services } from '../office/activations.ts';
 import { plans } from '../plans.ts';
 import { contenders } from './charts.ts';
 import { table, withPart } from './markdown.ts';
-import { shownNumber, shownSpread } from './report.ts';
+import { cell, comparedCells, ratioCell } from './noise.ts';
+import { shownNumber } from './report.ts';
 import { figure, type RowQuery, type Run, rowOf } from './run.ts';
 
 const languages = Object.keys(barePrograms);
@@ -28,9 +29,21 @@ export function withTables(page: string, run: Run): string {
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
 
-function origin({ commit, failoverCommit, serviceCommit, plan, machine, tlsGroup }: Run): string {
+/** The cells of figures that a reader will compare with each other. */
+const compared = (run: Run, queries: readonly RowQuery[]): string[] =>
+  comparedCells(queries.map((query) => rowOf(run, query)));
+
+/** The rows of a table, from its columns. */
+const rowsFrom = (names: readonly string[], ...columns: readonly (readonly string[])[]): string[][] =>
+  names.map((name, at) => [name, ...columns.map((column) => column[at] ?? '')]);
+
+function origin({ commit, failoverCommit, ledgerCommit, serviceCommit, plan, machine, tlsGroup }: Run): string {
   const { processors, model, memoryGiB, kernel, node, etcd } = machine;
-  const parts = Object.entries({ 'kills and freezes': failoverCommit, 'the service': serviceCommit });
+  const parts = Object.entries({
+    'kills and freezes': failoverCommit,
+    'the ledger': ledgerCommit,
+    'the service': serviceCommit,
+  });
   const commits = parts.flatMap(([part, one]) => (one === undefined ? [] : `${part}: ${one}`));
   const later = commits.length === 0 ? '' : ` (${commits.join('; ')})`;
   const text = `Commit ${commit}${later}, on ${processors} CPUs (${model}) with ${memoryGiB} GiB, Linux ${kernel}, Node ${node} and etcd ${etcd}.\nTLS negotiated the key exchange group ${tlsGroup}.`;
@@ -43,13 +56,13 @@ function throughput(run: Run): string {
     '64 clients: commands': { what: 'commands', clients: 64 },
     '64 clients: p99 latency': { what: 'p99', clients: 64 },
   };
-  return table(
-    ['', ...Object.keys(columns)],
-    Object.entries(contenders).map(([name, contender]) => [
-      name,
-      ...Object.values(columns).map((column) => figure(run, { ...contender, ...column })),
-    ]),
+  const cells = Object.values(columns).map((column) =>
+    compared(
+      run,
+      Object.values(contenders).map((contender) => ({ ...contender, ...column })),
+    ),
   );
+  return table(['', ...Object.keys(columns)], rowsFrom(Object.keys(contenders), ...cells));
 }
 
 function failover(run: Run): string {
@@ -63,25 +76,31 @@ function failover(run: Run): string {
       const what = failoverName(fault, network);
       const row = (query: Omit<RowQuery, 'what'>) => rowOf(run, { what, ...query });
       const [own, etcd] = [row({ transport: 'tls' }), row({ of: 'etcd' })];
-      const times = [own, row({ of: release }), etcd].map((one) => shownSpread(one, 'ms'));
+      const times = comparedCells([own, row({ of: release }), etcd]);
       return [`${label}, ${network.name}`, ...times, (own.median / etcd.median).toFixed(2)];
     }),
   );
   const handover = rowOf(run, { what: 'planned handover, longest wait', transport: 'tls' });
   return table(
-    ['Wait: median (range)', 'lic', release, 'etcd', 'lic ÷ etcd'],
-    [...rows, ['planned handover, loopback', shownSpread(handover, 'ms'), '', '', '']],
+    ['Wait', 'lic', release, 'etcd', 'lic ÷ etcd'],
+    [...rows, ['planned handover, loopback', cell(handover), '', '', '']],
   );
 }
 
 function peakLoad(run: Run): string {
-  const whats = ['kill -9 → all seats resumed', 'lost seats', 'CPU time of two servers'].map(
-    (what) => `peak load: ${what}`,
-  );
+  const query = (what: string): RowQuery => ({ what: `peak load: ${what}`, transport: 'tls' });
+  const time = (what: string): string => cell(rowOf(run, query(what)));
   const { clients = 0 } = rowOf(run, { what: 'peak load: lost seats' });
   return table(
     ['Clients over TLS', 'all seats resumed after', 'lost seats', 'CPU time of both servers'],
-    [[shownNumber(clients), ...whats.map((what) => figure(run, { what, transport: 'tls' }))]],
+    [
+      [
+        shownNumber(clients),
+        time('kill -9 → all seats resumed'),
+        figure(run, query('lost seats')),
+        time('CPU time of two servers'),
+      ],
+    ],
   );
 }
 
@@ -90,7 +109,15 @@ function memory(run: Run): string {
   const { clients = 0 } = rowOf(run, { what });
   return table(
     [`With ${shownNumber(clients)} clients`, 'TLS', 'tcp', 'ws'],
-    [['memory for each client', ...['tls', 'tcp', 'ws'].map((transport) => figure(run, { what, transport }))]],
+    [
+      [
+        'memory for each client',
+        ...compared(
+          run,
+          ['tls', 'tcp', 'ws'].map((transport) => ({ what, transport })),
+        ),
+      ],
+    ],
   );
 }
 
@@ -98,7 +125,7 @@ function grants(run: Run): string {
   const [snapshot, restart] = [{ what: 'snapshot, with sessions' }, { what: 'power cut → next checkout' }];
   return table(
     ['Held grants', 'snapshot size', 'from a power cut to the next checkout'],
-    [[shownNumber(rowOf(run, snapshot).grants ?? 0), figure(run, snapshot), figure(run, restart)]],
+    [[shownNumber(rowOf(run, snapshot).grants ?? 0), figure(run, snapshot), cell(rowOf(run, restart))]],
   );
 }
 
@@ -106,7 +133,14 @@ function clients(run: Run): string {
   const seat = (language: string): RowQuery => ({ what: `a seat ÷ a bare handshake in ${language}` });
   return table(
     ['', 'CPU time of a seat ÷ that of a bare handshake', 'wake-ups of an idle client for each heartbeat'],
-    languages.map((of) => [of, figure(run, seat(of)), figure(run, { what: 'wake-ups for each heartbeat', of })]),
+    rowsFrom(
+      languages,
+      languages.map((of) => ratioCell(rowOf(run, seat(of)))),
+      compared(
+        run,
+        languages.map((of) => ({ what: 'wake-ups for each heartbeat', of })),
+      ),
+    ),
   );
 }
 
@@ -115,24 +149,30 @@ function workers(run: Run): string {
   const failures = (of: string): string => figure(run, { what: `failed checkouts of many workers in ${of}` });
   return table(
     ['', 'seats', 'failed checkouts'],
-    languages.map((of) => [of, figure(run, { what, of }), failures(of)]),
+    rowsFrom(
+      languages,
+      compared(
+        run,
+        languages.map((of) => ({ what, of })),
+      ),
+      languages.map(failures),
+    ),
   );
 }
 
 function ledger(run: Run): string {
-  const whats = [
-    'commands without a policy',
-    'commands with the policy',
-    'pause to check the policy',
-    'pause to apply the policy',
-  ];
-  return table(
-    ['Held grants', ...whats],
-    plans[run.plan].ledgerGrants.map((count) => [
-      shownNumber(count),
-      ...whats.map((what) => figure(run, { of: 'ledger', what, grants: count })),
-    ]),
-  );
+  const counts = plans[run.plan].ledger.grants;
+  const cells = (...whats: readonly string[]): string[] =>
+    compared(
+      run,
+      whats.flatMap((what) => counts.map((grants) => ({ of: 'ledger', what, grants }))),
+    );
+  const commands = ['commands without a policy', 'commands with the policy'];
+  const pauses = ['pause to check the policy', 'pause to apply the policy'];
+  // The rates are compared across both columns.
+  const rates = cells(...commands);
+  const columns = [rates.slice(0, counts.length), rates.slice(counts.length), ...pauses.map((what) => cells(what))];
+  return table(['Held grants', ...commands, ...pauses], rowsFrom(counts.map(shownNumber), ...columns));
 }
 
 const officeSize = (run: Run): string => `${shownNumber(plans[run.plan].office.customers)} customers`;
@@ -140,7 +180,7 @@ const officeSize = (run: Run): string => `${shownNumber(plans[run.plan].office.c
 function office(run: Run): string {
   const size = officeSize(run);
   const cost = (what: string, quantity: string): string =>
-    figure(run, { of: 'office', what: `${what}, ${size}: ${quantity}` });
+    cell(rowOf(run, { of: 'office', what: `${what}, ${size}: ${quantity}` }));
   return table(
     [`With ${size}`, 'CPU time', 'peak memory', 'CPU time ÷ that with 50 customers'],
     [
@@ -148,12 +188,12 @@ function office(run: Run): string {
         what,
         cost(what, 'CPU time'),
         cost(what, 'memory'),
-        figure(run, { what: `${what}, ${size} ÷ 50: CPU time` }),
+        ratioCell(rowOf(run, { what: `${what}, ${size} ÷ 50: CPU time` })),
       ]),
       [
         'a listing of all',
         cost('lic customers', 'CPU time'),
-        figure(run, { what: `lic customers, ${size}: memory` }),
+        cell(rowOf(run, { what: `lic customers, ${size}: memory` })),
         '',
       ],
     ],
@@ -164,7 +204,10 @@ function service(run: Run): string {
   const size = officeSize(run);
   const row = (name: string, what: string): string[] => [
     name,
-    ...Object.values(services).map((of) => figure(run, { of, what: `${what}, ${size}` })),
+    ...compared(
+      run,
+      Object.values(services).map((of) => ({ of, what: `${what}, ${size}` })),
+    ),
   ];
   return table(
     ['', '0.5.0, directory', 'directory', 'PostgreSQL'],

@@ -10,6 +10,8 @@ export interface Run {
   readonly commit: string;
   /** The commit of the failovers, if they were measured in a later run. */
   readonly failoverCommit?: string;
+  /** The commit of the ledger's figures, if they were measured in a later run. */
+  readonly ledgerCommit?: string;
   /** The commit of the vendor's service, if it was measured in a later run. */
   readonly serviceCommit?: string;
   readonly plan: PlanName;
@@ -22,10 +24,16 @@ export function withFailoversOf(run: Run, later: Run): Run {
   return { ...run, failoverCommit: later.commit, rows: [...others, ...later.rows] };
 }
 
-/** Replaces the figures of the vendor's service in a run with those of a later one. */
-export function withServiceOf(run: Run, later: Run): Run {
-  const isOfService = ({ of, what }: Result): boolean => /service|activations|refreshes|sales/.test(`${of} ${what}`);
-  return { ...run, serviceCommit: later.commit, rows: [...run.rows.filter((row) => !isOfService(row)), ...later.rows] };
+/** Replaces the figures of the parts `ledger` and `activations` in a run with those that a later one has. */
+export function withPartsOf(run: Run, later: Run, parts: readonly string[]): Run {
+  const keyOf = (row: Result): string => `${row.of} ${subject(row)}`;
+  const replaced = new Set(later.rows.map(keyOf));
+  return {
+    ...run,
+    ...(parts.includes('ledger') && { ledgerCommit: later.commit }),
+    ...(parts.includes('activations') && { serviceCommit: later.commit }),
+    rows: [...run.rows.filter((row) => !replaced.has(keyOf(row))), ...later.rows],
+  };
 }
 
 /** Selects rows. `of` defaults to the triad, and any other missing field matches every row. */
