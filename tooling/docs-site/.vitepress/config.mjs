@@ -6,6 +6,7 @@ import { anchorOf } from '../../markdown.mjs';
 import { manifestOf } from '../../packages.mjs';
 import { root } from '../../process.mjs';
 import { api, site, staged } from '../paths.mjs';
+import { miniSearch } from '../search.mjs';
 
 /** Fences in these languages are shown as plain text. */
 const withoutGrammar = /^(errors|flexnet-options|haproxy|notes|remarks)$/;
@@ -89,28 +90,7 @@ export default defineConfig({
     outline: [2, 3],
     search: {
       provider: 'local',
-      options: {
-        detailedView: true,
-        miniSearch: {
-          options: {
-            // A code such as NO_SEATS is one word.
-            tokenize: (text) => text.split(/[^\p{L}\p{N}_]+/u),
-            // Terms match as prefixes, so the "a" in a question would match half of the manual.
-            processTerm: (term) =>
-              /^(an?|and|can|do|how|i|in|is|my|of|on|the|to)$/i.test(term) ? null : term.toLowerCase(),
-          },
-          searchOptions: {
-            combineWith: 'AND',
-            // Guides rank first, and the API's many short members last. The browser gets this function as text.
-            boostDocument: (id, term) => {
-              // These pages define the codes that users look up. With a higher boost, "borrow" finds BORROW_LIMIT first.
-              if (term.includes('_') && /\/(denials|notices|clientErrorCodes)\./.test(id)) return 5;
-              if (/^\/docs\/(guides|operations)/.test(id)) return 2;
-              return /\/api\/.*(interfaces|aliases|variables)|^\/(labs|CHANGELOG)/.test(id) ? 0.3 : 1;
-            },
-          },
-        },
-      },
+      options: { detailedView: true, miniSearch },
     },
   },
 });

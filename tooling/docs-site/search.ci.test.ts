@@ -1,0 +1,81 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import { beforeAll, describe, expect, it } from 'vitest';
+import { generator, site } from './paths.mjs';
+import { miniSearch } from './search.mjs';
+
+/** What a newcomer types, and the pages or sections that answer it. */
+const answers: Readonly<Record<string, RegExp>> = {
+  'move license to new computer': /maintenance.html#(another-machine|replacing)|sales.html#places|office.html#june/,
+  'firewall ports': /operations\/setup/,
+  'node-locked': /named-and-borrowed.html#trials|reference\/activation/,
+  stripe: /examples\/shop|office-service.html#a-shop|getting-started.html#6/,
+  'getting started': /getting-started|operations\/setup/,
+  'install license server': /operations\/(setup|install)/,
+  'renew license': /maintenance.html#a-new-license|vendor\/office|setup.html#pulling/,
+  'license expired': /maintenance.html#a-new-license|setup.html#pulling|reference\/(denials|notices)/,
+  'free trial': /getting-started.html#3|named-and-borrowed.html#trials/,
+  'work offline': /named-and-borrowed.html#borrow|sales.html#offline/,
+  'who is using a license': /commands.html#lic-status|administrator\/console/,
+  'kick a user': /commands.html#lic-(revoke|remove)|clients.html#grants-that-end-early/,
+  'reserve seats for a team': /administrator\/policy/,
+  'single sign-on': /administrator\/sign-in/,
+  'server is down': /operations\/failures/,
+  'high availability': /operations\/setup|vendor\/service|architecture/,
+  'hardware requirements': /operations\/sizing|reference\/systems/,
+  docker: /operations\/containers|install.html#containers/,
+  uninstall: /install.html#debian/,
+  'email notifications': /monitoring.html#alerts/,
+  'pay per use': /licenses.html#metered/,
+  'ssl certificate': /configuration.html#tls|setup.html#switching-to-tls|office-service.html#https/,
+  'prevent piracy': /vendor\/security|what-a-pirate/,
+  'migrate from flexlm': /from-flexnet/,
+};
+
+const needs = existsSync(site) ? '' : ' (needs npm run docs)';
+
+describe.skipIf(needs !== '')(`the site's search${needs}`, () => {
+  let index: { search(query: string): readonly { readonly id: string }[] };
+  const firstResults = (query: string, count: number): string[] =>
+    index
+      .search(query)
+      .slice(0, count)
+      .map(({ id }) => id);
+
+  beforeAll(async () => {
+    const load = async (path: string) => (await import(pathToFileURL(path).href)).default;
+    const chunks = join(site, 'assets/chunks');
+    const json = await load(join(chunks, readdirSync(chunks).find((name) => name.startsWith('@localSearch')) ?? ''));
+    const MiniSearch = await load(join(generator, 'node_modules/minisearch/dist/es/index.js'));
+    // The browser gets each function as text, without the module around it.
+    const asText = (options: object): object =>
+      Object.fromEntries(
+        Object.entries(options).map(([name, value]) => [
+          name,
+          typeof value === 'function' ? runInThisContext(`(${value})`) : value,
+        ]),
+      );
+    index = MiniSearch.loadJSON(json, {
+      searchOptions: asText(miniSearch.searchOptions),
+      ...asText(miniSearch.options),
+    });
+  });
+
+  it.each(Object.entries(answers))('answers "%s" among the first three results', (query, answer) => {
+    expect(firstResults(query, 3)).toContainEqual(expect.stringMatching(answer));
+  });
+
+  it.each([
+    ['NO_SEATS', 'denials'],
+    ['SERVER_LOST', 'notices'],
+    ['createClient', 'createClient'],
+    ['lic keygen', 'commands.html#lic-keygen'],
+    ['how do I borrow a seat', 'borrow'],
+    ['kuberntes', 'kubernetes'],
+    ['promet', 'monitoring'],
+  ])('puts the page for "%s" first', (query, page) => {
+    expect(firstResults(query, 1)).toEqual([expect.stringContaining(page)]);
+  });
+});
