@@ -2,12 +2,18 @@ import { adminSchema, maySend, rolesFor } from '@lic/protocol';
 import { resultSchemaOf } from '@lic/protocol/api';
 import * as z from 'zod';
 
+/** A longer result is described only for the first verb that has it. */
+const repeatedCharsMax = 100;
+
 /** The reference of all administrative verbs of the protocol, as a table in Markdown. */
 export function verbTable(): string {
+  const firstWith = new Map<string, string>();
   const rows = adminSchema.shape.request.options.map((schema) => {
-    const result = resultText(resultSchemaOf(schema.shape.verb.value));
     const fields = Object.entries<z.ZodType>(schema.shape).filter(([name]) => name !== 'verb');
     const verb = schema.shape.verb.value;
+    const text = resultText(resultSchemaOf(verb));
+    const result = firstWith.has(text) ? `as for \`${firstWith.get(text)}\`` : text;
+    if (!firstWith.has(text) && text.length > repeatedCharsMax) firstWith.set(text, verb);
     const role = maySend(null, verb) ? 'none' : `\`${rolesFor(verb).join('` or `')}\``;
     return `| \`${schema.shape.verb.value}\` | ${fields.map((field) => fieldText(field, false)).join(', ')} | ${role} | ${schema.description} | ${result} |`;
   });
