@@ -13,7 +13,7 @@ import { manualPages, writeManual } from './manual.mjs';
 /** Where the files of the repository are installed. */
 const layout = {
   'packaging/debian/scripts': 'DEBIAN',
-  'packaging/debian/config.yaml': 'etc/lic/config.yaml',
+  'packaging/debian/config.yaml': 'usr/share/lic/config.yaml',
   'packaging/debian/lic-agent.default': 'etc/default/lic-agent',
   'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
   'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
@@ -42,6 +42,7 @@ export const makeDeb = (destination, node, binary) =>
     if (binary === undefined) await makeBinary(join(tree, 'usr/bin'), node);
     else cpSync(binary, join(tree, 'usr/bin/lic'));
     for (const [from, to] of Object.entries(layout)) install(from, join(tree, to));
+    mkdirSync(join(tree, 'etc/lic'));
     writeDocumentation(join(tree, 'usr/share/doc/lic'), binaryNotices(node));
     const depends = [...debianDependencies(await succeed('ldd', [join(tree, 'usr/bin/lic')])), 'passwd'];
     writeControl(tree, { Version: version, Architecture: architecture, Depends: depends.join(', ') });
@@ -54,7 +55,7 @@ export const makeDeb = (destination, node, binary) =>
     return deb;
   });
 
-/** A unit that a timer starts must not be restarted, so it skips the first paragraph. @param {string} unit */
+/** A unit that a timer starts is no daemon, so it skips the first paragraph. @param {string} unit */
 const sharedSettings = (unit) => {
   const settings = read('packaging/debian/hardening.conf');
   return unit.includes('Type=oneshot') ? settings.slice(settings.indexOf('\n\n') + 2) : settings;

@@ -9,6 +9,7 @@ import { errorCode, errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { argumentsForName, withLongOptions } from './cli/definitions/other-names.ts';
 import { buildProgram } from './cli/definitions/program.ts';
+import { withPriority } from './output/journal.ts';
 import { printError, style } from './output/print.ts';
 import { startLookupThreads } from './system/lookup-threads.ts';
 import { closeLostStreams } from './system/lost-terminal.ts';
@@ -37,8 +38,8 @@ export async function run(args: readonly string[]): Promise<number> {
     if (error instanceof CommanderError) return error.exitCode === 1 ? 2 : error.exitCode;
     const code = errorCode(error);
     const tail = code === 'USAGE' ? '' : ` (${code})`;
-    printError(`${style('red', 'lic:', process.stderr)} ${errorMessage(error)}${tail}`);
-    if (code === 'INTERNAL' && error instanceof Error) printError(error.stack ?? '');
+    printError(withPriority(`${style('red', 'lic:', process.stderr)} ${errorMessage(error)}${tail}`, 'error'));
+    if (code === 'INTERNAL' && error instanceof Error) printError(withPriority(error.stack ?? '', 'error'));
     return usageErrorCodes.has(code) ? 2 : 1;
   }
 }

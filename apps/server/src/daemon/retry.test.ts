@@ -38,3 +38,8 @@ it('stops retrying when the server stops', async () => {
   const refused = retryStartup(reading('EMFILE', 9), { ...parts, stopped: Promise.resolve('SIGTERM') });
   await expect(refused).rejects.toMatchObject({ code: 'CONFIG_INVALID' });
 });
+
+it('leaves the retry to systemd, which must not take the error for an invalid configuration', async () => {
+  const refused = retryStartup(reading('EMFILE', 1), { ...parts, stopped: never, retriesStart: false });
+  await expect(refused).rejects.toMatchObject({ code: 'NO_SERVER', message: expect.stringContaining('EMFILE') });
+});

@@ -1,4 +1,4 @@
-import { errorMessage, isPassing, type Logger, type Runtime } from '@lic/interfaces';
+import { errorMessage, isPassing, LicError, type Logger, type Runtime } from '@lic/interfaces';
 
 /** The backoff after a transient error. It doubles with each failure. */
 const retryMs = { min: 500, max: 30_000 } as const;
@@ -13,6 +13,8 @@ export async function retryStartup<Value>(
     readonly runtime: Pick<Runtime, 'setTimer'>;
     readonly logger: Logger;
     readonly stopped: Promise<unknown>;
+    /** If false, a transient error is thrown too, with a code after which systemd restarts the process. */
+    readonly retriesStart?: boolean;
   },
 ): Promise<Value> {
   const { runtime, logger, stopped } = parts;
@@ -25,6 +27,8 @@ export async function retryStartup<Value>(
       return await work();
     } catch (error) {
       if (isStopped || !isPassing(error)) throw error;
+      if (parts.retriesStart === false)
+        throw new LicError('NO_SERVER', `This server can't start yet: ${errorMessage(error)}`);
       logger.error('this server cannot start yet; trying again', { reason: errorMessage(error), pauseMs });
       const pause = new Promise<void>((resolve) => void runtime.setTimer(pauseMs, resolve));
       await Promise.race([pause, stopping]);

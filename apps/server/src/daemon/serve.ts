@@ -25,6 +25,7 @@ import { LiveSettings } from './live-settings.ts';
 import { logOptions } from './log-options.ts';
 import { droppedLineNotices } from './logging/server-log.ts';
 import { ServerMetrics } from './metrics/server-metrics.ts';
+import { type Puller, PullLoop } from './pull-loop.ts';
 import { PulledLicense } from './pulled-license.ts';
 import { UsageDisk } from './usage-disk.ts';
 
@@ -33,6 +34,7 @@ export async function composeServer(
   config: ServerConfig,
   options: {
     readonly isNew: boolean;
+    readonly retriesStart?: boolean;
     readonly logger: Logger;
     /** The number of lines that the logger could not write. */
     readonly droppedLogLines?: () => number;
@@ -44,6 +46,8 @@ export async function composeServer(
      * child process.
      */
     readonly usageReader?: (directory: string) => UsageReader;
+    /** Pulls renewals. It starts a child process too. */
+    readonly puller?: Puller;
     /** The files of the console, which only `lic` itself contains. */
     readonly assets?: HttpApiOptions['assets'];
     /** Lists the triads of the site, given this server's report. */
@@ -51,7 +55,7 @@ export async function composeServer(
   },
 ): Promise<Server> {
   const { license, vendorKey, identity, data } = config;
-  const { site, droppedLogLines = () => 0 } = options;
+  const { site, puller, droppedLogLines = () => 0 } = options;
   const live = options.live ?? (await LiveSettings.read(config));
   const vendorKeys = await Promise.all(
     vendorKey.map((one) => asConfigError('vendorKey', one, "the vendor's public key, or its file", readVendorKey(one))),
@@ -67,6 +71,11 @@ export async function composeServer(
   const usageDisk = new UsageDisk(nodeFileSystem(), runtime);
   const logNotices = droppedLineNotices(droppedLogLines, runtime);
   const metrics: ServerMetrics = new ServerMetrics(runtime, data, () => server.readings(), droppedLogLines);
+  const inForce = () => {
+    const { ledger } = server.inspect();
+    return { license: ledger.license(), timeMs: ledger.summary().licenseTimeMs };
+  };
+  const pulls: PullLoop | undefined = puller && new PullLoop({ runtime, logger: options.logger, puller, inForce });
   // The license file may be missing: only a first start needs it.
   const server: Server = createServer({
     runtime,
@@ -97,8 +106,10 @@ export async function composeServer(
       ...usageDisk.notices(),
       ...logNotices(),
       ...pulled.notices,
+      ...(pulls?.notices() ?? []),
     ],
-    adviceFor: (notice) => adviceWithPaths(notice, { config: options.configPath, firstConfig, license, certificate }),
+    adviceFor: (notice) =>
+      adviceWithPaths(notice, { config: options.configPath, firstConfig, license, certificate }, pulls?.mode),
     diskFreeBytes: () => disk.freeBytes,
     probeDisk: () => probeDisk(data),
     isLockedOut: () => certificateProblems(live.certificates, runtime.now()).some(({ locksOut }) => locksOut),
@@ -109,6 +120,7 @@ export async function composeServer(
     checksAddresses: !config.listen.some((address) => address.endsWith(':0')),
     ...(config.servers === undefined ? {} : { servers: config.servers }),
     isNew: options.isNew,
+    retriesStart: options.retriesStart,
     get adminToken() {
       return live.adminToken;
     },
@@ -125,6 +137,7 @@ export async function composeServer(
     version: productVersion,
   });
   notices.logTo(options.logger);
+  void pulls?.watch();
   return server;
 }
 

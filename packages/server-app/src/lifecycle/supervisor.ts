@@ -70,7 +70,7 @@ export class ServerSupervisor implements Server {
         await this.#server.start();
         return;
       } catch (error) {
-        const isWaitedFor = isPassing(error);
+        const isWaitedFor = isPassing(error) && this.#options.retriesStart !== false;
         if (isWaitedFor) {
           this.#logger.error('this server can not start yet and tries again', { err: error, pauseMs });
           await this.#pause(pauseMs);

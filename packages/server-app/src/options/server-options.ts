@@ -114,7 +114,7 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly probeDisk?: () => Promise<void>;
   /** Whether a certificate is invalid that this server needs for new connections to its triad or its shared log. */
   isLockedOut?(): boolean;
-  /** Returns the advice to show for one of this server's notices, for example with the paths of its files. */
+  /** Returns the advice to show for a notice about this server or the licenses, for example with its files' paths. */
   adviceFor?(notice: Notice): string;
   /** Answers the query `site`. Default: it lists no triad. */
   site?(): Promise<Site>;
@@ -132,6 +132,8 @@ export interface CommonServerOptions extends LimitedOptions {
   readonly servers?: readonly ServerAddresses[];
   /** Started with `--new`: no client can hold seats from before this triad. */
   readonly isNew: boolean;
+  /** Whether `start` retries after a transient error, such as a full disk, instead of rejecting. Default: true. */
+  readonly retriesStart?: boolean | undefined;
   /** Where the usage record is kept. Default: nowhere. */
   readonly usage?: UsageOptions;
   /** The token that admin requests need. May be a getter: it is read each time. */

@@ -13,10 +13,12 @@ import { exitSoon } from '../../daemon/thread-pool.ts';
 import { readPem } from '../../files/read-file.ts';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { backgroundOutput } from '../../output/background-output.ts';
+import { withPriority } from '../../output/journal.ts';
 import { plain, print } from '../../output/print.ts';
 import { asInvoker } from '../../system/as-owner.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
+import { notifyReady } from '../../system/readiness.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type DemoAccess, demoText, makeDemo } from './demo.ts';
@@ -75,7 +77,8 @@ async function serveOffice(
   // A missing office is reported before somebody types a passphrase. The catalog may have git's conflict markers.
   await store.read(catalogName);
   const signers = await signersOf(options);
-  const logger = createPinoLogger('info', backgroundOutput(2));
+  const log = backgroundOutput(2);
+  const logger = createPinoLogger('info', { write: (line) => log.write(withPriority(line)) });
   const settings = { signers, logger, signIn, metricsReaders, version: productVersion, isRestored: options.restored };
   await using service = await OfficeService.open(office, settings);
   using interrupted = demo?.interrupted ?? untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
@@ -106,6 +109,7 @@ async function serveOffice(
   early = undefined;
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl, ...demo?.access }));
   else announce(url, staffUrl, demo?.access);
+  notifyReady(logger.warn);
   logger.info('the service stops', { signal: await interrupted.first });
   await service.close();
   await closeListeners();

@@ -11,10 +11,12 @@ import { Program } from '../../jobs/run/program.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
-import { print, printInBackground, printTable, style } from '../../output/print.ts';
+import { withPriority } from '../../output/journal.ts';
+import { print, printError, printInBackground, printTable, style } from '../../output/print.ts';
 import { seatClientOptions, type VendorOption } from '../../remote/seat-client.ts';
 import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
+import { notifyReady } from '../../system/readiness.ts';
 
 /** Options of `lic agent status`. */
 interface AgentStatusOptions {
@@ -77,6 +79,7 @@ async function serve(options: AgentOptions): Promise<number> {
     print('Holding seats for programs on this machine. They find this agent with');
     print(`  ${style('bold', `${process.platform === 'win32' ? 'set' : 'export'} LIC_AGENT=${path}`)}`);
   }
+  notifyReady((message) => printError(withPriority(message, 'warn')));
   await stop.first;
   server.close();
   const { holding } = seatAgent.report().jobs;

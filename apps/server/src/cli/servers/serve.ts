@@ -20,9 +20,11 @@ import { processReader } from '../../daemon/usage-process.ts';
 import { warmUpAsStandby } from '../../daemon/warm-up.ts';
 import { fileRefusals } from '../../files/read-file.ts';
 import { writeOnce } from '../../output/background-output.ts';
+import { processPuller } from '../../site/by-key/process-puller.ts';
 import { siteView } from '../../site/vendors/site-view.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { whenParentIsGone } from '../../system/parent-process.ts';
+import { isReadinessAwaited, notifyReady } from '../../system/readiness.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 
 /** Options of `lic serve`. */
@@ -60,22 +62,26 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   });
   if (config.allowShortLeases) logger.warn('leases under 10 s are honoured (allowShortLeases): for tests only');
   const isNew = (await takeFirstStart(config.data, runtime.now())) || options.new === true;
+  // systemd repeats a failed start itself, and `systemctl start` would hang for as long as this process retried.
+  const retriesStart = !isReadinessAwaited();
   const compose = async () => {
     const live = await LiveSettings.read(config);
     rereads = new SharedWork(runtime, 0, () => reload(options.config, { config, live, logger }));
     const server = await composeServer(config, {
       isNew,
+      retriesStart,
       logger,
       droppedLogLines: () => log.dropped,
       live,
       configPath: resolvePath(options.config),
       usageReader: processReader,
+      puller: processPuller(resolvePath(options.config), config.data),
       assets: consoleFiles,
       site: siteView({ first: firstConfigPath(options.config, config), own: resolvePath(options.config) }, runtime),
     });
     return { server, reread: rereads };
   };
-  const { server, reread } = await retryStartup(compose, { runtime, logger, stopped });
+  const { server, reread } = await retryStartup(compose, { runtime, logger, stopped, retriesStart });
   // The configuration may have changed after it was read.
   if (hasEarlyHangUp) void reread.next();
   const started = server.start();
@@ -96,6 +102,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   if (options.json === true) {
     writeOnce(1, `${JSON.stringify({ ready: true, pid: process.pid, addresses: server.addresses })}\n`);
   }
+  notifyReady(logger.warn);
   onListening?.();
   warmUpAsStandby({ server, runtime, timing: config.profile });
   const code = await runServer(server, { logger, stopped, timing: config.profile });

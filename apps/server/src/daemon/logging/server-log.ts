@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Runtime } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
 import { backgroundOutput, writeOnce } from '../../output/background-output.ts';
+import { withPriority } from '../../output/journal.ts';
 import type { LineBuffer } from '../../output/line-buffer.ts';
 
 /** The lines that are saved in the data directory if standard error does not take them before the exit. */
@@ -19,14 +20,14 @@ export function openServerLog(data: string, clock: Pick<Runtime, 'now'>): Server
     gapLine(droppedTotal) {
       const time = new Date(clock.now()).toISOString();
       const msg = 'log lines were dropped, because standard error did not take them';
-      return `${JSON.stringify({ level: 'warn', time, pid: process.pid, droppedTotal, msg })}\n`;
+      return withPriority(`${JSON.stringify({ level: 'warn', time, pid: process.pid, droppedTotal, msg })}\n`);
     },
     onUnwritten: () => writeOnce(join(data, 'last-lines.log'), last.join('')),
   });
   return {
     write(line) {
       if (last.push(line) > lastLinesMax) last.shift();
-      output.write(line);
+      output.write(withPriority(line));
     },
     get dropped() {
       return output.dropped;
