@@ -1,5 +1,5 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { lic } from '@lic/support/lic-process';
 import { sh } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
@@ -88,4 +88,13 @@ export async function builtDeb(): Promise<string> {
   if (process.env.LIC_DEB !== undefined) return process.env.LIC_DEB;
   const directory = await madeOnce('deb', (path) => sh(`npm run deb -- '${path}'`, repository));
   return join(directory, ...readdirSync(directory));
+}
+
+/** The package that `npm run deb` makes at a commit of the history. It is kept in `node_modules/.cache`. */
+export async function debOfCommit(commit: string): Promise<string> {
+  const deb = join(repository, 'node_modules/.cache', `lic-${commit.slice(0, 12)}.deb`);
+  const script = `git -C '${repository}' archive ${commit} | tar -x && npm run deb -- out
+    mkdir -p '${dirname(deb)}' && mv out/*.deb '${deb}.draft' && mv '${deb}.draft' '${deb}'`;
+  if (!existsSync(deb)) await madeOnce(`deb-${commit}`, (directory) => sh(script, directory));
+  return deb;
 }

@@ -5,7 +5,7 @@ import * as z from 'zod';
 import { buildMsMax, builtDeb } from '../installed/artifacts.ts';
 import { DebianSystem, whyNoDebian } from '../installed/debian-system.ts';
 import { instructions } from '../installed/dockerfile.ts';
-import { machineArchive } from './machine.ts';
+import { machineArchive, missingForMachines } from './machine.ts';
 import { block } from './page.ts';
 import { eventually, Site, shortLease } from './site.ts';
 
@@ -43,7 +43,8 @@ function provide(site: Site): Promise<unknown> {
 it('docs/operations/containers.md leads to a monitored triad of containers', { timeout: buildMsMax }, async ({
   skip,
 }) => {
-  skip(whyNoDebian !== undefined, whyNoDebian);
+  const missing = whyNoDebian ?? missingForMachines();
+  skip(missing !== '', missing);
   await using image = await DebianSystem.make();
   await buildImage(image);
   await using site = await Site.make({ image: image.at('/') });

@@ -1,20 +1,27 @@
+import { randomUUID } from 'node:crypto';
 import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { RunningProcess } from '@lic/support/lic-process';
-import type { LabHost } from '@lic/support/network-lab';
+import { spawnSync } from '@lic/support/children';
+import { type LabHost, missingForNetworkLab } from '@lic/support/network-lab';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { until } from '@lic/support/waiting';
 import { debianArchive } from '../installed/debian-system.ts';
+import { Nspawn } from './nspawn.ts';
 import { block } from './page.ts';
 
 /** A Debian with `sudo`. The packages that the page installs are in apt's cache, since the machines have no route to a mirror. */
 export const machineArchive = (): Promise<string> =>
   debianArchive(
     'operations',
-    `--include=systemd,passwd,sudo,tini --skip=cleanup/apt \
+    `--include=systemd,systemd-sysv,dbus,passwd,sudo,tini --skip=cleanup/apt \
       --customize-hook='chroot "$1" apt-get install -y --download-only --no-install-recommends prometheus cron libatomic1 ca-certificates'`,
   );
+
+/** What this machine lacks to boot a {@link Machine}. Empty if it lacks nothing. */
+export const missingForMachines = (): string =>
+  spawnSync('which', ['apt', 'sudo', 'systemd-nspawn', 'openssl']).status === 0
+    ? missingForNetworkLab()
+    : 'needs Debian with sudo, systemd-container and openssl';
 
 /** How a {@link Machine} is made. */
 export interface MachineOptions {
@@ -25,28 +32,33 @@ export interface MachineOptions {
 }
 
 const skeleton = `chmod 755 . && mkdir -m 1777 tmp
-  mkdir -p dev etc home layers proc root run var/{cache/apt/archives,lib/apt/lists,lib/dpkg,log/apt}
-  cp -a /dev/{null,random,urandom} dev && find / -maxdepth 1 -lname 'usr/*' -exec cp -P {} . ';'`;
+  mkdir -p etc home root usr var/{cache/apt/archives,lib/apt/lists,lib/dpkg,log/apt}
+  find / -maxdepth 1 -lname 'usr/*' -exec cp -P {} . ';'`;
 
-/** Whatever the machine writes to these directories stays in its own memory. */
+/** Whatever the machine writes to these directories stays in its own memory. It starts none of this machine's services. */
 const overlaysOn = (root: string): string[] => [
-  `cd ${root} && mount -t tmpfs none layers`,
   ...['etc', 'usr', 'var/lib/dpkg'].flatMap((path, at) => [
-    `mkdir layers/${at} layers/${at}.work`,
-    `mount -t overlay -o lowerdir=${path}:/${path},upperdir=layers/${at},workdir=layers/${at}.work none ${path}`,
+    `mkdir /run/${at} /run/${at}.work`,
+    `mount -t overlay -o lowerdir=${root}/${path}:/${path},upperdir=/run/${at},workdir=/run/${at}.work none ${root}/${path}`,
   ]),
+  `rm -rf ${root}/etc/systemd/system/* ${root}/etc/rc?.d ${root}/etc/rc.local ${root}/etc/fstab`,
 ];
+
+/** Nobody logs in, and nothing may run apt or trim a disk by itself. */
+const masksOn = (root: string): string =>
+  `rm -rf ${root}/etc/systemd/system/timers.target.wants
+  systemctl --quiet --root=${root} mask getty.target systemd-logind.service e2scrub_reap.service`;
 
 const home = '/home/licadmin';
 
-/** A Debian in a chroot with its own processes, host name and address. Disposing of it is the loss of the machine. */
+/** A Debian that systemd has booted, with its own host name and address. Disposing of it is the loss of the machine. */
 export class Machine implements AsyncDisposable {
   readonly #root: TemporaryDirectory;
-  readonly #power: RunningProcess;
+  readonly #container: Nspawn;
 
-  private constructor(root: TemporaryDirectory, power: RunningProcess) {
+  private constructor(root: TemporaryDirectory, container: Nspawn) {
     this.#root = root;
-    this.#power = power;
+    this.#container = container;
   }
 
   /** `hosts`: its /etc/hosts. */
@@ -56,29 +68,34 @@ export class Machine implements AsyncDisposable {
     else await outputOf(['tar', '--numeric-owner', '-xf', await machineArchive()], root.path);
     await cp(join(import.meta.dirname, 'stand-ins'), root.at('usr/local/bin'), { recursive: true });
     await writeFile(root.at('etc/hosts'), hosts);
+    await writeFile(root.at('etc/hostname'), `${host.name}\n`);
+    await writeFile(root.at('etc/machine-id'), `${randomUUID().replaceAll('-', '')}\n`);
     await writeFile(root.at('etc/resolv.conf'), 'nameserver 127.0.0.1\n');
-    const script = [
-      `mount --bind ${root.path} ${root.path}`,
-      ...(isQuick ? overlaysOn(root.path) : []),
-      `mount -t proc proc ${root.at('proc')}`,
-      // journald does not start without it.
-      `mount --mkdir -t cgroup2 -o ro none ${root.at('sys/fs/cgroup')}`,
-      ...(image === undefined ? [] : [`mount --mkdir --bind -o ro ${image} ${root.at('image')}`]),
-      `hostname ${host.name}`,
-      `exec chroot ${root.path} tini -- sh -c 'echo ready && exec sleep 1h'`,
-    ].join('\n');
-    const [enter = '', ...args] = host.enter;
-    const unshare = ['unshare', '--uts', '--cgroup', '--pid', '--mount', '--fork', '--kill-child'];
-    const machine = new Machine(root, new RunningProcess(enter, ...args, ...unshare, 'sh', '-ec', script));
-    await machine.#power.line('ready');
-    await machine.#inside(
-      'root',
-      `useradd --create-home --key HOME_MODE=0700 licadmin
-      echo 'licadmin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/licadmin
-      rm -f /etc/machine-id && systemd-machine-id-setup && systemctl start systemd-journald`,
-    );
-    await until('the journal', () => machine.sh('systemd-cat true'));
-    return machine;
+    const container = new Nspawn(host, {
+      root: root.path,
+      prepare: [...(isQuick ? overlaysOn(root.path) : []), masksOn(root.path)].join('\n'),
+      options: image === undefined ? '' : `--bind-ro=${image}:/image`,
+    });
+    const machine = new Machine(root, container);
+    try {
+      await container.booted();
+      await machine.#inside(
+        'root',
+        `useradd --create-home --key HOME_MODE=0700 licadmin
+        echo 'licadmin ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/licadmin`,
+      );
+      return machine;
+    } catch (error) {
+      await machine[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** Shuts the machine down, and waits until it has started its enabled services again. */
+  async reboot(): Promise<void> {
+    // The shutdown may kill the command.
+    await this.#container.run(['systemctl', 'reboot']).catch(() => {});
+    await this.#container.booted();
   }
 
   /** Runs the block of the page that has this name. `key` takes the place of its license key. */
@@ -103,15 +120,12 @@ export class Machine implements AsyncDisposable {
   }
 
   #inside(user: string, script: string): Promise<string> {
-    const { pid } = this.#power;
-    const enter = ['nsenter', `--target=${pid}`, '--net', '--uts', '--mount', `--pid=/proc/${pid}/ns/pid_for_children`];
-    const login = ['env', '-i', `HOME=${home}`, `USER=${user}`, 'bash', '-lec', script];
-    return outputOf([...enter, 'chroot', `--userspec=${user}`, this.#root.path, ...login]);
+    const account = ['setpriv', `--reuid=${user}`, `--regid=${user}`, '--init-groups'];
+    return this.#container.run([...account, 'env', `HOME=${home}`, `USER=${user}`, 'bash', '-lec', script]);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    // The output ends when the kernel has ended all processes of the machine.
-    await this.#power[Symbol.asyncDispose]();
+    await this.#container[Symbol.asyncDispose]();
     await this.#root[Symbol.asyncDispose]();
   }
 }

@@ -1,28 +1,11 @@
-import { readFile } from 'node:fs/promises';
-import { spawnSync } from '@lic/support/children';
 import { excerptPattern } from '@lic/support/console-blocks';
-import { missingForNetworkLab } from '@lic/support/network-lab';
-import { sh } from '@lic/support/shell';
 import { expect, it } from 'vitest';
 import { Vendor } from '../setup/vendor.ts';
+import { missingForMachines } from './machine.ts';
 import { block } from './page.ts';
 import { eventually, Site } from './site.ts';
 
-const hasTools = spawnSync('which', ['apt', 'sudo', 'tini', 'systemd-cat', 'openssl']).status === 0;
-const missing = hasTools ? missingForNetworkLab() : 'needs Debian with sudo, tini, systemd and openssl';
-
-/** Serves a vendor's keys by HTTPS on its own machine, with a certificate that the servers' systems trust. */
-async function publish(site: Site, name: string, vendor: Vendor): Promise<void> {
-  const [host, cert, key] = [site.lab.host(name), vendor.directory.at('cert.pem'), vendor.directory.at('key.pem')];
-  const subject = `-subj /CN=${name} -addext subjectAltName=DNS:licenses.${name}.example`;
-  await sh(`openssl req -x509 -newkey ed25519 -nodes ${subject} -out '${cert}' -keyout '${key}'`, '.');
-  await vendor.serve(['--listen', `${host.address}:443`, '--tls-cert', cert, '--tls-key', key], host.enter);
-  for (const server of [...site.servers, site.admin]) {
-    await server.put('vendor.pem', await readFile(cert));
-    await server.sh(`sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
-      echo ${host.address} licenses.${name}.example | sudo tee -a /etc/hosts`);
-  }
-}
+const missing = missingForMachines();
 
 it('one key leads from the sale to a seat, through kill -9 and a renewal', { timeout: 900_000 }, async ({ skip }) => {
   skip(missing !== '', missing);
@@ -30,16 +13,13 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   await using acme = await Vendor.make('acme');
   await site.boot();
   const { admin, servers } = site;
-  await site.onEach(async (server) => {
-    expect(await server.run('install')).not.toContain('Send these lines');
-    // This directory tells programs that systemd runs.
-    await server.sh('sudo mkdir -p /run/systemd/system');
-  });
-  await publish(site, 'acme', acme);
+  for (const text of await site.onEach((server) => server.run('install')))
+    expect(text).not.toContain('Send these lines');
+  await site.publish('acme', acme);
   const key = await acme.sell('example');
   await expect(servers[0].sh(`lic setup https://licenses.acme.example ${key}`)).rejects.toThrow('Use sudo');
-  const mistyped = servers[0].sh(`sudo lic setup https://licenses.acme.example ${key} --servers lic1,lic2,lic4`);
-  await expect(mistyped).rejects.toThrow(/Nothing was registered.*lic4, the host of server 3, does not resolve/s);
+  const mistyped = servers[0].sh(`sudo lic setup https://licenses.acme.example ${key} --servers lic1,lic2,lic5`);
+  await expect(mistyped).rejects.toThrow(/Nothing was registered.*lic5, the host of server 3, does not resolve/s);
 
   const printed = await site.onEach((server) => server.run('setup', key));
   expect(printed.map((text) => text.includes('licadmin is the first administrator'))).toEqual([true, false, false]);
@@ -59,11 +39,28 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   await admin.sh('setsid lic checkout compare >held 2>&1 &');
   await eventually('a held seat', () => admin.sh('grep Granted held'));
   const before = await status();
-  await servers[before.inControl - 1]?.sh('sudo kill -9 "$(cat /run/lic.pid)"');
+  // Without the stop, systemd would restart it.
+  await servers[before.inControl - 1]?.sh('sudo systemctl kill -s KILL lic; sudo systemctl stop lic');
   expect(await admin.sh('lic run --feature compare -- echo granted')).toContain('granted');
   expect((await status()).inControl).not.toBe(before.inControl);
   // The same line starts the killed server, and leaves the others alone.
   expect((await site.onEach((server) => server.run('setup', key))).join()).not.toContain('is the first administrator');
+
+  // A typing error fails a reload and a restart, so that a script stops before the next server.
+  await site.serves();
+  await servers[2].sh("echo 'logLevl: info' | sudo tee -a /etc/lic/config.yaml");
+  await expect(servers[2].sh('sudo systemctl reload lic')).rejects.toThrow('Job for lic.service failed');
+  await servers[2].sh('systemctl is-active lic');
+  await expect(servers[2].sh('sudo systemctl restart lic')).rejects.toThrow('Job for lic.service failed');
+  const journal = (priority: string) =>
+    servers[2].sh(`sudo journalctl --sync && sudo journalctl -t lic -o cat -p ${priority}`);
+  expect(await journal('warning')).toContain('logLevl');
+  expect(await journal('warning')).not.toContain('"level":"info"');
+  expect(await journal('info')).toMatch(/^\{"level":"info".*\}$/m);
+  await servers[2].sh("sudo sed -i '$d' /etc/lic/config.yaml");
+  await servers[2].reboot();
+  await servers[2].sh('sudo systemctl reload lic');
+  await site.serves();
 
   const job = 'lic run --feature compare -- echo granted || echo FAILED';
   const load = admin.sh(`for user in 1 2; do until [ -e stop ]; do ${job}; done >>jobs & done; wait`);
@@ -82,7 +79,7 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   expect(await servers[2].sh('cat /lib/systemd/system/lic-pull.service')).not.toContain('Restart');
 
   await using globex = await Vendor.make('globex');
-  await publish(site, 'globex', globex);
+  await site.publish('globex', globex);
   const secondKey = await globex.sell('example');
   for (const text of await site.onEach((server) => server.run('second-setup', secondKey)))
     expect(text).toMatch(/ports 7511, 7512\.\nGive your users:\n +GLOBEX_LICENSE_SERVERS=/);
@@ -92,7 +89,6 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
 
   // The tutorial says that one server suffices, and that it may be the admin machine.
   const alone = (name: string) => block(name).replace(/lic1(\.example[^,]*),\S+/, 'admin$1');
-  await admin.sh('sudo mkdir -p /run/systemd/system');
   await admin.sh(alone('setup').replace('acme.example KEY', `globex.example ${await globex.sell('small')}`));
   await admin.run('take-secret');
   await admin.sh(alone('profile'));

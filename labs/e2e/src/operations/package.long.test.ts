@@ -2,6 +2,7 @@ import { RunningProcess } from '@lic/support/lic-process';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { buildMsMax } from '../installed/artifacts.ts';
 import { whyNoDebian } from '../installed/debian-system.ts';
+import { missingForMachines } from './machine.ts';
 import { withLicenseFile } from './page.ts';
 import { eventually, Site, shortLease } from './site.ts';
 
@@ -9,8 +10,8 @@ const webhook = `require('node:http')
   .createServer((request, answer) => request.on('data', (body) => console.log(String(body))).on('end', () => answer.end()))
   .listen(8080, () => console.log('listening'))`;
 
-describe.skipIf(whyNoDebian !== undefined)(
-  'docs/operations with the Debian package (needs Linux, root, mmdebstrap and iproute2)',
+describe.skipIf(whyNoDebian !== undefined || missingForMachines() !== '')(
+  'docs/operations with the Debian package (needs Linux, root, mmdebstrap, iproute2 and systemd-container)',
   { timeout: 600_000 },
   () => {
     let site: Site;
@@ -52,7 +53,7 @@ describe.skipIf(whyNoDebian !== undefined)(
 
     it('takes a backup, and lets cron take the next', async () => {
       expect(await site.admin.run('backup')).toContain('is complete and undamaged');
-      await site.admin.sh("sudo sed -i 's/^30 2/* */' /etc/cron.d/lic-backup && sudo cron");
+      await site.admin.sh("sudo sed -i 's/^30 2/* */' /etc/cron.d/lic-backup");
     });
 
     it('sets up Prometheus', () => site.monitor());

@@ -1,10 +1,12 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { lic } from '@lic/server/src/testing/printed.ts';
 import { NetworkLab } from '@lic/support/network-lab';
+import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { expect } from 'vitest';
 import { builtDeb } from '../installed/artifacts.ts';
+import type { Vendor } from '../setup/vendor.ts';
 import { Machine, type MachineOptions } from './machine.ts';
 
 const names = ['lic1', 'lic2', 'lic3'] as const;
@@ -22,10 +24,12 @@ export const eventually = (what: string, probe: () => Promise<unknown>): Promise
 
 /** The four machines of docs/operations, the vendors, and the steps that are the same for the package and for containers. */
 export class Site implements AsyncDisposable {
-  readonly lab = new NetworkLab(['admin', ...names, 'acme', 'globex']);
+  readonly lab = new NetworkLab(['admin', ...names, 'lic4', 'acme', 'globex']);
   admin!: Machine;
   servers!: Three<Machine>;
   readonly #machines: Machine[] = [];
+  /** What each machine needs to reach the vendors' services. */
+  readonly #published: ((machine: Machine) => Promise<unknown>)[] = [];
   readonly #vendors: TemporaryDirectory;
   readonly #options: MachineOptions;
 
@@ -41,7 +45,7 @@ export class Site implements AsyncDisposable {
 
   /** Boots four machines, and installs the package on the admin machine. */
   async boot(): Promise<void> {
-    this.admin = await this.#boot('admin');
+    this.admin = await this.bootMachine('admin');
     await this.bootServers();
     await this.admin.run('install');
   }
@@ -49,15 +53,32 @@ export class Site implements AsyncDisposable {
   /** Boots three empty machines. The earlier ones are lost. */
   async bootServers(): Promise<void> {
     for (const lost of this.#machines.splice(1)) await lost[Symbol.asyncDispose]();
-    this.servers = [await this.#boot('lic1'), await this.#boot('lic2'), await this.#boot('lic3')];
+    this.servers = [await this.bootMachine('lic1'), await this.bootMachine('lic2'), await this.bootMachine('lic3')];
   }
 
-  async #boot(name: string): Promise<Machine> {
-    const hosts = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
+  /** Boots an empty machine. `lic4` is a spare. */
+  async bootMachine(name: string): Promise<Machine> {
+    const hosts = ['admin', ...names, 'lic4'].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
     const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#options);
     this.#machines.push(machine);
     await machine.put('lic_1_all.deb', await readFile(await builtDeb()));
+    for (const introduce of this.#published) await introduce(machine);
     return machine;
+  }
+
+  /** Serves a vendor's keys by HTTPS on its own host, with a certificate that the machines' systems trust. */
+  async publish(name: string, vendor: Vendor): Promise<void> {
+    const [host, cert, key] = [this.lab.host(name), vendor.directory.at('cert.pem'), vendor.directory.at('key.pem')];
+    const subject = `-subj /CN=${name} -addext subjectAltName=DNS:licenses.${name}.example`;
+    await sh(`openssl req -x509 -newkey ed25519 -nodes ${subject} -out '${cert}' -keyout '${key}'`, '.');
+    await vendor.serve(['--listen', `${host.address}:443`, '--tls-cert', cert, '--tls-key', key], host.enter);
+    const introduce = async (machine: Machine) => {
+      await machine.put('vendor.pem', await readFile(cert));
+      await machine.sh(`sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
+        echo ${host.address} licenses.${name}.example | sudo tee -a /etc/hosts`);
+    };
+    this.#published.push(introduce);
+    for (const machine of this.#machines) await introduce(machine);
   }
 
   /** Does the same on all three servers. */
