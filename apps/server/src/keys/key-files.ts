@@ -85,7 +85,8 @@ export async function privateKeyIn(path: string, privateKeyPem: string): Promise
   return { path, privateKeyPem, publicKey: await scheme.publicKeyOf(privateKeyPem) };
 }
 
-const identityName = 'identity.key';
+/** The name of the identity key in its directory. */
+export const identityName = 'identity.key';
 
 /** Reads the identity key at `path`. */
 export async function readIdentity(path: string): Promise<IdentityFile> {

@@ -7,7 +7,7 @@ import { hasStep, startsAnew } from './steps.ts';
 
 /** The warnings for seats that move to other machines, or from licenses that were signed outside the office. */
 export function moveConcerns(draft: Draft): Concern[] {
-  return [...movedSeat(draft), ...secondTriad(draft), ...adoptedStocks(draft)];
+  return [...movedSeat(draft), ...growth(draft), ...secondTriad(draft), ...adoptedStocks(draft)];
 }
 
 function movedSeat({ order, steps, earlier, entry, before }: Draft): Concern[] {
@@ -32,6 +32,16 @@ function movedSeat({ order, steps, earlier, entry, before }: Draft): Concern[] {
     ),
     ...units,
   ];
+}
+
+/** A single server can't load the file of a triad, so the triad starts with an empty ledger. */
+function growth({ steps, earlier }: Draft): Concern[] {
+  const last = earlier.at(-1);
+  if (last === undefined || !hasStep(steps, 'grow')) return [];
+  return [
+    `The single server's file ${last.file} still serves its seats ${last.lastDay === undefined ? 'permanently' : `until ${last.lastDay}`}, and can't be recalled. The customer must stop that server first.`,
+    "The servers form a new triad, so the single server's borrows are lost: their seats are granted again, and used units start anew.",
+  ].map((message) => ({ kind: 'inUse', message }));
 }
 
 /**

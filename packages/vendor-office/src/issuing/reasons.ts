@@ -11,6 +11,7 @@ const reasonByKind: Partial<Record<Step['kind'], string | []>> = {
   begin: 'startOver',
   newServers: [],
   renewMaintenance: 'maintenance',
+  grow: 'rehost',
   moveSeat: 'rehost',
   rename: 'amend',
   bindHosts: 'amend',

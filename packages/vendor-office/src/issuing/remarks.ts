@@ -82,7 +82,7 @@ export function warningsOn({ order, steps, journal, vendor, earlier, entry, lice
     if (rehost !== undefined)
       warnings.push(`${name} gets a key back that ${rehost.file} has replaced. The request may be outdated.`);
   }
-  if (last !== undefined && last.servers.length > 0 && newServers(last, entry).length > 1)
+  if (last !== undefined && last.servers.length > 0 && newServers(last, entry).length > 1 && !hasStep(steps, 'grow'))
     warnings.push("Several servers change, so the running triad can't load this file: it is for a new triad.");
   const rebound = entry.servers.filter(({ rank, hostId }) => last?.servers[rank - 1]?.hostId !== hostId);
   if (hasStep(steps, 'rehost') && !hasStep(steps, 'bindHosts', 'unbindHosts') && rebound.length > 1)

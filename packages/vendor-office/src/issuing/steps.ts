@@ -14,8 +14,9 @@ export type Step =
   | { readonly kind: 'add'; readonly products: Readonly<Record<string, number>>; readonly term: Order['for'] }
   | { readonly kind: 'maintenance'; readonly term: string; readonly isForAddOn: boolean }
   | { readonly kind: 'period'; readonly event: PeriodEvent }
-  // `newServers` names the servers of a license that starts anew, and `activate` those of a sale.
-  | { readonly kind: 'newServers' | 'activate' | 'moveSeat' }
+  // `newServers` names the servers of a license that starts anew, and `activate` those of a sale. `grow` names
+  // the triad that follows a single server.
+  | { readonly kind: 'newServers' | 'activate' | 'grow' | 'moveSeat' }
   | { readonly kind: 'rehost'; readonly request: LicenseRequest; readonly replaces: string | undefined }
   // `sale` opens a sale, and `machines` changes its number of desktops.
   | { readonly kind: 'sale' | 'machines'; readonly machines: number | undefined };
@@ -69,8 +70,10 @@ function seatSteps({ renew, reduce, add, maintenance, seats, for: term }: Order)
 
 function moveSteps(order: Order, last: LicenseEntry | undefined, isAnew: boolean): (Step | false)[] {
   const { requests = [], hostId = last?.hostId, rehost, replaces } = order;
+  const requestedKeys = new Set(requests.flatMap(({ servers }) => servers).map(({ key }) => key));
   return [
     isAnew && requests.length > 0 && { kind: 'newServers' },
+    !isAnew && last?.servers.length === 1 && requestedKeys.size > 1 && { kind: 'grow' },
     last?.hostId !== undefined && hostId !== last.hostId && { kind: 'moveSeat' },
     rehost !== undefined && { kind: 'rehost', request: rehost, replaces },
   ];

@@ -50,6 +50,19 @@ export const serverCalls = {
     body: registrationSchema,
     answer: z.object({ message: z.string(), issued: issuedSchema.optional() }),
   },
+  replace: {
+    path: '/v1/servers/replace',
+    summary: 'Ask to replace the server of a rank, or a single server by three, and get the license once it is issued',
+    body: registrationSchema,
+    answer: z.object({
+      message: z.string(),
+      issued: issuedSchema.optional(),
+      former: z
+        .array(z.object({ address: z.string(), key: z.string() }))
+        .optional()
+        .describe('with the license: its servers before the last change of their keys'),
+    }),
+  },
   pull: {
     path: '/v1/servers/pull',
     summary: "Get the last file of a server's customer",
@@ -65,7 +78,7 @@ export type ServerBody<Call extends ServerCall> = z.infer<(typeof serverCalls)[C
 /** The service's answer to one of the {@link serverCalls}. */
 export type ServerAnswer<Call extends ServerCall> = z.infer<(typeof serverCalls)[Call]['answer']>;
 
-type ProvedCall = 'register' | 'pull';
+type ProvedCall = 'register' | 'replace' | 'pull';
 
 /** The bytes that a proof signs. Their prefix keeps it from being valid as any other signature of an identity key. */
 function signedBytes(call: ProvedCall, fields: object): Uint8Array {

@@ -7,7 +7,7 @@ import type { OfficeStore } from '../store/office-store.ts';
 /** The most registrations that are remembered for one key, including replaced ones. */
 export const registrationsMax = 64;
 
-const registrationSchema = z.object({
+export const registrationSchema = z.object({
   run: z.string(),
   servers: z.array(z.string()),
   rank: z.int(),
@@ -30,7 +30,7 @@ const listOf = ({ servers }: Registration): string => servers.map(endpointOf).jo
  * Adds a registration, which replaces those with its address or identity key. A repeated one returns the same array.
  * One that was replaced throws `REGISTRATION_REPLACED`, so that two waiting machines don't take turns.
  */
-export function withRegistration(all: readonly Registration[], added: Registration): readonly Registration[] {
+export function withRegistration<One extends Registration>(all: readonly One[], added: One): readonly One[] {
   const known = all.find(({ run, identity }) => run === added.run && identity === added.identity);
   if (known?.replacedBy !== undefined)
     throw new LicError(

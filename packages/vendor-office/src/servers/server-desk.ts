@@ -2,11 +2,13 @@ import { keyIdOf, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { Activations } from '../sales/activations.ts';
 import { parseLicenseKey } from '../sales/license-key.ts';
-import type { Sale } from '../sales/sale.ts';
+import type { Sale, SaleState } from '../sales/sale.ts';
+import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { checkProof, type ServerAnswer, type ServerBody } from './messages.ts';
 import { addressOf, type Registration, RegistrationFile, rollCall, withRegistration } from './registrations.ts';
+import { ServerRequests } from './server-requests.ts';
 
 /** How far the time of a pull may be from the service's clock. It limits how long a recorded request works. */
 export const pullAgeMsMax = 3_600_000;
@@ -45,9 +47,44 @@ export class ServerDesk {
     const { customer } = sale;
     const missing = sale.servers.length > 0 ? [] : await this.#store.exclusively(() => this.#enter(body), customer);
     if (missing.length > 0) return { message: `This server is registered. Waiting for ${missing.join(', ')}.` };
+    return this.#issued(customer, body.identity);
+  }
 
+  /**
+   * Keeps a machine's request to replace a server for a clerk, and answers with the license once that names the machine.
+   *
+   * @throws As {@link register} does. `NEEDS_CLERK` says that a clerk has declined the request.
+   */
+  async replace(body: ServerBody<'replace'>): Promise<ServerAnswer<'replace'>> {
+    const { customer } = await this.#find(body.key);
+    await checkProof('replace', body);
+    const { sale, message } = await this.#store.exclusively(async (journal) => {
+      const current = saleOfKey(journal, body.key, 'servers');
+      return { sale: current, message: await this.#ask(current, body) };
+    }, customer);
+    if (message !== undefined) return { message };
+    const keysOf = ({ servers }: SaleState['head']): string => servers.map(({ key }) => key).join();
+    const former = sale.history.licenses.findLast((one) => one.servers.length > 0 && keysOf(one) !== keysOf(sale.head));
+    const answer = await this.#issued(customer, body.identity);
+    return { ...answer, former: former?.servers.map(({ address, key }) => ({ address, key })) };
+  }
+
+  /** Stores a request, and says what it waits for. Undefined if the license has what the machine wants. */
+  async #ask(sale: SaleState, body: ServerBody<'replace'>): Promise<string | undefined> {
+    const [{ servers }, { office }, wanted] = [sale.head, this.#activations, body.servers.length];
+    const isGrowth = servers.length === 1 && wanted > 1;
+    if (!isGrowth && servers.some(({ key }) => key === body.identity)) return undefined;
+    if (isGrowth ? !(await office.catalog()).serverCounts.includes(wanted) : wanted !== servers.length)
+      throw new LicError('REQUEST_INVALID', `This license can't go from ${servers.length} to ${wanted} servers.`);
+    const missing = await new ServerRequests(office).enter(sale, body);
+    return missing.length > 0
+      ? `This server is registered. Waiting for ${missing.join(', ')}.`
+      : 'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
+  }
+
+  async #issued(customer: string, identity: string): Promise<ServerAnswer<'register'>> {
     const { text, entry } = await this.#activations.office.lastFile(customer);
-    if (!entry.servers.some(({ key }) => key === body.identity))
+    if (!entry.servers.some(({ key }) => key === identity))
       throw new LicError(
         'NEEDS_CLERK',
         "This key's license was issued for other machines, and a key never moves a license. To replace a server, ask the vendor, and send this machine's request from lic request.",

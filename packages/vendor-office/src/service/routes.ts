@@ -68,6 +68,7 @@ export function serverRoutes(desk: ServerDesk): Route[] {
   return [
     post(serverCalls.sale, (body) => desk.sale(body)),
     post(serverCalls.register, (body) => desk.register(body)),
+    post(serverCalls.replace, (body) => desk.replace(body)),
     post(serverCalls.pull, (body) => desk.pull(body)),
   ];
 }

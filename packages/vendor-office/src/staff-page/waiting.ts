@@ -9,15 +9,34 @@ const outcomes = new Map([
   ['recorded', "The order is recorded. If it is a sale, the customer's view has the key."],
   ['waiting', 'The order still waits.'],
   ['ignored', 'The order is ignored.'],
+  ['issued', 'The file is issued, and the new machines fetch it. The customer does the rest.'],
+  ['declined', 'The request is declined.'],
   ['approved', 'New machines can activate again.'],
 ]);
 
 /** Lists all that needs a clerk. */
 export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit): Promise<View> {
-  const { orders, approvals, isRestorePending, forks, sharedPlaces, damaged, ...totals } = await call('waiting', {});
+  const all = await call('waiting', {});
+  const { orders, serverRequests, approvals, isRestorePending, forks, sharedPlaces, damaged } = all;
   const count =
-    totals.ordersCount + totals.approvalsCount + totals.forksCount + totals.sharedPlacesCount + totals.damagedCount;
+    all.ordersCount +
+    all.serverRequestsCount +
+    all.approvalsCount +
+    all.forksCount +
+    all.sharedPlacesCount +
+    all.damagedCount;
   const rows: Content[][] = [
+    ...serverRequests.map(({ at, customer, reference, summary, servers, reasons }) => {
+      const fields = { customer, reference, subject: `the servers of ${customer}` };
+      const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
+      return [
+        customerLink(customer),
+        [badge('servers', 'warning'), html`<small>since ${day(at)}</small>`],
+        [html`<b>${summary}</b>`, '\n', machines, reasons.join('\n')],
+        may('acceptServers') &&
+          html`<div class="row">${button('Accept', 'accept-servers', fields)}${button('Decline', 'decline-servers', fields)}</div>`,
+      ];
+    }),
     ...orders.map(({ at, order, reasons, digest }) => {
       const fields = { customer: order.customer, reference: order.reference, subject: order.reference };
       return [
@@ -78,6 +97,16 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
       return question('Dismiss the order', text, { fields: { customer, reference }, back: 'waiting' });
     const { state } = await call('dismissOrder', { customer, reference });
     return redirect(urlOf('waiting', { done: state }));
+  },
+
+  async '/accept-servers'({ call, fields: { customer = '', reference = '' } }) {
+    await call('acceptServers', { customer, reference });
+    return redirect('waiting?done=issued');
+  },
+
+  async '/decline-servers'({ call, fields: { customer = '', reference = '' } }) {
+    await call('declineServers', { customer, reference });
+    return redirect('waiting?done=declined');
   },
 
   async '/approve'({ call, fields: { customer = '' } }) {

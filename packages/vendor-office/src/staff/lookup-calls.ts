@@ -8,6 +8,7 @@ import { customerIn, weeksShown } from '../lookup/summary.ts';
 import { Restores } from '../sales/restores.ts';
 import { whyEnded } from '../sales/sale.ts';
 import { customersWithSharedPlaces, sharedPlaces } from '../sales/seen-hosts.ts';
+import { serverRequestSchema } from '../servers/server-requests.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { call, objectOfType } from './declare-call.ts';
 import { orderCalls, waitingOrderSchema } from './order-calls.ts';
@@ -39,6 +40,8 @@ export const lookupCalls = {
     answer: z.object({
       orders: z.array(waitingOrderSchema),
       ordersCount: z.int(),
+      serverRequests: z.array(serverRequestSchema),
+      serverRequestsCount: z.int(),
       approvals: z.array(named),
       approvalsCount: z.int().describe('Beyond the list, it may count customers who were approved one by one.'),
       isRestorePending: z.boolean(),
@@ -52,7 +55,7 @@ export const lookupCalls = {
     async run(_, context) {
       const { store } = context.office;
       const { summaries, damaged: journals } = await snapshotOf(store);
-      const { waiting, damaged: orders = [] } = await orderCalls.orders.run({}, context);
+      const { waiting, serverRequests = [], damaged: orders = [] } = await orderCalls.orders.run({}, context);
       const forked = summaries.filter(({ fork }) => fork !== undefined).sort(byName);
       const known = (await store.damage()).map(({ message }) => message);
       const damaged = [...new Set([...known, ...journals, ...orders])];
@@ -60,6 +63,8 @@ export const lookupCalls = {
       return {
         orders: waiting.slice(0, listedMax),
         ordersCount: waiting.length,
+        serverRequests: serverRequests.slice(0, listedMax),
+        serverRequestsCount: serverRequests.length,
         ...(await approvalsAmong(summaries, store)),
         forks: forked.slice(0, listedMax).map(({ customer, fork = '' }) => ({ customer, fork })),
         forksCount: forked.length,

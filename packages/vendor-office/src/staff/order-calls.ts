@@ -6,12 +6,13 @@ import { requestBytesMax } from '../input/request.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { essenceOf, type IssueOptions, planChanged } from '../office/office.ts';
 import { Sales } from '../sales/sales.ts';
+import { ServerRequests, serverRequestSchema } from '../servers/server-requests.ts';
 import { Shop } from '../shop/shop.ts';
 import { digestOfWaiting, waitingSchema } from '../shop/shop-files.ts';
 import { shopAnswerSchema } from '../shop/shop-order.ts';
 import { adminPartOf } from './admin-orders.ts';
 import { logChange } from './change-log.ts';
-import { type CallContext, call, fieldsBytesMax, objectOfType } from './declare-call.ts';
+import { type CallContext, call, fieldsBytesMax, nothingSchema, objectOfType } from './declare-call.ts';
 import { assertRole, hasRole } from './roles.ts';
 
 export const digestSchema = z.string().regex(/^[\da-f]{16}$/, 'expected a digest of 16 hexadecimal digits');
@@ -73,18 +74,21 @@ export const orderCalls = {
     run: ({ confirmed, ...order }, context) => new Sales(context.office).sell(order, optionsFor(context, confirmed)),
   }),
   orders: call({
-    summary: "List the shop's orders that wait for a clerk",
+    summary: "List the shop's orders and the requests for servers that wait for a clerk",
     role: 'viewer',
     input: z.strictObject({ customer: z.string().optional() }),
     answer: z.object({
       waiting: z.array(waitingOrderSchema),
+      serverRequests: z.array(serverRequestSchema).optional(),
       damaged: z.array(z.string()).optional(),
     }),
     async run({ customer }, { office }) {
       const damaged: string[] = [];
       const waiting = await new Shop(office).waiting(customer, ({ message }) => damaged.push(message));
+      const serverRequests = await new ServerRequests(office).list(customer);
       return {
         waiting: waiting.map((one) => ({ ...one, digest: digestOfWaiting(one) })),
+        ...(serverRequests.length > 0 && { serverRequests }),
         ...(damaged.length > 0 && { damaged }),
       };
     },
@@ -109,6 +113,30 @@ export const orderCalls = {
         const answer = await new Shop(office).dismiss(customer, reference);
         await logChange(office.store, { by: clerk.name, text: `dismissed the order ${reference} of ${customer}` });
         return answer;
+      }, customer),
+  }),
+  acceptServers: call({
+    summary: 'Issue the file for a request for servers, if it is still as it was listed',
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject(waitingName),
+    answer: z.object({ file: z.string() }),
+    run: ({ customer, reference }, context) =>
+      new ServerRequests(context.office).accept(customer, reference, async (order) => ({
+        file: (await context.order(order, optionsFor(context, true))).entry.file,
+      })),
+  }),
+  declineServers: call({
+    summary: 'Decline a request for servers, which its machines then report',
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject(waitingName),
+    answer: nothingSchema,
+    run: ({ customer, reference }, { office, clerk }) =>
+      office.store.exclusively(async () => {
+        await new ServerRequests(office).decline(customer, reference);
+        await logChange(office.store, { by: clerk.name, text: `declined the request ${reference} of ${customer}` });
+        return {};
       }, customer),
   }),
 };

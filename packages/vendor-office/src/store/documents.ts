@@ -16,6 +16,7 @@ export const folders = {
   firstFiles: '.lic/first-files',
   health: '.lic/health',
   registrations: '.lic/registrations',
+  serverRequests: '.lic/server-requests',
   staff: '.lic/staff',
   changes: '.lic/changes',
   emails: '.lic/emails',

@@ -45,9 +45,17 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .command('pull')
     .description("on a server: fetch the vendors' latest files, and load those by which nobody loses anything")
     .option('--dir <dir>', 'the directory that lic setup was given')
+    .addOption(new Option('-c, --config <file>', 'pull only for the server of this configuration').conflicts('dir'))
     .option('--proxy <url>', 'use only this HTTP proxy (LIC_PROXY; default: that of lic setup, or try HTTPS_PROXY)')
     .option('--json', 'one line of JSON for each vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
+  licenses
+    .command('admit <key>')
+    .description("on a server: fetch and confirm the vendor's file in which this identity key replaces another server")
+    .option('--dir <dir>', 'the directory that lic setup was given')
+    .option('--proxy <url>', 'as in lic license pull')
+    .option('--yes', "don't ask")
+    .action(runs(() => import('../servers/license-admit.ts'), 'admitServer'));
   licenseCommand('list', 'list the licenses in force, and the seats of each feature over time').action(
     runs(loadInForce, 'listLicenses'),
   );

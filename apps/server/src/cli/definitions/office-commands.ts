@@ -268,10 +268,15 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .option('--may-reduce', "let it reduce and refund a subscription's periods without a clerk")
     .action(runs(shop, 'shopToken'));
   withOfficeOption(commands.command('orders [customer]'))
-    .description("list the shop's orders that wait for a clerk, or decide one")
+    .description("list the shop's orders and the requests for servers that wait for a clerk, or decide one")
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
     .option('--digest <digest>', 'accept it only if it still has this digest in the list of --json')
-    .addOption(new Option('--dismiss <reference>', 'ignore it, also if the shop repeats it').conflicts('accept'))
+    .addOption(
+      new Option(
+        '--dismiss <reference>',
+        'ignore it, also if the shop repeats it; decline a request for servers',
+      ).conflicts('accept'),
+    )
     .option('-k, --key <file>', "for a customer with servers: the vendor's private key; with --signer, the public key")
     .option('--signer <command>', 'a command that signs, as in lic sign')
     .addOption(secretOption())

@@ -11,15 +11,17 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
   )
     .option(
       '--servers <list>',
-      'host or host:port of each server by rank, comma-separated (default: only this machine)',
+      'host or host:port of each server by rank, comma-separated (default: ask, or in a script only this machine)',
     )
     .option('--as <address>', 'the entry that is this machine (default: the one with an address of this machine)')
+    .option('--replaces <address>', 'the server that this machine replaces (default: as the addresses tell, or ask)')
     .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
     .option('--name <name>', "the name of a further vendor's directory and service (default: the vendor's)")
     .option(
       '--proxy <url>',
       'reach the vendor only through this HTTP proxy, also in later pulls (LIC_PROXY; default: try HTTPS_PROXY)',
     )
+    .option('--no-pull', "don't let the server pull renewals by itself (the default with --offline and --answer)")
     .option('--offline', "write the request for the vendor's page without trying to connect")
     .option('--answer <file>', "finish with the file from the vendor's page")
     .action(runs(() => import('../servers/setup.ts'), 'setup'));

@@ -99,9 +99,13 @@ function showUnissued(plan: IssuePlan, { json }: IssueOptions, exitCode: 0 | 2):
   return exitCode;
 }
 
-async function deliver(issued: IssuedFile, options: IssueOptions, { hasFiles }: Desk): Promise<number> {
-  const { out, json, dryRun, request } = options;
+async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): Promise<number> {
+  const { json, dryRun, request } = options;
+  const { hasFiles } = desk;
   const { text, entry, plan } = issued;
+  // No server or product takes the file of a cancellation, which has expired already.
+  const isCancelled = entry.holdings.length === 0;
+  const out = isCancelled ? undefined : options.out;
   const path = hasFiles ? issued.path : '';
   const where = `${path || entry.file}${out === undefined ? '' : `, with a copy in ${out}`}`;
   if (json === true)
@@ -123,13 +127,27 @@ async function deliver(issued: IssuedFile, options: IssueOptions, { hasFiles }: 
         (plan.before.length === 0 && request !== undefined && entry.reasons.includes('startOver'))) &&
         entry.adopted === undefined) ||
       (entry.reasons.includes('activate') && plan.licenses.every(({ terms }) => terms.supersedes === undefined)) ||
-      entry.replaced?.length === entry.servers.length;
+      entry.replaced?.length === entry.servers.length ||
+      // A single server has grown into three.
+      (entry.reasons.includes('rehost') && options.rehost === undefined);
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
-    print(`Issued ${where}. The customer runs: ${next} FILE`);
+    if (isForNewServers || !(await hasServersByKey(entry.customer, desk)))
+      print(`Issued ${where}. The customer runs: ${next} FILE`);
+    else {
+      print(`Issued ${where}. You need not send it: servers that pull get it within a day, or an hour near an expiry.`);
+      print(`To get it now, the customer runs on a server: sudo lic license pull (offline: ${next} FILE)`);
+    }
   }
-  if (!hasFiles && out === undefined && entry.sale === undefined)
+  if (out !== options.out) printError(`Note: ${options.out} was not written. A cancellation has no file to send.`);
+  if (!hasFiles && !isCancelled && out === undefined && entry.sale === undefined)
     printError(`Note: The file is in the office. To get the last one: lic customers ${entry.customer} -o FILE`);
   // After the result is printed, so that a failure here does not look as if nothing was issued.
   if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);
   return 0;
+}
+
+/** Never rejects, since the order is recorded already. */
+async function hasServersByKey(customer: string, desk: Desk): Promise<boolean> {
+  const shown = await desk.call('customer', { customer }).catch(() => undefined);
+  return shown?.record.hasServersByKey === true;
 }

@@ -1,4 +1,5 @@
 import type { WaitingOrder } from '@lic/vendor';
+import type { CallResult } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -36,12 +37,28 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
   if (reference === undefined) {
-    const { waiting, damaged = [] } = await desk.call('orders', { customer });
-    print(json ? JSON.stringify({ ok: damaged.length === 0, waiting }) : describe(waiting));
+    const { waiting, serverRequests, damaged = [] } = await desk.call('orders', { customer });
+    print(
+      json ? JSON.stringify({ ok: damaged.length === 0, waiting, serverRequests }) : describe(waiting, serverRequests),
+    );
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
   }
   if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
+  // A shop chooses its references freely, so one may look like that of a request.
+  const isShops = async () =>
+    (await desk.call('orders', { customer })).waiting.some((one) => one.order.reference === reference);
+  if (/^servers-[\da-f]{16}$/.test(reference) && !(await isShops())) {
+    const { file }: { file?: string } = await desk.call(
+      accept === undefined ? 'declineServers' : 'acceptServers',
+      { customer, reference },
+      signer,
+    );
+    if (json) print(JSON.stringify({ ok: true, file }));
+    else
+      print(file === undefined ? 'The request is declined.' : `Issued ${file}. Send nothing: the machines fetch it.`);
+    return 0;
+  }
   const answer = await (accept === undefined
     ? desk.call('dismissOrder', { customer, reference })
     : desk.call('acceptOrder', { customer, reference, digest }, signer));
@@ -50,12 +67,23 @@ export async function orders(customer: string | undefined, options: OrdersOption
   return 0;
 }
 
-function describe(waiting: readonly (WaitingOrder & { readonly digest: string })[]): string {
-  if (waiting.length === 0) return 'No order waits.';
+function describe(
+  waiting: readonly (WaitingOrder & { readonly digest: string })[],
+  requests: CallResult<'orders'>['serverRequests'] = [],
+): string {
+  const ofServers = requests
+    .flatMap(({ at, customer, reference, summary, servers, reasons }) => [
+      `${customer} ${reference}: ${summary}, since ${at.slice(0, 10)}`,
+      ...servers.map(({ address, key }) => `  ${address} has the identity key ${key}`),
+      ...reasons.map((reason) => `  ${reason}`),
+      `  An admin decides: lic office orders ${customer} --accept ${reference}, or --dismiss ${reference}`,
+    ])
+    .map((line) => plain(line));
+  if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';
   const lines = waiting.flatMap(({ at, order: { customer, reference, type, ...terms }, reasons, digest }) => [
     `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
     ...reasons.map((reason) => `  ${reason}`),
   ]);
   const advice = 'To decide: lic office orders CUSTOMER --accept REFERENCE --digest DIGEST, or --dismiss REFERENCE';
-  return [...lines.map((line) => plain(line)), '', advice].join('\n');
+  return [...ofServers, ...lines.map((line) => plain(line)), '', advice].join('\n');
 }

@@ -19,15 +19,18 @@ import { finishSetup } from '../../site/by-key/finish-setup.ts';
 import { firstConfigIn, localServers, type SetupRecord, writeRecord } from '../../site/by-key/local-site.ts';
 import { type Issued, obtainLicense, offlineRequest, type SetupTask } from '../../site/by-key/obtain-license.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
+import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
+import { needsOtherLicense, type TakeOver, takeOver } from '../../site/by-key/take-over.ts';
 import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
 import { startService, unitOf } from '../../site/setup/start-command.ts';
 import { actAsOwnerOf, becomeOwnerOf } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 
 /** Options of `lic setup`. */
-export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'name' | 'proxy'> {
+export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replaces' | 'name' | 'proxy'> {
   readonly dir?: string;
   readonly offline?: boolean;
+  readonly pull?: boolean;
   /** The file that the vendor's page has returned. */
   readonly answer?: string;
 }
@@ -39,7 +42,7 @@ interface Configured {
   readonly isNew: boolean;
 }
 
-/** `lic setup URL KEY`: leads from a license key to a running server. Exit code 1 also means that a request was written. */
+/** `lic setup URL KEY`: leads from a license key to a running server. Exit code 1 also means a written request, or a warning. */
 export async function setup(url: string, typedKey: string, options: SetupOptions): Promise<number> {
   enlargeThreadPool();
   checkedVendorUrl(url);
@@ -56,12 +59,14 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   if ('licSetup' in outcome) return writeRequest(outcome, url);
 
   const { server, record } = outcome;
+  const isRepeated = task.site.some(({ path }) => path === server.path);
+  const isApplied = !isRepeated || (await checkListApplied(server.path, options));
   if ((await server.status()) === undefined) {
     if (!isService) return serveInForeground(outcome);
     await startAsService(outcome);
   }
-  await asOwner(first, () => finishSetup(server, record));
-  return 0;
+  const isReachable = await asOwner(first, () => finishSetup(server, record));
+  return isApplied && isReachable ? 0 : 1;
 }
 
 /** Root works as the owner of the file's directory, so that checks, files and the host id are those of that account. */
@@ -81,22 +86,25 @@ async function configure(
   const onProxy = (url: string | undefined): void => {
     usedProxy = url;
   };
-  const remember = async (path: string, { customer, isFirst }: Pick<Issued, 'customer' | 'isFirst'>) => {
+  const remember = async (path: string, facts: Pick<Issued, 'customer' | 'isFirst'> & Partial<TakeOver>) => {
+    const { customer, isFirst, joinSteps, isRebuilt = false } = facts;
     const server = await OwnServer.of(path);
     const before = task.site.find((one) => one.path === path);
-    if (before !== undefined)
+    if (before !== undefined && !isRebuilt)
       print(plain(`${path} exists, and stays as it is. lic license pull loads the vendor's latest file.`));
     const isEmpty = !existsSync(usageDirectory(server.config.data));
     const needsAdministrator = isEmpty || before?.record?.needsAdministrator === true;
     const way = usedProxy === undefined ? laterProxy(task, before?.record) : { proxy: usedProxy, isSiteProxy: true };
     if (usedProxy !== undefined)
       print('The proxy of HTTPS_PROXY is saved in setup.json for renewals, with any password.');
-    const record = { url: task.url, ...way, customer, keyHash, needsAdministrator };
+    const pulls = task.pull !== false && task.offline !== true && answer === undefined;
+    const record = { url: task.url, ...way, customer, keyHash, needsAdministrator, joinSteps, pulls };
     await writeRecord(path, record);
     return { server, record, isNew: isFirst && isEmpty && before === undefined };
   };
   const known = task.site.find(({ record }) => record?.keyHash === keyHash);
-  if (known?.record !== undefined) return remember(known.path, { ...known.record, isFirst: false });
+  if (known?.record !== undefined && !(await needsOtherLicense(known, task.servers)))
+    return remember(known.path, { ...known.record, isFirst: false });
   // It might be this vendor's server, which must not get a second one beside it.
   const broken = task.site.find(({ servers }) => servers.length === 0)?.path;
   if (broken !== undefined)
@@ -106,7 +114,12 @@ async function configure(
     (task.offline === true
       ? undefined
       : await obtainLicense({ ...task, ...laterProxy(task), onProxy }).catch(reportOutage));
-  return issued === undefined ? offlineRequest(task) : remember(await configureServer(task, issued), issued);
+  if (issued === undefined && known !== undefined)
+    throw usageError("A change of servers needs the vendor's service, or else the files of lic request --identity.");
+  if (issued === undefined) return offlineRequest(task);
+  const taken = await takeOver(task, issued);
+  const site = taken.isRebuilt === true ? await localServers(task.first) : task.site;
+  return remember(await configureServer({ ...task, site, servers: taken.servers }, issued), { ...issued, ...taken });
 }
 
 function reportOutage(error: unknown): undefined {

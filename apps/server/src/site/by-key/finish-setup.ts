@@ -19,6 +19,7 @@ import { quoted } from '../../system/shell-words.ts';
 import { openingDelayNote } from '../setup/start-command.ts';
 import { type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
+import { checkReachable } from './setup-warnings.ts';
 import { waitFor } from './wait-for.ts';
 
 const pollMs = 250;
@@ -27,13 +28,17 @@ const starting = 'Waiting for this server to start.';
 /** The refusals of a triad whose leader is just changing. */
 const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
-/** Waits for the triad of a started server, creates the first administrator, and prints what users need. */
-export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<void> {
-  const report = await formedTriad(server);
+/** Waits for the triad of a started server, creates the first administrator, and prints what users need. False if they may not reach every server. */
+export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<boolean> {
+  for (const line of record.joinSteps ?? []) print(plain(line));
+  const report = await formedTriad(server, record.joinSteps !== undefined);
   const license = parseLicense(splitLicenses(await readLicenses(server.config.license))[0]);
   const servers = configuredServers(server.config, license);
   const secret = join(dirname(server.path), 'admin.secret');
-  if (record.needsAdministrator) {
+  // A running triad has its administrators.
+  if (record.joinSteps !== undefined)
+    await writeRecord(server.path, { ...record, needsAdministrator: false, joinSteps: undefined });
+  else if (record.needsAdministrator) {
     if (servers[0]?.key === server.identity.publicKey) await waitFor(pollMs, () => addAdministrator(server, secret));
     await writeRecord(server.path, { ...record, needsAdministrator: false });
   }
@@ -42,6 +47,9 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
   const hasSecret = existsSync(secret);
   const lines = [
     '',
+    record.pulls === true
+      ? 'This server pulls renewals from the vendor by itself. To turn that off, repeat the command with --no-pull.'
+      : 'This server does not pull renewals by itself. Fetch them with lic license pull, or add their files.',
     `The license of ${license.licensee} is served on the TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [openingDelayNote]),
     'Give your users:',
@@ -52,10 +60,19 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
     `  ${typedCommand()} console --servers ${quoted(list)} --vendor-key ${quoted(vendorKeyPath(server.path))} --token-file ${hasSecret ? quoted(secret) : 'admin.secret'}`,
   ];
   for (const line of lines) print(plain(line));
+  // After the first start, a server may be stopped on purpose.
+  const isLost = (name: string) => report.servers.some((one) => one.name === name && one.state === 'unreachable');
+  const others = servers.filter(
+    ({ key, name }) => key !== server.identity.publicKey && (record.needsAdministrator || !isLost(name)),
+  );
+  return checkReachable(
+    report,
+    others.flatMap(({ addresses }) => addresses.slice(0, 1)),
+  );
 }
 
 /** Waits for the other servers without a limit, since somebody may still be on the way to them. */
-function formedTriad(server: OwnServer): Promise<StatusReport> {
+function formedTriad(server: OwnServer, isJoining: boolean): Promise<StatusReport> {
   let answeredAtMs = runtime.monotonic();
   return waitFor(pollMs, async () => {
     const report = await server.status();
@@ -64,6 +81,8 @@ function formedTriad(server: OwnServer): Promise<StatusReport> {
       throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
     }
     answeredAtMs = runtime.monotonic();
+    if (isJoining && !report.servers.every(({ member }) => member === 'voter'))
+      return 'Waiting to join the triad. If this lasts after those steps, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');

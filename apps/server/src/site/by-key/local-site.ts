@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { parseBySchema } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
@@ -20,6 +21,10 @@ const recordSchema = z.object({
   /** Lets a repeated command find its server without the vendor. The key itself is not stored. */
   keyHash: z.string(),
   needsAdministrator: z.boolean(),
+  /** What `lic setup` prints until this server has joined a running triad. */
+  joinSteps: z.array(z.string()).optional(),
+  /** The server pulls by itself. Absent up to 0.5.0, which ignores it. */
+  pulls: z.boolean().optional(),
 });
 
 /** What `lic setup` remembers beside a server's configuration. */
@@ -45,8 +50,14 @@ export async function localServers(first: string): Promise<readonly LocalServer[
   const servers: LocalServer[] = [];
   for (const { path } of await siteFiles(first))
     for (const member of await membersIn(path, { first, isOwn: false }))
-      servers.push({ ...member, path, record: await readRecord(recordPath(path)) });
+      servers.push({ ...member, path, record: await readRecord(path) });
   return servers;
+}
+
+/** Like {@link localServers}, but only the server of one configuration. */
+export async function localServerAt(path: string): Promise<readonly LocalServer[]> {
+  const record = await readRecord(path);
+  return (await membersIn(path, { first: path, isOwn: true })).map((member) => ({ ...member, path, record }));
 }
 
 /** The vendor's public key, for the commands of administrators. */
@@ -54,8 +65,10 @@ export const vendorKeyPath = (config: string): string => join(dirname(config), '
 
 const recordPath = (config: string): string => join(dirname(config), 'setup.json');
 
-async function readRecord(path: string): Promise<SetupRecord | undefined> {
-  if (!existsSync(path)) return undefined;
+/** The record beside a configuration, if there is one. A running server calls this, so nothing is synchronous. */
+export async function readRecord(config: string): Promise<SetupRecord | undefined> {
+  const path = recordPath(config);
+  if ((await stat(path).catch(() => undefined)) === undefined) return undefined;
   const text = await readText(path, fileKinds.configuration);
   try {
     return parseBySchema(recordSchema, JSON.parse(text));

@@ -1,24 +1,25 @@
 import { existsSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { endpointOf } from '@lic/core';
-import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
 import { readServerConfig } from '../../config/server-config.ts';
-import { type IdentityFile, loadOrMakeIdentity, readIdentity } from '../../keys/key-files.ts';
+import { type IdentityFile, identityName, loadOrMakeIdentity, readIdentity } from '../../keys/key-files.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
 import { checkedRank, type OwnRank } from './own-rank.ts';
-import { callVendor, type VendorRoute } from './vendor-calls.ts';
+import { type Applicant, obtainIssued } from './request-replacement.ts';
+import type { Succession } from './take-over.ts';
+import { callVendor, reportingOutages, type VendorRoute } from './vendor-calls.ts';
 import { waitFor } from './wait-for.ts';
 
 const pollMs = 1_000;
 const runBytes = 16;
 
 /** A license with the vendor's public key. */
-export type Issued = NonNullable<ServerAnswer<'register'>['issued']>;
+export type Issued = NonNullable<ServerAnswer<'register'>['issued']> & Succession;
 
 /** A license key, and the machine that is set up with it. */
 export interface SetupTask extends VendorRoute {
@@ -26,8 +27,9 @@ export interface SetupTask extends VendorRoute {
   /** The path of the first vendor's configuration. */
   readonly first: string;
   readonly site: readonly LocalServer[];
-  readonly servers?: string;
+  readonly servers?: string | undefined;
   readonly as?: string;
+  readonly replaces?: string;
   /** The name of a further vendor's directory. */
   readonly name?: string;
 }
@@ -43,10 +45,14 @@ export async function obtainLicense(task: SetupTask): Promise<Issued> {
   const clockOffsetMs = Math.max(askedAtMs - sale.nowMs, sale.nowMs - runtime.now());
   const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
   const identity = await identityFor(task, sale.vendor);
+  if (sale.isIssued) {
+    const others = task.site.filter((one) => one !== existing);
+    const sign: Applicant['sign'] = (call, rank) => registration(task.key, rank, identity, call);
+    return obtainIssued(task, { licensed: sale.servers, identity, others, clockOffsetMs, sign });
+  }
+  if (task.replaces !== undefined) throw usageError('This key has no servers yet. Leave out --replaces.');
   let ownRank: OwnRank;
-  // Once the license is issued, only the identity key decides.
-  if (sale.isIssued) ownRank = { servers: sale.servers.slice(0, 1), rank: 1 };
-  else if (existing !== undefined) ownRank = rankIn(existing, identity);
+  if (existing !== undefined) ownRank = rankIn(existing, identity);
   else if (task.servers === undefined && sale.servers.length > 1)
     throw usageError(
       `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Add that, or for a single server name only this one.`,
@@ -54,16 +60,12 @@ export async function obtainLicense(task: SetupTask): Promise<Issued> {
   else ownRank = await checkedRank({ ...task, others: task.site, clockOffsetMs });
 
   const body = await registration(task.key, ownRank, identity);
-  const issued = await waitFor(pollMs, async () => {
-    try {
+  return waitFor(pollMs, () =>
+    reportingOutages(async () => {
       const answer = await callVendor(task, 'register', body);
       return answer.issued ?? answer.message;
-    } catch (error) {
-      if (isLicError(error, 'ACTIVATION_UNAVAILABLE')) return `Still trying: ${error.message}`;
-      throw error;
-    }
-  });
-  return { ...issued, isFirst: issued.isFirst && !sale.isIssued };
+    }),
+  );
 }
 
 /** Makes the checks that need no vendor, and returns the registration for the vendor's page. */
@@ -71,9 +73,14 @@ export async function offlineRequest(task: SetupTask): Promise<ServerBody<'regis
   return registration(task.key, await checkedRank({ ...task, others: task.site }), await identityFor(task));
 }
 
-function registration(key: string, ownRank: OwnRank, identity: IdentityFile): Promise<ServerBody<'register'>> {
+function registration(
+  key: string,
+  ownRank: OwnRank,
+  identity: IdentityFile,
+  call: 'register' | 'replace' = 'register',
+) {
   const run = Buffer.from(runtime.random(runBytes)).toString('base64url');
-  return withProof('register', { licSetup: 1, key, ...ownRank, hostId: identity.hostId, run }, identity);
+  return withProof(call, { licSetup: 1, key, ...ownRank, hostId: identity.hostId, run }, identity);
 }
 
 /** A further vendor gets the machine's key, unless its directory has one, as in `lic site add`. */
@@ -81,10 +88,14 @@ async function identityFor({ first, site, name }: SetupTask, vendor?: string): P
   if (site.length === 0) return loadOrMakeIdentity(dirname(first));
   const existing = site.find((server) => server.vendor === vendor);
   if (existing === undefined && vendor !== undefined) {
-    const own = join(directoryOf(first, vendor, name), 'identity.key');
+    const own = join(directoryOf(first, vendor, name), identityName);
     if (existsSync(own)) return readIdentity(own);
   }
-  return readIdentity((await readServerConfig(existing?.path ?? first)).identity);
+  const { identity } = await readServerConfig(existing?.path ?? first);
+  // A server that has lost its key gets a new one.
+  return existing && basename(identity) === identityName
+    ? loadOrMakeIdentity(dirname(identity))
+    : readIdentity(identity);
 }
 
 function rankIn({ servers }: LocalServer, { publicKey }: IdentityFile): OwnRank {

@@ -1,16 +1,17 @@
 import { lookup } from 'node:dns/promises';
-import { hostname, networkInterfaces } from 'node:os';
 import { endpointOf } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { isLoopback } from '@lic/interfaces/internal';
 import type { SiteMember } from '@lic/protocol/api';
 import { hostIn, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { listenAddresses, ownAddresses } from '../setup/address-families.ts';
 import { checkListening, checkServers } from '../setup/check-network.ts';
-import { type Finding, failed, hasErrors, printFindings } from '../setup/finding.ts';
-import { addressServers, firstPort, listenAddress } from '../setup/server-addresses.ts';
+import { type Finding, failed, hasErrors, printFindings, warning } from '../setup/finding.ts';
+import { addressServers, firstPort } from '../setup/server-addresses.ts';
 import { portStep } from '../vendors/choose-addresses.ts';
 import { checkUnused } from '../vendors/draft-vendor.ts';
+import { askForServers, isLocalName } from './ask-for-servers.ts';
 
 /** Half of what servers tolerate between their clocks (guarantee T3 Clock alarm). */
 export const clockOffsetMsMax = 30_000;
@@ -29,11 +30,14 @@ export interface OwnRankOptions {
   readonly others: readonly SiteMember[];
   /** How far this machine's clock is from the vendor's, at least. */
   readonly clockOffsetMs?: number | undefined;
+  /** The identity key of a server that may still run on this machine's ports. */
+  readonly runningKey?: string | undefined;
 }
 
 /** Finds this machine in the list, and checks names, ports and the clock. Prints what fails, and throws `USAGE`. */
 export async function checkedRank(options: OwnRankOptions): Promise<OwnRank> {
-  const { servers: list = options.as ?? hostname(), others, clockOffsetMs = 0 } = options;
+  const { others, clockOffsetMs = 0 } = options;
+  const list = options.servers ?? (await askForServers(options.as, addressed));
   const servers = addressed(list, defaultPort(others));
   const addresses = servers.map(({ address }) => address);
   const clock = `This machine's clock is ${Math.round(clockOffsetMs / 1000)} s from the vendor's. Synchronize it with NTP.`;
@@ -44,7 +48,11 @@ export async function checkedRank(options: OwnRankOptions): Promise<OwnRank> {
   const at = await ownIndex(addresses, options.as);
   const own = servers[at]?.addresses ?? [];
   checkUnused(own, others);
-  assertPassed(await checkListening(own.map((address) => listenAddress(address))));
+  assertPassed(await checkListening(await listenAddresses(own), options.runningKey));
+  const local = addresses.map(hostIn).filter(isLocalName);
+  printFindings(
+    [...new Set(local)].map((host) => warning('servers', `No other machine can reach a server at ${host}.`)),
+  );
   return { servers: addresses, rank: at + 1 };
 }
 
@@ -87,8 +95,9 @@ async function ownIndex(addresses: readonly string[], as: string | undefined): P
   );
 }
 
-async function isLocal(server: string): Promise<boolean> {
-  const own = Object.values(networkInterfaces()).flatMap((cards = []) => cards.map(({ address }) => address));
+/** Whether an address is one of this machine's. */
+export async function isLocal(server: string): Promise<boolean> {
+  const own = ownAddresses();
   const found = await lookup(hostIn(server), { all: true });
   return found.some(({ address }) => isLoopback(address) || own.includes(address));
 }

@@ -1,5 +1,5 @@
 import { postToVendor } from '@lic/client/internal';
-import { LicError } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
 import { httpProxy } from '@lic/transport-tcp';
 import { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from '@lic/vendor';
 import { resolveProxy } from '../../remote/server-list.ts';
@@ -38,12 +38,21 @@ export async function callVendor<Call extends ServerCall>(
   call: Call,
   body: ServerBody<Call>,
 ): Promise<ServerAnswer<Call>> {
-  const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED'];
+  // A service up to 0.5.0 lacks that path.
+  const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', ...(call === 'replace' ? ['NOT_FOUND'] : [])];
   const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };
   const text = await postToVendor({ url, path: serverCalls[call].path, body, ...way, onProxy, codes });
   const answer = answerIn(call, text);
   if (answer !== undefined) return answer;
   throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not answer as a vendor's service does.`);
+}
+
+/** Makes an attempt of `waitFor`, for which an outage of the service is a reason to wait. */
+export function reportingOutages<Value>(attempt: () => Promise<Value>): Promise<Value | string> {
+  return attempt().catch((error: unknown) => {
+    if (isLicError(error, 'ACTIVATION_UNAVAILABLE')) return `Still trying: ${error.message}`;
+    throw error;
+  });
 }
 
 /** Parses the service's answer. Undefined for any other text. */

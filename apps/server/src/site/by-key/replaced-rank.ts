@@ -1,0 +1,77 @@
+import { hostname } from 'node:os';
+import { endpointOf } from '@lic/core';
+import { hostIn, portIn } from '../../config/address.ts';
+import { usageError } from '../../system/usage-error.ts';
+import type { Questions } from '../setup/questions.ts';
+import { addressed, isLocal, type OwnRank } from './own-rank.ts';
+
+/** The options of `lic setup` that say which server this machine replaces. */
+export interface ReplacementOptions {
+  readonly servers?: string | undefined;
+  readonly as?: string | undefined;
+  readonly replaces?: string | undefined;
+}
+
+const has = (list: readonly string[], address: string): boolean => list.map(endpointOf).includes(endpointOf(address));
+/** The name of a dead server may no longer resolve. */
+const isOwn = (address: string): Promise<boolean> => isLocal(address).catch(() => false);
+
+/** Parses a list, whose entries without a port get that of the license. */
+export function typedList(list: string | undefined, licensed: readonly string[]): string[] {
+  return list === undefined ? [] : addressed(list, portIn(licensed[0] ?? '')).map(({ address }) => address);
+}
+
+/** The license's servers with this machine in place of one. It asks which, unless an address or `--replaces` tells. */
+export async function replacedRank(
+  options: ReplacementOptions,
+  licensed: readonly string[],
+  questions: Pick<Questions, 'ask'>,
+): Promise<OwnRank> {
+  const typed = typedList(options.servers, licensed);
+  const own = await ownAddress(typed.length > 0 ? typed : licensed, options.as);
+  const unlisted = licensed.filter((one) => !has(typed, one));
+  const isSwapped = licensed.length === 1 || (unlisted.length === 1 && has(typed, own));
+  const told = has(licensed, own) ? own : isSwapped ? (unlisted[0] ?? licensed[0]) : undefined;
+  const names = licensed.map(endpointOf).join(', ');
+  const at = await questions.ask({
+    text: `Which server does ${endpointOf(own)} replace (${names})`,
+    option: `--replaces with one of ${names}`,
+    given: options.replaces ?? told,
+    read(answer) {
+      const [index, ...more] = entriesNamed(licensed, answer);
+      if (index === undefined || more.length > 0) throw usageError(`${answer} is not one of the servers ${names}.`);
+      if (has(licensed.toSpliced(index, 1), own))
+        throw usageError(`${endpointOf(own)} is the address of another server. Name this machine's with --as.`);
+      return index;
+    },
+  });
+  const next = { servers: licensed.with(at, own), rank: at + 1 };
+  return has(typed.slice(at, at + 1), own) && (await fits(typed, next, licensed)) ? { ...next, servers: typed } : next;
+}
+
+/**
+ * Whether a typed list only calls the servers by other names. The line of the first set-up does not: it still has the
+ * replaced server.
+ */
+export async function fits(typed: readonly string[], { servers, rank }: OwnRank, former: readonly string[]) {
+  const isLicensed = (at: number): boolean => has(servers.slice(at, at + 1), typed[at] ?? '');
+  return (
+    typed.length === servers.length &&
+    typed.every((one, at) => isLicensed(at) || !has([...servers, ...former], one)) &&
+    (isLicensed(rank - 1) || (await isOwn(typed[rank - 1] ?? '')))
+  );
+}
+
+/** The entry that is this machine, or else a new address. */
+async function ownAddress(list: readonly string[], as: string | undefined): Promise<string> {
+  const areOwn = as === undefined ? await Promise.all(list.map(isOwn)) : [];
+  const found = list.filter((_, at) => (as === undefined ? areOwn[at] : entriesNamed(list, as).includes(at)));
+  const [own = '', ...more] = found.length > 0 ? found : typedList(as ?? hostname(), list);
+  if (more.length === 0 && (as !== undefined || found.length > 0 || !/^localhost\b/.test(hostIn(own)))) return own;
+  throw usageError("This machine's address is unclear. Name it with --as HOST:PORT.");
+}
+
+/** The indexes of the entries that a host, or a host with its port, names. */
+function entriesNamed(list: readonly string[], name: string): number[] {
+  return list.flatMap((one, at) => (has(typedList(name, [one]), one) ? at : []));
+}
