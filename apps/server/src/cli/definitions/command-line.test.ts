@@ -54,3 +54,18 @@ it('names only declared options in conflicts and implies, which have no types', 
   };
   check(buildProgram(() => {}));
 });
+
+it('keeps both values of each repeated option that takes a list', () => {
+  const forgetful: string[] = [];
+  const check = (command: CommandUnknownOpts): void => {
+    for (const option of command.options) {
+      if (!/<list>|\.\.\.>|repeatable|comma-separated/.test(option.flags + option.description)) continue;
+      for (const value of ['first=1', 'second=2']) command.emit(`option:${option.name()}`, value);
+      if (!/first.*second/.test(JSON.stringify(command.getOptionValue(option.attributeName()))))
+        forgetful.push(`${command.name()} ${option.flags}`);
+    }
+    for (const inner of command.commands) check(inner);
+  };
+  check(buildProgram(() => {}));
+  expect(forgetful).toEqual([]);
+});

@@ -1,5 +1,10 @@
 import { isIP } from 'node:net';
-import { type Command, InvalidArgumentError, type OptionValues } from '@commander-js/extra-typings';
+import {
+  type Command,
+  type CommandUnknownOpts,
+  InvalidArgumentError,
+  type OptionValues,
+} from '@commander-js/extra-typings';
 import { doubtAboutNumber, readDate, readNumber } from '@lic/interfaces';
 import type { CountArgument, CountOptions } from '../../jobs/seats/feature-counts.ts';
 
@@ -49,6 +54,13 @@ export const ipAddress = (text: string): string => {
 /** Collects the values of a repeatable option. */
 export const collect = (text: string, before: readonly string[] = []): string[] => [...before, text];
 
+/** Lets each repeated option with the placeholder `<list>` add to its list, in `command` and all below it. */
+export function joinRepeatedLists(command: CommandUnknownOpts): void {
+  for (const option of command.options.filter(({ flags }) => flags.endsWith('<list>')))
+    option.argParser((text: string, before?: string) => (before === undefined ? text : `${before},${text}`));
+  for (const inner of command.commands) joinRepeatedLists(inner);
+}
+
 /** Declares options that several commands share. The result adds them to a command, and to its type. */
 export function optionSet<Added extends OptionValues>(add: (command: Command) => Command<[], Added>) {
   // A command is changed in place and keeps what it had, which the type of `add` can't say.
@@ -62,12 +74,12 @@ export const withServerOptions = optionSet((command) =>
   command
     .option(
       '--servers <list>',
-      'hosts or addresses, comma-separated (LIC_SERVERS; else ports 7411, 7421, 7431 on this machine)',
+      'hosts or addresses, comma-separated (LIC_SERVERS; else those of /etc/lic, or of a lic triad here)',
     )
     .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
     .option(
       '--dir <dir>',
-      'the directory of a lic triad on this machine, to read its addresses, vendor key and admin tokens',
+      'the directory of lic setup or lic triad on this machine, to read its addresses, vendor key and admin tokens',
     )
     .option(
       '--ca <file>',

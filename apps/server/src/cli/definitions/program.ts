@@ -6,6 +6,7 @@ import { commandLineOf } from './command-line.ts';
 import { addHelp } from './help.ts';
 import { addLicenseCommands } from './license-commands.ts';
 import { addOfficeCommands } from './office-commands.ts';
+import { joinRepeatedLists } from './options.ts';
 import { addReportCommands } from './report-commands.ts';
 import { addSeatCommands } from './seat-commands.ts';
 import { addServerCommands } from './server-commands.ts';
@@ -37,6 +38,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
   addSlurmCommands(commandLine);
   addReportCommands(commandLine);
   addAdminCommands(commandLine);
+  joinRepeatedLists(program);
   addHelp(program);
   return program;
 }

@@ -9,8 +9,9 @@ import { configuredServers } from '../../config/configured-servers.ts';
 import type { ServerConfig } from '../../config/server-config.ts';
 import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
+import { missedFamilies } from './address-families.ts';
 import { type Finding, failed, passed, warning } from './finding.ts';
-import { localAddress } from './server-addresses.ts';
+import { listenAddress, localAddress } from './server-addresses.ts';
 
 const resolverFailed = "the DNS resolver has failed. Check this machine's name servers.";
 
@@ -63,7 +64,8 @@ export async function isTaken(address: string, key: string): Promise<boolean> {
   return isInUse && !(await answersAt(address, key));
 }
 
-async function acceptsConnections(port: number, host: string): Promise<boolean> {
+/** Whether a TCP connection from this machine is accepted. */
+export async function acceptsConnections(port: number, host: string): Promise<boolean> {
   // The probe's time starts after the lookup.
   const addresses = await lookup(host, { all: true }).catch(() => undefined);
   if (addresses === undefined) return false;
@@ -125,7 +127,20 @@ export async function checkServers(
         `Clients connect to this server at ${address}, but it does not listen there. Is that port forwarded?`,
       ),
     ),
+    ...(await Promise.all(own.map((address) => checkFamilies(address, config.listen)))).flat(),
   ];
+}
+
+async function checkFamilies(advertised: string, listen: readonly string[]): Promise<readonly Finding[]> {
+  const bound = listen.filter((address) => accepts(address, advertised));
+  const missed = bound.length === 0 ? [] : await missedFamilies(hostIn(advertised), bound.map(hostIn));
+  const advice = `For both families, listen on "${listenAddress(bound[0] ?? '', '::')}".`;
+  return missed.map((family) =>
+    warning(
+      'listen',
+      `${advertised} has an IPv${family} address, but this server does not listen on IPv${family}. ${advice}`,
+    ),
+  );
 }
 
 function accepts(bound: string, advertised: string): boolean {

@@ -21,8 +21,9 @@ import { readLicenseFile } from '../../keys/license-input.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { backupHeadIn } from '../backup/backup-file.ts';
+import { listenAddresses } from './address-families.ts';
 import type { Questions } from './questions.ts';
-import { addressServers, listenAddress } from './server-addresses.ts';
+import { addressServers } from './server-addresses.ts';
 
 /** The options of `lic init` that decide what is written. */
 export interface DraftOptions {
@@ -68,7 +69,7 @@ export async function draftConfig(options: DraftOptions, questions: Questions, g
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: identityPath,
     data: asWritten(options.data) ?? existing.data ?? debianService(path)?.data ?? 'data',
-    listen: servers.find(({ name }) => name === own.name)?.addresses.map((one) => listenAddress(one, options.bind)),
+    listen: await listenAddresses(servers.find(({ name }) => name === own.name)?.addresses ?? [], options.bind),
     servers,
   };
   const kept = Object.entries(existing).filter(([key]) => !(key in written));

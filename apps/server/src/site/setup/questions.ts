@@ -12,6 +12,8 @@ export interface Question<Value> {
   readonly option: string;
   readonly given: string | undefined;
   readonly byDefault?: string | undefined;
+  /** At a terminal, the default is only offered, even if nothing else has been asked. */
+  readonly isAlwaysAsked?: boolean;
   /** Throws a `LicError` for an answer that can't be used. */
   readonly read: (answer: string) => Promise<Value> | Value;
 }
@@ -29,8 +31,9 @@ export class Questions implements Disposable {
   }
 
   /** Asks again until the answer can be used. Throws `USAGE` if there is no terminal, and `INTERRUPTED`. */
-  async ask<Value>({ text, option, given, byDefault, read }: Question<Value>): Promise<Value> {
-    const known = given ?? (this.#terminal === undefined ? byDefault : undefined);
+  async ask<Value>({ text, option, given, byDefault, isAlwaysAsked, read }: Question<Value>): Promise<Value> {
+    const isAsking = this.#terminal !== undefined || (isAlwaysAsked === true && this.#keyboard.isTTY === true);
+    const known = given ?? (isAsking ? undefined : byDefault);
     if (known !== undefined) return read(known);
     if (this.#keyboard.isTTY !== true)
       throw usageError(`${option} is missing, and there is no terminal to ask for it.`);

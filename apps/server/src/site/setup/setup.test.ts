@@ -7,6 +7,7 @@ import { modeOf } from '@lic/support/temporary-directory';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readServerConfig } from '../../config/server-config.ts';
 import { loadOrMakeIdentity, makeVendorKey } from '../../keys/key-files.ts';
+import { fakeMachine } from '../../testing/fake-machine.ts';
 import { compare, InProcessTriad } from '../../testing/in-process-triad.ts';
 import { lic, printedBy } from '../../testing/printed.ts';
 import { checkServers } from './check-network.ts';
@@ -87,10 +88,25 @@ describe('lic init', () => {
     });
 
   it('prompts at a terminal, and again after an invalid answer', async () => {
+    fakeMachine({});
     const files = ['typo.lic', 'acme.lic', 'vendor/vendor.pub'].map((name) => site.folder.at(name));
     const { value, stderr } = await typing([...files, 'a, b', 'a, b:9000, c']);
     expect(stderr).toMatch(/License file: .*typo\.lic.*License file: .*one address for each of lic1, lic2, lic3/s);
     expect(value.yaml).toContain('listen: [tls://0.0.0.0:9000, wss://0.0.0.0:9001]');
+  });
+
+  it.each([
+    ['[::]', ['2001:db8::2'], ['::1', '2001:db8::2']],
+    ['[::]', ['192.0.2.2', '2001:db8::2'], ['192.0.2.2', '2001:db8::2']],
+    ['[::]', ['127.0.1.1'], ['::1', '2001:db8::2']],
+    ['0.0.0.0', ['127.0.1.1'], ['::1', '192.0.2.2', 'fe80::2']],
+    ['0.0.0.0', ['192.0.2.2'], ['192.0.2.2', '2001:db8::2']],
+    ['0.0.0.0', ['192.0.2.2', '2001:db8::2'], ['192.0.2.2']],
+  ])('listens on %s if the name has %j, and the machine %j', { tags: 'slow' }, async (bound, b, interfaces) => {
+    fakeMachine({ hosts: { b }, interfaces });
+    const { value } = await typing([site.folder.at('acme.lic'), site.vendorKey, 'a, b:9000, c']);
+    expect(value.yaml).toContain(`tls://${bound}:9000`);
+    expect(value.yaml).toContain(`wss://${bound}:9001`);
   });
 
   it('takes paths with ~ and in quotes, and shows a long error in lines', async () => {
@@ -169,6 +185,24 @@ describe('lic serve --check', () => {
     await chmod(site.at(2, 'identity.key'), 0o644);
     const { code, stdout } = await check();
     expect([code, stdout.match(/(?<=^warning +)\w+/gm)]).toEqual([0, ['license', 'identity']]);
+  });
+
+  it.each([
+    ['0.0.0.0', ['2001:db8::1'], 'IPv6'],
+    ['0.0.0.0', ['192.0.2.1', '2001:db8::1'], 'IPv6'],
+    ['[2001:db8::1]', ['192.0.2.1', '2001:db8::1'], 'IPv4'],
+    ['[::]', ['192.0.2.1', '2001:db8::1'], undefined],
+    ['0.0.0.0', ['192.0.2.1', 'fe80::1', '::1'], undefined],
+  ])('says if a server on %s, whose name has %j, misses a family: %s', async (bound, lic1, family) => {
+    fakeMachine({ hosts: { lic1 } });
+    const findings = await checkServers(
+      { listen: [`tls://${bound}:7411`] },
+      { servers: [{ rank: 1, name: 'primary', address: 'tls://lic1:7411', key: 'own' }] },
+      { key: 'own' },
+    );
+    expect(findings.filter(({ level }) => level !== 'ok').map(({ text }) => text)).toEqual(
+      family === undefined ? [] : [expect.stringContaining(`does not listen on ${family}`)],
+    );
   });
 
   it('finds a name that does not resolve, a misspelt server, and an address where nobody would listen', async () => {

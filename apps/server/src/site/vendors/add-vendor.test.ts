@@ -1,5 +1,5 @@
 import { appendFile, chmod, readFile, writeFile } from 'node:fs/promises';
-import { ed25519Scheme, parseTerms, signLicense } from '@lic/core';
+import { ed25519Scheme, parseLicense, parseTerms, signLicense } from '@lic/core';
 import type { SiteMember } from '@lic/protocol/api';
 import { freeBasePort } from '@lic/support/free-ports';
 import { modeOf } from '@lic/support/temporary-directory';
@@ -9,9 +9,11 @@ import { readServerConfig } from '../../config/server-config.ts';
 import { siteTriadsMax } from '../../config/site-config.ts';
 import { firstConfigPath, siteMembers } from '../../config/site-members.ts';
 import { readIdentity } from '../../keys/key-files.ts';
+import { fakeMachine } from '../../testing/fake-machine.ts';
 import { InProcessTriad } from '../../testing/in-process-triad.ts';
 import { lic } from '../../testing/printed.ts';
 import { chooseAddresses } from './choose-addresses.ts';
+import { draftVendor } from './draft-vendor.ts';
 import { siteView, surveyKeptMs } from './site-view.ts';
 
 describe('the addresses of a new vendor', () => {
@@ -86,6 +88,14 @@ describe("lic site add, while the first vendor's servers are stopped", () => {
     ] as const;
     for (const [options, text] of refusals) expect((await add(...options)).stderr).toContain(text);
     expect(await siteMembers(first, first)).toHaveLength(1);
+  });
+
+  it('listens on IPv6 for a name that has it, although the first vendor does not', { tags: 'slow' }, async () => {
+    await writeFile(first, (await readFile(first, 'utf8')).replace(/^listen: .*/m, 'listen: [tls://0.0.0.0:7411]'));
+    fakeMachine({ hosts: { a: ['2001:db8::1'] } });
+    const licenseText = await readFile(site.folder.at('globex.lic'), 'utf8');
+    const given = { licenseText, vendorKey, license: parseLicense(licenseText) };
+    expect((await draftVendor(first, given, { servers: 'a:7511,b,c' })).yaml).toContain('tls://[::]:7511');
   });
 
   it("takes over the site's settings with their files, and says how the other machines get the same ports", {

@@ -13,9 +13,10 @@ import { readIdentity } from '../../keys/key-files.ts';
 import { transportsWith } from '../../remote/server-list.ts';
 import { askSite, reachOf, triadsIn } from '../../remote/site-survey.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { listenAddresses, wildcardFor } from '../setup/address-families.ts';
 import { isTaken } from '../setup/check-network.ts';
 import { type GivenLicense, licenseName, yamlOf } from '../setup/draft-config.ts';
-import { addressServers, listenAddress } from '../setup/server-addresses.ts';
+import { addressServers } from '../setup/server-addresses.ts';
 import { chooseAddresses, isTriadOf } from './choose-addresses.ts';
 import { sharedSettings } from './shared-settings.ts';
 
@@ -57,12 +58,16 @@ export async function draftVendor(first: string, { license, vendorKey }: GivenLi
     local.filter((member) => !isTriadOf(license, member)),
   );
   const shared = sharedSettings(await readText(first, fileKinds.configuration), first);
+  const bound = boundHost(site);
   const yaml = yamlOf({
     license: licenseName,
     vendorKey: vendorKey.includes('\n') ? vendorKey.split('\n') : vendorKey,
     identity: 'identity.key',
     data: options.data ?? debianService(path)?.data ?? 'data',
-    listen: addresses.map((address) => listenAddress(address, boundHost(site))),
+    listen: await listenAddresses(
+      addresses,
+      bound === '0.0.0.0' ? await wildcardFor(hostIn(addresses[0] ?? '')) : bound,
+    ),
     servers,
     site: { first: relative(directory, first) },
     ...shared,

@@ -1,0 +1,51 @@
+import { hostname } from 'node:os';
+import { isLoopback } from '@lic/interfaces/internal';
+import type { Keyboard } from '../../keys/passphrase.ts';
+import { printError } from '../../output/print.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { addressesOfHost } from '../setup/address-families.ts';
+import { Questions } from '../setup/questions.ts';
+
+/** Debian maps a machine's own name to this address, whatever other machines get for it. */
+const debianOwnAddress = '127.0.1.1';
+
+/** Whether every machine takes this name for itself, as with `localhost.localdomain`. */
+export const isLocalName = (host: string): boolean => /(?:^|\.|^ip6-)localhost[46]?(?:\.|$)/i.test(host);
+
+/**
+ * The list of a `lic setup` without `--servers`. A terminal is asked, and a script gets this machine alone.
+ *
+ * @param check Throws for a list that can't be used.
+ * @throws `USAGE` in a script, if the host name would lead users nowhere.
+ */
+export async function askForServers(
+  as: string | undefined,
+  check: (list: string) => unknown,
+  keyboard: Keyboard = process.stdin,
+): Promise<string> {
+  const byDefault = as ?? ((await leadsNowhere(hostname())) ? undefined : hostname());
+  if (byDefault === undefined && keyboard.isTTY !== true)
+    throw usageError(
+      `Nothing was registered: the host name ${hostname()} is a name for loopback here, so users may not reach it. Pass --servers with this machine's name or address in your network.`,
+    );
+  using questions = new Questions(keyboard);
+  if (keyboard.isTTY === true)
+    printError('Name one server, or the three of a triad by rank. Later, only the vendor can change the machines.');
+  return await questions.ask({
+    text: 'Hosts as your users reach them, separated by commas',
+    option: '--servers LIST',
+    given: undefined,
+    byDefault,
+    isAlwaysAsked: true,
+    read: (list) => {
+      check(list);
+      return list;
+    },
+  });
+}
+
+async function leadsNowhere(host: string): Promise<boolean> {
+  if (isLocalName(host)) return true;
+  const found = await addressesOfHost(host);
+  return found.length > 0 && found.every(isLoopback) && !found.includes(debianOwnAddress);
+}
