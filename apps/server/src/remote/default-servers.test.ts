@@ -1,23 +1,31 @@
-import { writeFile } from 'node:fs/promises';
-import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
-import { defaultServers } from './default-servers.ts';
-
-const triad = ['tcp://127.0.0.1:7411', 'tcp://127.0.0.1:7421', 'tcp://127.0.0.1:7431'];
+import { InProcessTriad } from '../testing/in-process-triad.ts';
+import { configuredTriad } from './default-servers.ts';
 
 it.each([
   ['tls://0.0.0.0:7411', ['tls://127.0.0.1:7411']],
   ['tls://[::]:7411', ['tls://127.0.0.1:7411']],
   ['tls://10.0.0.0:7411', ['tls://10.0.0.0:7411']],
-  ['tcp://0.0.0.0:7411', triad],
-  ['tls://0.0.0.0:7511', triad],
-  ['no address', triad],
-])('beside a licensed server that listens at %s, commands ask %j', async (address, expected) => {
-  await using directory = await TemporaryDirectory.make();
-  const path = directory.at('config.yaml');
-  const files = { license: 'license.lic', vendorKey: 'vendor.pub', identity: 'identity.key', data: 'data' };
-  await writeFile(path, JSON.stringify({ ...files, listen: [address] }));
-  expect(await defaultServers(path)).toEqual(triad);
-  await writeFile(directory.at('license.lic'), '');
-  expect(await defaultServers(path)).toEqual(expected);
-});
+  ['tcp://0.0.0.0:7411', ['tcp://127.0.0.1:7411']],
+  ['tls://0.0.0.0:7511', ['tls://127.0.0.1:7511']],
+  ['no address', ['tls://lic1:7411']],
+])(
+  'beside a licensed server that listens at %s, commands ask %j and the others',
+  { tags: 'slow' },
+  async (address, own) => {
+    await using site = await InProcessTriad.unconfigured();
+    const path = site.at(1, 'config.yaml');
+    const servers = site.ranks.map((rank) => ({ name: `lic${rank}`, addresses: [`tls://lic${rank}:7411`] }));
+    const files = { license: 'license.lic', vendorKey: site.vendorKey, identity: 'identity.key', data: 'data' };
+    await writeFile(path, JSON.stringify({ ...files, servers, listen: [address] }));
+    expect(await configuredTriad(path)).toBeUndefined();
+    await writeFile(site.at(1, 'license.lic'), await readFile(site.folder.at('acme.lic')));
+    const asked = async () => (await configuredTriad(path))?.servers.map((server) => server.address);
+    expect(await asked()).toEqual([...own, 'tls://lic2:7411', 'tls://lic3:7411']);
+    expect((await configuredTriad(path))?.vendorKey).toBe(site.vendorKey);
+    // Ordinary users can't read the key.
+    await rm(site.at(1, 'identity.key'));
+    expect(await asked()).toEqual([...new Set([...own, ...servers.flatMap(({ addresses }) => addresses)])]);
+  },
+);

@@ -2,6 +2,7 @@ import { appendFile, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
 import { prepareTriadDirectory } from '../site/triad/triad-directory.ts';
+import { InProcessTriad } from '../testing/in-process-triad.ts';
 import { printedBy } from '../testing/printed.ts';
 import { resolveAccess, resolveServers } from './server-list.ts';
 
@@ -108,4 +109,26 @@ it('takes LIC_ADMIN_TOKEN, and says where servers are not verified', async () =>
   const key = 'ed25519:iojj3XQJ8ZX9UtstPLpdcspnCb8dlBIb83SIAbQPb1w';
   vi.stubEnv('LIC_VENDOR_KEY', key);
   expect((await resolveAccess({})).vendorKey).toBe(key);
+});
+
+it('asks all servers of the configuration in a directory, and shows its admin token only to its own', {
+  tags: 'slow',
+}, async () => {
+  await using site = await InProcessTriad.unconfigured();
+  await site.init(2);
+  const [dir, tokenFile] = [site.at(2), site.at(2, 'data', 'admin.token')];
+  await mkdir(site.at(2, 'data'));
+  await writeFile(tokenFile, 'own\n');
+  const tokens = async (options = {}) => (await resolveServers({ dir, ...options })).map(({ token }) => token);
+  expect(await addresses({ dir })).toEqual([2, 1, 3].map((rank) => `tls://127.0.0.1:${site.port(rank)}`));
+  expect((await resolveAccess({ dir })).vendorKey).toBe(site.vendorKey);
+  expect(await tokens()).toEqual(['own', undefined, undefined]);
+  expect(await tokens({ tokenFile })).toEqual(['own', undefined, undefined]);
+  vi.stubEnv('LIC_ADMIN_TOKEN', 'own');
+  expect(await tokens()).toEqual(['own', undefined, undefined]);
+  vi.stubEnv('LIC_ADMIN_TOKEN', 'secret');
+  expect(await tokens()).toEqual(['own', 'secret', 'secret']);
+  // Such a mistake is a common reason for a stopped server.
+  await appendFile(site.at(2, 'config.yaml'), 'leese: 1m\n');
+  expect(await addresses({ dir })).toHaveLength(3);
 });

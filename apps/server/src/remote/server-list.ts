@@ -13,7 +13,7 @@ import { readVendorKey } from '../keys/key-files.ts';
 import { printError } from '../output/print.ts';
 import { userName } from '../system/own-user.ts';
 import { usageError } from '../system/usage-error.ts';
-import { defaultServers } from './default-servers.ts';
+import { type ConfiguredTriad, configIn, configuredTriad, triadAddresses } from './default-servers.ts';
 import { wsOnDemand } from './ws-on-demand.ts';
 
 /** Options of every command that connects to servers. */
@@ -21,7 +21,7 @@ export interface ConnectOptions {
   /** Comma-separated addresses. */
   readonly servers?: string;
   readonly vendorKey?: string;
-  /** The directory of a `lic triad` on this machine. It provides the addresses, the vendor key and the admin tokens. */
+  /** The directory of `lic setup` or `lic triad` on this machine. It provides the addresses, the vendor key and the admin tokens. */
   readonly dir?: string;
   /** A PEM file with the CAs that must have signed the certificates of `tls` and `wss` servers. */
   readonly ca?: string;
@@ -61,13 +61,19 @@ export async function resolveServers(options: ServerListOptions): Promise<readon
 /** The servers to ask: `--servers`, else the triad in `--dir`, else LIC_SERVERS, else those on this machine. */
 export async function listServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const { dir, servers, tokenFile } = options;
-  const local = dir === undefined ? [] : await triadServers(dir);
+  const local = dir === undefined ? [] : ((await setUpIn(dir))?.servers ?? (await triadServers(dir)));
   const given = servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
   const explicitToken = tokenFile === undefined ? undefined : await readToken(tokenFile);
   const fallbackToken = process.env['LIC_ADMIN_TOKEN']?.trim() || undefined;
-  if (given === undefined && dir !== undefined)
-    return local.map((server) => ({ ...server, token: explicitToken ?? server.token ?? fallbackToken }));
-  const addresses = given === undefined ? await defaultServers() : given.split(',').flatMap(addressesIn);
+  const found = given === undefined && (dir === undefined ? (await configuredTriad())?.servers : local);
+  if (found)
+    return found.map((server) => {
+      const token = explicitToken ?? (dir === undefined ? undefined : server.token) ?? fallbackToken;
+      // The admin token of this machine's server is not for the servers of other machines.
+      const isForAnother = server.token === undefined && found.some((one) => one.token === token);
+      return { ...server, token: isForAnother ? undefined : token };
+    });
+  const addresses = given === undefined ? triadAddresses : given.split(',').flatMap(addressesIn);
   return addresses.map((address) => {
     const known = local.find((server) => server.address === address);
     return { address, name: '', rank: undefined, token: explicitToken ?? known?.token ?? fallbackToken };
@@ -114,6 +120,14 @@ async function readToken(path: string): Promise<string> {
   return text.trim();
 }
 
+/** Undefined if the directory has no server's configuration. */
+async function setUpIn(directory: string): Promise<ConfiguredTriad | undefined> {
+  const path = configIn(directory);
+  const triad = path === undefined ? undefined : await configuredTriad(path);
+  if (path === undefined || triad !== undefined) return triad;
+  throw usageError(`${path} or its license can't be used, and lic serve --check says why. Or pass --servers HOST.`);
+}
+
 /** Imports the server's modules on demand: a job without `--dir` should not wait for them to load. */
 async function triadServers(directory: string): Promise<readonly KnownServer[]> {
   const { adminTokenPath } = await import('../config/admin-token.ts');
@@ -129,7 +143,7 @@ async function triadServers(directory: string): Promise<readonly KnownServer[]> 
 async function triadConfigs(directory: string) {
   const text = await readFile(join(directory, 'license.json'), 'utf8').catch((error: unknown) => {
     throw usageError(
-      `${directory} is not the directory of a triad: its license.json can't be read (${errorCode(error)}). lic triad --dir creates one. For other servers, pass --servers HOST and --vendor-key FILE instead.`,
+      `${directory} is not the directory of a triad or a server: it has no config.yaml, and its license.json can't be read (${errorCode(error)}). lic setup and lic triad create one with --dir. For other servers, pass --servers HOST and --vendor-key FILE instead.`,
     );
   });
   const { splitLicenses } = await import('@lic/core');
@@ -144,12 +158,17 @@ async function triadConfigs(directory: string) {
   );
 }
 
-/** Transports and trust: from the options, else the triad's directory, else the environment. */
-export async function resolveAccess(options: ServerListOptions): Promise<Access> {
+/**
+ * Transports and trust: from the options, else the triad's directory, else the environment, else the configuration that
+ * lists the servers.
+ *
+ * @param isListed False if the servers are not those of {@link listServers}.
+ */
+export async function resolveAccess(options: ServerListOptions, isListed = true): Promise<Access> {
   const path = options.ca ?? process.env['LIC_CA'];
   const ca = path === undefined ? undefined : await readPem(path);
   const transports = transportsWith(ca, resolveProxy(options));
-  return { ...(await resolveTrust(options)), transports };
+  return { ...(await resolveTrust(options, isListed)), transports };
 }
 
 /** `HTTPS_PROXY` is meant for the internet, where license servers usually are not. Only `postToVendor` reads it. */
@@ -169,12 +188,15 @@ export function transportsWith(ca?: Uint8Array, proxy?: TcpOptions['proxy']): re
 
 /** The vendor's public key: `--vendor-key`, else that of the triad in `--dir`, else LIC_VENDOR_KEY. */
 export async function resolveVendorKey({ vendorKey, dir }: ServerListOptions): Promise<string | undefined> {
+  const setUp = vendorKey === undefined && dir !== undefined ? await setUpIn(dir) : undefined;
+  if (setUp !== undefined) return setUp.vendorKey;
   const path = vendorKey ?? (dir === undefined ? process.env['LIC_VENDOR_KEY'] : join(dir, 'vendor', 'vendor.pub'));
   return path === undefined ? undefined : readVendorKey(path);
 }
 
-async function resolveTrust(options: ServerListOptions): Promise<TrustOptions> {
-  const vendorKey = await resolveVendorKey(options);
+async function resolveTrust(options: ServerListOptions, isListed: boolean): Promise<TrustOptions> {
+  const isDefault = isListed && options.servers === undefined && !process.env['LIC_SERVERS'];
+  const vendorKey = (await resolveVendorKey(options)) ?? (isDefault ? (await configuredTriad())?.vendorKey : undefined);
   if (vendorKey !== undefined) return { vendorKey };
   printError('servers not verified: no --vendor-key and no LIC_VENDOR_KEY');
   return { insecure: true };
@@ -189,7 +211,7 @@ export interface Purpose {
 /** The client options for these command-line options. */
 export async function clientOptions(options: ServerListOptions & Purpose): Promise<ClientOptions> {
   const servers = (await listServers(options)).map(({ address }) => address);
-  return { ...(await accessAs(options)), servers, serversOrigin: originOf(options) };
+  return { ...(await accessAs(options, true)), servers, serversOrigin: originOf(options) };
 }
 
 /** Where the addresses are from, unless the command line shows that. */
@@ -200,7 +222,8 @@ export function originOf({ servers, dir }: ConnectOptions): string | undefined {
 /** The client options other than the servers. */
 export async function accessAs(
   options: ServerListOptions & Purpose,
+  isListed = false,
 ): Promise<Access & Pick<ClientOptions, 'identity' | 'agent'>> {
   const identity = { user: userName(), host: hostname(), project: options.project, product: options.product };
-  return { ...(await resolveAccess(options)), identity, agent: 'lic' };
+  return { ...(await resolveAccess(options, isListed)), identity, agent: 'lic' };
 }

@@ -115,7 +115,7 @@ function expiryOf(options: BorrowCliOptions): { readonly for: number } | { reado
 
 /** Lists the local borrows, and verifies each as a product would. Exits with 1 if any of them can't be used. */
 async function list(options: BorrowCliOptions): Promise<number> {
-  const { vendorKey } = await resolveAccess(options);
+  const { vendorKey } = await resolveAccess(options, false);
   if (vendorKey === undefined)
     throw usageError("Borrows can't be verified without the vendor's key. Use --vendor-key KEY, or LIC_VENDOR_KEY.");
   const files = options.file === undefined ? await filesIn(borrowDirectory()) : [options.file];

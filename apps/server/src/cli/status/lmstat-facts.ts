@@ -37,7 +37,10 @@ export async function lmstatFacts(
   options: ServerListOptions,
   { path, hasHolders, timeoutMs }: Request,
 ): Promise<readonly LmstatFacts[]> {
-  const access = { ...(await resolveAccess(options)), ...(timeoutMs && { answerTimeoutMs: timeoutMs }) };
+  const access = {
+    ...(await resolveAccess(options, path === undefined)),
+    ...(timeoutMs && { answerTimeoutMs: timeoutMs }),
+  };
   const listed = path === undefined ? options : { ...options, servers: path.map(({ address }) => address).join() };
   const first = await askStatus(await resolveServers(listed), access);
   const needsTls = (options.ca ?? process.env['LIC_CA']) !== undefined;
