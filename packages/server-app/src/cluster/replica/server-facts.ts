@@ -57,6 +57,8 @@ export const serverFactsSchema = z.object({
   isConfirmed: z.boolean().optional(),
   /** Whether an invalid certificate would keep the server out of the triad after a restart. */
   isLockedOut: z.boolean().optional(),
+  /** The addresses that the server binds. */
+  listen: z.array(z.string()).readonly().optional(),
   /** The web pages that clients run in. */
   origins: z.array(z.object({ origin: z.string(), connections: z.int() })).optional(),
 });

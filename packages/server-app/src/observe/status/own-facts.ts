@@ -48,6 +48,7 @@ export async function ownFacts(
     history: historyFacts(context),
     hostId: options.identity.hostId,
     clients: counts.all,
+    listen: options.listen,
     diskFreeBytes: options.diskFreeBytes?.(),
     ledgerVersionMax: (options.ledgerVersions ?? ledgerVersions).max,
     unlinked: unlinked.map((peer) => ({ peer, failure: peers.failureOf(peer) })),

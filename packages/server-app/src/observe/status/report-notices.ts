@@ -1,3 +1,4 @@
+import { endpointOf } from '@lic/core';
 import { type Notice, notice, noticeFromSentence } from '@lic/protocol';
 import type { ServerFacts } from '../../cluster/replica/server-facts.ts';
 import type { AddressFindings } from '../watchers/address-check.ts';
@@ -11,13 +12,23 @@ export function noticesOfServer(server: KnownServer, inForce: string | null): re
   // A server that still reads the log compares its file with an earlier license.
   const own = noticeDetails.filter(({ code }) => code !== 'LICENSE_NOT_LOADED' || licenseHash === inForce);
   const notices: Notice[] = [];
-  if (closed.length > 0)
-    notices.push(
-      notice('ADDRESS_UNREACHABLE', `The server runs, but takes no connections at ${closed.join(' and ')}.`),
-    );
+  if (closed.length > 0) notices.push(unreachableNotice(server));
   if (refusal !== undefined) {
     const text = `Its certificate at ${refusal.address} is refused (${refusal.detail}). A restarted server could not connect to it.`;
     notices.push(notice('CERTIFICATE_REFUSED', text));
   }
   return [...notices, ...own];
+}
+
+/** A firewall's refusal looks like a closed port, so only the server's own `listen` tells them apart. */
+function unreachableNotice({ closed, listen = [] }: KnownServer): Notice {
+  const bound = new Set(listen.map(endpointOf));
+  const isBoundAt = (endpoint: string, host: string): boolean => bound.has(endpoint.replace(/^.*:/, `${host}:`));
+  const endpoints = closed.map(endpointOf);
+  const needIPv4 = endpoints.filter((one) => !bound.has(one) && !isBoundAt(one, '[::]'));
+  const where = closed.join(' and ');
+  if (!needIPv4.every((one) => !one.startsWith('[') && isBoundAt(one, '0.0.0.0')))
+    return notice('ADDRESS_UNREACHABLE', `The server runs, but takes no connections at ${where}.`);
+  const advice = `Open the port in the firewalls, and check that the address leads to that machine${needIPv4.length > 0 ? ' by IPv4' : ''}.`;
+  return notice('ADDRESS_UNREACHABLE', `The server listens, but connections to ${where} are rejected.`, { advice });
 }
