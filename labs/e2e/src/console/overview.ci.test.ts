@@ -71,6 +71,13 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     expect(await textOf(tab.row('Administrative actions', 'refused: POLICY_CHANGED'))).toContain('olga');
   });
 
+  it("name each server's machine", async () => {
+    await using tab = await signedIn('overview');
+    for (const { name, addresses } of (await site.triad.status()).servers)
+      expect(await textOf(tab.card(name))).toContain(addresses[0]?.replace(/^\w+:\/\//, ''));
+    expect(await tab.flaws()).toEqual([]);
+  });
+
   it('take a license file at the notice that asks for one', async () => {
     await using tab = await signedIn('overview');
     expect(await textOf(tab.page.getByRole('list', { name: 'About the license' }))).not.toContain('lic license');

@@ -9,7 +9,7 @@ import { Banner, Card } from '../../parts/blocks.tsx';
 import { Message } from '../../parts/texts.tsx';
 import { countText, numberText, sumOf } from '../../text/numbers.ts';
 import { PoolTable } from '../seats/pool-table.tsx';
-import { RoleDescription, ServerCard } from '../servers/server-card.tsx';
+import { RoleDescription, ServerCard, ServerHost } from '../servers/server-card.tsx';
 import { UserSetting } from '../servers/user-setting.tsx';
 import { ControlChanges } from './control-changes.tsx';
 import { Notices } from './notices.tsx';
@@ -43,6 +43,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
       <div class="triad">
         {servers.map((server) => (
           <ServerCard key={server.name} server={server}>
+            <ServerHost server={server} servers={servers} />
             <RoleDescription server={server} status={status} />
           </ServerCard>
         ))}

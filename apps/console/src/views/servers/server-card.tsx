@@ -51,6 +51,14 @@ export function ServerCard({ server: { name, rank, state, drained }, children }:
   );
 }
 
+/** A server's machine, with the port if another server has the same host. */
+export function ServerHost({ server, servers }: { readonly server: Server; readonly servers: readonly Server[] }) {
+  const endpointOf = ({ addresses: [first = ''] }: Server): string => first.replace(/^\w+:\/\//, '');
+  const hostOf = (one: Server): string => endpointOf(one).replace(/:\d+$/, '');
+  const isShared = servers.some((other) => other !== server && hostOf(other) === hostOf(server));
+  return <p class="host">{plain(isShared ? endpointOf(server) : hostOf(server))}</p>;
+}
+
 /** A server's role. For the leader: since when, and why. */
 export function RoleDescription({
   server,
