@@ -3,6 +3,7 @@ import postgres from 'postgres';
 import { expect, it, onTestFinished } from 'vitest';
 import { withProof } from '../../vendor-office/src/servers/messages.ts';
 import { ServerDesk } from '../../vendor-office/src/servers/server-desk.ts';
+import { runCall } from '../../vendor-office/src/staff/calls.ts';
 import { playHistories } from '../../vendor-office/src/testing/promise/history.ts';
 import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
 import { keyPairOf, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
@@ -75,6 +76,42 @@ describePostgres('an office in PostgreSQL', (cluster) => {
       licenses.delete(undefined);
       expect(licenses.size).toBe(1);
     }
+  });
+
+  it('keeps a request for a server at one service, and accepts it once at the other', async () => {
+    const { serve } = await sharedOffice();
+    const [one, other] = await Promise.all([serve(), serve()]);
+    const { key } = await one.sales.sell(sale);
+    const post = async (call: 'register' | 'replace', n: number) => {
+      const [run, hostId] = [String(n).padStart(16, '0'), `host:m${String(n).repeat(16)}`];
+      const fields = { licSetup: 1 as const, key, servers: [`tls://lic${n}.example.com:7411`], rank: 1, hostId, run };
+      return new ServerDesk(one)[call](await withProof(call, fields, await keyPairOf(`server ${n}`)));
+    };
+    await post('register', 1);
+    expect((await post('replace', 2)).issued).toBeUndefined();
+    const context = { office: other.office, clerk: { name: 'ann', role: 'admin' }, order: other.order.bind(other) } as const;
+    const { customer, reference } = (await runCall('waiting', {}, context)).serverRequests[0] ?? {};
+    const clicks = await Promise.allSettled([1, 2].map(() => runCall('acceptServers', { customer, reference }, context)));
+    expect(clicks.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+    expect((await post('replace', 2)).issued?.license).toContain('lic2.example.com');
+  });
+
+  it('tells the machines that poll one service that the license of the other is the first', async () => {
+    const { serve } = await sharedOffice();
+    const services = await Promise.all([serve(), serve()]);
+    const { key } = await services[0].sales.sell(sale);
+    const servers = [1, 2, 3].map((rank) => `tls://lic${rank}.example.com:7411`);
+    const poll = async (rank: number, service: Activations) => {
+      const [run, hostId] = [String(rank).padStart(16, '0'), `host:m${String(rank).repeat(16)}`];
+      const fields = { licSetup: 1, key, servers, rank, hostId, run } as const;
+      const body = await withProof('register', fields, await keyPairOf(`server ${rank}`));
+      for (;;) {
+        const { issued } = await new ServerDesk(service).register(body);
+        if (issued !== undefined) return issued.isFirst;
+      }
+    };
+    const answers = await Promise.all([poll(1, services[0]), poll(2, services[0]), poll(3, services[1])]);
+    expect(answers).toEqual([true, true, true]);
   });
 
   it("ends with the same seats and one key, however a shop's orders are repeated at two services", async () => {

@@ -1,8 +1,9 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import type { Order } from '../input/order.ts';
 import { Activations } from '../sales/activations.ts';
+import { folders } from '../store/documents.ts';
 import { keyPairOf, licensesIn, machine, refusal, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { type ServerBody, serverCalls, withProof } from './messages.ts';
 import { type Registration, registrationsMax, withRegistration } from './registrations.ts';
@@ -61,6 +62,36 @@ it('issues one license at the last registration, with the ranks of the list', as
   await expect(office.register(3, { rank: 1 })).rejects.toMatchObject(refusal('NEEDS_CLERK', 'ask the vendor'));
   await office.sample.issue({ renew: '1y' });
   expect((await office.register(0)).issued?.isFirst).toBe(false);
+});
+
+it('tells a machine that asks during the issue that the license is the first', async () => {
+  await using office = await sold();
+  for (const n of [0, 1]) await office.register(n);
+  const { store } = office.sample.office;
+  const write = store.write.bind(store);
+  let resume = (): void => {};
+  // The issue pauses when its file is in the journal, and the mark is not yet written.
+  const paused = new Promise<void>((onPaused) => {
+    vi.spyOn(store, 'write').mockImplementation(async (document, contents) => {
+      if (document.startsWith(folders.firstFiles))
+        await new Promise<void>((resolve) => {
+          resume = resolve;
+          onPaused();
+        });
+      return write(document, contents);
+    });
+  });
+  const last = office.register(2);
+  await paused;
+  // A command that starts now can't tell that nobody has the file yet, so it keeps the wait.
+  expect(await office.desk.sale({ key: office.key })).toMatchObject({ isIssued: true, servers: triad });
+  const exclusively = store.exclusively.bind(store);
+  vi.spyOn(store, 'exclusively').mockImplementation((...args) => {
+    resume();
+    return exclusively(...args);
+  });
+  const waiting = await office.register(0).finally(resume);
+  expect([waiting.issued?.isFirst, (await last).issued?.isFirst]).toEqual([true, true]);
 });
 
 it('never gives two pools, whoever registers at the same time', async () => {
