@@ -89,9 +89,15 @@ describePostgres('an office in PostgreSQL', (cluster) => {
     };
     await post('register', 1);
     expect((await post('replace', 2)).issued).toBeUndefined();
-    const context = { office: other.office, clerk: { name: 'ann', role: 'admin' }, order: other.order.bind(other) } as const;
+    const context = {
+      office: other.office,
+      clerk: { name: 'ann', role: 'admin' },
+      order: other.order.bind(other),
+    } as const;
     const { customer, reference } = (await runCall('waiting', {}, context)).serverRequests[0] ?? {};
-    const clicks = await Promise.allSettled([1, 2].map(() => runCall('acceptServers', { customer, reference }, context)));
+    const clicks = await Promise.allSettled(
+      [1, 2].map(() => runCall('acceptServers', { customer, reference }, context)),
+    );
     expect(clicks.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
     expect((await post('replace', 2)).issued?.license).toContain('lic2.example.com');
   });

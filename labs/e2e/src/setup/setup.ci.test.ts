@@ -57,7 +57,9 @@ it('sets up a triad despite a replaced machine, Ctrl-C and a crash of the servic
   expect(await status()).toMatchObject({ open: true, pools: [{ count: 25 }] });
   const admins = await ask('admin', 'list', '--json', '--token-file', site.at('lic1/admin.secret'));
   expect(JSON.parse(admins.stdout).administrators).toHaveLength(1);
-  expect(await runLic(member(key, 1, 'wrong'))).toMatchObject(failure(1, 'ask the vendor'));
+  await using late = new LicProcess(...single(key, 'wrong').with(-1, address(4)), '--replaces', address(1));
+  await late.line('The request is with the vendor');
+  expect(existsSync(site.at('wrong/license.lic'))).toBe(false);
 
   await vendor.run('issue', 'example', '--add', 'studio=5');
   expect(await Promise.all(['lic1', 'lic2', 'lic3'].map(pull))).toMatchObject([{ code: 0 }, { code: 0 }, { code: 0 }]);
@@ -146,4 +148,22 @@ it('lets a server from a file pull, and leaves a loss to the administrator', asy
   await vendor.run('issue', 'example', '--cancel', '--yes');
   expect(await pull()).toMatchObject(failure(1, 'SALE_ENDED'));
   expect(await status()).toMatchObject({ pools: [{ count: 20 }] });
+});
+
+it('lets a running server pull a renewal by itself once a repeated set-up has turned that on', async () => {
+  const key = JSON.parse(await vendor.run('sell', 'example', '--product', 'studio=25', '--for', '2d')).key;
+  await using server = new LicProcess(...single(key), '--no-pull');
+  await server.line(ready);
+  expect(server.lines.join()).toContain('does not pull renewals by itself');
+  expect((await ask('status')).stdout).toMatch(/run `lic license pull --dir \S+` on a server.*FEATURE_ENDING/);
+  const office = ['--office', vendor.directory.path, '-k', vendor.directory.at('vendor.key')];
+  expect((await runLic(['issue', 'example', '--renew', '1y', ...office])).stdout).toContain('sudo lic license pull');
+
+  expect((await runLic(single(key))).stdout).toContain('pulls renewals from the vendor by itself');
+  await server.line('a license was pulled from the vendor');
+  expect((await ask('status')).stdout).not.toContain('FEATURE_ENDING');
+
+  await writeFile(site.at('one/data/pull-failures'), '20\n');
+  const lic = (...args: string[]) => (args[0] === 'status' ? ask(...args) : runLic(args));
+  await follow({ lic, until }, 'LICENSE_PULL_FAILING', { 'lic license pull': { shows: 'up to date' } });
 });

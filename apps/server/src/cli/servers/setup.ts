@@ -60,7 +60,8 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
 
   const { server, record } = outcome;
   const isRepeated = task.site.some(({ path }) => path === server.path);
-  const isApplied = !isRepeated || (await checkListApplied(server.path, options));
+  // The line of a server that replaces another may still list that one.
+  const isApplied = !isRepeated || record.joinSteps !== undefined || (await checkListApplied(server.path, options));
   if ((await server.status()) === undefined) {
     if (!isService) return serveInForeground(outcome);
     await startAsService(outcome);

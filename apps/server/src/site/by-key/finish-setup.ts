@@ -82,7 +82,7 @@ function formedTriad(server: OwnServer, isJoining: boolean): Promise<StatusRepor
     }
     answeredAtMs = runtime.monotonic();
     if (isJoining && !report.servers.every(({ member }) => member === 'voter'))
-      return 'Waiting to join the triad. If this lasts after those steps, check the firewalls.';
+      return 'Waiting to join the triad. If this lasts after the confirmation, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');

@@ -88,7 +88,7 @@ export function admitCommand(key: string, dir: string | undefined): string {
 export function addressChange(server: Pick<LicenseServer, 'name' | 'address'>): string[] {
   const addresses = addressServers(server.address, [server], true).flatMap((one) => one.addresses);
   return [
-    `On both other servers, change this entry of "servers" in the configuration, and restart them one at a time:`,
+    'Once it has joined, change this entry of "servers" in the configuration of both other servers, and restart them one at a time:',
     `  - name: ${server.name}`,
     `    addresses: [${addresses.map((one) => (one.includes('[') ? `"${one}"` : one)).join(', ')}]`,
   ];
