@@ -68,8 +68,9 @@ export const noticeCodes = {
   ADDRESS_UNREACHABLE: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'A server runs, but nothing listens at an address that clients are given for it.',
-    advice: 'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them.',
+    meaning: 'A server runs, but takes no connections at an address that clients are given for it.',
+    advice:
+      'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them. If both are right, check the firewalls.',
   },
   LINK_REFUSED: {
     severity: 'warning',
@@ -240,6 +241,12 @@ export const noticeCodes = {
     meaning: "A server's license file has another license than the one in force.",
     advice:
       'If it is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the one in force.',
+  },
+  LICENSE_PULL_FAILING: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: "A server's pulls of renewals have failed for about six hours, or for 25 minutes near an expiry.",
+    advice: 'On that server, `lic license pull` says why. The next successful pull ends the notice.',
   },
   LICENSE_FILE_INVALID: {
     severity: 'warning',

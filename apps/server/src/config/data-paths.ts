@@ -6,5 +6,8 @@ export const logDirectory = (dataDirectory: string): string => join(dataDirector
 /** The directory of the usage record. */
 export const usageDirectory = (dataDirectory: string): string => join(dataDirectory, 'usage');
 
+/** The file that counts a server's failed pulls since the last success. */
+export const pullFailuresPath = (dataDirectory: string): string => join(dataDirectory, 'pull-failures');
+
 /** The first segment of the log, which is written in full at the first start. */
 export const firstStartMiB = 16;

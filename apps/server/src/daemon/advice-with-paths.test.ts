@@ -10,3 +10,16 @@ it.each([
   const paths = { config, firstConfig: config, license: ['license.lic'], certificate: 'tls.pem' };
   expect(adviceWithPaths(pulled, paths)).toBe(`Run ${command}.`);
 });
+
+it.each(['FEATURE_ENDING', 'FEATURE_IN_GRACE', 'FEATURE_ENDED', 'FEATURE_GAP', 'LICENSE_SUPERSEDED'] as const)(
+  'advises a pull for %s where the server can pull',
+  (code) => {
+    const config = '/etc/lic/config.yaml';
+    const paths = { config, firstConfig: config, license: [], certificate: '' };
+    const one = notice(code, 'A license is needed.');
+    expect(adviceWithPaths(one, paths, 'on')).toMatch(/by itself.*`sudo lic license pull`/);
+    expect(adviceWithPaths(one, paths, 'manual')).toMatch(/`sudo lic license pull`.*`lic license add FILE`/);
+    expect(adviceWithPaths(one, paths, 'none')).toBe(one.advice);
+    expect(adviceWithPaths({ ...one, advice: 'Nothing needs to be done.' }, paths, 'on')).not.toContain('pull');
+  },
+);

@@ -28,6 +28,8 @@ export interface HistoryItem {
 
 /** A customer with servers and history: the result of {@link Office.customer}. */
 export interface CustomerRecord extends Customer, Pick<LicenseEntry, 'servers' | 'hostId'> {
+  /** The customer's servers came from a license key, so they can pull their files. Absent otherwise. */
+  readonly hasServersByKey?: true;
   /** The customer's orders, revocations and statements, oldest first. */
   readonly history: readonly HistoryItem[];
   /** The keys that clerks have replaced and the machines that they have released, oldest first. Absent if none. */
@@ -71,6 +73,8 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
   return {
     ...customerOf(history, last, { editions: new Editions({ products: {} }, journal), today }),
     servers: last.servers,
+    ...(last.servers.length > 0 &&
+      licenses.some(({ reasons }) => reasons.includes('activate')) && { hasServersByKey: true }),
     hostId: last.hostId,
     history: items.sort((a, b) => Date.parse(a.at) - Date.parse(b.at)),
     ...(actions.length > 0 && { actions }),

@@ -9,7 +9,7 @@ import type { Content, View, Visit } from './visit.ts';
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
   ['order', 'The order is recorded. The machines get it with their key.'],
-  ['file', 'The order is recorded. A customer without a key needs the latest file.'],
+  ['file', 'The order is recorded. Servers from a key pull it; any other customer needs the latest file.'],
   ['cancel', "The license is cancelled. lic customers --revoked lists what your products' next release should refuse."],
   ['release', 'The machine is released.'],
   ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
@@ -82,7 +82,10 @@ function support({ record, email }: CallResult<'customer'>, { may }: Visit): Con
     hasKey && may('replaceKey') && button('Replace the key', 'replace-key', { customer }),
     // The key of a single seat takes an order.
     !hasKey && trialDays === undefined && may('sell') && button('Give a key', 'give-key', { customer }),
-    sale === undefined && may('lastFile') && button('Download the latest file', 'file', { customer }),
+    sale === undefined &&
+      record.state !== 'cancelled' &&
+      may('lastFile') &&
+      button('Download the latest file', 'file', { customer }),
   ];
   return card(
     'Support',

@@ -118,7 +118,7 @@ export const officeCalls = {
   }),
 };
 
-/** A shop's renewal arrives when the old period ends, and servers pull only once a day. */
+/** A shop's renewal arrives when the old period ends, and servers then pull only once an hour. */
 function graceWarnings({ products }: Catalog): string[] {
   const names = Object.entries(products).flatMap(([name, { features }]) =>
     features.every(({ graceDays = 0 }) => graceDays > 0) ? [] : name,

@@ -27,6 +27,9 @@ export function NewLicense() {
       <div ref={zone} class={isDraggingFiles.value ? 'drop ready' : 'drop'}>
         <b>{task.isRunning ? 'The servers check the license…' : 'Drop license files on this page'}</b>
         <small>They are added to the licenses in force. Superseded and expired licenses are removed.</small>
+        <small>
+          With a license key you need no file: <code>lic license pull</code> on a server fetches it.
+        </small>
         <UploadButton text="Choose files" />
       </div>
       <LicenseChange task={task} />

@@ -93,6 +93,7 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
     throw usageError('--ending and --revoked are for all customers. Leave out the name.');
   const { record, sale, email } = await desk.call('customer', { customer: name });
   if (out !== undefined) {
+    if (record.state === 'cancelled') throw usageError(`${name} is cancelled, so there is no file to send.`);
     const { text } = await desk.call('lastFile', { customer: name });
     await checkLicenseOutput(out, { office: options.office, customer: name, yes });
     await writeOutput(out, text);

@@ -1,4 +1,4 @@
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import { parseLicense } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
@@ -107,7 +107,14 @@ it('sells and cancels a single seat, and says which option takes a host id', { t
   expect((await issue('--rehost', hostId)).stderr).toContain('--host-id');
   expect((await issue('--reduce', 'compare=1', '--seats', 'rented')).stderr).toContain('has compare=0');
   expect((await issue('--cancel')).code).toBe(2);
-  expect((await issue('--cancel', '--yes')).stdout).toContain('Cancelled.');
+  const file = directory.at('cancelled.lic');
+  expect(await issue('--cancel', '--yes', '-o', file)).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('Cancelled.'),
+    stderr: expect.stringContaining('was not written'),
+  });
+  expect((await lic('customers', 'ann', '-o', file)).stderr).toContain('no file to send');
+  expect(existsSync(file)).toBe(false);
   expect((await lic('customers')).stdout).toMatch(/ann +cancelled/);
 });
 

@@ -40,7 +40,10 @@ export async function update(product: string, options: UpdateOptions): Promise<n
   const shown = chosen.map(({ customer, digest }) => ({ customer, digest }));
   const updated = await inBatches(shown, (some) => desk.call('update', { product, seats, plans: some }, signer));
   print(`Updated ${updated.length} of ${counted(customers.length)}.`);
-  if (isSigned) print('Servers get their files with lic license pull. To send one: lic customers NAME -o FILE');
+  if (isSigned)
+    print(
+      'Servers that pull get their files within a day, or with lic license pull. To send one: lic customers NAME -o FILE',
+    );
   const skipped = plans.length - chosen.length;
   if (skipped > 0) printError(`Skipped ${counted(skipped)} with warnings. To include them, add --despite-warnings.`);
   if (hasFailed || updated.length < chosen.length) return 1;

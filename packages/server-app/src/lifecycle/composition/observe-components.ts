@@ -31,6 +31,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
     notices: () => [...relayWatch.notices(server().hub.relayed(choosesServer)), ...demand.notices()],
+    adviceFor: (notice) => options.adviceFor?.(notice),
     areNamesPublic: options.areNamesPublic,
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),

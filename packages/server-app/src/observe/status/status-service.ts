@@ -40,6 +40,8 @@ export interface StatusServiceParts
   readonly controlChanges?: () => ControlChange[];
   /** The components' notices about the triad as a whole. */
   readonly notices: () => readonly Notice[];
+  /** Rewords the advice of the notices about the licenses in force. */
+  readonly adviceFor?: (notice: Notice) => string | undefined;
   /** How many clients each stand-by relays to this server. */
   readonly relayed: () => ReadonlyMap<PeerId, number>;
   /** The stand-by that relays the client of a session to this server. */
@@ -204,8 +206,10 @@ export class StatusService {
     const notices = [
       ...(common?.isSame === false ? [notice('STATE_DIFFERS', differenceText(common.index))] : []),
       ...(history === undefined ? [] : [history]),
-      ...featureExpiryNotices(license, timeMs),
-      ...supersededNotices(ledger),
+      ...[...featureExpiryNotices(license, timeMs), ...supersededNotices(ledger)].map((one) => ({
+        ...one,
+        advice: this.#parts.adviceFor?.(one) ?? one.advice,
+      })),
       ...this.#parts.notices(),
       ...redundancy.notices,
       ...servers.flatMap(({ id, name }) => {
