@@ -1,3 +1,4 @@
+import type { EventEmitter } from 'node:events';
 import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings';
 import { expect, it, vi } from 'vitest';
 import { commandLineOf } from './command-line.ts';
@@ -60,7 +61,8 @@ it('keeps both values of each repeated option that takes a list', () => {
   const check = (command: CommandUnknownOpts): void => {
     for (const option of command.options) {
       if (!/<list>|\.\.\.>|repeatable|comma-separated/.test(option.flags + option.description)) continue;
-      for (const value of ['first=1', 'second=2']) command.emit(`option:${option.name()}`, value);
+      for (const value of ['first=1', 'second=2'])
+        (command as unknown as EventEmitter).emit(`option:${option.name()}`, value);
       if (!/first.*second/.test(JSON.stringify(command.getOptionValue(option.attributeName()))))
         forgetful.push(`${command.name()} ${option.flags}`);
     }

@@ -44,7 +44,8 @@ export async function askForServers(
   });
 }
 
-async function leadsNowhere(host: string): Promise<boolean> {
+/** Whether this machine's host name is unfit as the default address of a server. */
+export async function leadsNowhere(host: string): Promise<boolean> {
   if (isLocalName(host)) return true;
   const found = await addressesOfHost(host);
   return found.length > 0 && found.every(isLoopback) && !found.includes(debianOwnAddress);

@@ -3,6 +3,7 @@ import { endpointOf } from '@lic/core';
 import { hostIn, portIn } from '../../config/address.ts';
 import { usageError } from '../../system/usage-error.ts';
 import type { Questions } from '../setup/questions.ts';
+import { leadsNowhere } from './ask-for-servers.ts';
 import { addressed, isLocal, type OwnRank } from './own-rank.ts';
 
 /** The options of `lic setup` that say which server this machine replaces. */
@@ -67,7 +68,7 @@ async function ownAddress(list: readonly string[], as: string | undefined): Prom
   const areOwn = as === undefined ? await Promise.all(list.map(isOwn)) : [];
   const found = list.filter((_, at) => (as === undefined ? areOwn[at] : entriesNamed(list, as).includes(at)));
   const [own = '', ...more] = found.length > 0 ? found : typedList(as ?? hostname(), list);
-  if (more.length === 0 && (as !== undefined || found.length > 0 || !/^localhost\b/.test(hostIn(own)))) return own;
+  if (more.length === 0 && (as !== undefined || found.length > 0 || !(await leadsNowhere(hostIn(own))))) return own;
   throw usageError("This machine's address is unclear. Name it with --as HOST:PORT.");
 }
 
