@@ -131,7 +131,8 @@ async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): P
       // A single server has grown into three.
       (entry.reasons.includes('rehost') && options.rehost === undefined);
     const next = isForNewServers ? 'lic init --license' : 'lic license add';
-    if (isForNewServers || !(await hasServersByKey(entry.customer, desk)))
+    // No pull changes the servers.
+    if (isForNewServers || options.rehost !== undefined || !(await hasServersByKey(entry.customer, desk)))
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
       print(`Issued ${where}. You need not send it: servers that pull get it within a day, or an hour near an expiry.`);

@@ -17,8 +17,8 @@ import { waitFor } from './wait-for.ts';
 /** A clerk may take days, and each request takes the customer's lock. */
 const pollMs = 2_000;
 
-const growthNote =
-  "The three servers will be a new triad. The single server must stop before it opens, and that server's borrows, administrators and policy are lost.";
+const singleNote =
+  'Once the vendor has accepted, the single server must stop. Its borrows, administrators and policy are lost.';
 
 type Task = VendorRoute & ReplacementOptions & { readonly first: string; readonly dir?: string };
 
@@ -48,7 +48,7 @@ export async function obtainIssued(task: Task, applicant: Applicant) {
 
   const wanted = isGrowth ? { servers: typed.join(), as: task.as } : await replacement(task, licensed);
   const ownRank = await checkedRank({ ...applicant, ...wanted, runningKey: identity.publicKey });
-  if (isGrowth) print(growthNote);
+  if (licensed.length === 1) print(singleNote);
   print(plain(`This machine has the identity key ${identity.publicKey}`));
   const issued = await answerTo(task, 'replace', await sign('replace', ownRank)).catch(unless('NOT_FOUND'));
   if (issued !== undefined) return issued;
@@ -88,8 +88,8 @@ function adviceByMail({ first, dir }: Task, { licensed, identity }: Applicant, {
     `  ${account}${typedCommand()} request ${words.map(quoted).join(' ')}`,
     `Send that file, and tell the vendor that this machine ${wish}. Once the vendor has issued the license,`,
     ...(licensed.length === 1
-      ? ['stop the single server, move its files away except identity.key,']
+      ? ['stop the single server. If that is on this machine, move all its files but identity.key away,']
       : ['confirm it on one of the other servers:', `  ${admitCommand(identity.publicKey, dir)}`]),
-    `and repeat this command with --servers ${servers.map(endpointOf).join()}`,
+    `and repeat this command with --servers ${servers.map(endpointOf).join()} as its list.`,
   ].join('\n');
 }

@@ -71,7 +71,8 @@ export async function takeOver(task: Task, succession: Succession): Promise<Take
   const list = isFit ? task.servers : undefined;
   const old = task.site.find((local) => isOutdated(local, license, { former, key }));
   if (old !== undefined) await rebuild(old.path, list, { license, licenseText, vendorKey });
-  if (former.length === 1) await untilStopped(before[0] ?? '', '', (other) => other === former[0]?.key);
+  if (former.length === 1)
+    await untilStopped(before[0] ?? '', '. Keep it stopped.', (other) => other === former[0]?.key);
 
   const survivors = servers.filter((server) => former.some((one) => one.key === server.key));
   const joinSteps = survivors.length < 2 ? undefined : stepsToJoin(own, survivors, { before, dir: task.dir });
