@@ -1,4 +1,4 @@
-import { cpSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { keyIdOf } from '@lic/core';
 import { builtRelease, whyNotBuilt } from '@lic/support/build-release';
@@ -35,6 +35,9 @@ export async function measureActivations({ customers, rounds }: OfficePlan, repo
   };
   await run('keygen -o .');
   await run('office init --vendor acme');
+  // 0.5.0 reads the same catalog, and knows no share of the machines.
+  const catalog = join(office, 'catalog.yaml');
+  writeFileSync(catalog, readFileSync(catalog, 'utf8').replace(/earlyMoves: \d+%/, 'earlyMoves: 2'));
   await run('sell original --product studio=1 --for 1y --machines 2');
   copyCustomer(office, 'original', customers - 1);
   const site: Site = {
