@@ -31,6 +31,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'pay per use': /licenses.html#metered/,
   'ssl certificate': /configuration.html#tls|setup.html#switching-to-tls|office-service.html#https/,
   'prevent piracy': /vendor\/security|what-a-pirate/,
+  'air-gapped network': /setup.html#without-a-way|sales.html#offline/,
   'migrate from flexlm': /from-flexnet/,
 };
 

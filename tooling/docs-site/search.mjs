@@ -32,6 +32,7 @@ const tokenizeQuery = (query) => {
     [/\b(serial|(activation|product) (code|key))\b/, 'license key'],
     [/\b(fingerprint|(hardware|machine) id|mac address)\b/, 'host id'],
     [/\b(offline|roam|commut)/, 'borrow'],
+    [/\b(air.?gap|no internet)/, 'offline machine'],
     [/\b(pay.per.use|pay.as.you.go|usage.based|consumption|credits)\b/, 'metered'],
     [/\b(payment|billing|e.?commerce|paypal|paddle)/, 'shop'],
     [/\b(kick|evict|force)/, 'revoke remove'],
