@@ -26,7 +26,10 @@ export function processPuller(config: string, data: string): Puller {
     readFailures: () =>
       readOwnFile(path).then(
         (text) => Math.max(0, Number.parseInt(text, 10) || 0),
-        (error: unknown) => (errorCode(error) === 'ENOENT' ? 0 : Promise.reject(error)),
+        (error: unknown) => {
+          if (errorCode(error) !== 'ENOENT') throw error;
+          return 0;
+        },
       ),
     writeFailures: (count) => replaceFile(path, `${count}\n`),
   };
@@ -37,7 +40,7 @@ async function pullInChild(config: string): Promise<string | undefined> {
   const line = await new Promise<string>((resolve, reject) => {
     const child = execFile(...ownCommand('license', 'pull', '--json', '-c', config), options, (error, stdout) => {
       forget?.();
-      if (stdout === '') reject(error);
+      if (stdout === '') reject(new Error(error?.message ?? 'The pull has printed nothing.'));
       else resolve(stdout);
     });
     const forget = runtime.onExit?.(() => child.kill('SIGKILL'));
