@@ -277,7 +277,9 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
       logLevel: z
         .enum(['debug', 'info', 'warn', 'error'])
         .default('info')
-        .describe('The lowest level that is logged. The log has one JSON object per line, on standard error.'),
+        .describe(
+          'The lowest level that is logged. The log has one JSON object per line, on standard error. In the journal, lines have their priority: `journalctl -p warning`.',
+        ),
     })
     .superRefine(({ listen }, context) => {
       for (const [at, address] of listen.entries())
