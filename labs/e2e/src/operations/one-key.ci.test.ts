@@ -1,4 +1,5 @@
 import { excerptPattern } from '@lic/support/console-blocks';
+import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { Vendor } from '../setup/vendor.ts';
 import { missingForMachines } from './machine.ts';
@@ -7,7 +8,9 @@ import { eventually, Site } from './site.ts';
 
 const missing = missingForMachines();
 
-it('one key leads from the sale to a seat, through kill -9 and a renewal', { timeout: 900_000 }, async ({ skip }) => {
+it('one key leads to a seat that is held through a renewal and a replaced server', { timeout: 900_000 }, async ({
+  skip,
+}) => {
   skip(missing !== '', missing);
   await using site = await Site.make({ isQuick: true });
   await using acme = await Vendor.make('acme');
@@ -18,8 +21,8 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   await site.publish('acme', acme);
   const key = await acme.sell('example');
   await expect(servers[0].sh(`lic setup https://licenses.acme.example ${key}`)).rejects.toThrow('Use sudo');
-  const mistyped = servers[0].sh(`sudo lic setup https://licenses.acme.example ${key} --servers lic1,lic2,lic5`);
-  await expect(mistyped).rejects.toThrow(/Nothing was registered.*lic5, the host of server 3, does not resolve/s);
+  const mistyped = servers[0].sh(`sudo lic setup https://licenses.acme.example ${key} --servers lic1,lic2,lic4`);
+  await expect(mistyped).rejects.toThrow(/Nothing was registered.*lic4, the host of server 3, does not resolve/s);
 
   const printed = await site.onEach((server) => server.run('setup', key));
   expect(printed.map((text) => text.includes('licadmin is the first administrator'))).toEqual([true, false, false]);
@@ -58,21 +61,42 @@ it('one key leads from the sale to a seat, through kill -9 and a renewal', { tim
   expect(await journal('warning')).not.toContain('"level":"info"');
   expect(await journal('info')).toMatch(/^\{"level":"info".*\}$/m);
   await servers[2].sh("sudo sed -i '$d' /etc/lic/config.yaml");
+
+  // A server pulls soon after its start, so the reboot stands for the day that passes.
+  await acme.run('issue', 'example', '--renew', '1y');
   await servers[2].reboot();
   await servers[2].sh('sudo systemctl reload lic');
-  await site.serves();
+  await eventually('the renewal', () => servers[2].sh('grep -q example-0003 /etc/lic/license.lic'));
 
   const job = 'lic run --feature compare -- echo granted || echo FAILED';
   const load = admin.sh(`for user in 1 2; do until [ -e stop ]; do ${job}; done >>jobs & done; wait`);
-  await acme.run('issue', 'example', '--renew', '1y');
+  await acme.run('issue', 'example', '--add', 'studio=3');
   await eventually('the load', () => admin.sh('grep granted jobs'));
-  expect(await servers[1].run('pull')).toMatch(/^acme: .*example-0003.* added/);
-  await acme.run('issue', 'example', '--add', 'studio=5');
-  await servers[2].sh('sudo systemctl start lic-pull');
+  // A server's own pull may come first.
+  expect(await servers[1].run('pull')).toMatch(/^acme: .*(example-0004.* added|up to date)/);
+  expect((await status()).pools).toMatchObject([{ count: 28 }]);
+  await acme.run('issue', 'example', '--add', 'studio=2');
+  await servers[2].sh('sudo systemctl enable --now lic-pull.timer && sudo systemctl start lic-pull');
   await admin.sh('touch stop');
   await load;
   expect(String(await admin.get('jobs'))).toMatch(/^(granted\n)+$/);
+
+  const successor = await site.replaceServer(2);
+  await successor.run('install');
+  const joined = successor.sh(`set -o pipefail; ${block('setup').trim().replace('KEY', key)} | tee printed`);
+  joined.catch(() => {});
+  const request = await until(
+    'the request',
+    async () => JSON.parse(await acme.run('office', 'orders')).serverRequests[0],
+  );
+  await acme.run('office', 'orders', 'example', '--accept', request.reference);
+  const admit = await until('the line to confirm', () => successor.sh('grep "license admit" printed'));
+  await servers[0].sh(`${admit.trim()} --yes`);
+  expect(await joined).toMatch(excerptPattern(block('setup-output')));
+  await site.serves();
+  expect(String(await admin.get('held'))).not.toMatch(/LOST|ENDED/);
   const after = await status();
+  expect(after.servers).toMatchObject([{ member: 'voter' }, { member: 'voter' }, { member: 'voter' }]);
   expect(after.pools).toMatchObject([{ count: 30, inUse: 1 }]);
   expect(after.grants).toMatchObject([{ id: before.grants[0].id }]);
   expect(await servers[2].sh('systemd-analyze verify lic-pull.timer lic-pull.service 2>&1')).toBe('');

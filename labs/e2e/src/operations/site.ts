@@ -24,7 +24,7 @@ export const eventually = (what: string, probe: () => Promise<unknown>): Promise
 
 /** The four machines of docs/operations, the vendors, and the steps that are the same for the package and for containers. */
 export class Site implements AsyncDisposable {
-  readonly lab = new NetworkLab(['admin', ...names, 'lic4', 'acme', 'globex']);
+  readonly lab = new NetworkLab(['admin', ...names, 'acme', 'globex']);
   admin!: Machine;
   servers!: Three<Machine>;
   readonly #machines: Machine[] = [];
@@ -56,9 +56,17 @@ export class Site implements AsyncDisposable {
     this.servers = [await this.bootMachine('lic1'), await this.bootMachine('lic2'), await this.bootMachine('lic3')];
   }
 
-  /** Boots an empty machine. `lic4` is a spare. */
+  /** Boots an empty machine with the name and address of a server, which is lost. */
+  async replaceServer(at: 0 | 1 | 2): Promise<Machine> {
+    for (const lost of this.#machines.splice(this.#machines.indexOf(this.servers[at]), 1))
+      await lost[Symbol.asyncDispose]();
+    this.servers[at] = await this.bootMachine(names[at]);
+    return this.servers[at];
+  }
+
+  /** Boots an empty machine. */
   async bootMachine(name: string): Promise<Machine> {
-    const hosts = ['admin', ...names, 'lic4'].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
+    const hosts = ['admin', ...names].map((one) => `${this.lab.host(one).address} ${one}.example.com ${one}\n`);
     const machine = await Machine.boot(this.lab.host(name), `127.0.0.1 localhost\n${hosts.join('')}`, this.#options);
     this.#machines.push(machine);
     await machine.put('lic_1_all.deb', await readFile(await builtDeb()));
@@ -74,7 +82,7 @@ export class Site implements AsyncDisposable {
     await vendor.serve(['--listen', `${host.address}:443`, '--tls-cert', cert, '--tls-key', key], host.enter);
     const introduce = async (machine: Machine) => {
       await machine.put('vendor.pem', await readFile(cert));
-      await machine.sh(`sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
+      await machine.sh(`sudo mkdir -p /etc/ssl/certs && sudo tee -a /etc/ssl/certs/ca-certificates.crt <vendor.pem
         echo ${host.address} licenses.${name}.example | sudo tee -a /etc/hosts`);
     };
     this.#published.push(introduce);

@@ -53,9 +53,10 @@ it('reports the start of each unit', { timeout }, async ({ skip }) => {
   await using site = await Site.make();
   const server = await site.bootMachine('lic1');
   const fails = (command: string) =>
-    expect(server.sh(`sudo systemctl ${command}`)).rejects.toThrow(/Job for .* failed/);
+    expect(server.sh(`sudo systemctl ${command}`), command).rejects.toThrow(/Job for .* failed/);
   await server.run('install');
   expect(await server.sh('dpkg -s lic')).not.toContain('config.yaml');
+  await server.sh('echo LIC_VENDOR_KEY=/missing.pub | sudo tee /etc/default/lic-agent');
   for (const unit of ['lic', 'lic@globex', 'lic-agent', 'lic-office']) await fails(`start ${unit}`);
   expect(await server.sh(errors)).toMatch(/^ +license: .*\n +vendorKey: /m);
 
@@ -86,6 +87,6 @@ it('reports the start of each unit', { timeout }, async ({ skip }) => {
     sudo systemctl restart lic-agent && sudo -u lic lic agent status --socket /run/lic/agent.sock`);
   const page = await readFile(new URL('../../../../docs/reference/office-service.md', import.meta.url), 'utf8');
   await server.put('office.sh', /```sh systemd\n(.*?)```/s.exec(page)?.[1] ?? '');
-  await server.sh(`lic keygen -o . --force && sudo sh -e office.sh
+  await server.sh(`lic keygen -o keys && cd keys && sudo sh -e ../office.sh
     sudo systemctl restart lic-office && : </dev/tcp/127.0.0.1/8080`);
 });
