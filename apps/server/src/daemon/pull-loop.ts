@@ -35,6 +35,7 @@ export class PullLoop {
   #state: PullState = { hasTried: false, failures: 0, isNearExpiry: false };
   #wait = { monotonicMs: 0, wallMs: 0, jitter: 0 };
   #isCountSaved = true;
+  #lastReason: string | undefined;
   #known: { readonly license: unknown; readonly timelines: readonly SeatTimeline[] } = { license: null, timelines: [] };
 
   constructor(parts: PullLoopParts) {
@@ -58,10 +59,15 @@ export class PullLoop {
 
   /** Returns the time until the next try. It is computed anew each time, since the license and the clock may change. */
   async #step(): Promise<number> {
-    const { runtime, puller } = this.#parts;
+    const { runtime, logger, puller } = this.#parts;
     const wasOn = this.mode === 'on';
     // While the record is damaged or can't be read, a server that was pulling goes on, and its failures are reported.
-    this.mode = await puller.mode().catch(() => this.mode);
+    this.mode = await puller.mode().catch((error: unknown) => {
+      const reason = errorMessage(error);
+      if (reason !== this.#lastReason) logger.warn('the switch for pulls could not be read', { reason });
+      this.#lastReason = reason;
+      return this.mode;
+    });
     if (this.mode !== 'on') return Infinity;
     if (!wasOn) this.#beginWait({ hasTried: false });
     const { failures } = this.#state;

@@ -125,7 +125,9 @@ async function setUpIn(directory: string): Promise<ConfiguredTriad | undefined> 
   const path = configIn(directory);
   const triad = path === undefined ? undefined : await configuredTriad(path);
   if (path === undefined || triad !== undefined) return triad;
-  throw usageError(`${path} or its license can't be used, and lic serve --check says why. Or pass --servers HOST.`);
+  throw usageError(
+    `${path} or its license can't be used, and lic serve --check says why. Or pass --servers HOST instead of --dir.`,
+  );
 }
 
 /** Imports the server's modules on demand: a job without `--dir` should not wait for them to load. */

@@ -159,7 +159,8 @@ it('lets a running server pull a renewal by itself once a repeated set-up has tu
   const office = ['--office', vendor.directory.path, '-k', vendor.directory.at('vendor.key')];
   expect((await runLic(['issue', 'example', '--renew', '1y', ...office])).stdout).toContain('sudo lic license pull');
 
-  expect((await runLic(single(key))).stdout).toContain('pulls renewals from the vendor by itself');
+  expect((await runLic(single(key))).stdout).toContain('does not pull renewals by itself');
+  expect((await runLic([...single(key), '--pull'])).stdout).toContain('pulls renewals from the vendor by itself');
   await server.line('a license was pulled from the vendor');
   expect((await ask('status')).stdout).not.toContain('FEATURE_ENDING');
 

@@ -21,7 +21,8 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
       '--proxy <url>',
       'reach the vendor only through this HTTP proxy, also in later pulls (LIC_PROXY; default: try HTTPS_PROXY)',
     )
-    .option('--no-pull', "don't let the server pull renewals by itself (the default with --offline and --answer)")
+    .option('--pull', 'let the server pull renewals by itself (default: as before, or else unless offline)')
+    .option('--no-pull', "don't let it")
     .option('--offline', "write the request for the vendor's page without trying to connect")
     .option('--answer <file>', "finish with the file from the vendor's page")
     .action(runs(() => import('../servers/setup.ts'), 'setup'));

@@ -136,6 +136,7 @@ async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): P
       print(`Issued ${where}. The customer runs: ${next} FILE`);
     else {
       print(`Issued ${where}. You need not send it: servers that pull get it within a day, or an hour near an expiry.`);
+      print('A file that takes something away, or has another signing key, waits there for an administrator.');
       print(`To get it now, the customer runs on a server: sudo lic license pull (offline: ${next} FILE)`);
     }
   }

@@ -39,7 +39,9 @@ export async function orders(customer: string | undefined, options: OrdersOption
   if (reference === undefined) {
     const { waiting, serverRequests, damaged = [] } = await desk.call('orders', { customer });
     print(
-      json ? JSON.stringify({ ok: damaged.length === 0, waiting, serverRequests }) : describe(waiting, serverRequests),
+      json
+        ? JSON.stringify({ ok: damaged.length === 0, waiting, serverRequests })
+        : describe(waiting, serverRequests, desk.isRemote ? '' : ' -k vendor.key'),
     );
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
@@ -70,13 +72,14 @@ export async function orders(customer: string | undefined, options: OrdersOption
 function describe(
   waiting: readonly (WaitingOrder & { readonly digest: string })[],
   requests: CallResult<'orders'>['serverRequests'] = [],
+  keyOption = '',
 ): string {
   const ofServers = requests
     .flatMap(({ at, customer, reference, summary, servers, reasons }) => [
       `${customer} ${reference}: ${summary}, since ${at.slice(0, 10)}`,
       ...servers.map(({ address, key }) => `  ${address} has the identity key ${key}`),
       ...reasons.map((reason) => `  ${reason}`),
-      `  An admin decides: lic office orders ${customer} --accept ${reference}, or --dismiss ${reference}`,
+      `  An admin decides: lic office orders ${customer} --accept ${reference}${keyOption}, or --dismiss ${reference}`,
     ])
     .map((line) => plain(line));
   if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';

@@ -5,6 +5,7 @@ import { runtime } from '@lic/runtime';
 import { withProof } from '@lic/vendor/internal';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { plain, print, printError } from '../../output/print.ts';
+import { describeFailure } from '../../remote/requests.ts';
 import { firstConfigIn, localServers } from '../../site/by-key/local-site.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
 import { addressChange } from '../../site/by-key/take-over.ts';
@@ -25,22 +26,23 @@ export interface AdmitOptions {
 export async function admitServer(key: string, options: AdmitOptions): Promise<number> {
   const first = firstConfigIn(options.dir);
   const exitCodes: number[] = [];
-  const failures: unknown[] = [];
   // One machine can replace the servers of several vendors, and one vendor's outage must not stop the others.
   for (const { path, vendor, record } of await localServers(first)) {
     if (record === undefined) continue;
-    using _account = await actAsOwnerOf(dirname(path));
-    const server = await OwnServer.of(path);
-    const body = await withProof('pull', { vendor, customer: record.customer, atMs: runtime.now() }, server.identity);
-    const route = { ...record, ...laterProxy(options, record) };
-    const pulled = await callVendor(route, 'pull', body).catch((error: unknown) => void failures.push(error));
-    if (pulled === undefined) continue;
-    const { license } = await verifyLicenses(pulled.license, server.vendorKeys);
-    if (license.servers.some((one) => one.key === key))
-      exitCodes.push(await admit(server, { key, license, text: pulled.license }, options));
+    try {
+      using _account = await actAsOwnerOf(dirname(path));
+      const server = await OwnServer.of(path);
+      const body = await withProof('pull', { vendor, customer: record.customer, atMs: runtime.now() }, server.identity);
+      const { license: text } = await callVendor({ ...record, ...laterProxy(options, record) }, 'pull', body);
+      const { license } = await verifyLicenses(text, server.vendorKeys);
+      if (license.servers.some((one) => one.key === key))
+        exitCodes.push(await admit(server, { key, license, text }, options));
+    } catch (error) {
+      printError(plain(`${vendor}: ${describeFailure(error)}`));
+      exitCodes.push(1);
+    }
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
-  if (failures.length > 0) throw failures[0];
   throw usageError(
     `No vendor of the servers that lic setup has configured in ${dirname(first)} has issued a file with this identity key. Check the key and --dir.`,
   );
@@ -57,7 +59,10 @@ async function admit(
     servers.filter((one) => !other.servers.some((each) => each.key === one.key));
   const joining = without(license, inForce);
   if (joining.some((one) => one.key !== key))
-    throw new LicError('LICENSE_REFUSED', `The vendor's file for ${license.licensee} brings in another server's key.`);
+    throw new LicError(
+      'LICENSE_REFUSED',
+      `The vendor's file for ${license.licensee} brings in another server's key too. Only one server can join at a time: ask the vendor for a file with only this one.`,
+    );
   if (joining.length === 0) print('The licenses in force name this server already.');
   else {
     const request = { verb: 'licenseAdd', license: text } as const;

@@ -61,7 +61,8 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   const { server, record } = outcome;
   const isRepeated = task.site.some(({ path }) => path === server.path);
   // The line of a server that replaces another may still list that one.
-  const isApplied = !isRepeated || record.joinSteps !== undefined || (await checkListApplied(server.path, options));
+  const isJoinLine = record.joinSteps !== undefined || (record.joinedBy ?? null) === options.servers;
+  const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, options));
   if ((await server.status()) === undefined) {
     if (!isService) return serveInForeground(outcome);
     await startAsService(outcome);
@@ -98,8 +99,9 @@ async function configure(
     const way = usedProxy === undefined ? laterProxy(task, before?.record) : { proxy: usedProxy, isSiteProxy: true };
     if (usedProxy !== undefined)
       print('The proxy of HTTPS_PROXY is saved in setup.json for renewals, with any password.');
-    const pulls = task.pull !== false && task.offline !== true && answer === undefined;
-    const record = { url: task.url, ...way, customer, keyHash, needsAdministrator, joinSteps, pulls };
+    const pulls = task.pull ?? before?.record?.pulls ?? (task.offline !== true && answer === undefined);
+    const joinedBy = joinSteps === undefined ? before?.record?.joinedBy : task.servers;
+    const record = { url: task.url, ...way, customer, keyHash, needsAdministrator, joinSteps, joinedBy, pulls };
     await writeRecord(path, record);
     return { server, record, isNew: isFirst && isEmpty && before === undefined };
   };

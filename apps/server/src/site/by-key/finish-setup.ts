@@ -15,6 +15,7 @@ import { plain, print } from '../../output/print.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { userName } from '../../system/own-user.ts';
+import { productVersion } from '../../system/product-version.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { openingDelayNote } from '../setup/start-command.ts';
 import { type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
@@ -44,12 +45,15 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
   }
   const list = servers.map(({ addresses }) => addresses[0]).join();
   const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
+  const ownName = servers.find(({ key }) => key === server.identity.publicKey)?.name;
+  const isOutdated = report.servers.some(({ name, version }) => name === ownName && version !== productVersion);
   const hasSecret = existsSync(secret);
   const lines = [
     '',
     record.pulls === true
       ? 'This server pulls renewals from the vendor by itself. To turn that off, repeat the command with --no-pull.'
-      : 'This server does not pull renewals by itself. Fetch them with lic license pull, or add their files.',
+      : 'This server does not pull renewals by itself. Fetch them with lic license pull, or repeat the command with --pull.',
+    ...(record.pulls === true && isOutdated ? ['It still runs an earlier version. Restart it first.'] : []),
     `The license of ${license.licensee} is served on the TCP ports ${[...ports].join(', ')}.`,
     ...(report.open ? [] : [openingDelayNote]),
     'Give your users:',

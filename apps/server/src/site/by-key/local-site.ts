@@ -21,6 +21,8 @@ const recordSchema = z.object({
   /** Lets a repeated command find its server without the vendor. The key itself is not stored. */
   keyHash: z.string(),
   needsAdministrator: z.boolean(),
+  /** The `--servers` with which this server has replaced another. */
+  joinedBy: z.string().optional(),
   /** What `lic setup` prints until this server has joined a running triad. */
   joinSteps: z.array(z.string()).optional(),
   /** The server pulls by itself. Absent up to 0.5.0, which ignores it. */

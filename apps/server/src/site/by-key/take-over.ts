@@ -4,8 +4,10 @@ import { basename, join } from 'node:path';
 import { endpointOf, type License, type LicenseServer, verifyLicenses } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer } from '@lic/vendor';
+import { hostIn, portIn } from '../../config/address.ts';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
+import { debianFirstConfig } from '../../config/debian-service.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
 import { readIdentity } from '../../keys/key-files.ts';
@@ -14,6 +16,7 @@ import { connect } from '../../remote/requests.ts';
 import { transportsWith } from '../../remote/server-list.ts';
 import { typedCommand } from '../../system/own-command.ts';
 import { quoted } from '../../system/shell-words.ts';
+import { acceptsConnections } from '../setup/check-network.ts';
 import { draftConfig, type GivenLicense } from '../setup/draft-config.ts';
 import { Questions } from '../setup/questions.ts';
 import { addressServers, localAddress } from '../setup/server-addresses.ts';
@@ -71,8 +74,13 @@ export async function takeOver(task: Task, succession: Succession): Promise<Take
   const list = isFit ? task.servers : undefined;
   const old = task.site.find((local) => isOutdated(local, license, { former, key }));
   if (old !== undefined) await rebuild(old.path, list, { license, licenseText, vendorKey });
-  if (former.length === 1)
-    await untilStopped(before[0] ?? '', '. Keep it stopped.', (other) => other === former[0]?.key);
+  if (former.length === 1) await untilStopped(before[0] ?? '', '.', (other) => other === former[0]?.key);
+  if (former.length === 1 && !addresses.map(hostIn).includes(hostIn(before[0] ?? '')))
+    print(
+      plain(
+        `${endpointOf(before[0] ?? '')} must not serve again, even after a reboot. Run there: sudo systemctl disable --now lic`,
+      ),
+    );
 
   const survivors = servers.filter((server) => former.some((one) => one.key === server.key));
   const joinSteps = survivors.length < 2 ? undefined : stepsToJoin(own, survivors, { before, dir: task.dir });
@@ -82,7 +90,8 @@ export async function takeOver(task: Task, succession: Succession): Promise<Take
 /** The command that confirms a new server on another one. */
 export function admitCommand(key: string, dir: string | undefined): string {
   const command = `${typedCommand()} license admit ${key}`;
-  return dir === undefined ? `sudo ${command}` : `${command} --dir ${quoted(dir)}`;
+  if (dir !== undefined) return `${command} --dir ${quoted(dir)}`;
+  return existsSync(debianFirstConfig) ? `sudo ${command}` : command;
 }
 
 /** The edit that a surviving server needs, since the addresses of its configuration override the license's. */
@@ -133,16 +142,16 @@ async function rebuild(path: string, servers: string | undefined, given: GivenLi
 /** Waits while a server answers at an address; with `isOld`, only while that is a single server whose key it accepts. */
 function untilStopped(address: string, how: string, isOld?: (key: string) => boolean): Promise<object> {
   const server = { address, name: '', rank: undefined, token: undefined };
+  const waiting = `The vendor has accepted. Waiting until you stop the old server at ${endpointOf(address)}${how}`;
   return waitFor(pollMs, async () => {
     try {
       await using connection = await connect(server, { insecure: true, transports: transportsWith() });
       const isOther =
         isOld && !(isOld(connection.welcome.server.key) && (await connection.status()).servers.length === 1);
-      return isOther
-        ? {}
-        : `The vendor has accepted. Waiting until you stop the old server at ${endpointOf(address)}${how}`;
+      return isOther ? {} : waiting;
     } catch {
-      return {};
+      // A server that is too busy to answer still has its port.
+      return (await acceptsConnections(portIn(address), hostIn(address))) ? waiting : {};
     }
   });
 }

@@ -63,7 +63,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
 
   const { checkForOlderCopy, detectors } = watchDataDirectory(context, joined, parts);
-  const noticeLog = new LicenseNoticeLog({ runtime, logger, timing, ledger, license, clock, consensus });
+  const noticeLog = new LicenseNoticeLog({ options, runtime, logger, timing, ledger, license, clock, consensus });
   const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
   const tasks = [

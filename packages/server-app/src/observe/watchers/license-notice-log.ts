@@ -4,7 +4,7 @@ import { supersededNotices } from '../../cluster/license/superseded-notices.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { PeriodicTask } from '../../cluster/replica/periodic-task.ts';
 
-type Parts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'clock' | 'license' | 'consensus'>;
+type Parts = Pick<MemberContext, 'options' | 'runtime' | 'logger' | 'ledger' | 'clock' | 'license' | 'consensus'>;
 
 /** The polling interval, ms. */
 const pollMs = 60_000;
@@ -39,13 +39,14 @@ export class LicenseNoticeLog extends PeriodicTask {
   }
 
   async #log(): Promise<void> {
-    const { logger, ledger, clock, license } = this.#parts;
+    const { options, logger, ledger, clock, license } = this.#parts;
     const notices = [
       ...(await license.notices()),
       ...featureExpiryNotices(ledger.license(), clock.stampMs()),
       ...supersededNotices(ledger),
     ];
-    for (const one of notices) if (!this.#logged.includes(one.id)) logger.warn(noticeLine(one), { notice: one.code });
+    for (const one of notices.filter(({ id }) => !this.#logged.includes(id)))
+      logger.warn(noticeLine({ ...one, advice: options.adviceFor?.(one) ?? one.advice }), { notice: one.code });
     this.#logged = notices.map(({ id }) => id);
   }
 }
