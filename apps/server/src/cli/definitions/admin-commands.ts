@@ -55,7 +55,7 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
     .option('--dir <dir>', 'the directory that lic setup was given')
     .option('--proxy <url>', 'as in lic license pull')
     .option('--yes', "don't ask")
-    .action(runs(() => import('../servers/license-admit.ts'), 'admitServer'));
+    .action(runs(() => import('../admin/license-admit.ts'), 'admitServer'));
   licenseCommand('list', 'list the licenses in force, and the seats of each feature over time').action(
     runs(loadInForce, 'listLicenses'),
   );

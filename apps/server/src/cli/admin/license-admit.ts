@@ -13,7 +13,7 @@ import { callVendor, laterProxy } from '../../site/by-key/vendor-calls.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { previewSchema, showPreview } from '../admin/license-preview.ts';
+import { previewSchema, showPreview } from './license-preview.ts';
 
 /** Options of `lic license admit`. */
 export interface AdmitOptions {
