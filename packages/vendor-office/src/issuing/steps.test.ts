@@ -6,7 +6,7 @@ import { stepsOf } from './steps.ts';
 
 const products = { studio: 1 };
 const request = { licRequest: 1 as const, servers: [] };
-const held = { licensee: 'Acme', holdings: [{ product: 'studio' }] };
+const held = { licensee: 'Acme', holdings: [{ product: 'studio' }], servers: [] };
 const customers = {
   new: undefined,
   licensed: held,

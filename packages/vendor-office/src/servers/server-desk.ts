@@ -87,7 +87,7 @@ export class ServerDesk {
     if (!entry.servers.some(({ key }) => key === identity))
       throw new LicError(
         'NEEDS_CLERK',
-        "This key's license was issued for other machines, and a key never moves a license. To replace a server, send the vendor this machine's request: lic request --identity DIRECTORY --address tls://HOST:7411",
+        "This key's license was issued for other machines, and a key never moves a license. To replace a server, ask the vendor, and send this machine's request: lic request --identity DIRECTORY --address tls://HOST:7411",
       );
     const signer = this.#activations.signers.find(({ publicKey }) => keyIdOf(publicKey) === entry.keyId);
     if (signer === undefined)

@@ -25,6 +25,7 @@ export interface Question<Value> {
 export class Questions implements Disposable {
   readonly #keyboard: Keyboard;
   #terminal: { readonly lines: Interface; readonly typed: AsyncIterator<string> } | undefined;
+  #hasEnded = false;
 
   constructor(keyboard: Keyboard) {
     this.#keyboard = keyboard;
@@ -61,12 +62,17 @@ export class Questions implements Disposable {
   async #line(prompt: string): Promise<string> {
     if (this.#terminal === undefined) {
       const lines = createInterface({ input: this.#keyboard, output: process.stderr });
+      lines.once('close', () => {
+        this.#hasEnded = true;
+      });
       // The iterator keeps lines that are pasted before they are asked for.
       this.#terminal = { lines, typed: lines[Symbol.asyncIterator]() };
     }
     const { lines, typed } = this.#terminal;
     lines.setPrompt(plain(prompt));
-    lines.prompt();
+    // After Ctrl-D, lines that were typed ahead remain, but newer versions of Node refuse to prompt.
+    if (this.#hasEnded) process.stderr.write(plain(prompt));
+    else lines.prompt();
     const next = await typed.next();
     if (next.done === true) throw new LicError('INTERRUPTED', 'No answer was typed, and nothing was written.');
     return asShellReads(next.value.trim());
