@@ -58,6 +58,8 @@ beforeAll(async () => {
     const { inControl: rank, degraded } = await status();
     return rank === 1 && !degraded ? true : undefined;
   });
+  // The first connection by WebSocket compiles that transport's sources, which may outlast its timeout.
+  await until('a report by WebSocket', async () => (await status(...withoutToken('wss'))).quorum || undefined);
 });
 
 afterAll(async () => {
