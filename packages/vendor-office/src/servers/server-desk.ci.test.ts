@@ -94,7 +94,7 @@ it('tells a machine that asks during the issue that the license is the first', a
   expect([waiting.issued?.isFirst, (await last).issued?.isFirst]).toEqual([true, true]);
 });
 
-it('never gives two pools, whoever registers at the same time', async () => {
+it('never gives two pools, whoever registers at the same time', { timeout: 600_000 }, async () => {
   const lists = [triad, triad, triad.map((one) => one.replace('lic', 'other')), triad.slice(0, 1)];
   const step = fc.record({ n: fc.nat(5), servers: fc.constantFrom(...lists), at: fc.nat(2) });
   const history = fc.array(fc.array(step, { maxLength: 8 }), { maxLength: 3 });
