@@ -229,10 +229,15 @@ class History {
     this.#step = `seed ${this.#run.seed}, after the restore`;
     await this.#run.store.restoreJournal(shop.sample, this.#backup);
     await shop.restart({ isRestored: true });
+    // Until a clerk approves the sale, a machine keeps a file that is longer than its next one would be.
+    const isLonger = (lastDay: number, name?: string): boolean =>
+      lastDay >
+      (name === undefined ? Math.min(model.lastDay, model.today + model.rules.days - 1) : model.fileEnd(name));
     for (const left = [...this.#tokens]; left.length > 0; ) {
-      const [{ token = '' } = {}] = left.splice(this.#below(left.length), 1);
+      const [{ token = '', lastDay = 0 } = {}] = left.splice(this.#below(left.length), 1);
       const answer = await shop.refresh({ token }).catch(errorCode);
-      if (typeof answer === 'string') expect(['MACHINE_RELEASED', 'NO_PLACES'], this.#step).toContain(answer);
+      const refusals = ['MACHINE_RELEASED', 'NO_PLACES', ...(isLonger(lastDay) ? ['ACTIVATION_UNAVAILABLE'] : [])];
+      if (typeof answer === 'string') expect(refusals, this.#step).toContain(answer);
       else {
         const { hosts, limit } = this.#signed(answer.license);
         expect(hosts, this.#step).toBeLessThanOrEqual(2 * limit);
@@ -245,7 +250,9 @@ class History {
         token.stay === model.host(token.name).stay &&
         token.lastDay >= model.today
       )
-        await this.#expect('ok', () => shop.refresh(token));
+        await this.#expect(isLonger(token.lastDay, token.name) ? 'ACTIVATION_UNAVAILABLE' : 'ok', () =>
+          shop.refresh(token),
+        );
     if ((await this.#run.store.readJournal(shop.sample)).includes('isRecovered')) this.#run.seen.add('recovered');
   }
 
