@@ -78,8 +78,9 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
   });
 
   it.for(firstToActivate)('finds the faults of activation in $name', async (old) => {
-    // The last two have a far vendor, and a refund late in the file's life.
-    const seeds = [...seedsFrom(firstActivationSeed, 15), firstActivationSeed + 171, firstActivationSeed + 146];
+    // A far vendor, a refund late in the file's life, and a second program that waits for a vendor who is down.
+    const rare = [171, 146, 2793].map((offset) => firstActivationSeed + offset);
+    const seeds = [...seedsFrom(firstActivationSeed, 15), ...rare];
     const found = (await reports([[old]], seeds)).join('\n');
     const faults = {
       'a far vendor locks a user out': /cad far\): expected the result after the end .* "ok", but got "EXPIRED"/,

@@ -11,7 +11,7 @@ import { addCard, addDisk, dock, undock } from '../laptop.ts';
 import { Network, proxyUrl } from '../network.ts';
 import { down } from '../vendor-site.ts';
 import type { Call, History, Pace, Step } from './history.ts';
-import { type Attempt, attemptAfter, type Plan, planOf, statusOf, type World } from './model.ts';
+import { type Attempt, attemptAfter, type Plan, planOf, refreshesInBackground, statusOf, type World } from './model.ts';
 
 const recordSchema = z.object({ license: z.string(), issuedAtMs: z.int(), urgentAtMs: z.int(), fileEndsAtMs: z.int() });
 const sale = { products: { cad: 9 }, for: '3y' };
@@ -114,7 +114,11 @@ class Performance {
   async #run(process: number, call: Call, pace: Pace): Promise<void> {
     const [{ site, desk }, { states }] = [this.#ann, this.#network];
     const product = await this.#open(process);
-    if (desk.processes.isGuest(process)) return this.#call(product, call).then(() => product.close());
+    if (desk.processes.isGuest(process)) {
+      // The model reads the record between programs, so a guest's refresh must end within its call.
+      await this.#call(product, refreshesInBackground(this.#begin()) ? 'refresh' : call);
+      return product.close();
+    }
     const { variable } = states;
     if (pace === 'silent proxy') states.variable = 'silent';
     const world = this.#begin();
