@@ -7,12 +7,14 @@ import type { PullMode } from './pull-loop.ts';
 const pull = 'lic license pull';
 
 /** The advice for a license that has to be replaced, if the server knows the way to its vendor. */
-const renewals: Readonly<Record<PullMode, string | undefined>> = {
-  on: 'Order a new license from the vendor. The server pulls it by itself, or at once if you run `lic license pull` there.',
-  manual:
-    'Order a new license from the vendor, and run `lic license pull` on a server. If you get a file instead, load it with `lic license add FILE`.',
-  none: undefined,
-};
+function renewalAdvice(code: string, pulls: PullMode): string | undefined {
+  const order = `Order ${code === 'FEATURE_GAP' ? 'a license for the days without seats' : 'a new license'} from the vendor`;
+  return {
+    on: `${order}. The server pulls it by itself, or at once if you run \`${pull}\` there.`,
+    manual: `${order}, and run \`${pull}\` on a server. If you get a file instead, load it with \`lic license add FILE\`.`,
+    none: undefined,
+  }[pulls];
+}
 
 /** The absolute paths of a server's files. */
 export interface ServerPaths {
@@ -27,7 +29,7 @@ export interface ServerPaths {
 /** The advice of a notice with this server's files in its commands, so that they work in any directory. */
 export function adviceWithPaths({ code, advice: given }: Notice, paths: ServerPaths, pulls: PullMode = 'none'): string {
   const needsLicense = /^(FEATURE_|LICENSE_SUPERSEDED$)/.test(code) && given.includes('lic license add');
-  const advice = (needsLicense ? renewals[pulls] : undefined) ?? given;
+  const advice = (needsLicense ? renewalAdvice(code, pulls) : undefined) ?? given;
   const { config, firstConfig, license, certificate } = paths;
   if (firstConfig !== undefined && advice.includes(pull))
     return advice.replace(pull, () =>
