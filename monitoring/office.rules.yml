@@ -46,5 +46,5 @@ groups:
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: Orders of the shop wait for a clerk.
+          summary: Orders of the shop, or customers' new servers, wait for a clerk.
           description: lic office orders lists them.

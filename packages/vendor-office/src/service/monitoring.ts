@@ -5,6 +5,7 @@ import * as z from 'zod';
 import type { Activations } from '../sales/activations.ts';
 import { canRefresh } from '../sales/health.ts';
 import { type Problem, problemTexts } from '../sales/problems.ts';
+import { ServerRequests } from '../servers/server-requests.ts';
 import type { Shop } from '../shop/shop.ts';
 import type { Route } from './routes.ts';
 
@@ -34,7 +35,11 @@ export class RequestMetrics {
     const families = [
       sums('lic_office_requests_total', 'Answers, by path and error code.', 'count'),
       sums('lic_office_request_seconds_total', 'The time until those answers.', 'seconds'),
-      single('lic_office_waiting_orders', 'Orders that wait for a clerk.', () => waitingOrders),
+      single(
+        'lic_office_waiting_orders',
+        'Orders and requests for servers that wait for a clerk.',
+        () => waitingOrders,
+      ),
       {
         name: 'lic_office_problems',
         help: 'What does not work or waits for a clerk, by kind.',
@@ -79,6 +84,8 @@ export function metricsRoute(
     const isForwarded = isConfidential !== undefined;
     return readers?.has(address) ?? (!isForwarded && isLoopback(address));
   };
+  const countWaiting = async (): Promise<number> =>
+    (await shop.countWaiting()) + (await new ServerRequests(activations.office).list()).length;
   return {
     method: 'get',
     path: '/metrics',
@@ -88,10 +95,7 @@ export function metricsRoute(
       const problems = await activations.check();
       // A store that can't be read may also hang.
       const canCount = !problems.some(({ kind }) => kind === 'store');
-      const text = await requests.text(
-        problems,
-        canCount ? await shop.countWaiting().catch(() => undefined) : undefined,
-      );
+      const text = await requests.text(problems, canCount ? await countWaiting().catch(() => undefined) : undefined);
       return new Response(text, { headers: { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' } });
     },
   };

@@ -23,7 +23,7 @@ export function send(handle: HttpHandler | undefined, request: Partial<HttpExcha
       write: async (piece) => void pieces.push(piece),
       end() {
         const text = Buffer.concat(pieces).toString();
-        resolve({ status, isRead, text, body: JSON.parse(text) });
+        resolve({ status, isRead, text, body: request.target === '/metrics' ? text : JSON.parse(text) });
       },
     };
     handle?.(exchange as HttpExchange);
