@@ -100,6 +100,8 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
     controlWaitMs: 1_000,
   });
   await expect(hasty.checkout('compare')).rejects.toMatchObject({ code: 'NO_QUORUM' });
+  // Later it would get an empty session, and an idle client does not reconnect just to say goodbye.
+  await hasty.close();
   expect(watch.grants.every((grant) => grant.holds)).toBe(true);
 
   // One server restarts, which restores the quorum.
@@ -122,7 +124,7 @@ it('holds 200 seats through kill -9, the loss of two servers and a full restart,
   // All seats are returned, and all three servers reach the same state. A failback could lose the clients' goodbyes.
   await inControl(1);
   await Promise.all(watch.grants.map((grant) => grant.checkin()));
-  await Promise.all([...clients, hasty].map((client) => client.close()));
+  await Promise.all(clients.map((client) => client.close()));
   const evenly = async () => {
     const status = await triad.status();
     const indexes = new Set(status.servers.map(({ lastApplied }) => lastApplied));
