@@ -114,7 +114,7 @@ it.for(plantedBugs)('the suite notices a client that $name', async ({ edit, scen
 const activationBugs: readonly PlantedBug[] = [
   {
     name: 'does not share its pause',
-    edit: ['record-store.ts', 'String(nowMs)', "''"],
+    edit: ['attempts.ts', 'return userDirectory &&', 'return undefined &&'],
     scenario: 'one program refreshes',
     reason: 'refreshes in an outage to be 1',
   },
