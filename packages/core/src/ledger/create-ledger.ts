@@ -184,6 +184,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
       const session = state.sessionsById.get(id);
       return session === undefined ? [] : queuedCheckoutsOf(session).map(viewQueuedCheckout);
     },
+    isQueued: (entry) => state.queuedCheckouts.get(serialOf('q', entry)) !== undefined,
     assignable: (isBound) =>
       (state.isOpen && !state.isYielding ? [...state.queued] : [])
         .flatMap((queue) => assignableIn(state, queue, isBound) ?? [])

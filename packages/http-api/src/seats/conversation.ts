@@ -62,6 +62,8 @@ export class Conversation {
   ): Promise<Reply<Type>> {
     const id = ++this.#lastId;
     const reply = await this.#exchange({ ...request, id }, (message) => 'id' in message && message.id === id);
+    // The repeat comes later in the log than the change that has outdated this answer.
+    if (reply.t === 'error' && reply.details?.reason === 'OUTDATED') return this.ask(request, ...expected);
     if (isOneOf(reply, expected)) return reply;
     throw reply.t === 'error' ? errorOf(reply) : new Error(`${request.t} was answered with ${reply.t}`);
   }

@@ -17,8 +17,8 @@ export const queueing = (leaseMs: number): Script => ({
 /** The server's answer to each type of message. */
 type Script = Partial<Record<ClientMessage['t'], ServerMessage>>;
 
-/** The plug-in on virtual time, with a server that answers by a script. */
-export function serverWith(script: Script) {
+/** The plug-in on virtual time, with a server that answers by a script. Requests get the answers in `first` first. */
+export function serverWith(script: Script, first: ServerMessage[] = []) {
   const seen = { connections: [] as Connection[], messages: [] as ClientMessage[], ends: [] as CloseReason['kind'][] };
   const { world, answer } = setUp((connection) => {
     seen.connections.push(connection);
@@ -26,7 +26,7 @@ export function serverWith(script: Script) {
     connection.onFrame((frame) => {
       const message = decodeClientMessage(String(frame));
       seen.messages.push(message);
-      const reply = { hello: welcome, ...script }[message.t];
+      const reply = message.t === 'hello' ? welcome : (first.shift() ?? script[message.t]);
       if (reply !== undefined) connection.send(encodeServerMessage(reply));
     });
   });

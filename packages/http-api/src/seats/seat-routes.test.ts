@@ -1,4 +1,5 @@
 import type { Connection } from '@lic/interfaces';
+import type { ServerMessage } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { httpTiming } from '../timing.ts';
 import { holding, queueing, serverWith } from './scripted-server.test.fixture.ts';
@@ -46,6 +47,14 @@ it.each([{ feature: 'merge' }, { count: 2 }])(
     expect([status, JSON.parse(body.toString()).details]).toEqual([422, { reason: 'KEY_REUSED' }]);
   },
 );
+
+it('repeats a request whose answer was outdated, without the caller', async () => {
+  const busy = { t: 'error', id: 1, code: 'BUSY', message: '', retryable: true } as const;
+  const resumed = { ...holding.resume, id: 2 } as ServerMessage;
+  const renew = (first: ServerMessage) => serverWith({}, [first, resumed]).post('renew');
+  expect(await renew({ ...busy, details: { reason: 'OUTDATED' } })).toMatchObject({ status: 200 });
+  expect(await renew(busy)).toMatchObject({ status: 429 });
+});
 
 it('ends the connection at once when a waiting caller has gone', async () => {
   const { world, seen, checkout } = serverWith(queueing(60_000));

@@ -59,8 +59,15 @@ export class SessionEvents {
     }
   }
 
-  /** Whether a reply would hand out a grant that was taken back while the request was in flight. */
+  /**
+   * Whether a reply would hand out a grant that was taken back while the request was in flight, or lists a queue entry
+   * that a later command of its batch has ended. That entry's notice came too early for the client, or went to its
+   * previous connection, so the client would wait in vain.
+   */
   isOutdated(reply: LedgerReply): boolean {
+    const { ledger } = this.#parts;
+    if (reply.kind === 'queued') return !ledger.isQueued(reply.entry.id);
+    if (reply.kind === 'resumed' && reply.queue.some(({ id }) => !ledger.isQueued(id))) return true;
     if (this.#takenBack.size === 0 || (reply.kind !== 'granted' && reply.kind !== 'resumed')) return false;
     const grants = reply.kind === 'resumed' ? reply.grants : [reply.grant];
     return grants.some(({ id, state }) => state !== 'ending' && this.#takenBack.has(id));

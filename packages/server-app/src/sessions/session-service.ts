@@ -307,10 +307,11 @@ export class SessionService {
     return false;
   }
 
-  /** Has the client repeat a request whose reply is outdated, so that its product gets no seat that ends at once. */
+  /** Has the client repeat a request whose reply is outdated. */
   #withholds(link: ClientLink, id: number, reply: LedgerReply): boolean {
     if (!this.#events.isOutdated(reply)) return false;
-    link.send(errorReply('BUSY', 'A grant of this session is being revoked. Repeat the request.', { id }));
+    const what = 'A grant or queue entry of this session has changed meanwhile. Repeat the request.';
+    link.send(errorReply('BUSY', what, { id, details: { reason: 'OUTDATED' } }));
     return true;
   }
 

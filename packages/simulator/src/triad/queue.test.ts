@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import type { ClusterServer } from '../cluster/cluster-server.ts';
+import type { Answer } from '../cluster/scripted-link.ts';
 import type { ScriptedSession } from '../cluster/scripted-session.ts';
 
 const one = [
@@ -167,6 +168,58 @@ describe('a queue', () => {
     await a.checkin(seat.id);
     await cluster.run(50);
     expect(await b.cancel(waiting)).toMatchObject({ t: 'granted', grant: { checkoutSeq: waiting } });
+  });
+});
+
+describe('a queue entry that ends in the batch of the request that lists it', { tags: 'slow' }, () => {
+  const outdated = { t: 'error', code: 'BUSY', details: { reason: 'OUTDATED' } };
+
+  it('is not reported as queued to a repeated checkout on another connection', async () => {
+    const cluster = await Cluster.start({ features: one });
+    const leader = await cluster.leader();
+    const [a] = (await sessions(cluster, leader, 1)) as [ScriptedSession];
+    const answers: Answer[] = [];
+    for (let offsetMs = 0; offsetMs < 6; offsetMs += 0.25) {
+      const seat = await a.hold();
+      const b = await cluster.session(leader);
+      const message = b.checkoutMessage(wait);
+      await b.repeat(message, 1);
+      b.link = await cluster.link(leader);
+      a.link.send({ t: 'checkin', ...a.nextRequest(), grant: seat.id });
+      await cluster.run(offsetMs);
+      // An HTTP caller repeats its checkout as the same attempt, so the epoch stays.
+      answers.push(await b.repeat(message, 1));
+      if (answers.at(-1)?.t === 'error') await b.repeat(message, 1);
+      await cluster.run(20);
+      expect(b.link.received.at(-1), `after ${offsetMs} ms`).toMatchObject({ t: 'granted' });
+      await b.goodbye();
+    }
+    expect(answers.find(({ t }) => t === 'error')).toMatchObject(outdated);
+  });
+
+  it('is not reported as queued to a resume', async () => {
+    const latency = { minMs: 10, maxMs: 10 };
+    const cluster = await Cluster.start({ features: one, latency, raft: { appendsInFlightMax: 1 } });
+    const leader = await cluster.leader();
+    const [a, b] = (await sessions(cluster, leader, 2)) as [ScriptedSession, ScriptedSession];
+    await a.hold();
+    const answers: Answer[] = [];
+    for (let offsetMs = 0; offsetMs < 100; offsetMs += 10) {
+      const link = await cluster.link(leader);
+      await b.checkout({ waitMs: 100 });
+      await cluster.run(offsetMs);
+      // While this request fills the window, the next commands gather in one batch.
+      a.link.send(a.checkoutMessage());
+      await cluster.run(1);
+      b.link = link;
+      const resume = b.resumeMessage();
+      answers.push(b.noting(await link.ask(resume)));
+      if (answers.at(-1)?.t === 'error') b.noting(await link.ask({ ...resume, id: link.nextId(), attempt: 2 }));
+      await cluster.run(200);
+      const last = link.received.at(-1);
+      expect(last, `after ${offsetMs} ms`).toMatchObject(last?.t === 'resumed' ? { queue: [] } : { t: 'denied' });
+    }
+    expect(answers.find(({ t }) => t === 'error')).toMatchObject(outdated);
   });
 });
 
