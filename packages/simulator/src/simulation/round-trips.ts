@@ -1,4 +1,5 @@
 import type { Latency, SeededRandom } from '@lic/testkit';
+import type { Feature } from '../cluster/cluster-license.ts';
 import type { Plan } from './plan.ts';
 
 /** Round trips from one rack to two continents, ms. */
@@ -36,7 +37,7 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
   const links = pairs.map((ranks) => ({ ranks, ms: generateRoundTripMs(random) }));
   const longestMs = Math.max(...links.map(({ ms }) => ms));
   const nearer = random.chance(unequalShare) ? links.filter(({ ms }) => ms < longestMs) : [];
-  return {
+  const distant = {
     ...plan,
     latency: latencyOfRoundTrip(longestMs),
     nearer: nearer.map(({ ranks, ms }) => ({ ranks, latency: latencyOfRoundTrip(ms) })),
@@ -44,6 +45,20 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
       ? { timing: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 } }
       : {}),
   };
+  return { ...distant, features: withUsableLeases(distant, plan.features) };
+}
+
+/**
+ * Lengthens leases that can expire before their first heartbeat is answered, without any fault. A lease counts from the
+ * checkout's sending (guarantee L1 Lease). The checkout takes a round trip to the leader, and two commits if the window
+ * of appends is full. The heartbeat waits for a round, and takes two more round trips. Real leases last 10 s or more.
+ */
+export function withUsableLeases({ latency, sync, timing }: Plan, features: readonly Feature[]): Feature[] {
+  const roundTripMs = 2 * latency.maxMs;
+  const secondsMin = Math.ceil((5 * roundTripMs + 2 * sync.maxMs + timing.roundMs) / 1_000);
+  return features.map((one) =>
+    (one.leaseSeconds ?? secondsMin) < secondsMin ? { ...one, leaseSeconds: secondsMin } : one,
+  );
 }
 
 /** The latency of a link while no fault slows it down. */

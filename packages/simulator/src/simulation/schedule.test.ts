@@ -44,6 +44,16 @@ describe('a schedule', () => {
     expect(plan.raft).toMatchObject({ appendEntriesMax: 1, appendsInFlightMax: 8 });
   });
 
+  it('has leases of one second only where a checkout and its first heartbeat fit into them', () => {
+    const shortest = (isWanted: (roundTripMs: number) => boolean) =>
+      Math.min(
+        ...Array.from({ length: 300 }, (_, seed) => generateSchedule(seed, 1).plan)
+          .filter(({ latency }) => isWanted(2 * latency.maxMs))
+          .flatMap(({ features }) => features.flatMap(({ leaseSeconds }) => leaseSeconds ?? [])),
+      );
+    expect([shortest((ms) => ms === 100), shortest((ms) => ms === 200)]).toEqual([1, 2]);
+  });
+
   it('explains what is wrong with an invalid file', () => {
     const schedule = generateSchedule(5, 30);
     expect(() => parseSchedule(JSON.stringify({ ...schedule, seconds: 0 }))).toThrow('seconds');

@@ -21,7 +21,7 @@ import type { Product } from '../workload/product.ts';
 import { addedUp, isPermanent } from '../workload/terms.ts';
 import { Liveness } from './liveness.ts';
 import { recover } from './recovery.ts';
-import { usualLatency } from './round-trips.ts';
+import { usualLatency, withUsableLeases } from './round-trips.ts';
 import { RunChecks } from './run-checks.ts';
 import type { RunReport, SimulationOptions } from './run-report.ts';
 import type { Schedule } from './schedule.ts';
@@ -145,7 +145,11 @@ export class Simulation {
         sign: (id, changes) =>
           signFor(
             servers.map(({ named }) => named),
-            { id, ...changes, features: [...(changes.features ?? this.#features), ...plan.metered, ...plan.held] },
+            {
+              id,
+              ...changes,
+              features: [...withUsableLeases(plan, changes.features ?? this.#features), ...plan.metered, ...plan.held],
+            },
           ),
         successorOf: (server) => this.#successors.of(server),
       }),
