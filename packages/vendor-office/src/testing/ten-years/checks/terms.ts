@@ -11,6 +11,8 @@ export interface Excess {
   /** The product, the term and its value. */
   readonly what: string;
   readonly seats: Seats;
+  /** The grace period of their pool. */
+  readonly graceDays: number;
 }
 
 /** A term as a number, where more is better. */
@@ -59,10 +61,11 @@ export function checkTerms(file: SentFile): Excess[] {
   return file.pools.flatMap(({ key, feature, seats: all }) => {
     const live = all.filter(({ graceEnd }) => graceEnd >= file.issuedOn);
     const entries = file.grants.flatMap((one) => (one.key === key && one.last >= file.issuedOn ? one.entry : []));
+    const graceDays = Math.max(0, ...live.map(({ terms }) => terms.graceDays ?? 0));
     const excesses: Excess[] = [];
     const note = (term: string, isExcess: (seats: Seats) => boolean): void => {
       for (const seats of live.filter(isExcess))
-        excesses.push({ feature, what: `${seats.product} gets ${term} for ${key}`, seats });
+        excesses.push({ feature, what: `${seats.product} gets ${term} for ${key}`, seats, graceDays });
     };
     for (const [term, scale] of Object.entries(scales))
       for (const value of new Set(entries.flatMap((entry) => scale.granted(entry) ?? []))) {
@@ -101,9 +104,12 @@ function decisive(live: readonly Seats[], { order, sold }: SentFile): Seats[] {
 
 /** On every day, each excess was confirmed for this file, or is within those of the file before it. */
 export function checkExcesses(file: SentFile, excesses: readonly Excess[], before: readonly Excess[]): void {
+  // Seats whose term has ended still use the excess in their grace period.
+  const usable = ({ seats, graceDays }: Excess): Seats =>
+    seats.last < file.issuedOn ? { ...seats, last: seats.last + graceDays } : seats;
   const unconfirmed = excesses.filter(({ feature }) => !isConfirmed(file, 'excess', feature));
   for (const what of new Set(unconfirmed.map((one) => one.what))) {
-    const seatsIn = (some: readonly Excess[]): Seats[] => some.flatMap((one) => (one.what === what ? one.seats : []));
+    const seatsIn = (some: readonly Excess[]): Seats[] => some.filter((one) => one.what === what).map(usable);
     const [now, known] = [seatsIn(excesses), seatsIn(before)];
     for (const day of daysFrom(file.issuedOn, [...now.map(({ first }) => first), ...known.map(({ last }) => last + 1)]))
       if (quantityOn(now, day) > quantityOn(known, day))
