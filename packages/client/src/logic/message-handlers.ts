@@ -131,6 +131,8 @@ function handleAnswer(
         handleGrantedAll(context, link, request, [message.grant, ...(message.more ?? [])]);
       // The grants of a queued booking are announced one by one. A resume lists them together.
       else if (checkouts.queuedWith(message.seq) !== undefined) session.unbind();
+      // This notice has overtaken its checkout's answer. A resume lists the grant, and confirms its lease.
+      else if (message.id === undefined && session.requests.carrying(message.seq) !== undefined) session.unbind();
       else handleGranted(context, link, { seq: message.seq, request }, message.grant);
       break;
     case 'queued':

@@ -259,6 +259,24 @@ export const requestScenarios: readonly Scenario[] = [
     guarantees: ['Q3'],
     steps: [queued, resumes(2, [grant(1)]), start('leader2'), kill(1), result('a', 'OK', failoverMs), holds('a', true)],
   },
+  ...Object.entries({
+    queued: reply('r2', 'queued', { place: { ...place, ...solve, checkoutSeq: 2 } }),
+    BUSY: send(error('r2', 'BUSY', { retryable: true, details: { reason: 'OUTDATED' } }), 'r2'),
+  }).map(([name, late]) => ({
+    name: `a queued checkout keeps a grant that overtakes the answer ${name}`,
+    guarantees: ['Q3'],
+    steps: [
+      holding(),
+      checkout('b', { ...solve, waitMs: 300_000 }),
+      expect({ t: 'checkout', seq: 2 }, { as: 'r2' }),
+      resumes(1, [grant(1), grant(2, solve)]),
+      send({ t: 'granted', seq: 2, epoch: 1, grant: grant(2, solve), licenseHash: '$licenseHash' }, 'r2'),
+      late,
+      result('b', 'OK', failoverMs),
+      wait(1_000, { t: 'checkin' }),
+      holds('b', true),
+    ],
+  })),
   {
     name: "a booking's key is shown only to servers that know bookings",
     guarantees: ['L9'],
