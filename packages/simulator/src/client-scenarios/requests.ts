@@ -32,6 +32,8 @@ const grantedTo = (seq: number, epoch = 1): Steps => [
   result(`c${seq}`, 'OK'),
 ];
 
+const secondGranted = { t: 'granted', seq: 2, epoch: 1, grant: grant(2, solve), licenseHash: '$licenseHash' };
+
 const queued: Steps = [
   start('leader1'),
   checkout('a', { waitMs: 300_000 }),
@@ -270,7 +272,8 @@ export const requestScenarios: readonly Scenario[] = [
       checkout('b', { ...solve, waitMs: 300_000 }),
       expect({ t: 'checkout', seq: 2 }, { as: 'r2' }),
       resumes(1, [grant(1), grant(2, solve)]),
-      send({ t: 'granted', seq: 2, epoch: 1, grant: grant(2, solve), licenseHash: '$licenseHash' }, 'r2'),
+      answer(1, 'checkout', { ...secondGranted, id: '$it.id' }),
+      send(secondGranted, 'r2'),
       late,
       result('b', 'OK', failoverMs),
       wait(1_000, { t: 'checkin' }),
