@@ -79,7 +79,7 @@ export interface Ledger extends StateMachine<LedgerResult> {
   namedSeats(): IterableIterator<NamedSeatView>;
   queueOf(session: string): readonly QueueView[];
   /** Whether the queue entry with this id still waits; O(1). */
-  isQueued(entry: string): boolean;
+  isQueued?(entry: string): boolean;
   /**
    * For each queue, the first entry whose session `isBound`, if the free seats suffice for it. If they don't, no later
    * entry gets a seat that the first entry could use, so that a large request does not starve. An entry that accepts a

@@ -1,4 +1,4 @@
-import type { GrantView, LedgerEvent, LedgerReply } from '@lic/core';
+import type { GrantView, LedgerEvent, LedgerReply, QueueView } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
@@ -65,12 +65,15 @@ export class SessionEvents {
    * previous connection, so the client would wait in vain.
    */
   isOutdated(reply: LedgerReply): boolean {
-    const { ledger } = this.#parts;
-    if (reply.kind === 'queued') return !ledger.isQueued(reply.entry.id);
-    if (reply.kind === 'resumed' && reply.queue.some(({ id }) => !ledger.isQueued(id))) return true;
+    if (reply.kind === 'queued') return this.#hasEnded(reply.entry);
+    if (reply.kind === 'resumed' && reply.queue.some((entry) => this.#hasEnded(entry))) return true;
     if (this.#takenBack.size === 0 || (reply.kind !== 'granted' && reply.kind !== 'resumed')) return false;
     const grants = reply.kind === 'resumed' ? reply.grants : [reply.grant];
     return grants.some(({ id, state }) => state !== 'ending' && this.#takenBack.has(id));
+  }
+
+  #hasEnded({ id }: QueueView): boolean {
+    return this.#parts.ledger.isQueued?.(id) === false;
   }
 
   #grantedFromQueue(grant: GrantView): void {
