@@ -157,10 +157,13 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
     const forLinux = await files('*.c', ':!*windows.c', ':!tests/host');
     const hosts = (await files('tests/host/*.c')).filter((name) => !name.endsWith('mpi.c'));
     const flags = ['-std=c11', '-D_DEFAULT_SOURCE', '-DLIC_BUNDLE_OPENSSL', '-Iinclude', '-Isrc', '-Itests'];
-    expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...forLinux, '--', ...flags], cSources)).toBe('');
-    expect(await outputOf(['nice', 'clang-tidy', '--quiet', ...hosts, '--', '-D_GNU_SOURCE', ...flags], cSources)).toBe(
-      '',
-    );
+    const tidy = (...args: string[]) => outputOf(['nice', 'clang-tidy', '--quiet', ...args, ...flags], cSources);
+    // The checks of va_list work only in a process's first file. Later they may take any function for va_start.
+    const exceptLists = '--checks=-clang-analyzer-valist.*';
+    expect(await tidy(exceptLists, ...forLinux, '--')).toBe('');
+    expect(await tidy(exceptLists, ...hosts, '--', '-D_GNU_SOURCE')).toBe('');
+    const withLists = await outputOf(['git', 'grep', '-lw', 'va_list', '--', ...forLinux, ...hosts], cSources);
+    for (const file of withLists.trim().split('\n')) expect(await tidy(file, '--')).toBe('');
   });
 });
 
