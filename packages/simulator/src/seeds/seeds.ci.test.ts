@@ -48,6 +48,12 @@ it('does not take a stopped leader for a running one while its next start waits 
   expect(code, text).toBe(0);
 });
 
+if (isLong)
+  it('waits for a borrow that may not be returned while license time stands still', { timeout: 300_000 }, async () => {
+    const { text, code } = await simulate('--seed', 2030667526, '--seconds', seconds);
+    expect(code, text).toBe(0);
+  });
+
 it('keeps all invariants under random faults, and recovers once they are healed', {
   timeout: 5_400_000,
 }, async () => {

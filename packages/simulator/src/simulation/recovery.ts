@@ -79,7 +79,8 @@ async function usageWhole({ servers, world, usage }: RecoveryParts): Promise<voi
 async function returnAll(parts: RecoveryParts): Promise<void> {
   let back = 0;
   for (const traveller of parts.travellers) void traveller.stop().then(() => back++);
-  await need(parts, 'all travellers back', () => back === parts.travellers.length);
+  // A borrow that the license does not let them return early must expire first.
+  await need(parts, 'all travellers back', () => back === parts.travellers.length, deadlinePatienceMs(parts));
   const hosts = parts.travellers.filter(({ mayHaveDropped }) => mayHaveDropped).map(({ name }) => name);
   const isOver = () => !parts.borrowed().some(({ host }) => hosts.includes(host));
   if (!isOver()) await need(parts, 'the end of dropped borrows', isOver, deadlinePatienceMs(parts));
