@@ -162,7 +162,10 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
     const exceptLists = '--checks=-clang-analyzer-valist.*';
     expect(await tidy(exceptLists, ...forLinux, '--')).toBe('');
     expect(await tidy(exceptLists, ...hosts, '--', '-D_GNU_SOURCE')).toBe('');
-    const withLists = await outputOf(['git', 'grep', '-lw', 'va_list', '--', ...forLinux, ...hosts], cSources);
+    const withLists = await outputOf(
+      ['git', 'grep', '--untracked', '-lw', 'va_list', '--', ...forLinux, ...hosts],
+      cSources,
+    );
     for (const file of withLists.trim().split('\n')) expect(await tidy(file, '--')).toBe('');
   });
 });
