@@ -178,6 +178,7 @@ export const importOrder = {
     'customers',
     'statements',
     'office',
+    'lifecycle',
     'sales',
     'copy',
     'lookup',

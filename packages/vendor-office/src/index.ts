@@ -20,6 +20,7 @@ export {
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
 export { OfficeDirectory } from './directory/office-directory.ts';
+export { parseLicenseKey } from './input/license-key.ts';
 export type { Order } from './input/order.ts';
 export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, requestBytesMax } from './input/request.ts';
 export type { Concern } from './issuing/concern.ts';
@@ -27,9 +28,9 @@ export type { PlannedLicense } from './issuing/next-licenses.ts';
 export type { IssuePlan } from './issuing/plan-issue.ts';
 export type { Holding, JournalEntry, LicenseEntry, RevocationEntry, StatementEntry, Stock } from './journal/entries.ts';
 export { type CustomerHistory, customersWithServerKey, type Journal } from './journal/journal.ts';
+export type { Problem, Problems } from './lifecycle/problems.ts';
 export { type IssuedFile, type IssueOptions, Office, type OfficeOptions } from './office/office.ts';
 export { type ActivationOptions, Activations } from './sales/activations.ts';
-export { parseLicenseKey } from './sales/license-key.ts';
 export {
   type ActivateRequest,
   type ActivationRecord,
@@ -41,7 +42,6 @@ export {
   refreshRequestSchema,
   saleSchema,
 } from './sales/messages.ts';
-export type { Problem, Problems } from './sales/problems.ts';
 export type { Sale } from './sales/sale.ts';
 export { type RecordedSale, Sales } from './sales/sales.ts';
 export { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from './servers/messages.ts';

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { errorMessage, LicError } from '@lic/interfaces';
 import { parseLine } from '../journal/lines.ts';
-import { isNewOffice, Secret } from '../sales/secret.ts';
+import { isNewOffice, Secret } from '../lifecycle/secret.ts';
 import { catalogName, fingerprintName, folders } from '../store/documents.ts';
 import type { OfficeStore, StoredItem } from '../store/office-store.ts';
 

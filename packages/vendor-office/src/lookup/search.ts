@@ -2,7 +2,7 @@ import { isLicError } from '@lic/interfaces';
 import type { Customer } from '../customers/customer-list.ts';
 import { Emails } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
-import { hashOfKey, parseLicenseKey } from '../sales/license-key.ts';
+import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
 import { type SaleState, saleIn, shopPrefix } from '../sales/sale.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { letOthersRun, saleIfReadable, snapshotOf } from './summaries.ts';

@@ -2,7 +2,7 @@ import type { LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { type Day, dayOf } from '../input/calendar.ts';
 import type { Journal } from '../journal/journal.ts';
-import { Restores } from '../sales/restores.ts';
+import { Restores } from '../lifecycle/restores.ts';
 import { type SaleState, saleIn } from '../sales/sale.ts';
 import { type OnDamaged, skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';

@@ -2,16 +2,16 @@ import { keyIdOf, type LicenseSigner } from '@lic/core';
 import { type LicError, type Logger, silentLogger } from '@lic/interfaces';
 import type { Order } from '../input/order.ts';
 import { signerOf } from '../issuing/sign-file.ts';
+import { Health } from '../lifecycle/health.ts';
+import type { Problem, Problems } from '../lifecycle/problems.ts';
+import { Startup } from '../lifecycle/startup.ts';
 import type { IssuedFile, IssueOptions, Office } from '../office/office.ts';
 import { Desktops } from './desktops.ts';
 import { type FirstFile, type FirstServers, issueFirstFile } from './first-file.ts';
-import { Health } from './health.ts';
 import type { ActivateRequest, ActivationRecord, DeactivateRequest, RefreshRequest } from './messages.ts';
-import type { Problem, Problems } from './problems.ts';
 import type { Sale } from './sale.ts';
 import { Sales } from './sales.ts';
 import { ServiceContext } from './service-context.ts';
-import { Startup } from './startup.ts';
 
 /** Options of {@link Activations.open}. */
 export interface ActivationOptions {

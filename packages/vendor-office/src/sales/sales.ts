@@ -4,19 +4,19 @@ import { customerOf, describeProducts } from '../customers/customer-list.ts';
 import { Emails, emailSchema } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
 import { checkInput } from '../input/check-input.ts';
+import { hashOfKey } from '../input/license-key.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import { machinesOn } from '../journal/machines.ts';
+import { Restores } from '../lifecycle/restores.ts';
+import { Secret } from '../lifecycle/secret.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
-import { hashOfKey } from './license-key.ts';
 import { Places } from './places.ts';
-import { Restores } from './restores.ts';
 import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } from './sale.ts';
-import { Secret } from './secret.ts';
 import { sharedPlaces } from './seen-hosts.ts';
 
 /** A sale that the journal records. */

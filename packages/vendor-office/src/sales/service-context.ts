@@ -1,14 +1,14 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
 import { LicError, type Logger } from '@lic/interfaces';
+import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
+import { Problems } from '../lifecycle/problems.ts';
+import { Restores } from '../lifecycle/restores.ts';
+import type { Startup } from '../lifecycle/startup.ts';
 import type { Office } from '../office/office.ts';
-import { hashOfKey, parseLicenseKey } from './license-key.ts';
-import { Problems } from './problems.ts';
-import { Restores } from './restores.ts';
 import { type Sale, type SaleState, saleIn } from './sale.ts';
 import { readSale } from './sales.ts';
-import type { Startup } from './startup.ts';
 
 /** The state and the checks that a service's requests from desktops and from servers share. */
 export class ServiceContext {

@@ -1,7 +1,7 @@
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { type MachineEntry, machineEntrySchema } from '../journal/entries.ts';
-import type { Secret } from './secret.ts';
+import type { Secret } from '../lifecycle/secret.ts';
 
 /**
  * The content of a token. It has the machine's whole line, so that an office which has lost the line can record it

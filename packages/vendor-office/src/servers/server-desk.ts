@@ -1,7 +1,7 @@
 import { keyIdOf, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
+import { parseLicenseKey } from '../input/license-key.ts';
 import type { Activations } from '../sales/activations.ts';
-import { parseLicenseKey } from '../sales/license-key.ts';
 import type { Sale, SaleState } from '../sales/sale.ts';
 import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';

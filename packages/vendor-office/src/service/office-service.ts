@@ -1,8 +1,8 @@
 import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
+import type { Problem } from '../lifecycle/problems.ts';
 import type { Office } from '../office/office.ts';
 import { type ActivationOptions, Activations } from '../sales/activations.ts';
-import type { Problem } from '../sales/problems.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
 import type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';

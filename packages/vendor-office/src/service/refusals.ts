@@ -1,6 +1,6 @@
 import { type ErrorCode, errorCode, isLicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
-import { customerOfError } from '../sales/problems.ts';
+import { customerOfError } from '../lifecycle/problems.ts';
 
 /** The errors that a caller may read, with their statuses. Any other may name paths, orders or a signer's command. */
 export const statuses: Readonly<Record<string, number>> = {

@@ -1,7 +1,7 @@
 import type { HttpExchange } from '@lic/interfaces';
 import * as z from 'zod';
+import { Secret } from '../lifecycle/secret.ts';
 import type { Office } from '../office/office.ts';
-import { Secret } from '../sales/secret.ts';
 
 /** What a cookie holds. Its purpose is sealed with it, so that it passes for no other kind, nor for a machine's token. */
 export interface CookieKind<Value> {

@@ -1,7 +1,7 @@
 import { type HttpExchange, type IdentityProvider, LicError, silentLogger } from '@lic/interfaces';
 import { expect, it } from 'vitest';
-import { Restores } from '../sales/restores.ts';
-import { Secret } from '../sales/secret.ts';
+import { Restores } from '../lifecycle/restores.ts';
+import { Secret } from '../lifecycle/secret.ts';
 import { refusal } from '../testing/sample-office.ts';
 import { staffOffice } from '../testing/staff-office.ts';
 import type { StaffSignInOptions } from './provider-sign-in.ts';

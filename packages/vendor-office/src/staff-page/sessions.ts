@@ -1,8 +1,8 @@
 import { sha256Hex } from '@lic/core';
 import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
+import { Restores } from '../lifecycle/restores.ts';
 import type { Office } from '../office/office.ts';
-import { Restores } from '../sales/restores.ts';
 import { type Clerk, roles } from '../staff/roles.ts';
 import { Staff } from '../staff/staff.ts';
 import type { OfficeStore } from '../store/office-store.ts';

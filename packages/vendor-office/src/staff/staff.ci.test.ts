@@ -1,7 +1,7 @@
 import { cp, readFile, rm } from 'node:fs/promises';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
-import { Restores } from '../sales/restores.ts';
+import { Restores } from '../lifecycle/restores.ts';
 import { refusal } from '../testing/sample-office.ts';
 import { staffOffice } from '../testing/staff-office.ts';
 

@@ -1,10 +1,10 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { LicError } from '@lic/interfaces';
 import { createSecretFile, keepOutOfGit, readSecretFile } from '../directory/secret-file.ts';
+import { licenseKeyOf } from '../input/license-key.ts';
 import type { Office } from '../office/office.ts';
 import { fingerprintName, folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
-import { licenseKeyOf } from './license-key.ts';
 import { Restores } from './restores.ts';
 
 /** An office's secret, which derives license keys and authenticates tokens. */

@@ -1,7 +1,7 @@
 import { isLicError } from '@lic/interfaces';
+import { hashOfKey } from '../input/license-key.ts';
 import type { Office } from '../office/office.ts';
 import { isMerging, unlessDiskFull } from '../store/faults.ts';
-import { hashOfKey } from './license-key.ts';
 import { Restores } from './restores.ts';
 import { Secret } from './secret.ts';
 

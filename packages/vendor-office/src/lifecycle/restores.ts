@@ -1,8 +1,9 @@
 import { canonicalize, sha256Hex } from '@lic/core';
 import * as z from 'zod';
+import type { LicenseEntry } from '../journal/entries.ts';
+import type { CustomerHistory } from '../journal/journal.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OfficeStore, Restore } from '../store/office-store.ts';
-import type { SaleState } from './sale.ts';
 
 const witnessSchema = z.object({
   /** Hashes of the journal's lines that this copy has acted on. */
@@ -14,6 +15,14 @@ const witnessSchema = z.object({
 });
 
 type Witness = z.infer<typeof witnessSchema>;
+
+/** The parts of a sale that a restore concerns. */
+interface WitnessedSale {
+  readonly customer: string;
+  readonly history: CustomerHistory;
+  /** The order that made the sale. */
+  readonly start: LicenseEntry;
+}
 
 /**
  * Notices that an office may have forgotten activations. Callers that change a sale's record hold its customer's lock.
@@ -49,7 +58,7 @@ export class Restores {
   }
 
   /** Whether a sale's new machines wait for a clerk. */
-  async needsApproval(sale: SaleState): Promise<boolean> {
+  async needsApproval(sale: WitnessedSale): Promise<boolean> {
     const [state, witness] = [await this.#store.restoreWatch.read(), await this.#witness(sale.customer)];
     if (state === undefined || lacksLines(sale, witness)) return true;
     const { restore } = state;
@@ -57,19 +66,19 @@ export class Restores {
   }
 
   /** Whether the journal has everything that was ever done with a sale. No approval makes that certain again. */
-  async isComplete(sale: SaleState): Promise<boolean> {
+  async isComplete(sale: WitnessedSale): Promise<boolean> {
     const [state, witness] = [await this.#store.restoreWatch.read(), await this.#witness(sale.customer)];
     const isDoubtful = witness.approvedAfter !== undefined || isOlder(sale, state?.restore, witness);
     return !isDoubtful && state !== undefined && !lacksLines(sale, witness);
   }
 
   /** Whether a sale's journal lacks lines that this copy has acted on. */
-  async hasLostLines(sale: SaleState): Promise<boolean> {
+  async hasLostLines(sale: WitnessedSale): Promise<boolean> {
     return lacksLines(sale, await this.#witness(sale.customer));
   }
 
   /** Remembers a sale's lines. The service calls it after a change, and before it answers. */
-  async remember(sale: SaleState): Promise<void> {
+  async remember(sale: WitnessedSale): Promise<void> {
     const witness = await this.#witness(sale.customer);
     const marks = [...new Set([...witness.marks, ...marksOf(sale)])];
     if (marks.length === witness.marks.length) return;
@@ -85,7 +94,7 @@ export class Restores {
   }
 
   /** Accepts a sale's journal as it is. */
-  async approve(sale: SaleState): Promise<void> {
+  async approve(sale: WitnessedSale): Promise<void> {
     const approvedAfter = (await this.notice())?.id ?? '';
     if (await this.needsApproval(sale)) await this.#update(sale.customer, { marks: marksOf(sale), approvedAfter });
   }
@@ -112,17 +121,17 @@ function witnessFile(customer: string): string {
   return `${folders.witnesses}/${customer.toLowerCase()}`;
 }
 
-function isOlder({ start }: SaleState, restore: Restore | undefined, { soldAfter }: Witness): boolean {
+function isOlder({ start }: WitnessedSale, restore: Restore | undefined, { soldAfter }: Witness): boolean {
   return restore !== undefined && start.at <= restore.at && soldAfter !== restore.id;
 }
 
-function lacksLines(sale: SaleState, witness: Witness): boolean {
+function lacksLines(sale: WitnessedSale, witness: Witness): boolean {
   if (witness.marks.length === 0) return false;
   const marks = new Set(marksOf(sale));
   return witness.marks.some((mark) => !marks.has(mark));
 }
 
-function marksOf({ history: { licenses, activity = [] } }: SaleState): string[] {
+function marksOf({ history: { licenses, activity = [] } }: WitnessedSale): string[] {
   const machines = activity.filter(({ type }) => type === 'machine');
   const lines = [...machines, ...licenses.filter(({ reasons }) => reasons.includes('activate'))];
   return lines.map((line) => sha256Hex(canonicalize(line)).slice(0, 12));

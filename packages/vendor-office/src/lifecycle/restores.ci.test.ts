@@ -4,10 +4,10 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import type { Order } from '../input/order.ts';
 import { Office } from '../office/office.ts';
+import { Activations } from '../sales/activations.ts';
+import { Sales } from '../sales/sales.ts';
 import { salesOffice } from '../testing/sales-office.ts';
 import { machines, refusal } from '../testing/sample-office.ts';
-import { Activations } from './activations.ts';
-import { Sales } from './sales.ts';
 
 const order = { products: { compare: 1 }, for: '1y' };
 const held = refusal('NEEDS_CLERK', 'restored from a backup');
