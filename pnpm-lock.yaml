@@ -36,6 +36,9 @@ catalogs:
     pino:
       specifier: 10.4.0
       version: 10.4.0
+    postgres:
+      specifier: 4.4.0
+      version: 4.4.0
     ws:
       specifier: 8.23.0
       version: 8.23.0
@@ -787,15 +790,15 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../interfaces
+      '@lic/postgres':
+        specifier: workspace:*
+        version: link:../postgres
       '@lic/runtime':
         specifier: workspace:*
         version: link:../runtime
       '@lic/vendor':
         specifier: workspace:*
         version: link:../vendor-office
-      postgres:
-        specifier: 4.4.0
-        version: 4.4.0
     devDependencies:
       '@lic/support':
         specifier: workspace:*
@@ -803,6 +806,9 @@ importers:
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
 
   packages/oidc:
     dependencies:
@@ -828,6 +834,25 @@ importers:
 
   packages/overload:
     devDependencies:
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/postgres:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
       pnpm:
         specifier: 10.34.9
         version: 10.34.9

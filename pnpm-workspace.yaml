@@ -44,6 +44,7 @@ catalog:
   hono: 4.13.28
   node-forge: 1.4.3
   pino: 10.4.0
+  postgres: 4.4.0
   ws: 8.23.0
   yaml: 2.9.1
   zod: 4.6.7

@@ -12,6 +12,7 @@ const endToEnd = [
   'labs/e2e/src/**',
   'packages/consensus-etcd/**',
   'packages/office-postgres/**',
+  'packages/postgres/**',
   'labs/conformance/**',
   'labs/fault-lab/**',
   'labs/support/**',

@@ -30,7 +30,13 @@ export const mayImport = {
   'packages/usage': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/vendor-office': ['packages/interfaces', 'packages/overload', 'packages/core', 'packages/runtime'],
-  'packages/office-postgres': ['packages/interfaces', 'packages/runtime', 'packages/vendor-office'],
+  'packages/postgres': ['packages/interfaces', 'packages/runtime'],
+  'packages/office-postgres': [
+    'packages/interfaces',
+    'packages/postgres',
+    'packages/runtime',
+    'packages/vendor-office',
+  ],
   'packages/server-app': [
     'packages/interfaces',
     'packages/overload',

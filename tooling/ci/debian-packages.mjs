@@ -32,6 +32,7 @@ const debianPackages = {
   'prometheus-alertmanager': 'prometheus-alertmanager',
   socat: 'socat',
   haproxy: 'haproxy',
+  pgbouncer: 'pgbouncer',
   nginx: 'nginx',
   tinyproxy: 'tinyproxy-bin',
   curl: 'curl',

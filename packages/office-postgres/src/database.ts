@@ -1,10 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { LicError, type Runtime, type Timer } from '@lic/interfaces';
+import type { Settings } from '@lic/postgres';
 import { runtime as systemRuntime } from '@lic/runtime';
 import { lockAbandonedMs, Turns } from '@lic/vendor/store';
 import type postgres from 'postgres';
 import { Primary } from './primary.ts';
-import type { Settings } from './settings.ts';
 
 /** A statement's parameter: `text`, `text[]` or `bytea`. */
 export type Value = string | readonly string[] | Uint8Array;

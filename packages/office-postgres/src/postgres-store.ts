@@ -1,4 +1,5 @@
 import type { LicError, Runtime } from '@lic/interfaces';
+import { settingsOf } from '@lic/postgres';
 import { runtime as systemRuntime } from '@lic/runtime';
 import {
   type Journal,
@@ -15,7 +16,6 @@ import {
 import { exportTables, importTables } from './copy.ts';
 import { Database } from './database.ts';
 import { Journals, journalsOf } from './journals.ts';
-import { settingsOf } from './settings.ts';
 import { StampWatch } from './stamp-watch.ts';
 import { assertUsable, insertLines, keyOf, putDocument } from './tables.ts';
 
@@ -145,6 +145,11 @@ export class PostgresStore extends OfficeStore {
 
   isServed(): boolean {
     return true;
+  }
+
+  override async sharedTimeMs(): Promise<number | undefined> {
+    const [row] = await this.#database.query<{ now: Date }>('select clock_timestamp() as now');
+    return row?.now.getTime();
   }
 
   override async warnings(): Promise<string[]> {

@@ -1,8 +1,8 @@
 import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/interfaces';
+import type { Settings } from '@lic/postgres';
 import { runtime } from '@lic/runtime';
 import { lockWaitMs } from '@lic/vendor/store';
 import postgres from 'postgres';
-import type { Settings } from './settings.ts';
 
 const tickMs = 500;
 /** A statement fails after this time if no host answers as the primary. */

@@ -208,6 +208,14 @@ export abstract class OfficeStore implements AsyncDisposable {
     return Promise.resolve([]);
   }
 
+  /**
+   * The time on the clock that all processes of this store share, in milliseconds since 1970. It is undefined if the
+   * store has no clock of its own. A process asks before it takes a step that a wrong clock would make irreversible.
+   */
+  sharedTimeMs(): Promise<number | undefined> {
+    return Promise.resolve(undefined);
+  }
+
   /** Describes the settings under which this store can lose a change that has resolved. */
   warnings(): Promise<string[]> {
     return Promise.resolve([]);

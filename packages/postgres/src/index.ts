@@ -1,0 +1,1 @@
+export { type Settings, settingsOf } from './settings.ts';
