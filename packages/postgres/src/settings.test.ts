@@ -33,6 +33,16 @@ it('takes what the URL lacks from the variables', () => {
   ]);
 });
 
+it('reads the limit of connections from pool_max_conns', () => {
+  expect(settingsOf('postgres://db/lic', {}).connectionsMax).toBe(21);
+  expect(settingsOf('postgres://db/lic?pool_max_conns=3', {}).connectionsMax).toBe(3);
+  expect(settingsOf('postgres://db/lic?pool_max_conns=1000', {}).connectionsMax).toBe(1000);
+});
+
+it.each(['2', '1001', '4.5', '-5', '1e2', '0x10', 'many'])('refuses pool_max_conns=%s', (value) => {
+  expect(() => settingsOf(`postgres://db/lic?pool_max_conns=${value}`, {})).toThrow('pool_max_conns from 3 to 1000');
+});
+
 it.each([
   'postgres:/ann:sesame@db/lic',
   'jdbc:postgresql://db/lic?password=sesame',

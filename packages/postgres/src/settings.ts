@@ -22,6 +22,9 @@ const variables = {
   target_session_attrs: 'PGTARGETSESSIONATTRS',
 };
 
+/** The parameter `pool_max_conns` has its name from pgx. libpq has no pool, and so no variable for it. */
+const parameterNames = [...Object.keys(variables), 'pool_max_conns'];
+
 type Parameters = Partial<Record<string, string>>;
 
 /** How to reach a database. */
@@ -30,6 +33,8 @@ export interface Settings {
   readonly name: string;
   /** The driver's options for each host. */
   readonly hosts: readonly (postgres.Options & { readonly host: string[]; readonly connect_timeout: number })[];
+  /** The most connections that one process may hold, from the URL's `pool_max_conns`: 3 to 1000, and 21 by default. */
+  readonly connectionsMax: number;
 }
 
 /**
@@ -46,6 +51,7 @@ export function settingsOf(url: string, env: Parameters = process.env): Settings
   if (!(timeout > 0)) throw invalid('needs a connect_timeout above 0');
   if (binding !== 'disable' && binding !== 'prefer' && binding !== 'require')
     throw invalid('has an invalid channel_binding');
+  const connectionsMax = connectionsMaxOf(given.pool_max_conns);
   const ssl = tlsOf(given);
   const hosts = names.map(
     (name, index) =>
@@ -66,7 +72,13 @@ export function settingsOf(url: string, env: Parameters = process.env): Settings
     ({ host: [name = ''], port: number }) =>
       `${name.includes(':') ? `[${name}]` : encodeURIComponent(name)}${number === 5432 ? '' : `:${number}`}`,
   );
-  return { name: `postgres://${addresses.join(',')}/${dbname ?? ''}`, hosts };
+  return { name: `postgres://${addresses.join(',')}/${dbname ?? ''}`, hosts, connectionsMax };
+}
+
+function connectionsMaxOf(text = '21'): number {
+  const count = Number(text);
+  if (!/^\d+$/.test(text) || count < 3 || count > 1000) throw invalid('needs a pool_max_conns from 3 to 1000');
+  return count;
 }
 
 function parametersOf(url: string): Parameters {
@@ -83,8 +95,8 @@ function parametersOf(url: string): Parameters {
     .map((pair) => pair.split(/=(.*)/s));
   const found: Parameters = {};
   for (const [name = '', value] of [...Object.entries({ user, password, host, port, dbname }), ...pairs]) {
-    if (!Object.hasOwn(variables, name) || (name !== 'password' && /password=/i.test(value ?? '')))
-      throw invalid(`has a misplaced parameter, or one other than ${Object.keys(variables).join(', ')}`);
+    if (!parameterNames.includes(name) || (name !== 'password' && /password=/i.test(value ?? '')))
+      throw invalid(`has a misplaced parameter, or one other than ${parameterNames.join(', ')}`);
     try {
       if (value) found[name] = decodeURIComponent(value);
     } catch {
