@@ -1,4 +1,6 @@
+import { writeFileSync } from 'node:fs';
 import { inspect } from 'node:util';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import { settingsOf } from './settings.ts';
 
@@ -69,4 +71,49 @@ it.each([
   }
   expect(error).toMatchObject({ code: 'USAGE' });
   expect(inspect(error, { showHidden: true })).not.toContain('sesame');
+});
+
+it('takes PGREQUIRESSL=1 for sslmode=require, unless a mode is given', () => {
+  const env = { PGREQUIRESSL: '1' };
+  expect(settingsOf('postgres://db/lic', env).hosts).toMatchObject([{ ssl: { rejectUnauthorized: false } }]);
+  expect(settingsOf('postgres://db/lic?sslmode=disable', env).hosts).toMatchObject([{ ssl: false }]);
+});
+
+it.each([
+  { PGGSSENCMODE: 'require' },
+  { PGSSLCERTMODE: 'require' },
+  { PGREQUIREPEER: 'postgres', PGHOST: '/run/postgresql' },
+  { PGSERVICE: 'sales' },
+])('refuses the demand %j, which it cannot meet', (env) => {
+  const [variable] = Object.keys(env);
+  const refusal = expect.objectContaining({ code: 'USAGE', message: expect.stringContaining(`${variable}`) });
+  expect(() => settingsOf('postgres:///lic', env)).toThrow(refusal);
+});
+
+it('accepts those variables where they demand nothing', () => {
+  const env = { PGGSSENCMODE: 'prefer', PGSSLCERTMODE: 'allow', PGREQUIREPEER: 'postgres', PGSERVICE: 'sales' };
+  expect(settingsOf('postgres://db/lic?sslmode=verify-full', env).name).toBe('postgres://db/lic');
+});
+
+it.each([
+  [{ PGREQUIREAUTH: 'scram' }, 'invalid require_auth'],
+  [{ PGREQUIREAUTH: 'md5,!password' }, 'invalid require_auth'],
+  [{ PGSSLMINPROTOCOLVERSION: '1.3' }, 'invalid ssl_min_protocol_version'],
+])('refuses %j', (env, message) => {
+  expect(() => settingsOf('postgres://db/lic?sslmode=require', env)).toThrow(message);
+});
+
+it('refuses revocation lists that would check nothing', async () => {
+  await using directory = await TemporaryDirectory.make();
+  writeFileSync(directory.at('empty.crl'), '');
+  writeFileSync(directory.at('damaged.crl'), '-----BEGIN X509 CRL-----\nAAAA\n-----END X509 CRL-----\n');
+  const expectRefusal = (env: Record<string, string>, text: string): void => {
+    const refusal = expect.objectContaining({ code: 'USAGE', message: expect.stringContaining(text) });
+    expect(() => settingsOf('postgres://db/lic', { PGSSLMODE: 'verify-full', ...env })).toThrow(refusal);
+  };
+  expectRefusal({ PGSSLCRL: directory.at('missing.crl') }, 'ENOENT');
+  expectRefusal({ PGSSLCRL: directory.at('empty.crl') }, 'is not a revocation list in PEM');
+  expectRefusal({ PGSSLCRL: directory.at('damaged.crl') }, 'is not a revocation list in PEM');
+  expectRefusal({ PGSSLCRLDIR: directory.path }, 'openssl rehash');
+  expectRefusal({ PGSSLCRL: directory.at('empty.crl'), PGSSLMODE: 'require' }, 'needs sslrootcert');
 });
