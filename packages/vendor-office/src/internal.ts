@@ -1,5 +1,7 @@
 // Code that only the `lic` command uses. It may change in any version.
 export { secretName } from './directory/layout.ts';
+export { looksLikeSecret } from './directory/local-path.ts';
+export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { withProof } from './servers/messages.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';

@@ -28,6 +28,7 @@ import { importDirectory } from './import-directory.ts';
 import { readBytes, readEntries, readIfPresent, withLines } from './journal-files.ts';
 import { JournalIndex } from './journal-index.ts';
 import { editionsJournal, journalFor, mergeRules, rootJournal, secretName, shardOf, workName } from './layout.ts';
+import { assertOfficePath } from './local-path.ts';
 import { acquireLock, type Lock } from './lock.ts';
 import { isMigrated, migrationSteps, type Replacement } from './migration.ts';
 import { MovedLine } from './moved-line.ts';
@@ -63,9 +64,14 @@ export class OfficeDirectory extends OfficeStore {
   /** Present while this instance serves the office. */
   #service: ServiceLock | undefined;
 
-  /** Refers to the office at `path`, without reading it yet. `runtime` defaults to the platform's. */
+  /**
+   * Refers to the office at `path`, without reading it yet. `runtime` defaults to the platform's.
+   *
+   * @throws `USAGE` if `path` has no office and looks like a URL, `host:path` or a connection string.
+   */
   constructor(path: string, runtime: Runtime = systemRuntime) {
     super();
+    assertOfficePath(path);
     this.path = path;
     this.name = path;
     this.secretPath = join(path, secretName);

@@ -1,6 +1,6 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { LicError } from '@lic/interfaces';
-import { createSecretFile, keepOutOfGit, readSecretFile } from '../directory/secret-file.ts';
+import { createSecretFile, keepOutOfGit, readSecretFile, shownSecretPath } from '../directory/secret-file.ts';
 import { licenseKeyOf } from '../input/license-key.ts';
 import type { Office } from '../office/office.ts';
 import { fingerprintName, folders } from '../store/documents.ts';
@@ -33,12 +33,13 @@ export class Secret {
 
   /** Reads the secret, and writes nothing. Throws `OFFICE_SECRET_MISSING`. */
   static async read(office: Office): Promise<Secret> {
-    const [path, fingerprint] = [secretPathOf(office), await fingerprintIn(office.store)];
+    const path = secretPathOf(office);
+    const fingerprint = await fingerprintIn(office.store);
     const secret = new Secret(readSecretFile(path));
     if (secret.#fingerprint === fingerprint) return secret;
     throw new LicError(
       'OFFICE_SECRET_MISSING',
-      `${path} is missing, or is not the secret that ${fingerprintName} names. Neither git nor a database has it: copy it from your backup, or from the office that made the first sale.`,
+      `${shownSecretPath(path)} is missing, or is not the secret that ${fingerprintName} names. Neither git nor a database has it: copy it from your backup, or from the office that made the first sale.`,
     );
   }
 
@@ -51,7 +52,7 @@ export class Secret {
     if (!/^[\da-f]{64}$/.test(text))
       throw new LicError(
         'OFFICE_SECRET_MISSING',
-        `${path} is not an office's secret. Name another file, or remove it.`,
+        `${shownSecretPath(path)} is not an office's secret. Name another file, or remove it.`,
       );
     await store.write(fingerprintName, `${new Secret(text).#fingerprint}\n`);
   }

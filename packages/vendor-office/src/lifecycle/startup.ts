@@ -1,4 +1,6 @@
-import { isLicError } from '@lic/interfaces';
+import { resolve } from 'node:path';
+import { isLicError, type Logger } from '@lic/interfaces';
+import { lacksSecret, shownSecretPath } from '../directory/secret-file.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import type { Office } from '../office/office.ts';
 import { isMerging, unlessDiskFull } from '../store/faults.ts';
@@ -15,11 +17,16 @@ export class Startup {
   /** Whether a restore was declared, and is not recorded yet. */
   isRestoreUnrecorded: boolean;
   readonly #office: Office;
+  readonly #logger: Logger;
+  /** The path of the secret's file, from a start without that file until its creation is logged. */
+  #awaitedSecretPath: string | undefined;
   #secret: Secret | undefined;
   #completed: Promise<void> | undefined;
 
-  constructor(office: Office, { isRestored }: { readonly isRestored: boolean }) {
+  constructor(office: Office, { isRestored, logger }: { readonly isRestored: boolean; readonly logger: Logger }) {
     this.#office = office;
+    this.#logger = logger;
+    if (office.secretPath !== undefined && lacksSecret(office.secretPath)) this.#awaitedSecretPath = office.secretPath;
     this.isRestoreUnrecorded = isRestored;
   }
 
@@ -45,10 +52,19 @@ export class Startup {
     return this.#secret;
   }
 
+  /** A container loses a file outside its volumes, so the vendor must learn of it, even if the start then fails. */
+  #logNewSecret(): void {
+    const path = this.#awaitedSecretPath;
+    if (path === undefined || lacksSecret(path)) return;
+    this.#awaitedSecretPath = undefined;
+    const message = "the service has created the office's secret, from which all license keys are derived: back it up";
+    this.#logger.warn(message, { path: shownSecretPath(resolve(path)) });
+  }
+
   async #run(): Promise<void> {
     const { store } = this.#office;
     await this.#office.catalog();
-    this.#secret = await Secret.load(this.#office);
+    this.#secret = await Secret.load(this.#office).finally(() => this.#logNewSecret());
     const restore = await new Restores(store).notice({ isDeclared: this.isRestoreUnrecorded });
     this.isRestoreUnrecorded = false;
     this.restoredAt = restore?.isApproved === false ? restore.at : undefined;

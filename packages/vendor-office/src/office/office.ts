@@ -15,6 +15,7 @@ import {
 } from '../customers/revocations.ts';
 import { ignoreRules, rootJournal } from '../directory/layout.ts';
 import { OfficeDirectory } from '../directory/office-directory.ts';
+import { checkedSecretPath } from '../directory/secret-file.ts';
 import { dayOf } from '../input/calendar.ts';
 import { type Catalog, catalogIn, exampleCatalog } from '../input/catalog.ts';
 import { checkOrder, type Order, orderInvalid, tidyName } from '../input/order.ts';
@@ -105,10 +106,14 @@ export class Office {
   /** The cached catalog. Parsing it takes longer than the rest of an order. */
   #parsed: { readonly bytes: Buffer; readonly catalog: Catalog } | undefined;
 
-  /** Opens the office in a directory, or in another store. Its methods throw `OFFICE_MISSING` if there is none. */
+  /**
+   * Opens the office in a directory, or in another store. Its methods throw `OFFICE_MISSING` if there is none.
+   *
+   * @throws `USAGE` if `path` or `secret` is not a path, but looks like a secret's value, a URL or `host:path`.
+   */
   constructor(path: string | OfficeStore, { runtime, secret }: OfficeOptions = {}) {
     this.store = typeof path === 'string' ? new OfficeDirectory(path, runtime) : path;
-    this.secretPath = secret ?? this.store.secretPath;
+    this.secretPath = checkedSecretPath(secret) ?? this.store.secretPath;
   }
 
   /** The {@link store} of an office in a directory. Throws `USAGE` for any other office. */
@@ -127,11 +132,13 @@ export class Office {
     options: OfficeOptions & { readonly vendor: string },
   ): Promise<Office> {
     const text = exampleCatalog(options.vendor);
+    // The constructor refuses mistaken paths, and so must run before anything is created.
+    const office = new Office(path, options);
     if (typeof path !== 'string') {
       if (await path.read(catalogName).catch(() => undefined))
         throw new LicError('USAGE', `${path.locate(catalogName)} exists already.`);
       await path.import(Readable.from([{ document: catalogName, contents: Buffer.from(text) }]));
-      return new Office(path, options);
+      return office;
     }
     await mkdir(path, { recursive: true });
     const catalog = join(path, catalogName);
@@ -139,7 +146,6 @@ export class Office {
       throw errorCode(error) === 'EEXIST' ? new LicError('USAGE', `${catalog} exists already.`) : error;
     });
     await appendFile(join(path, '.gitignore'), ignoreRules);
-    const office = new Office(path, options);
     // An office that has only lost its catalog keeps its format.
     if (existsSync(join(path, rootJournal))) await office.directory.addMergeRules();
     else await office.migrate();

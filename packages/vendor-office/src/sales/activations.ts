@@ -78,7 +78,7 @@ export class Activations implements AsyncDisposable {
     const signers = await Promise.all(options.signers.map(signerOf));
     const close = await office.store.serve();
     try {
-      const startup = new Startup(office, { isRestored });
+      const startup = new Startup(office, { isRestored, logger });
       await startup.begin();
       const activations = new Activations(office, { signers, close, startup, logger, findDamage });
       await activations.#health.checkReading();

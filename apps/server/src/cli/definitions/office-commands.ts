@@ -38,17 +38,21 @@ function month(text: string): string {
   return text;
 }
 
+/** Commander passes on an empty variable, which counts as unset. */
+const officePlace = (text: string): string => (text.trim() === '' ? '.' : text);
+
 /** Adds the option that names a vendor's office. */
 export const withOfficeOption = optionSet((command) =>
   command.addOption(
     new Option('--office <dir>', 'a directory, or a URL (LIC_OFFICE; via LIC_PROXY, else HTTPS_PROXY)')
       .env('LIC_OFFICE')
+      .argParser(officePlace)
       .default('.', 'this directory'),
   ),
 );
 
 const secretOption = () =>
-  new Option('--secret <file>', "the office's secret (LIC_OFFICE_SECRET; default: office.secret in its directory)").env(
+  new Option('--secret <file>', "the secret's file (LIC_OFFICE_SECRET; default: office.secret in the office)").env(
     'LIC_OFFICE_SECRET',
   );
 

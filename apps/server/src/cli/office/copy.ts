@@ -30,7 +30,7 @@ export async function copy(from: string, to: string, { move = false, json }: Cop
 
 function storeAt(place: string, role: string): Promise<OfficeStore> {
   assertNotService(place, 'copy');
-  if (place === '')
+  if (place.trim() === '')
     throw new LicError('USAGE', `The ${role} must be a directory, or a URL that begins with postgres://.`);
   return openStore(place);
 }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { checkedVendorUrl, postToVendor } from '@lic/client/internal';
 import type { LicenseSigner } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
@@ -8,8 +7,10 @@ import {
   type CallInput,
   type CallName,
   type CallResult,
+  lacksSecret,
   pathOfCall,
   runCall,
+  shownSecretPath,
 } from '@lic/vendor/internal';
 import { printError } from '../../output/print.ts';
 import { resolveProxy } from '../../remote/server-list.ts';
@@ -54,7 +55,7 @@ async function localDesk(options: SecretOptions): Promise<Desk> {
   const clerk = { name: process.env['SUDO_USER'] || userName(), role: 'admin' } as const;
   const office = await openOffice(options);
   const { store, secretPath } = office;
-  const lacksSecret = secretPath !== undefined && !existsSync(secretPath);
+  const lackedSecret = secretPath !== undefined && lacksSecret(secretPath);
   const hasFiles = store instanceof OfficeDirectory;
   return {
     isRemote: false,
@@ -64,9 +65,10 @@ async function localDesk(options: SecretOptions): Promise<Desk> {
       return runCall(name, input, { office, clerk, order, signer });
     },
     [Symbol.asyncDispose]() {
-      if (lacksSecret && existsSync(secretPath)) {
+      if (lackedSecret && !lacksSecret(secretPath)) {
         const why = secretPath === store.secretPath ? 'Git ignores it' : 'The office has no copy of it';
-        printError(`Note: Created ${secretPath}, from which all license keys are derived. ${why}, so back it up now.`);
+        const path = shownSecretPath(secretPath);
+        printError(`Note: Created ${path}, from which all license keys are derived. ${why}, so back it up now.`);
       }
       return store.close();
     },

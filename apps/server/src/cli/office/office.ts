@@ -21,7 +21,7 @@ export async function init({ office, vendor }: OfficeOptions & { readonly vendor
   }
   await Office.create(office, { vendor });
   print(`Created ${join(office, 'catalog.yaml')}. Describe your products there, and then issue a trial or sell a key:`);
-  const where = office === (process.env['LIC_OFFICE'] ?? '.') ? '' : ` --office ${quoted(office)}`;
+  const where = office === (process.env['LIC_OFFICE']?.trim() || '.') ? '' : ` --office ${quoted(office)}`;
   print(`\n  ${typedCommand()} issue trial --product studio=1 --trial 30d -k KEY_FILE -o trial.lic${where}`);
   print(`  ${typedCommand()} sell CUSTOMER --product studio=25 --for 1y${where}`);
   return 0;

@@ -1,7 +1,11 @@
 import { Office } from '@lic/vendor';
+import { looksLikeSecret } from '@lic/vendor/internal';
 import type { OfficeStore } from '@lic/vendor/store';
-import { usageError } from '../../system/usage-error.ts';
+import { printError } from '../../output/print.ts';
 import { openDirectory } from './owned-directory.ts';
+
+const misnamedSecretWarning =
+  "Warning: --secret or LIC_OFFICE_SECRET looks like a secret's value, but names a file, and the secret is what that file contains. Rename the file, back it up, and give its new path.";
 
 /** The options of every command that works in a vendor's office. */
 export interface OfficeOptions {
@@ -15,19 +19,26 @@ export interface SecretOptions extends OfficeOptions {
   readonly secret?: string | undefined;
 }
 
-/** Opens the store at a place that a user has named. The caller closes it. */
+/**
+ * Opens the store at a place that a user has named. The caller closes it.
+ *
+ * @throws `USAGE` for a place that is neither a directory nor a database, such as `host:path` or another kind of URL.
+ */
 export async function openStore(place: string): Promise<OfficeStore> {
-  if (/^postgres(?:ql)?:|^[\w+:]{2,}:\/\//i.test(place)) {
-    const { PostgresStore } = await import('@lic/office-postgres');
-    return new PostgresStore(place);
-  }
-  // A mistyped URL must not become a path, which messages would show with its password.
-  if (/^[^/\\]{2,}:.*@|\/\/.*:.*@|password=/.test(place))
-    throw usageError('An office must be a directory, or a URL that begins with postgres://.');
-  return openDirectory(place);
+  if (!/^postgres(?:ql)?:/i.test(place)) return openDirectory(place);
+  const { PostgresStore } = await import('@lic/office-postgres');
+  return new PostgresStore(place);
 }
 
 /** Opens the office that a command works in. The caller closes its store. */
 export async function openOffice({ office, secret }: SecretOptions): Promise<Office> {
-  return new Office(await openStore(office), { secret });
+  const store = await openStore(office);
+  try {
+    const opened = new Office(store, { secret });
+    if (secret !== undefined && looksLikeSecret(secret)) printError(misnamedSecretWarning);
+    return opened;
+  } catch (error) {
+    await store.close();
+    throw error;
+  }
 }
