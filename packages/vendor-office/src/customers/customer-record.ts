@@ -1,9 +1,11 @@
 import type { Day } from '../input/calendar.ts';
+import { grantsNothing } from '../issuing/cancellation.ts';
 import { Editions } from '../issuing/editions.ts';
 import { describeChange } from '../issuing/order-text.ts';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { headsOf, standingOrders } from '../journal/forks.ts';
-import { type Journal, unknownCustomer } from '../journal/journal.ts';
+import { type CustomerHistory, type Journal, type TimelineEntry, unknownCustomer } from '../journal/journal.ts';
+import { timelineOf } from '../journal/timeline.ts';
 import { type Customer, customerOf } from './customer-list.ts';
 
 /** An order, a revocation or a statement in a customer's history. */
@@ -41,31 +43,7 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
   const history = journal.customers.get(customer);
   const last = history && headsOf(history.licenses).at(-1);
   if (history === undefined || last === undefined) throw unknownCustomer(customer);
-  const { licenses, revocations, statements } = history;
-  const standing = new Set(standingOrders(licenses));
-  const items: HistoryItem[] = [
-    ...licenses.map((entry) => {
-      const { at, by, type, reference, note } = entry;
-      return {
-        at,
-        by,
-        type,
-        name: nameOf(entry),
-        text: describeChange(entry, licenses),
-        reference,
-        note,
-        isTakenBack: !standing.has(entry),
-      };
-    }),
-    ...revocations.map(({ at, by, type, licenses: ids, keys, reason }) => ({
-      at,
-      by,
-      type,
-      text: `revoked: ${[...ids, ...keys].join(', ')}`,
-      note: reason,
-    })),
-    ...statements.map(({ at, by, type, file }) => ({ at, by, type, text: `filed: ${file}` })),
-  ];
+  const { licenses } = history;
   const actions = (history.activity ?? []).flatMap((entry) => {
     if (entry.type === 'machine' || entry.by === undefined || (entry.type === 'key' && entry.number === 1)) return [];
     return { at: entry.at, by: entry.by, text: entry.type === 'key' ? 'replaced the key' : `released: ${entry.id}` };
@@ -76,7 +54,35 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
     ...(last.servers.length > 0 &&
       licenses.some(({ reasons }) => reasons.includes('activate')) && { hasServersByKey: true }),
     hostId: last.hostId,
-    history: items.sort((a, b) => Date.parse(a.at) - Date.parse(b.at)),
+    history: historyItems(history),
     ...(actions.length > 0 && { actions }),
   };
+}
+
+/** Describes a customer's orders, revocations and statements in the journal's order. */
+function historyItems(history: CustomerHistory): HistoryItem[] {
+  const { licenses } = history;
+  const standing = new Set(standingOrders(licenses));
+  return withCausesFirst(timelineOf(history)).map((entry): HistoryItem => {
+    const { at, by, type } = entry;
+    if (entry.type === 'statement') return { at, by, type, text: `filed: ${entry.file}` };
+    if (entry.type === 'revocation')
+      return { at, by, type, text: `revoked: ${[...entry.licenses, ...entry.keys].join(', ')}`, note: entry.reason };
+    const { reference, note } = entry;
+    const text = describeChange(entry, licenses);
+    return { at, by, type, name: nameOf(entry), text, reference, note, isTakenBack: !standing.has(entry) };
+  });
+}
+
+/** The journal has a cancellation's revocation just before the cancellation, but a reader expects the cause first. */
+function withCausesFirst(timeline: readonly TimelineEntry[]): TimelineEntry[] {
+  const ordered: TimelineEntry[] = [];
+  for (const entry of timeline) {
+    const previous = ordered.at(-1);
+    const isCancellation = entry.type === 'license' && grantsNothing(entry);
+    const isCause = isCancellation && previous?.type === 'revocation' && previous.at === entry.at;
+    if (isCause) ordered.splice(-1, 0, entry);
+    else ordered.push(entry);
+  }
+  return ordered;
 }

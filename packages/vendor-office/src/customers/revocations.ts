@@ -108,8 +108,9 @@ export function planRevocation(revocation: Revocation, journal: Journal, at: str
   if (licenses.length + serverKeys.length === 0) throw orderInvalid('Name a license or a server key to revoke.');
   const warnings = [describeFork(files) ?? []].flat();
   const current = headsOf(files).flatMap(({ ids }) => ids);
+  const newestMachines = new Map(machinesOf(history).map((machine) => [machine.licenseId, machine]));
   const ids = licenses.flatMap((id) => {
-    const machine = machinesOf(history).findLast(({ licenseId }) => licenseId === id);
+    const machine = newestMachines.get(id);
     if (machine !== undefined) {
       if (machine.release === undefined) warnings.push(`${id} is the license of an active machine of ${customer}.`);
       return id;

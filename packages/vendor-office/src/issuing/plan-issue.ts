@@ -36,6 +36,7 @@ import type { PoolChange } from './pools/pool-change.ts';
 import { poolsOf } from './pools/pools.ts';
 import { inUseConcerns } from './pools/seats-in-use.ts';
 import { checkSteps, reasonsOf } from './reasons.ts';
+import { revocationsBefore } from './reissues.ts';
 import { cautionsOn, type Draft, notesOn, reportedLicenses, warningsOn } from './remarks.ts';
 import { type StartingPoint, startingPoint } from './starting-point.ts';
 import { hasStep, type Step, startsAnew, stepsOf } from './steps.ts';
@@ -241,16 +242,19 @@ function entryFor(licenses: readonly PlannedLicense[], applied: Applied): Planne
   const { supersedes: adopted = [], reference, note } = order;
   const lastDay = lastDayIn(licenses.flatMap(({ terms }) => terms.features));
   const replaced = replacedServers(applied.issued, next.servers, applied.today);
+  const reasons = reasonsOf(steps, applied.last);
+  const afterRevocations = revocationsBefore(reasons, applied.history);
   return {
     type: 'license',
     at: applied.at,
     ...next,
     follows: headsOf(applied.earlier).map(keyOf),
-    reasons: reasonsOf(steps, applied.last),
+    reasons,
     order: orderHash(order),
     file: applied.sale === undefined ? `licenses/${order.customer}/${nameOf(next)}.lic` : nameOf(next),
     ids: licenses.map(({ id }) => id),
     ...(start.takenBack.length > 0 && { takesBack: start.takenBack.map(keyOf) }),
+    ...(afterRevocations !== undefined && { afterRevocations }),
     ...(reference !== undefined && { reference }),
     ...(note !== undefined && { note }),
     ...(lastDay !== Infinity && { lastDay: dateOf(lastDay) }),

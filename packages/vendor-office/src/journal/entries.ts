@@ -98,6 +98,11 @@ const licenseEntrySchema = z.object({
   /** The keys of the entries whose orders this one undoes, or leaves out of a merge. */
   takesBack: z.array(z.string()).optional(),
   /**
+   * The keys of the customer's revocations that the journal had before this order. Only a reissue and an order after a
+   * cancellation have them. Absent up to 0.6.0.
+   */
+  afterRevocations: z.array(z.string()).optional(),
+  /**
    * Why the file was issued: `first`, `trial`, `renew`, `add`, `maintenance`, `rehost`, `rekey`, `update`, `amend`,
    * `reduce`, `undo`, `cancel`, `reissue`, `merge`, `startOver`, `sale`, `machines`, `period` or `activate`.
    */

@@ -1,4 +1,4 @@
-import { isDeepStrictEqual } from 'node:util';
+import { canonicalize } from '@lic/core';
 import { LicError, plain } from '@lic/interfaces';
 import type {
   JournalEntry,
@@ -10,6 +10,9 @@ import type {
   StatementEntry,
 } from './entries.ts';
 import { keyOf } from './forks.ts';
+
+/** An order, a revocation or a statement. */
+export type TimelineEntry = LicenseEntry | RevocationEntry | StatementEntry;
 
 /** The journal's entries about one customer, each list oldest first. */
 export interface CustomerHistory {
@@ -23,6 +26,8 @@ export interface CustomerHistory {
   readonly statements: readonly StatementEntry[];
   /** The records of license keys, activations and releases, if any. A merge may have repeated a line. */
   readonly activity?: readonly (KeyEntry | MachineEntry | ReleaseEntry)[];
+  /** The same orders, revocations and statements in one list, in the journal's order. Without it, their times decide. */
+  readonly timeline?: readonly (LicenseEntry | RevocationEntry | StatementEntry)[];
 }
 
 /** The contents of a journal at one moment. */
@@ -37,6 +42,7 @@ interface GrowingHistory extends CustomerHistory {
   readonly licenses: LicenseEntry[];
   readonly revocations: RevocationEntry[];
   readonly statements: StatementEntry[];
+  readonly timeline: TimelineEntry[];
   activity?: (KeyEntry | MachineEntry | ReleaseEntry)[];
 }
 
@@ -44,25 +50,47 @@ interface GrowingHistory extends CustomerHistory {
 export function journalOf(entries: Iterable<JournalEntry>): Journal {
   const customers = new Map<string, GrowingHistory>();
   const editions = new Map<string, unknown>();
+  const seenRevocations = new Set<string>();
   for (const entry of entries) {
     if (entry.type === 'edition') {
       editions.set(entry.edition, entry.definition);
       continue;
     }
     const { customer } = entry;
-    const history = customers.get(customer) ?? { customer, licenses: [], revocations: [], statements: [] };
+    const history = customers.get(customer) ?? emptyHistory(customer);
     customers.set(customer, history);
-    if (entry.type === 'revocation') {
-      if (!history.revocations.some((one) => isDeepStrictEqual(one, entry))) history.revocations.push(entry);
-    } else if (entry.type === 'statement') {
-      if (!history.statements.some(({ file }) => file === entry.file)) history.statements.push(entry);
-    } else if (entry.type !== 'license') {
-      history.activity ??= [];
-      history.activity.push(entry);
-    } else if (!history.licenses.some((one) => one.number === entry.number && keyOf(one) === keyOf(entry)))
-      history.licenses.push(entry);
+    switch (entry.type) {
+      case 'license':
+        if (history.licenses.some((one) => one.number === entry.number && keyOf(one) === keyOf(entry))) break;
+        history.licenses.push(entry);
+        history.timeline.push(entry);
+        break;
+      case 'revocation': {
+        // A large sale can have a revocation for each machine, so they are not compared in pairs.
+        const text = canonicalize(entry);
+        if (seenRevocations.has(text)) break;
+        seenRevocations.add(text);
+        history.revocations.push(entry);
+        history.timeline.push(entry);
+        break;
+      }
+      case 'statement':
+        if (history.statements.some(({ file }) => file === entry.file)) break;
+        history.statements.push(entry);
+        history.timeline.push(entry);
+        break;
+      case 'key':
+      case 'machine':
+      case 'release':
+        history.activity ??= [];
+        history.activity.push(entry);
+    }
   }
   return { customers, editions };
+}
+
+function emptyHistory(customer: string): GrowingHistory {
+  return { customer, licenses: [], revocations: [], statements: [], timeline: [] };
 }
 
 /** Finds the customers who have ever been issued a license with this server key, by scanning the given journal. */

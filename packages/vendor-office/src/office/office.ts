@@ -23,6 +23,7 @@ import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
 import { signerOf, signFile } from '../issuing/sign-file.ts';
 import { assertNoFork, baseFile } from '../issuing/starting-point.ts';
+import { reachedNow } from '../journal/clocks.ts';
 import { type Author, type LicenseEntry, type RevocationEntry, withAuthor } from '../journal/entries.ts';
 import { hasTwin } from '../journal/forks.ts';
 import { type Journal, unknownCustomer } from '../journal/journal.ts';
@@ -265,7 +266,7 @@ export class Office {
    * Besides explicit revocations, the list has the servers and single seats that were replaced long enough ago.
    */
   async revoked(): Promise<RevokedList> {
-    const list = new RevokedListBuilder(dayOf(this.store.now()));
+    const list = new RevokedListBuilder(dayOf(await reachedNow(this.store)));
     for await (const part of this.store.journalParts()) list.add(part);
     return list.build();
   }
@@ -281,7 +282,7 @@ export class Office {
     const checked = checkRevocation(revocation);
     const scope = { customers: [checked.customer], mentioning: checked.serverKeys };
     return this.store.change<RevocationEntry>(async (journal) => {
-      const { entry, warnings } = planRevocation(checked, journal, this.store.now());
+      const { entry, warnings } = planRevocation(checked, journal, await reachedNow(this.store));
       if (warnings.length > 0 && !options.confirmed) throw notConfirmed(warnings);
       const result = withAuthor(entry, options);
       return { entries: [result], result };
@@ -311,7 +312,7 @@ export class Office {
 
   async #plan(order: Order, journal: Journal) {
     if (order.sale === true) this.store.assertMigrated();
-    const at = this.store.now();
+    const at = await reachedNow(this.store);
     const catalog = await this.catalog();
     const files = journal.customers.get(order.customer)?.licenses ?? [];
     const base = baseFile(files);

@@ -3,18 +3,28 @@ import { isLicError, LicError } from '@lic/interfaces';
 import { dayOf } from '../input/calendar.ts';
 import { keyOf } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
-import { forever, type Machine } from '../journal/machines.ts';
+import { forever, type Machine, machinesOf } from '../journal/machines.ts';
+import { decideRequest, type Outcome, type Question, resultOf, rulesOf } from './decisions.ts';
 import { signMachineFile } from './machine-file.ts';
 import type { ActivateRequest, ActivationRecord, RefreshRequest } from './messages.ts';
-import { Places } from './places.ts';
+import type { Places } from './places.ts';
 import { assertRunning, type SaleState, saleIn } from './sale.ts';
-import { placesOf, readSale } from './sales.ts';
+import { readSale } from './sales.ts';
 import { HostRecorder } from './seen-hosts.ts';
 import { type ServiceContext, saleOfKey, unknownKey } from './service-context.ts';
 import { SigningTurns } from './signing-turns.ts';
 import { type Claim, claimOf, tokenOf, unknownToken } from './token.ts';
 
-type Outcome<Result> = { readonly value: Result } | { readonly error: unknown };
+/** A request that may add lines to the journal. */
+interface Change<Decided, Result> extends Pick<Question<Decided>, 'decide'> {
+  /** Turns the decision into the answer, for example by signing a file. It runs once, before the lines are recorded. */
+  readonly answer: (places: Places, decided: Decided) => Result | Promise<Result>;
+  /** Gives the answer if the store fails. Default: the store's error is thrown. */
+  readonly unrecorded?: (error: unknown) => Promise<Result>;
+}
+
+/** What a refresh reads without a lock. */
+type ReadState = Omit<Question<unknown>, 'decide'>;
 
 /** Gives desktops their places and files. `Activations` documents the calls. */
 export class Desktops {
@@ -33,7 +43,7 @@ export class Desktops {
   }
 
   async activate(request: ActivateRequest, { isOffline }: { readonly isOffline: boolean }): Promise<ActivationRecord> {
-    const [record, { customer, id, name }] = await this.#change(request.key, async (places) => {
+    const decide = async (places: Places): Promise<Machine> => {
       const { sale, rules } = places;
       if (sale.head.sale?.vendor !== request.vendor) throw unknownKey();
       assertRunning(sale, places.at);
@@ -42,8 +52,11 @@ export class Desktops {
       const known = places.find(request);
       if (known === undefined) await this.#context.assertApproved(sale);
       const machine = known ?? places.admit(request, this.#context.office.store.randomHex(6));
-      const signed = await this.#sign(places, places.prolong(machine, { isWholeTerm: isOffline }), request.vendorKeys);
-      return [signed, machine] as const;
+      return places.prolong(machine, { isWholeTerm: isOffline });
+    };
+    const [record, { customer, id, name }] = await this.#change(request.key, {
+      decide,
+      answer: async (places, machine) => [await this.#sign(places, machine, request.vendorKeys), machine] as const,
     });
     this.#context.logger.info('a machine is activated', {
       customer,
@@ -72,17 +85,20 @@ export class Desktops {
 
   async deactivate(token: string): Promise<void> {
     const claim = claimOf(token, await this.#context.startup.secret());
-    await this.#change(claim, (places) => releaseOwn(places, places.byId(claim.machine.id) ?? claim.machine));
+    await this.#change(claim, {
+      decide: (places) => releaseOwn(places, places.byId(claim.machine.id) ?? claim.machine),
+      answer: () => undefined,
+    });
   }
 
   /** Resolves to the key's customer. */
   release(key: string, machineId: string): Promise<string> {
-    return this.#change(key, (places) => {
+    const decide = (places: Places): void => {
       const machine = places.byId(machineId);
       if (machine === undefined) throw new LicError('REQUEST_INVALID', 'The license key has no such machine.');
       releaseOwn(places, machine);
-      return machine.customer;
-    });
+    };
+    return this.#change(key, { decide, answer: ({ sale }) => sale.customer });
   }
 
   /** A restore may have lost the renewal that a machine's file has. The machine keeps that file until a clerk decides. */
@@ -108,67 +124,69 @@ export class Desktops {
     };
     const signInTurn = (places: Places, machine: Machine): Promise<ActivationRecord> =>
       this.#signingTurns.run(machine, () => this.#sign(places, machine, vendorKeys));
-    const places = (await this.#readPlaces(claim)).settle();
-    const machine = places.entries.length === 0 ? resume(places) : undefined;
-    if (machine !== undefined && places.entries.length === 0) return signInTurn(places, machine);
-    return this.#change(
-      claim,
-      (locked) => this.#sign(locked, resume(locked), vendorKeys),
-      async (error) => {
+    const { office } = this.#context;
+    const { places, outcome, settled } = await decideRequest(office, { ...(await this.#read(claim)), decide: resume });
+    const needsRecord = 'error' in outcome ? settled.length > 0 : places.entries.length > 0;
+    if (!needsRecord) return signInTurn(places, resultOf(outcome));
+    return this.#change(claim, {
+      decide: resume,
+      answer: (locked, machine) => this.#sign(locked, machine, vendorKeys),
+      unrecorded: async (error) => {
         // The promise holds without a record if the journal has the machine, with files as long as this one. A release
         // that is recorded later is only held for longer.
-        const recorded = withRecordedDays(await this.#readPlaces(claim), claim.machine).settle();
-        const known = resume(recorded);
-        if (recorded.entries.some(({ type }) => type === 'machine')) throw error;
-        return signInTurn(recorded, known);
+        const state = await this.#read(claim);
+        const rules = withRecordedDays(state, claim.machine);
+        const recorded = await decideRequest(office, { ...state, rules, decide: resume });
+        const known = resultOf(recorded.outcome);
+        if (recorded.places.entries.some(({ type }) => type === 'machine')) throw error;
+        return signInTurn(recorded.places, known);
       },
-    );
+    });
   }
 
-  async #readPlaces(claim: Claim): Promise<Places> {
+  async #read(claim: Claim): Promise<ReadState> {
+    const { office, problems } = this.#context;
     // The time is read first, so that the file is no newer than a release that this reading misses.
-    const at = this.#context.office.store.now();
-    const journal = await this.#context.office.store.journal({ customers: [claim.machine.customer] });
-    this.#context.problems.noteForks(journal);
-    return placesOf(this.#context.office, saleOfClaim(journal, claim), at);
+    const ownAt = office.store.now();
+    const journal = await office.store.journal({ customers: [claim.machine.customer] });
+    problems.noteForks(journal);
+    return { sale: saleOfClaim(journal, claim), rules: await rulesOf(office), ownAt };
   }
 
   /**
-   * Runs `decide` under the lock, for the sale of a key or token. If it throws, as a signer may, only the releases that
-   * clerks have ordered are recorded. `unrecorded` gives the result if the store fails.
+   * Runs a change under the lock, for the sale of a key or token. If it throws, as a signer may, only the releases that
+   * clerks have ordered are recorded.
    */
-  async #change<Result>(
-    proof: string | Claim,
-    decide: (places: Places) => Result | Promise<Result>,
-    unrecorded: (error: unknown) => Promise<Result> = async (error) => {
-      throw error;
-    },
-  ): Promise<Result> {
+  async #change<Decided, Result>(proof: string | Claim, change: Change<Decided, Result>): Promise<Result> {
     const customer =
       typeof proof === 'string' ? await this.#context.customerOf(proof, 'desktops') : proof.machine.customer;
-    const outcome = await this.#record(customer, proof, decide).catch((error: unknown) =>
-      unrecorded(error).then(
-        (value) => ({ value }),
-        (last: unknown) => ({ error: last }),
-      ),
-    );
-    return 'error' in outcome ? this.#context.problems.rethrow(customer, outcome.error) : outcome.value;
+    try {
+      const outcome = await this.#record(customer, proof, change).catch(async (error: unknown) => {
+        if (change.unrecorded === undefined) throw error;
+        return { value: await change.unrecorded(error) };
+      });
+      return resultOf(outcome);
+    } catch (error) {
+      return this.#context.problems.rethrow(customer, error);
+    }
   }
 
-  async #record<Result>(
+  async #record<Decided, Result>(
     customer: string,
     proof: string | Claim,
-    decide: (places: Places) => Result | Promise<Result>,
+    { decide, answer }: Change<Decided, Result>,
   ): Promise<Outcome<Result>> {
-    await this.#context.startup.complete();
-    return this.#context.office.store.change<Outcome<Result>>(
+    const { office, startup } = this.#context;
+    await startup.complete();
+    return office.store.change<Outcome<Result>>(
       async (journal) => {
         const sale = typeof proof === 'string' ? saleOfKey(journal, proof, 'desktops') : saleOfClaim(journal, proof);
-        const places = (await placesOf(this.#context.office, sale)).settle();
-        const settled = [...places.entries];
+        const ownAt = office.store.now();
+        const rules = await rulesOf(office);
+        const { places, settled, outcome } = await decideRequest(office, { sale, rules, ownAt, decide });
         try {
           return {
-            result: { value: await decide(places) },
+            result: { value: await answer(places, resultOf(outcome)) },
             entries: places.entries,
             afterwards: () => this.#context.remember(customer),
           };
@@ -191,12 +209,12 @@ export class Desktops {
   }
 }
 
-/** The same places, under which a machine's files are no longer than the journal says. */
-function withRecordedDays(places: Places, { hostId }: Machine): Places {
-  const { sale, rules, at } = places;
-  const { days = rules.days, wholeUntil = '' } = places.active().find((one) => one.hostId === hostId) ?? {};
+/** The rules under which a machine's files are no longer than the journal says. */
+function withRecordedDays({ sale, rules }: ReadState, { hostId }: Machine): Places['rules'] {
+  const recorded = machinesOf(sale.history).find((one) => one.release === undefined && one.hostId === hostId);
+  const { days = rules.days, wholeUntil = '' } = recorded ?? {};
   const wholeTerm = rules.wholeTerm === true && wholeUntil >= (sale.head.lastDay ?? forever);
-  return new Places(sale, { ...rules, days: Math.min(days, rules.days), wholeTerm }, at);
+  return { ...rules, days: Math.min(days, rules.days), wholeTerm };
 }
 
 function saleOfClaim(journal: Journal, { sale, machine: { customer } }: Claim): SaleState {

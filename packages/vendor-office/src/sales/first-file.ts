@@ -1,5 +1,6 @@
 import { isLicError, LicError } from '@lic/interfaces';
 import type { LicenseRequest } from '../input/request.ts';
+import { reachedNow } from '../journal/clocks.ts';
 import type { IssuedFile } from '../office/office.ts';
 import { assertRunning } from './sale.ts';
 import { type ServiceContext, saleOfKey } from './service-context.ts';
@@ -25,7 +26,7 @@ export async function issueFirstFile(
     const { licenses } = sale.history;
     if (licenses.some(({ servers }) => servers.length > 0))
       throw new LicError('NO_PLACES', 'The license key has its servers already. Ask the vendor to replace one.');
-    assertRunning(sale, context.office.store.now());
+    assertRunning(sale, await reachedNow(context.office.store));
     await context.assertApproved(sale);
     const isFirstEver = (await context.restores.isComplete(sale)) && licenses.every((one) => one.adopted === undefined);
     const issued = await context.office

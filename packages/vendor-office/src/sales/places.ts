@@ -3,12 +3,13 @@ import { LicError, plain } from '@lic/interfaces';
 import { type Day, dateOf, dayAt, dayOf } from '../input/calendar.ts';
 import { type Catalog, earlyMovesOf } from '../input/catalog.ts';
 import { orderInvalid } from '../input/order.ts';
-import { grantsNothing } from '../issuing/cancellation.ts';
-import type { LicenseEntry, MachineEntry, ReleaseEntry } from '../journal/entries.ts';
-import { forever, laterDate, type Machine, machinesOf, machinesOn } from '../journal/machines.ts';
+import { isGrantedAgain } from '../issuing/reissues.ts';
+import type { MachineEntry, ReleaseEntry } from '../journal/entries.ts';
+import { forever, laterDate, type Machine, MachineTable, machinesOn } from '../journal/machines.ts';
 import { lockAbandonedMs } from '../store/office-store.ts';
 import type { ActivateRequest } from './messages.ts';
 import type { Sale, SaleState } from './sale.ts';
+import { type ClockReadings, SaleClocks } from './sale-clocks.ts';
 
 /** How often one machine may take a place in a day. Each time lengthens the journal. */
 export const activationsPerDayMax = 20;
@@ -34,24 +35,25 @@ export interface ReleaseCost {
  *
  * It keeps the promise: a machine is active, or else held until its last file must have ended, and a further host is
  * admitted only while fewer hosts are active or held than the machines sold plus the early moves.
+ *
+ * Wherever the day decides about a line, the store's clock gives that day, because a line can't be taken back.
  */
 export class Places {
   readonly sale: SaleState;
+  readonly clocks: SaleClocks;
+  /** The time of a file that is signed now. */
   readonly at: string;
   readonly rules: Rules;
   /** The new journal entries, which must be recorded before a decision is revealed. */
   readonly entries: (MachineEntry | ReleaseEntry)[] = [];
-  readonly #today: Day;
-  readonly #count: number;
-  #machines: readonly Machine[];
+  readonly #table: MachineTable;
 
-  constructor(sale: SaleState, rules: Rules, at: string) {
+  constructor(sale: SaleState, rules: Rules, readings: ClockReadings) {
     this.sale = sale;
     this.rules = rules;
-    this.at = at;
-    this.#today = dayOf(at);
-    this.#count = machinesOn(sale.head.sale, at);
-    this.#machines = machinesOf(sale.history);
+    this.clocks = new SaleClocks(sale.head, readings);
+    this.at = this.clocks.at;
+    this.#table = new MachineTable(sale.history);
   }
 
   /**
@@ -59,18 +61,42 @@ export class Places {
    * service went on signing. So those places are held from the moment at which the service sees the order.
    */
   settle(): this {
-    const unseen = this.#machines.filter(({ release }) => release !== undefined && release.heldUntil === undefined);
-    const byClaim = this.active().sort((a, b) => Number(this.isOffline(b)) - Number(this.isOffline(a)));
-    for (const machine of [...unseen, ...byClaim.slice(this.#count)]) this.release(machine);
+    const unseen = this.#table.all().filter(({ release }) => release !== undefined && release.heldUntil === undefined);
+    for (const machine of [...unseen, ...this.#surplus()]) this.release(machine);
     return this;
   }
 
+  /** The active machines for which neither clock finds a place: the newest ones, and offline machines last. */
+  #surplus(): Machine[] {
+    const active = this.active();
+    const ownCount = machinesOn(this.sale.head.sale, this.at);
+    if (active.length <= ownCount) return [];
+    const byClaim = active.sort((a, b) => Number(this.isOffline(b)) - Number(this.isOffline(a)));
+    return byClaim.slice(Math.max(ownCount, this.count()));
+  }
+
+  /** The number of machines that are sold for today. */
+  count(): number {
+    const { sale } = this.sale.head;
+    return machinesOn(sale, sale?.later === undefined ? this.at : this.clocks.sharedAt());
+  }
+
+  /** The lowest number of machines in any period. What fits into it needs no clock. */
+  #countMin(): number {
+    const { machines = 0, later = [] } = this.sale.head.sale ?? {};
+    return Math.min(machines, ...later.map((period) => period.machines));
+  }
+
+  #today(): Day {
+    return dayOf(this.clocks.sharedAt());
+  }
+
   active(): Machine[] {
-    return this.#machines.filter(({ release }) => release === undefined);
+    return this.#table.all().filter(({ release }) => release === undefined);
   }
 
   byId(id: string): Machine | undefined {
-    return this.#machines.find((one) => one.id === id);
+    return this.#table.byId(id);
   }
 
   /** The active machine with this id or name. Throws `ORDER_INVALID` unless there is exactly one. */
@@ -85,7 +111,7 @@ export class Places {
 
   /** Whether a machine has a file for the whole term that has not ended. */
   isOffline({ wholeUntil }: Machine): boolean {
-    return wholeUntil !== undefined && dayOf(wholeUntil) >= this.#today;
+    return wholeUntil !== undefined && dayOf(wholeUntil) >= this.#today();
   }
 
   /** The active machine on which the requester's license would run. */
@@ -96,9 +122,12 @@ export class Places {
   /** Gives a place to a machine that has none. A machine that returns keeps its first host id. Throws `NO_PLACES`. */
   admit(request: ActivateRequest, id: string): Machine {
     const { customer } = this.sale;
-    const known = matching(this.#machines, request);
+    const machines = this.#table.all();
+    const known = matching(machines, request);
     const hostId = known?.hostId ?? reducedHostId(request.hostId);
-    const today = this.#machines.filter((one) => one.hostId === hostId && dayAt(one.sinceMs) === this.#today);
+    const today = machines.filter(
+      (one) => one.hostId === hostId && dayAt(this.#table.activatedAtMs(one)) === dayOf(this.at),
+    );
     if (today.length >= activationsPerDayMax)
       throw new LicError('NO_PLACES', `This machine was activated ${today.length} times today. Try again tomorrow.`);
     const place = this.#freePlace();
@@ -109,7 +138,7 @@ export class Places {
       customer,
       id,
       place,
-      sinceMs: Math.max(Date.parse(this.at), (this.#machines.at(-1)?.sinceMs ?? 0) + 1),
+      sinceMs: Math.max(Date.parse(this.at), (machines.at(-1)?.sinceMs ?? 0) + 1),
       name:
         Array.from(request.name.replace(/(?:(?!\p{Join_C})[\p{C}\s])+/gu, ' ').trim())
           .slice(0, nameCharsMax)
@@ -129,10 +158,13 @@ export class Places {
   resume(claim: MachineEntry, fileLastDay: Day): Machine {
     const same = this.active().find(({ hostId }) => hostId === claim.hostId);
     if (same?.id === claim.id) return this.extend(same, claim);
-    const isSucceeded = this.#machines.some(
-      (one) =>
-        one.sinceMs > claim.sinceMs && (one.hostId === claim.hostId || (one.place === claim.place && one.isRecovered)),
-    );
+    const isSucceeded = this.#table
+      .all()
+      .some(
+        (one) =>
+          one.sinceMs > claim.sinceMs &&
+          (one.hostId === claim.hostId || (one.place === claim.place && one.isRecovered)),
+      );
     if (this.byId(claim.id) === undefined && !isSucceeded) return this.#recover(claim, fileLastDay);
     // Another user of the machine may have activated it again.
     if (same !== undefined) return same;
@@ -158,26 +190,21 @@ export class Places {
   #termOf({ id }: Machine): string {
     const { sale, lastDay = forever } = this.sale.head;
     const others = this.active().filter((one) => one.id !== id);
-    const full = sale?.later?.find(
-      ({ from, machines }) =>
-        from > this.at && others.filter(({ wholeUntil = '' }) => wholeUntil >= from).length >= machines,
+    const fullPeriods = (sale?.later ?? []).filter(
+      ({ from, machines }) => others.filter(({ wholeUntil = '' }) => wholeUntil >= from).length >= machines,
     );
+    // Until both clocks have reached a period, the machines that don't fit into it are still active.
+    const full = fullPeriods.find(({ from }) => from > this.at || from > this.clocks.sharedAt());
     return full === undefined ? lastDay : dateOf(dayOf(full.from) - 1);
   }
 
   /** Gives a revoked machine a new license id if a clerk has ordered its seats again. Otherwise throws `SALE_ENDED`. */
   unrevoked(machine: Machine): Machine {
-    const { customer, licenses, revocations } = this.sale.history;
+    const { customer, revocations } = this.sale.history;
     const revocation = revocations.find((one) => one.licenses.includes(machine.licenseId));
     if (revocation === undefined) return machine;
-    // The refund of a subscription's running period revokes too, but leaves the holdings of past periods.
-    const tookAll = (entry?: LicenseEntry): boolean =>
-      entry?.holdings.length === 0 ||
-      (entry?.subscribed !== undefined && entry.at === revocation.at && grantsNothing(entry));
-    const isGrantedAgain = licenses.some(
-      ({ at, reasons }, index) => at >= revocation.at && (reasons.includes('reissue') || tookAll(licenses[index - 1])),
-    );
-    if (!isGrantedAgain) throw new LicError('SALE_ENDED', "This machine's license was revoked. Ask the vendor.");
+    if (!isGrantedAgain(revocation, this.sale.history))
+      throw new LicError('SALE_ENDED', "This machine's license was revoked. Ask the vendor.");
     return this.unrevoked(this.#add({ ...machine, licenseId: licenseIdOf(customer, machine.licenseId) }));
   }
 
@@ -186,26 +213,26 @@ export class Places {
     const { customer, id } = machine;
     if (this.byId(id) === undefined) this.#add({ ...machine, isRecovered: true });
     const hold = isSeenByService && { heldUntil: this.#heldUntil(machine) };
-    this.#record({ type: 'release', at: this.at, customer, id, ...hold });
+    this.#record({ type: 'release', at: this.clocks.sharedAt(), customer, id, ...hold });
   }
 
   /** Tries the release of an active machine on a copy. */
   costOfRelease(machine: Machine): ReleaseCost {
-    const after = new Places(this.sale, this.rules, this.at).settle();
+    const after = new Places(this.sale, this.rules, this.clocks.readings).settle();
     const held = after.#held().length;
     after.release(machine);
-    const earlyMoves = earlyMovesOf(this.rules, this.#count);
+    const earlyMoves = earlyMovesOf(this.rules, this.count());
     return { heldUntil: this.#heldUntil(machine), earlyMoves, held, blockedUntil: after.#blockedUntil() };
   }
 
   /** The active machines, and the released ones whose files may still be valid. `shared` is from `sharedPlaces`. */
   list(shared?: ReadonlyMap<string, number>): Sale['machines'] {
     return [...this.active(), ...this.#held()].map((one) => {
-      const { id, name, hostId, licenseId, sinceMs, release } = one;
+      const { id, name, hostId, licenseId, release } = one;
       const hold = release && { heldUntil: this.#heldUntil(one) === forever ? null : this.#heldUntil(one) };
       const state = { isOffline: this.isOffline(one), isReleased: release !== undefined, ...hold };
       const usedBy = release === undefined ? shared?.get(id) : undefined;
-      const activatedAt = new Date(sinceMs).toISOString();
+      const activatedAt = new Date(this.#table.activatedAtMs(one)).toISOString();
       return { id, name, hostId, licenseId, activatedAt, ...state, ...(usedBy !== undefined && { usedBy }) };
     });
   }
@@ -218,11 +245,11 @@ export class Places {
     const older = (): Machine[] => this.active().filter(({ sinceMs }) => sinceMs <= claim.sinceMs);
     for (const one of older()) if (one.place === claim.place || one.hostId === claim.hostId) this.release(one);
     // After the machines were lowered, a place with a high number is not given again.
-    const outside = older().find(({ place }) => place > this.#count);
-    if (outside !== undefined && this.active().length >= this.#count) this.release(outside);
+    const outside = older().find(({ place }) => place > this.count());
+    if (outside !== undefined && this.active().length >= this.count()) this.release(outside);
     const free = this.#freePlace();
     // A host whose file is still valid does not add to those that have one.
-    if (fileLastDay < this.#today) this.#assertMove(claim.hostId);
+    if (fileLastDay < this.#today()) this.#assertMove(claim.hostId);
     const isTaken = this.active().some(({ place }) => place === claim.place);
     return this.#add(isTaken ? { ...claim, place: free } : { ...claim, isRecovered: true });
   }
@@ -232,7 +259,7 @@ export class Places {
    * release is on disk, which may be after midnight.
    */
   #heldUntil({ release, days, wholeUntil }: Machine): string {
-    const lastDay = dateOf(dayAt(Date.parse(this.at) + lockAbandonedMs) + days - 1);
+    const lastDay = dateOf(dayAt(Date.parse(this.clocks.sharedAt()) + lockAbandonedMs) + days - 1);
     // An admin may have written a file for the whole term in a clone that had not seen the release.
     return laterDate(wholeUntil, release?.heldUntil ?? lastDay) ?? lastDay;
   }
@@ -242,13 +269,16 @@ export class Places {
     const active = new Set(this.active().map(({ hostId }) => hostId));
     const end = (one: Machine): Day => dayOf(this.#heldUntil(one));
     const byEnd = (a: Machine, b: Machine): number => end(a) - end(b);
-    const held = this.#machines.filter((one) => !active.has(one.hostId) && end(one) >= this.#today).sort(byEnd);
+    const held = this.#table
+      .all()
+      .filter((one) => !active.has(one.hostId) && end(one) >= this.#today())
+      .sort(byEnd);
     return [...new Map(held.map((one) => [one.hostId, one])).values()].sort(byEnd);
   }
 
   #freePlace(): number {
     const active = this.active();
-    if (active.length >= this.#count) {
+    if (active.length >= this.#countMin() && active.length >= this.count()) {
       const names = `${active
         .slice(0, 5)
         .map(({ name }) => name)
@@ -270,14 +300,22 @@ export class Places {
 
   /** The last day on which the files of other, released hosts keep this host out. */
   #blockedUntil(hostId?: string): string | undefined {
-    const room = this.#count + earlyMovesOf(this.rules, this.#count) - this.active().length;
+    const room = this.#hostsMax(this.count()) - this.active().length;
     const blocking = this.#held()
       .filter((one) => one.hostId !== hostId)
       .at(-room);
     return blocking && this.#heldUntil(blocking);
   }
 
+  /** The most hosts that may have a valid file if `count` machines are sold. */
+  #hostsMax(count: number): number {
+    return count + earlyMovesOf(this.rules, count);
+  }
+
   #assertMove(hostId: string): void {
+    // If there is room for all hosts that the sale has ever had, it does not matter whose hold has ended.
+    const hosts = new Set(this.#table.all().map((one) => one.hostId)).add(hostId);
+    if (hosts.size <= this.#hostsMax(this.#countMin())) return;
     const until = this.#blockedUntil(hostId);
     if (until === undefined) return;
     const advice =
@@ -294,9 +332,8 @@ export class Places {
   }
 
   #record(entry: MachineEntry | ReleaseEntry): void {
-    const { history } = this.sale;
     this.entries.push(entry);
-    this.#machines = machinesOf({ ...history, activity: [...(history.activity ?? []), ...this.entries] });
+    this.#table.apply(entry);
   }
 }
 

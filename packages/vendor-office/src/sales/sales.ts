@@ -7,14 +7,15 @@ import { checkInput } from '../input/check-input.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
+import { sharedNow } from '../journal/clocks.ts';
 import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
-import { machinesOn } from '../journal/machines.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
+import { rulesOf } from './decisions.ts';
 import { Places } from './places.ts';
 import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } from './sale.ts';
 import { sharedPlaces } from './seen-hosts.ts';
@@ -130,7 +131,7 @@ export class Sales {
       hasEnded: whyEnded(sale, places.at) !== undefined,
       needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
       servers: head.servers,
-      places: machinesOn(head.sale, places.at),
+      places: places.count(),
       machines: kind === 'desktops' ? places.settle().list(await sharedPlaces(this.#store, customer)) : [],
     };
   }
@@ -189,8 +190,9 @@ export async function readSale(store: OfficeStore, customer: string): Promise<Sa
   return saleIn(await store.journal({ customers: [customer] }), customer);
 }
 
-/** The places of a sale under today's catalog. */
-export async function placesOf(office: Office, sale: SaleState, at = office.store.now()): Promise<Places> {
-  const { activation, page } = await office.catalog();
-  return new Places(sale, { ...activation, pageUrl: page?.url }, at);
+/** The places of a sale under today's catalog, by both clocks. Machines' requests use `decideRequest`, which is faster. */
+export async function placesOf(office: Office, sale: SaleState): Promise<Places> {
+  const rules = await rulesOf(office);
+  const sharedAt = sale.kind === 'desktops' ? await sharedNow(office.store) : undefined;
+  return new Places(sale, rules, { ownAt: office.store.now(), sharedAt });
 }

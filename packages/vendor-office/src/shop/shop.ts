@@ -5,6 +5,7 @@ import { Emails } from '../customers/emails.ts';
 import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import { Editions } from '../issuing/editions.ts';
+import { reachedNow } from '../journal/clocks.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { shopPrefix } from '../sales/sale.ts';
@@ -212,7 +213,7 @@ export class Shop {
     const { store } = this.#office;
     const [journal, catalog] = [await store.journal({ customers: [customer] }), await this.#office.catalog()];
     const files = journal.customers.get(customer)?.licenses ?? [];
-    return { files, catalog, editions: new Editions(catalog, journal), today: store.now().slice(0, 10) };
+    return { files, catalog, editions: new Editions(catalog, journal), today: (await reachedNow(store)).slice(0, 10) };
   }
 
   async #planPeriod(order: ShopOrder): Promise<PeriodPlan | undefined> {
@@ -275,7 +276,7 @@ export class Shop {
     const plan = await this.#planPeriod(order);
     if (plan !== undefined) return this.#attemptPeriod(order, plan, { accepted, decider });
     const files = await this.#filesOf(order.customer);
-    const today = this.#office.store.now().slice(0, 10);
+    const today = (await reachedNow(this.#office.store)).slice(0, 10);
     if (await this.#files.isDismissed(order)) return { state: 'ignored' };
     if (isLate(order, files, today)) {
       const reason = whyNotIgnored(order, files, today);

@@ -119,15 +119,18 @@ function history({ history: orders, actions = [] }: CustomerRecord, sale: Sale |
     const machine = sale?.machines.find(({ id }) => action.text.endsWith(id));
     return machine === undefined ? action : { ...action, note: machine.name };
   });
-  const items: Omit<HistoryItem, 'type'>[] = [...orders, ...named];
-  const rows = items
-    .sort((a, b) => Date.parse(a.at) - Date.parse(b.at))
-    .map(({ at, by, name, reference, text, note, isTakenBack }) => [
-      day(at),
-      by,
-      [isTakenBack && [badge('taken back'), ' '], text.replaceAll('; ', '\n'), note && html`<small>${note}</small>`],
-      reference,
-      name,
-    ]);
+  const items: Omit<HistoryItem, 'type'>[] = [...orders];
+  // The orders keep the journal's order, which their times may contradict. Only the actions are placed by time.
+  for (const action of named) {
+    const previous = items.findLastIndex(({ at }) => Date.parse(at) <= Date.parse(action.at));
+    items.splice(previous + 1, 0, action);
+  }
+  const rows = items.map(({ at, by, name, reference, text, note, isTakenBack }) => [
+    day(at),
+    by,
+    [isTakenBack && [badge('taken back'), ' '], text.replaceAll('; ', '\n'), note && html`<small>${note}</small>`],
+    reference,
+    name,
+  ]);
   return card('History', table(['Date', 'By', 'What', 'Reference', 'Order'], rows.reverse()));
 }

@@ -66,6 +66,8 @@ export async function playHistories(
   const traces: unknown[][] = [];
   for (const seed of seeds) {
     await using shop = await salesOffice(sold, {}, { seed, openStore: store.openStore });
+    // A database's clock is not on the history's virtual time.
+    shop.sample.office.store.sharedTimeMs = async () => shop.sample.nowMs;
     const history = new History(shop, { store, seed, seen });
     await history.play();
     traces.push([...history.answers, await store.readJournal(shop.sample)]);

@@ -1,0 +1,26 @@
+import { Activations, Office } from '@lic/vendor';
+import { onTestFinished } from 'vitest';
+import { products, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
+import { testSkewedClocks } from '../../vendor-office/src/testing/skewed-clocks.ts';
+import { PostgresStore } from './index.ts';
+import { describePostgres } from './testing/describe-postgres.ts';
+import { open } from './testing/sample-store.ts';
+
+describePostgres('processes with different clocks, in PostgreSQL', (cluster) => {
+  testSkewedClocks(async () => {
+    const url = await cluster().createDatabase();
+    const sample = await SampleOffice.make({ openStore: (runtime) => new PostgresStore(url, { runtime }) });
+    onTestFinished(() => sample[Symbol.asyncDispose]());
+    const { store, secretPath: secret } = sample.office;
+    return {
+      // The cluster runs on this machine, so it has this machine's time.
+      nowMs: Date.now(),
+      setRules: (activation) => sample.sell(products, { activation }),
+      serve(skewMs) {
+        const runtime = { ...store.runtime, now: () => Date.now() + skewMs };
+        const office = new Office(open(url, { runtime }), { secret });
+        return Activations.open(office, { signers: [vendorKey.privateKeyPem] });
+      },
+    };
+  });
+});

@@ -1,0 +1,17 @@
+import type { OfficeStore } from '../store/office-store.ts';
+
+/** The time on the clock that all processes of a store share, in the form of `store.now()`. Undefined if it has none. */
+export async function sharedNow(store: OfficeStore): Promise<string | undefined> {
+  const timeMs = await store.sharedTimeMs();
+  return timeMs === undefined ? undefined : `${new Date(timeMs).toISOString().slice(0, 19)}Z`;
+}
+
+/**
+ * The latest time that both this process's clock and the store's have reached. An order leaves out what has ended by its
+ * time, so an order that is dated ahead would take paid days, seats and machines away.
+ */
+export async function reachedNow(store: OfficeStore): Promise<string> {
+  const sharedAt = await sharedNow(store);
+  const ownAt = store.now();
+  return sharedAt !== undefined && sharedAt < ownAt ? sharedAt : ownAt;
+}
