@@ -25,6 +25,7 @@ const reasons: Readonly<Record<string, string>> = {
  * the `missing` code of its kind if it can't be opened.
  */
 export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
+  assertNotPrivateKey(path);
   const isPipe = shellPipe.test(path);
   // Opening a named pipe would wait for a writer.
   const flags = constants.O_RDONLY | (isPipe ? 0 : (constants.O_NONBLOCK ?? 0));
@@ -61,6 +62,12 @@ export async function readPem(path: string): Promise<Buffer> {
   // OpenSSL skips whatever surrounds a block, even bytes that are not text.
   if (bytes.includes('-----BEGIN')) return bytes;
   return Buffer.from(decodeText(bytes, subjectOf(path, fileKinds.certificates)).text);
+}
+
+/** Throws `USAGE` if a private key was given in the place of its file, before a message quotes it as a path. */
+export function assertNotPrivateKey(path: string): void {
+  if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(path)) return;
+  throw new LicError('USAGE', 'A private key was given in the place of a path. Write it into a file, and name that.');
 }
 
 /** Names a file at the beginning of a message. */

@@ -6,7 +6,7 @@ import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForP
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeDirectory } from '../files/make-directory.ts';
-import { readText } from '../files/read-file.ts';
+import { assertNotPrivateKey, readText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
 import { isKeyText } from './key-text.ts';
 import { protectKey } from './protected-key.ts';
@@ -111,6 +111,7 @@ export async function loadOrMakeIdentity(directory: string): Promise<IdentityFil
  * single key.
  */
 export async function readVendorKey(keyOrPath: string): Promise<string> {
+  assertNotPrivateKey(keyOrPath);
   if (isKeyText(keyOrPath)) return readVendorKeys(keyOrPath).join('\n');
   const text = await readText(keyOrPath, fileKinds.key).catch((error: unknown) => {
     throw usageError(

@@ -20,7 +20,7 @@ beforeEach(async () => {
 
 afterEach(() => void vi.unstubAllEnvs());
 
-const allFiles = () => readdirSync('.', { recursive: true }).sort();
+const allFiles = () => readdirSync('.', { recursive: true, encoding: 'utf8' }).sort();
 
 describe("the office's secret", () => {
   it.each([
@@ -62,6 +62,30 @@ describe("the office's secret", () => {
     writeFileSync('empty', '');
     expect((await lic(...sale, '--secret', 'empty')).stderr).toContain('Note: Created empty');
     expect((await lic('office', 'key', 'acme', '--secret', 'empty')).stderr).toBe('');
+  });
+});
+
+describe('another secret in the place of its file', () => {
+  const serve = ['office', 'serve', '--listen', '127.0.0.1:0'];
+
+  it("is not shown if it is the vendor's private key", async () => {
+    await lic('keygen', '-o', '.');
+    const key = readFileSync('vendor.key', 'utf8');
+    for (const signer of [[], ['--signer', 'sign']]) {
+      const printed = await lic(...serve, '-k', key, ...signer);
+      expect(printed.code).toBe(2);
+      expect(printed.stderr).not.toContain('-----BEGIN');
+    }
+  });
+
+  it("is not shown if it is the secret of an identity provider's client", async () => {
+    const printed = await lic(
+      ...[...serve, '-k', 'vendor.key', '--staff-listen', '127.0.0.1:0', '--staff-url', 'https://office.example'],
+      ...['--sign-in-issuer', 'https://login.example', '--sign-in-client-id', 'lic', '--sign-in-role', 'admin=owners'],
+      ...['--sign-in-client-secret-file', 'sesame'],
+    );
+    expect(printed).toMatchObject({ code: 2, stderr: expect.stringContaining('--sign-in-client-secret-file') });
+    expect(printed.stderr).not.toContain('sesame');
   });
 });
 
