@@ -149,6 +149,7 @@ export class BreakingChanges {
     const indexed = oldValue && newValue ? this.#compare({ old: oldValue, now: newValue }, maker, `${path}[]`) : [];
     const required = [...nows]
       .filter(([name, member]) => maker === 'program' && isRequired(member) && !isRequired(olds.get(name)))
+      .filter(([, member]) => !isInherited(member))
       .map(([name]) => `${path}.${name} is required`);
     return [...changed, ...indexed, ...required];
   }
@@ -233,6 +234,13 @@ const isReference = (type: ts.Type): type is ts.TypeReference => 'target' in typ
 
 const isRequired = (member: ts.Symbol | undefined): boolean =>
   member !== undefined && !(member.flags & ts.SymbolFlags.Optional);
+
+const isAbstract = (node: ts.Declaration): boolean =>
+  (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.Abstract) !== 0;
+
+/** A program extends an abstract class, and so inherits each member that the class implements itself. */
+const isInherited = ({ valueDeclaration: node }: ts.Symbol): boolean =>
+  node !== undefined && ts.isClassDeclaration(node.parent) && isAbstract(node.parent) && !isAbstract(node);
 
 const isForeign = ({ declarations = [] }: ts.Symbol): boolean =>
   declarations.some((node) => node.getSourceFile().fileName.includes('/node_modules/'));

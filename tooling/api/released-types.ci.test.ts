@@ -65,6 +65,11 @@ const changes: readonly (readonly [before: string, after: string, ...found: stri
   ["type H = 'a' | 'b'", "type H = 'a' | 'c'", 'H lacks the variant "b"'],
   ["type I = { t: 'a' } | { t: 'b' }", "type I = { t: 'a'; n: 1 } | { t: 'b' } | { t: 'c' }"],
   ["type J = { t: 'a'; n: 1 } | { t: 'b' }", "type J = { t: 'a' } | { t: 'b'; n: 1 }", 'J.n is missing'],
+  [
+    'abstract class K { abstract a(): void }; export const k = (_: K) => {}',
+    'abstract class K { abstract a(): void; abstract b(): void; c() {} }; export const k = (_: K) => {}',
+    'K.b is required',
+  ],
 ];
 
 test('the comparison tells breaking changes from compatible ones', () =>
