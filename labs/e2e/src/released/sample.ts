@@ -1,5 +1,5 @@
 import { cp, readdir, readFile, rename } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { StatusReport } from '@lic/protocol';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 
@@ -15,7 +15,13 @@ export async function readSample(
 }
 
 /** Git would obey a sample's own `.gitignore` and `.gitattributes`, so they are stored with this ending. */
-export const gitFileEnding = '.stored';
+const gitFileEnding = '.stored';
+
+/** Gives git's files in a new sample the ending with which they are stored. */
+export async function renameGitFiles(directory: string): Promise<void> {
+  for (const name of await readdir(directory, { recursive: true }))
+    if (basename(name).startsWith('.git')) await rename(join(directory, name), join(directory, name + gitFileEnding));
+}
 
 /** A copy that a test may change. Git's files have their names again. */
 export async function copyOf(sample: string): Promise<TemporaryDirectory> {

@@ -29,6 +29,8 @@ import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { unpackLogs } from './packed-logs.ts';
 import { between, nameOf, releases, versionOf } from './releases.ts';
 import { copyOf, readSample, sampleOf } from './sample.ts';
+import { shopSampleOf, storeKinds } from './shop/shop-sample.ts';
+import { writeShop } from './shop/write-shop.ts';
 import { writeOffice } from './write-office.ts';
 import { writeSales } from './write-sales.ts';
 
@@ -49,6 +51,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
     const sales = join(sample, 'sales');
     // Version 0.5.0 has kept the ledger version.
     const isFrom050 = between('0.5.0').some(({ commit }) => commit === release.commit);
+    const hasShop = between('0.6.0').some(({ commit }) => commit === release.commit);
     /** The last output of the release's own `lic status`. */
     let status: StatusReport;
     let vendorKey: string;
@@ -60,6 +63,10 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         if (!existsSync(sample)) await writeSample(await versionOf(release), sample);
         if (hasOffice && !existsSync(office)) await writeOffice(await versionOf(release), office);
         if (isFrom050 && !existsSync(sales)) await writeSales(await versionOf(release), sales);
+        for (const kind of hasShop ? storeKinds : []) {
+          const shop = shopSampleOf(release, kind);
+          if (!existsSync(shop)) await writeShop(await versionOf(release), kind, shop);
+        }
       }
       ({ status, vendorKey } = await readSample(sample));
     }, writingMsMax);

@@ -1,5 +1,5 @@
-import { cp, readdir, readFile, rename, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { cp, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { keyIdOf } from '@lic/core';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
@@ -9,7 +9,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { packLogs } from './packed-logs.ts';
 import type { Version } from './releases.ts';
 import { activationOf, openDesktop, type SalesAnswers, shopOrders, vendor } from './sales.ts';
-import { gitFileEnding } from './sample.ts';
+import { renameGitFiles } from './sample.ts';
 
 /** Writes a served office and its customers' machines into `directory`, as `samples/README.md` lists them. */
 export async function writeSales({ lic, library }: Version, directory: string): Promise<void> {
@@ -76,7 +76,6 @@ export async function writeSales({ lic, library }: Version, directory: string): 
   for (const name of ['office', 'desktop', 'desktop.store', 'server', 'vendor.key', 'vendor.pub'])
     await cp(scratch.at(name), join(directory, name), { recursive: true, filter });
   await writeFile(join(directory, 'answers.json'), `${JSON.stringify(answers, null, 2)}\n`);
-  for (const name of await readdir(directory, { recursive: true }))
-    if (basename(name).startsWith('.git')) await rename(join(directory, name), join(directory, name + gitFileEnding));
+  await renameGitFiles(directory);
   await packLogs(directory);
 }

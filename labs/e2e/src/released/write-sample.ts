@@ -1,4 +1,5 @@
 import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseLicense } from '@lic/core';
 import { dayMs } from '@lic/interfaces';
@@ -7,7 +8,7 @@ import { RunningProcess } from '@lic/support/lic-process';
 import { inRepository } from '@lic/support/repository';
 import { runLic } from '@lic/support/run-lic';
 import { startSlapd } from '@lic/support/slapd';
-import { TriadUnderTest } from '@lic/support/triad-under-test';
+import { serverNames, TriadUnderTest } from '@lic/support/triad-under-test';
 import { until } from '@lic/support/waiting';
 import { launchChromium } from '../browser/chromium.ts';
 import { TestProvider } from '../sign-in/test-provider.ts';
@@ -184,6 +185,15 @@ export async function writeSample({ name, lic, library }: Version, directory: st
   const filter = (path: string): boolean => !/\.(?:log|tmp|gitignore)$/.test(path);
   await cp(triad.triadPath, join(directory, 'triad'), { recursive: true, filter });
   await packLogs(directory);
+  await replaceTemporaryPaths(directory);
+}
+
+/** The configurations and the status name temporary files, whose place on the writer's machine is of no use to a test. */
+async function replaceTemporaryPaths(directory: string): Promise<void> {
+  for (const name of ['status.json', ...serverNames.map((server) => `triad/${server}/config.yaml`)]) {
+    const text = await readFile(join(directory, name), 'utf8');
+    await writeFile(join(directory, name), text.replaceAll(`${tmpdir()}/`, '/sample/'));
+  }
 }
 
 /** Signs hanna in with `lic login`, which saves her secret under `stateHome`. */

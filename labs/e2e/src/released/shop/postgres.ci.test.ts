@@ -1,0 +1,89 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
+import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { between } from '../releases.ts';
+import { ServedSample } from './served-sample.ts';
+import { testShopSample } from './shop-cases.ts';
+import { shopSampleOf, staffRoles } from './shop-sample.ts';
+
+/**
+ * Writes the stamp by which 0.6.0 recognizes its own table. The restored database is then what a vendor has who
+ * upgrades lic and leaves the database in place.
+ */
+const stampInPlace = `update lic_office set stamp = concat_ws(' ', (select system_identifier from pg_control_system()),
+  (select oid from pg_database where datname = current_database()), 'lic_office'::regclass::oid)`;
+
+const refusal = (code: string) => ({ stdout: '', stderr: expect.stringContaining(code) });
+
+let cluster: PostgresCluster;
+let databases = 0;
+
+beforeAll(async () => {
+  if (whyNoPostgres !== undefined) return undefined;
+  cluster = await PostgresCluster.start();
+  return () => cluster[Symbol.asyncDispose]();
+});
+
+beforeEach(({ skip }) => {
+  if (whyNoPostgres !== undefined) skip(whyNoPostgres);
+});
+
+/** Restores a sample's dump into a new database. */
+async function restore(sample: string): Promise<{ readonly name: string; readonly url: string }> {
+  const name = `restored${++databases}`;
+  const url = await cluster.createDatabase(name);
+  // psql may run as another user, who can't read the repository.
+  const dump = cluster.directory.at(`${name}.sql`);
+  await writeFile(dump, await readFile(join(sample, 'office.sql')));
+  await cluster.primary.run('psql', '-Xq', '-v', 'ON_ERROR_STOP=1', '-d', name, '-f', dump);
+  return { name, url };
+}
+
+describe.each(between('0.6.0'))('the office with a shop that $version has kept in PostgreSQL', (release) => {
+  const stored = shopSampleOf(release, 'postgres');
+
+  describe('restored from its dump', () => {
+    testShopSample(async () => ServedSample.start(stored, (await restore(stored)).url));
+  });
+
+  describe('upgraded in place', () => {
+    async function serveInPlace(): Promise<ServedSample> {
+      const { name, url } = await restore(stored);
+      await cluster.primary.sql(stampInPlace, name);
+      return ServedSample.start(stored, url);
+    }
+
+    it('counts as no restore, so a new machine needs no approval', async () => {
+      const sample = await serveInPlace();
+      const answer = await sample.activate(sample.answers.keys.sub_desktops, 'second');
+      expect(answer).toMatchObject({ licensee: 'Example Ltd' });
+    });
+
+    it("accepts the staff's tokens, but not that of a removed member", async () => {
+      const sample = await serveInPlace();
+      const { staffTokens, orders } = sample.answers;
+      for (const role of staffRoles) {
+        const { stdout } = await sample.asMember(staffTokens[role], 'office', 'orders', '--json');
+        expect(JSON.parse(stdout), role).toMatchObject(orders);
+      }
+      expect(await sample.asMember(staffTokens.removed, 'office', 'orders')).toMatchObject(refusal('UNAUTHORIZED'));
+    });
+
+    it('lets each member of the staff accept only what their role allows', async () => {
+      const sample = await serveInPlace();
+      const { staffTokens, orders } = sample.answers;
+      const accept = (token: string, reference: string) =>
+        sample.asMember(token, 'office', 'orders', 'sub_seats', '--accept', reference);
+      const request = orders.serverRequests![0]!.reference;
+      expect(await accept(staffTokens.sales, request)).toMatchObject(refusal('FORBIDDEN'));
+      expect(await accept(staffTokens.admin, request)).toMatchObject({ code: 0 });
+      expect(await accept(staffTokens.viewer, 'in_seats_2')).toMatchObject(refusal('FORBIDDEN'));
+      expect(await accept(staffTokens.sales, 'in_seats_2')).toMatchObject({ code: 0 });
+      expect(await sample.customer('sub_seats')).toMatchObject({
+        products: [{ product: 'studio', quantity: 8 }],
+        history: [{ by: 'shop' }, { by: 'shop' }, { text: 'activate' }, { by: 'admin-clerk' }, { by: 'sales-clerk' }],
+      });
+    });
+  });
+});

@@ -1,0 +1,138 @@
+// The office is reached only through public exports, commands and HTTP, which stay whatever becomes of its data.
+import { readFile } from 'node:fs/promises';
+import { keyIdOf, type License, verifyLicenses } from '@lic/core';
+import { hourMs, silentLogger } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { openOffice } from '@lic/server/src/cli/office/open-office.ts';
+import { lic, type Printed } from '@lic/server/src/testing/printed.ts';
+import { askHttp } from '@lic/support/http-client';
+import type { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { ws } from '@lic/transport-ws';
+import { OfficeService } from '@lic/vendor/service';
+import { expect, onTestFinished, vi } from 'vitest';
+import { activationOf } from '../sales.ts';
+import { copyOf } from '../sample.ts';
+import type { ShopAnswers, WaitingList } from './shop-sample.ts';
+
+/** What {@link ServedSample.start} has opened. */
+interface Opened {
+  readonly answers: ShopAnswers;
+  /** The office's directory or URL. */
+  readonly office: string;
+  readonly url: string;
+  readonly staffUrl: string;
+  readonly vendorKey: string;
+  /** The copy of the sample. */
+  readonly copy: TemporaryDirectory;
+}
+
+/** Today's service and commands on a copy of a sample's `shop/`, half an hour after the sample was written. */
+export class ServedSample {
+  readonly answers: ShopAnswers;
+  readonly #opened: Opened;
+
+  private constructor(opened: Opened) {
+    this.answers = opened.answers;
+    this.#opened = opened;
+  }
+
+  /** Serves the sample until the test ends. `database` is the URL at which its dump has been restored, if it has one. */
+  static async start(sample: string, database?: string): Promise<ServedSample> {
+    // These callbacks run in reverse order.
+    const copy = await copyOf(sample);
+    onTestFinished(async () => {
+      vi.useRealTimers();
+      vi.unstubAllEnvs();
+      await copy[Symbol.asyncDispose]();
+    });
+    const read = (name: string): Promise<string> => readFile(copy.at(name), 'utf8');
+    const answers: ShopAnswers = JSON.parse(await read('answers.json'));
+    vi.setSystemTime(answers.atMs + hourMs / 2);
+    vi.stubEnv('LIC_OFFICE_SECRET', copy.at('office.secret'));
+
+    const place = database ?? copy.at('office');
+    const office = await openOffice({ office: place, secret: copy.at('office.secret') });
+    onTestFinished(() => office.store.close());
+    const service = await OfficeService.open(office, { signers: [await read('vendor.key')], version: 'today' });
+    onTestFinished(() => service.close());
+    return new ServedSample({
+      answers,
+      office: place,
+      url: await listen(service.handle),
+      staffUrl: await listen(service.handleStaff),
+      vendorKey: (await read('vendor.pub')).trim(),
+      copy,
+    });
+  }
+
+  /** Runs a command in the office itself, expects it to succeed, and resolves to its output. */
+  async clerk(...args: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await lic(...args, '--office', this.#opened.office);
+    expect(code, stdout + stderr).toBe(0);
+    return stdout.trim();
+  }
+
+  /** Runs a command at the service, with a token of the staff. */
+  asMember(token: string, ...args: readonly string[]): Promise<Printed> {
+    vi.stubEnv('LIC_OFFICE_TOKEN', token);
+    return lic(...args, '--office', this.#opened.staffUrl);
+  }
+
+  /** The output of `lic customers NAME --json`. */
+  async customer(name: string): Promise<unknown> {
+    return JSON.parse(await this.clerk('customers', name, '--json'));
+  }
+
+  /** The terms of all licenses in a customer's last file, whose signatures are verified. */
+  async lastFile(name: string): Promise<License> {
+    const path = this.#opened.copy.at(`${name}.lic`);
+    await this.clerk('customers', name, '-o', path);
+    return (await verifyLicenses(await readFile(path, 'utf8'), this.#opened.vendorKey)).license;
+  }
+
+  /** The orders and the requests for servers that wait. */
+  async orders(): Promise<WaitingList> {
+    return JSON.parse(await this.clerk('office', 'orders', '--json'));
+  }
+
+  /** Accepts an order or a request with the reasons that the release has listed for it. */
+  async accept(customer: string, reference: string): Promise<unknown> {
+    const listed = this.answers.orders.waiting.find(({ order }) => order.reference === reference);
+    const digest = listed === undefined ? [] : ['--digest', listed.digest];
+    const decision = ['--accept', reference, ...digest, '-k', this.#opened.copy.at('vendor.key')];
+    return JSON.parse(await this.clerk('office', 'orders', customer, ...decision, '--json'));
+  }
+
+  /** Posts an order with the shop's token, and resolves to the answer. */
+  order(body: object): Promise<unknown> {
+    return this.#post('/v1/orders', body, this.answers.shopToken);
+  }
+
+  /** Activates the machine with this name, and resolves to the answer. */
+  activate(key: string, machine: string): Promise<unknown> {
+    return this.#post('/v1/activate', activationOf(key, machine, keyIdOf(this.#opened.vendorKey)));
+  }
+
+  /** Refreshes the machine that the release has activated, and resolves to the answer. */
+  refresh(): Promise<unknown> {
+    return this.#post('/v1/refresh', {
+      token: this.answers.machineToken,
+      vendorKeys: [keyIdOf(this.#opened.vendorKey)],
+    });
+  }
+
+  async #post(path: string, body: object, token?: string): Promise<unknown> {
+    const request = { body, headers: { connection: 'close' }, ...(token && { token }) };
+    return (await askHttp(this.#opened.url + path, request)).body;
+  }
+}
+
+/** Serves requests on loopback until the test ends, and resolves to their URL. */
+async function listen(onRequest: OfficeService['handle']): Promise<string> {
+  const listener = await ws()({ runtime, logger: silentLogger }).listen('ws://127.0.0.1:0', {
+    onRequest,
+    onConnection: (connection) => connection.abort(),
+  });
+  onTestFinished(() => listener.close());
+  return listener.address.replace(/^ws/, 'http');
+}

@@ -1,0 +1,127 @@
+import { expect, it } from 'vitest';
+import type { ServedSample } from './served-sample.ts';
+import { plainOrders } from './shop-sample.ts';
+
+const slow = { tags: 'slow' } as const;
+const recorded = { state: 'recorded' };
+
+/** The seats of `compare` that the last file of `sub_seats` has on the day of the test, without a grace period. */
+async function seatsOfToday(sample: ServedSample): Promise<number> {
+  const today = new Date().toISOString().slice(0, 10);
+  const { features } = await sample.lastFile('sub_seats');
+  return features
+    .filter(
+      ({ name, startsAt = today, expiresAt = today }) => name === 'compare' && startsAt <= today && today <= expiresAt,
+    )
+    .reduce((sum, { count }) => sum + Number(count), 0);
+}
+
+async function waitingReferences(sample: ServedSample): Promise<string[]> {
+  return (await sample.orders()).waiting.map(({ order }) => order.reference);
+}
+
+/** Defines the tests that a sample's `shop/` passes in each store. `serve` gives each test a copy of its own. */
+export function testShopSample(serve: () => Promise<ServedSample>): void {
+  /** A copy counts as a restore, after which a clerk approves the sales. */
+  async function approved(): Promise<ServedSample> {
+    const sample = await serve();
+    await sample.clerk('office', 'approve', '--all');
+    return sample;
+  }
+
+  it('has the same customers, keys, waiting orders and request for a server', slow, async () => {
+    const sample = await approved();
+    const { keys, customers, orders } = sample.answers;
+    for (const [name, key] of Object.entries(keys)) {
+      expect(await sample.customer(name)).toMatchObject(customers[name]!);
+      expect(await sample.clerk('office', 'key', name)).toBe(key);
+    }
+    expect(orders).toMatchObject({ waiting: { length: 5 }, serverRequests: { length: 1 } });
+    expect(await sample.orders()).toMatchObject(orders);
+  });
+
+  it("counts as a restore, which stops new machines and the staff's tokens, but no refresh", slow, async () => {
+    const sample = await serve();
+    const { keys, staffTokens } = sample.answers;
+    expect(await sample.refresh()).toMatchObject({ license: expect.stringContaining('"compare"') });
+    expect(await sample.activate(keys.sub_desktops, 'second')).toMatchObject({ error: { code: 'NEEDS_CLERK' } });
+    expect((await sample.asMember(staffTokens.admin, 'customers')).stderr).toContain('A restore of the office');
+  });
+
+  it("activates as many machines as a subscription's current period has", slow, async () => {
+    const sample = await approved();
+    const key = sample.answers.keys.sub_desktops;
+    expect(await sample.activate(key, 'second')).toMatchObject({ licensee: 'Example Ltd' });
+    expect(await sample.activate(key, 'third')).toMatchObject({ error: { code: 'NO_PLACES' } });
+  });
+
+  it('records nothing when the shop repeats its orders, and records the next period', slow, async () => {
+    const sample = await approved();
+    const { keys, periods, customers, orders } = sample.answers;
+    const refunds = orders.waiting.map(({ order }) => order).filter(({ type }) => type === 'refund');
+    const settledRefund = { type: 'refund', customer: 'sub_settled', reference: 'in_settled_3-refund' };
+    const answers: Record<string, unknown> = {};
+    for (const order of [...Object.values(periods), ...refunds, { ...settledRefund, of: 'in_settled_3' }])
+      answers[order.reference] = await sample.order(order);
+    expect(answers).toEqual({
+      in_desktops_1: { ...recorded, key: keys.sub_desktops },
+      in_desktops_2: recorded,
+      in_desktops_3: recorded,
+      'in_desktops_3-refund': { state: 'waiting' },
+      in_seats_1: { ...recorded, key: keys.sub_seats },
+      in_seats_2: { state: 'waiting' },
+      in_settled_1: { ...recorded, key: keys.sub_settled },
+      in_settled_2: recorded,
+      in_settled_3: recorded,
+      'in_settled_3-refund': recorded,
+      'web-1-refund': { state: 'waiting' },
+    });
+    for (const name of Object.keys(keys)) expect(await sample.customer(name)).toMatchObject(customers[name]!);
+    expect(await sample.orders()).toMatchObject(orders);
+
+    const changed = { ...periods['in_desktops_2'], machines: 9 };
+    expect(await sample.order(changed)).toMatchObject({ error: { code: 'REFERENCE_USED' } });
+    const next = { ...periods['in_desktops_3'], reference: 'in_desktops_4', until: '2098-12-31' };
+    expect(await sample.order(next)).toEqual(recorded);
+    expect(await sample.customer('sub_desktops')).toMatchObject({ until: '2098-12-31' });
+  });
+
+  it("lets a clerk accept the refund of a period and the reduction of a subscription's seats", slow, async () => {
+    const sample = await approved();
+    expect(await sample.accept('sub_desktops', 'in_desktops_3-refund')).toMatchObject(recorded);
+    expect(await sample.customer('sub_desktops')).toMatchObject({
+      until: sample.answers.periods['in_desktops_2']!.until,
+    });
+
+    expect(await seatsOfToday(sample)).toBe(10);
+    expect(await sample.accept('sub_seats', 'in_seats_2')).toMatchObject(recorded);
+    expect(await seatsOfToday(sample)).toBe(8);
+    expect(await waitingReferences(sample)).toEqual(['web-1-refund', 'web-2', 'early-2']);
+  });
+
+  it('lets a clerk accept the refund of a sale despite its warnings', slow, async () => {
+    const sample = await approved();
+    expect(await sample.accept('web', plainOrders.refund.reference)).toMatchObject(recorded);
+    expect(await sample.customer('web')).toMatchObject({ products: [] });
+    expect(await waitingReferences(sample)).not.toContain(plainOrders.refund.reference);
+  });
+
+  it('lets a clerk accept a renewal with fewer machines, and records an early one with its sale', slow, async () => {
+    const sample = await approved();
+    expect(await sample.accept('web', plainOrders.fewerMachines.reference)).toMatchObject(recorded);
+    expect(await sample.customer('web')).toMatchObject({ until: '2099-12-31', sale: { machines: 2 } });
+
+    const sale = { ...plainOrders.sale, customer: 'early', reference: 'early-1' };
+    expect(await sample.order(sale)).toMatchObject(recorded);
+    expect(await sample.customer('early')).toMatchObject({ until: '2099-12-31' });
+    expect(await waitingReferences(sample)).toEqual(['in_seats_2', 'in_desktops_3-refund', 'web-1-refund']);
+  });
+
+  it('lets a clerk accept the request for a server', slow, async () => {
+    const sample = await approved();
+    const { customer, reference, servers } = sample.answers.orders.serverRequests![0]!;
+    await sample.accept(customer, reference);
+    expect(await sample.lastFile('sub_seats')).toMatchObject({ servers, features: [{ count: 10 }, { count: 10 }] });
+    expect((await sample.orders()).serverRequests).toBeUndefined();
+  });
+}

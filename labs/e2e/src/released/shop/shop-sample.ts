@@ -1,0 +1,68 @@
+// What the writer of a sample's `shop/` and its tests have in common.
+import { join } from 'node:path';
+import { nameOf, type Release } from '../releases.ts';
+import { sampleOf } from '../sample.ts';
+
+/** Where an office is kept. A sample has the same history in each store. */
+export const storeKinds = ['directory', 'postgres'] as const;
+
+/** One of {@link storeKinds}. */
+export type StoreKind = (typeof storeKinds)[number];
+
+/** The directory with one store's office, its keys and its `answers.json`. */
+export const shopSampleOf = (release: Release, kind: StoreKind): string =>
+  join(sampleOf(nameOf(release)), 'shop', kind);
+
+/** The roles of the sample's staff. The member with a role has the name `ROLE-clerk`. */
+export const staffRoles = ['viewer', 'sales', 'admin'] as const;
+
+/** An order as the shop has posted it. */
+export interface PostedOrder {
+  readonly type: string;
+  readonly customer: string;
+  readonly reference: string;
+  /** The first and the last day of a subscription's period. */
+  readonly from?: string;
+  readonly until?: string;
+}
+
+/** The output of `lic office orders --json`. */
+export interface WaitingList {
+  readonly waiting: readonly {
+    readonly order: PostedOrder;
+    readonly reasons: readonly string[];
+    readonly digest: string;
+  }[];
+  /** Absent if no request waits. */
+  readonly serverRequests?: readonly {
+    readonly customer: string;
+    readonly reference: string;
+    readonly servers: readonly { readonly address: string; readonly key: string }[];
+  }[];
+}
+
+/** What the release has told its staff, its shop and its customers: the `answers.json` beside the office. */
+export interface ShopAnswers {
+  /** When the sample was complete. */
+  readonly atMs: number;
+  /** The license keys, by customer. */
+  readonly keys: Readonly<Record<'sub_desktops' | 'sub_seats' | 'sub_settled' | 'web', string>>;
+  /** The token of the machine `desk` of `sub_desktops`. */
+  readonly machineToken: string;
+  readonly shopToken: string;
+  /** The staff's tokens by role, and the token of a member who was removed. */
+  readonly staffTokens: Readonly<Record<(typeof staffRoles)[number] | 'removed', string>>;
+  /** The orders that the Stripe example has made from invoices, by their references. */
+  readonly periods: Readonly<Record<string, PostedOrder>>;
+  /** The output of `lic customers NAME --json`, by customer. */
+  readonly customers: Readonly<Record<string, object>>;
+  readonly orders: WaitingList;
+}
+
+/** Orders of a shop without subscriptions, in the sequence of their arrival. The last three wait. */
+export const plainOrders = {
+  sale: { type: 'sale', customer: 'web', reference: 'web-1', products: { studio: 1 }, for: '2098-12-31', machines: 3 },
+  refund: { type: 'refund', customer: 'web', reference: 'web-1-refund', of: 'web-1' },
+  fewerMachines: { type: 'renewal', customer: 'web', reference: 'web-2', until: '2099-12-31', machines: 2 },
+  beforeItsSale: { type: 'renewal', customer: 'early', reference: 'early-2', until: '2099-12-31' },
+} as const;
