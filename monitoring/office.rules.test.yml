@@ -28,13 +28,19 @@ tests:
       - { series: 'lic_office_problems{job="office", instance="b", kind="forked"}', values: "2x70" }
       - { series: 'lic_office_problems{job="office", instance="c", kind="forked"}', values: "1x70" }
       - { series: 'lic_office_problems{job="office", instance="b", kind="restored"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="b", kind="standby"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="c", kind="behind"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="c", kind="primaries"}', values: "1x70" }
+      - { series: 'lic_office_problems{job="office", instance="c", kind="clock"}', values: "1x70" }
       - { series: 'lic_office_waiting_orders{job="office", instance="b"}', values: "3x70" }
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 70m
         exp_samples:
           - { labels: '{alertname="LicOfficeDown"}', value: 1 }
-          - { labels: '{alertname="LicOfficeFailing"}', value: 2 }
+          - { labels: '{alertname="LicOfficeFailing"}', value: 4 }
+          - { labels: '{alertname="LicOfficeSeveralPrimaries"}', value: 1 }
+          - { labels: '{alertname="LicOfficeClockDiffers"}', value: 1 }
           - { labels: '{alertname="LicOfficeDamaged"}', value: 1 }
           - { labels: '{alertname="LicOfficeSaleForked"}', value: 1 }
           - { labels: '{alertname="LicOfficeRestored"}', value: 1 }

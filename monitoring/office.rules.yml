@@ -12,12 +12,27 @@ groups:
           description: Desktops work until their files end. Read the service's log.
 
       - alert: LicOfficeFailing
-        expr: lic_office_problems{kind=~"store|merging|catalog|secret|signer|unwritable"} > 0
+        expr: lic_office_problems{kind=~"store|merging|catalog|secret|signer|unwritable|standby|behind"} > 0
         for: 2m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} refuses activations or refreshes, because of the problem {{ $labels.kind }}."
           description: The service's log has the cause.
+
+      - alert: LicOfficeSeveralPrimaries
+        expr: max by (job) (lic_office_problems{kind="primaries"}) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: Several hosts of the office's database answer as a primary.
+          description: The service's log names them. Stop the old one, or make it a stand-by.
+
+      - alert: LicOfficeClockDiffers
+        expr: lic_office_problems{kind="clock"} > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the database's."
+          description: The service's log has both times. Correct the clock that is wrong.
 
       - alert: LicOfficeDamaged
         expr: max by (job) (lic_office_problems{kind="damaged"}) > 0

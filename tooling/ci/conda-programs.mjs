@@ -130,3 +130,6 @@ export const oldestGlibcArm64 = condaProgram({
   command: 'ld-linux-aarch64.so.1',
   directory: 'aarch64-conda-linux-gnu/sysroot/lib64',
 });
+
+/** The newest PostgreSQL that lic refuses for a new office. */
+export const oldPostgres = condaProgram({ title: 'PostgreSQL 14', spec: 'postgresql=14.23', command: 'postgres' });

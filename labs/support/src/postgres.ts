@@ -20,8 +20,8 @@ export const whyNoPostgres: string | undefined = programs === undefined ? "needs
 /** The password of `lic`, an ordinary role that owns each database. */
 export const postgresPassword = 'open-sesame';
 
-/** PostgreSQL refuses to run as root. */
-function account(): { uid?: number; gid?: number } {
+/** The user for PostgreSQL and PgBouncer, which refuse to run as root. */
+export function account(): { uid?: number; gid?: number } {
   const id = (flag: string): number => Number(execFileSync('id', [flag, 'nobody'], { encoding: 'utf8' }));
   return process.getuid?.() === 0 ? { uid: id('-u'), gid: id('-g') } : {};
 }
@@ -31,11 +31,14 @@ export class PostgresServer {
   readonly port: number;
   /** The data directory. */
   readonly path: string;
+  /** The directory of PostgreSQL's programs. */
+  readonly programs: string;
   readonly #options = { ...account(), cwd: '/', env: { LC_ALL: 'C' } };
   #child: ChildProcess | undefined;
   #log = '';
 
-  constructor(port: number, path: string) {
+  constructor(port: number, path: string, directory = programs ?? home) {
+    this.programs = directory;
     this.port = port;
     this.path = path;
   }
@@ -47,7 +50,7 @@ export class PostgresServer {
 
   /** Runs a program of PostgreSQL as the owner of the server's files. */
   async runLocally(program: string, ...args: readonly string[]): Promise<string> {
-    return (await execFileAsync(join(programs ?? home, program), args, this.#options)).stdout.trim();
+    return (await execFileAsync(join(this.programs, program), args, this.#options)).stdout.trim();
   }
 
   /** Runs SQL as the superuser, and resolves to its rows as lines. */
@@ -57,13 +60,13 @@ export class PostgresServer {
 
   /** Runs SQL as the superuser, and blocks this process meanwhile. */
   sqlSync(text: string): void {
-    execFileSync(join(programs ?? home, 'psql'), [...this.#login, '-X', '-c', text], this.#options);
+    execFileSync(join(this.programs, 'psql'), [...this.#login, '-X', '-c', text], this.#options);
   }
 
   /** Starts the server, also after {@link kill}. */
   async start(): Promise<void> {
     // The server ends with the process that has started it, even if that is killed.
-    const args = ['--pdeathsig', 'QUIT', join(programs ?? home, 'postgres'), '-D', this.path, '-p', String(this.port)];
+    const args = ['--pdeathsig', 'QUIT', join(this.programs, 'postgres'), '-D', this.path, '-p', String(this.port)];
     this.#child = spawn('/usr/bin/setpriv', args, { ...this.#options, stdio: ['ignore', 'ignore', 'pipe'] });
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       this.#log = `${this.#log}${chunk.toString()}`.slice(-4000);
@@ -95,6 +98,12 @@ export class PostgresServer {
     if (segment !== undefined) await execFileAsync('ipcrm', ['-m', segment]).catch(() => {});
   }
 
+  /** Changes a setting that needs no restart. */
+  async configure(name: string, value: string): Promise<void> {
+    await this.sql(`alter system set ${name} = '${value}'`);
+    await this.sql('select pg_reload_conf()');
+  }
+
   /** Makes a stand-by the primary, which has no stand-by of its own. */
   async promote(): Promise<void> {
     await this.sql('select pg_promote()');
@@ -121,6 +130,8 @@ export interface PostgresOptions {
   readonly settings?: Readonly<Record<string, string>>;
   /** Whether the server offers TLS, with a certificate for 127.0.0.1 that `ca.pem` in the directory has signed. */
   readonly hasTls?: boolean;
+  /** The directory of another version's programs. Default: Debian's. */
+  readonly programs?: string;
 }
 
 /** A throw-away PostgreSQL cluster. */
@@ -131,14 +142,14 @@ export class PostgresCluster implements AsyncDisposable {
   readonly #servers: PostgresServer[];
   #databases = 0;
 
-  private constructor(directory: TemporaryDirectory, port: number) {
+  private constructor(directory: TemporaryDirectory, port: number, options: PostgresOptions) {
     this.directory = directory;
-    this.primary = new PostgresServer(port, directory.at('primary'));
+    this.primary = new PostgresServer(port, directory.at('primary'), options.programs);
     this.#servers = [this.primary];
   }
 
   static async start(options: PostgresOptions = {}): Promise<PostgresCluster> {
-    const cluster = new PostgresCluster(await TemporaryDirectory.make(), await freeBasePort());
+    const cluster = new PostgresCluster(await TemporaryDirectory.make(), await freeBasePort(), options);
     await cluster.#initialize(options).catch(async (error: unknown) => {
       await cluster[Symbol.asyncDispose]();
       throw error;
@@ -157,9 +168,9 @@ export class PostgresCluster implements AsyncDisposable {
     return this.url(name);
   }
 
-  /** Adds the stand-by. From then on, the primary answers a commit only when the stand-by has it. */
-  async addStandby(): Promise<PostgresServer> {
-    const standby = new PostgresServer(this.primary.port + 1, this.directory.at('standby'));
+  /** Adds the stand-by. If it is synchronous, the primary from then on answers a commit only when the stand-by has it. */
+  async addStandby({ isSynchronous = true } = {}): Promise<PostgresServer> {
+    const standby = new PostgresServer(this.primary.port + 1, this.directory.at('standby'), this.primary.programs);
     this.#servers.push(standby);
     await this.primary.run(
       'pg_basebackup',
@@ -170,11 +181,11 @@ export class PostgresCluster implements AsyncDisposable {
       '--no-sync',
     );
     await standby.start();
-    await this.primary.sql(`alter system set synchronous_standby_names = '*'`);
-    await this.primary.sql('select pg_reload_conf()');
+    if (isSynchronous) await this.primary.configure('synchronous_standby_names', '*');
+    const state = isSynchronous ? 'sync' : 'async';
     await until(
-      'the stand-by is synchronous',
-      async () => (await this.primary.sql('select sync_state from pg_stat_replication')) === 'sync',
+      `the stand-by is ${state}`,
+      async () => (await this.primary.sql('select sync_state from pg_stat_replication')) === state,
     );
     return standby;
   }

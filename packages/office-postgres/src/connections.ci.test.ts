@@ -5,9 +5,7 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
 import { describePostgres } from './testing/describe-postgres.ts';
-import { create, gate, keysOf, open, record } from './testing/sample-store.ts';
-
-const unavailable = (text = '') => ({ code: 'OFFICE_UNAVAILABLE', message: expect.stringContaining(text) as string });
+import { create, gate, keysOf, open, record, unavailable } from './testing/sample-store.ts';
 
 describePostgres(
   'a server with TLS',

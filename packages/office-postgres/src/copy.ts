@@ -1,5 +1,6 @@
+import type { Database } from '@lic/postgres';
 import { parseLine, type StoredItem, targetNotEmpty, termsOf } from '@lic/vendor/store';
-import type { Database } from './database.ts';
+import { marksFolder } from './marks.ts';
 import { createTables, insertLines, keyOf, type Line } from './tables.ts';
 
 /** The size at which an import sends what it has collected. */
@@ -9,7 +10,8 @@ const batchBytes = 500_000;
 export async function* exportTables(database: Database): AsyncGenerator<StoredItem> {
   const journals = 'select journal, json_agg(line order by id) as lines from lic_lines group by journal';
   yield* rowsOf(database, 'lic_each_journal', `${journals} order by journal`);
-  const documents = `select concat_ws('/', nullif(folder, ''), name) as document, contents from lic_documents`;
+  const documents = `select concat_ws('/', nullif(folder, ''), name) as document, contents from lic_documents
+    where folder <> '${marksFolder}'`;
   yield* rowsOf(database, 'lic_each_document', documents);
 }
 

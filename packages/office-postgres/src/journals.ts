@@ -1,4 +1,5 @@
 import { errorMessage, isLicError, LicError } from '@lic/interfaces';
+import type { Database, Value } from '@lic/postgres';
 import {
   customerIdSchema,
   type Journal,
@@ -7,7 +8,6 @@ import {
   journalOf,
   parseLine,
 } from '@lic/vendor/store';
-import type { Database, Value } from './database.ts';
 
 /** A page has this many lines, and the rest of its last journal. */
 const pageLines = 1000;
@@ -91,7 +91,7 @@ export class Journals {
   }
 
   async #read(condition: string, ...values: Value[]): Promise<Editions & { lines: Map<string, string[]> }> {
-    const [first, ...rows] = await this.#database.query<{ journal: string; line: string }>(
+    const [first, ...rows] = await this.#database.read<{ journal: string; line: string }>(
       `select '' as journal, 0 as id, (${editionsStamp}) as line
        union all select journal, id, line from lic_lines where journal <> '' and ${condition} order by journal, id`,
       ...values,
@@ -106,7 +106,7 @@ export class Journals {
     if (this.#cached?.stamp === stamp && this.#cached.damage === undefined) return this.#cached;
     const text = `select line from lic_lines where journal = '' order by id`;
     let damage: LicError | undefined;
-    const entries = (await this.#database.query<{ line: string }>(text)).flatMap(({ line }, index) => {
+    const entries = (await this.#database.read<{ line: string }>(text)).flatMap(({ line }, index) => {
       try {
         return this.#entryOf('', line, index);
       } catch (error) {

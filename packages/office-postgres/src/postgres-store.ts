@@ -1,23 +1,27 @@
 import type { LicError, Runtime } from '@lic/interfaces';
-import { settingsOf } from '@lic/postgres';
+import { Database, durabilityWarnings, settingsOf, whyTooOld } from '@lic/postgres';
 import { runtime as systemRuntime } from '@lic/runtime';
 import {
   type Journal,
   type JournalScope,
   lineOf,
+  lockAbandonedMs,
   lockWaitMs,
   type OfficeChange,
   OfficeStore,
   type RestoreState,
   type RestoreWatch,
   type StoredItem,
+  Turns,
   termsOf,
 } from '@lic/vendor/store';
 import { exportTables, importTables } from './copy.ts';
-import { Database } from './database.ts';
+import { errorOf } from './errors.ts';
 import { Journals, journalsOf } from './journals.ts';
+import { leaveMark } from './marks.ts';
+import { OfficeGuard } from './office-guard.ts';
 import { StampWatch } from './stamp-watch.ts';
-import { assertUsable, insertLines, keyOf, putDocument } from './tables.ts';
+import { insertLines, keyOf, putDocument } from './tables.ts';
 
 /** Options of {@link PostgresStore}. */
 export interface PostgresStoreOptions {
@@ -42,12 +46,24 @@ export class PostgresStore extends OfficeStore {
   readonly runtime: Runtime;
   readonly restoreWatch: RestoreWatch;
   readonly #database: Database;
+  readonly #guard: OfficeGuard;
   readonly #journals: Journals;
+  /** The changes of one customer use one connection at a time. */
+  readonly #turns = new Turns();
 
   /** Refers to the office at a `postgres://` URL, without connecting yet. Throws `USAGE` if the URL is invalid. */
   constructor(url: string, { runtime = systemRuntime, idleMs = 20_000, ...options }: PostgresStoreOptions = {}) {
     super();
-    this.#database = new Database(settingsOf(url), { runtime, idleMs, lockWaitMs: options.lockWaitMs ?? lockWaitMs });
+    const settings = settingsOf(url);
+    this.#guard = new OfficeGuard(settings.name);
+    this.#database = new Database(settings, {
+      guard: this.#guard,
+      errorOf: (fault) => errorOf(settings.name, fault),
+      runtime,
+      waitMs: options.lockWaitMs ?? lockWaitMs,
+      idleMs,
+      transactionMsMax: lockAbandonedMs,
+    });
     this.#journals = new Journals(this.#database);
     this.name = this.#database.name;
     this.runtime = runtime;
@@ -55,12 +71,11 @@ export class PostgresStore extends OfficeStore {
   }
 
   journal(scope?: JournalScope): Promise<Journal> {
-    return this.#checked(scope === undefined ? this.#journals.all() : this.#journals.some(scope));
+    return scope === undefined ? this.#journals.all() : this.#journals.some(scope);
   }
 
-  async *journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
-    await assertUsable(this.#database);
-    yield* this.#journals.pages(onDamaged);
+  journalParts(onDamaged?: (error: LicError) => void): AsyncGenerator<Journal> {
+    return this.#journals.pages(onDamaged);
   }
 
   /** Ids don't commit in their order, so no id could be a cursor. The primary key's index alone answers this query. */
@@ -68,35 +83,35 @@ export class PostgresStore extends OfficeStore {
     const text = `select journal, concat(count(*), ' ', max(id)) as stamp from lic_lines where journal > $1
       group by 1 order by 1 limit 1000`;
     for (let last: string | undefined = ''; last !== undefined; ) {
-      const rows: { journal: string; stamp: string }[] = await this.#checked(this.#database.query(text, last));
+      const rows: { journal: string; stamp: string }[] = await this.#database.read(text, last);
       yield new Map(rows.map(({ journal, stamp }) => [journal, stamp]));
       last = rows.at(-1)?.journal;
     }
   }
 
   change<Result>(decide: (journal: Journal) => Promise<OfficeChange<Result>>, scope?: JournalScope): Promise<Result> {
-    const database = this.#database;
-    return database.transaction(async () => {
-      // Each statement has its own snapshot, so the reads see all that the locks' last holders have committed.
-      const [locked, usable, journal] = [this.#lock(scope), assertUsable(database), this.journal(scope)];
-      await Promise.allSettled([locked, usable, journal]);
+    const isNested = this.#database.isInTransaction;
+    const turn = scope?.customers[0]?.toLowerCase() ?? scope?.mentioning?.[0] ?? '';
+    return this.#marked(turn, async () => {
+      // These statements share a round trip. Each has its own snapshot, so the reads see all that the locks' last
+      // holders have committed.
+      const locked = this.#lock(scope);
+      const guarded = isNested ? undefined : this.#database.guard();
+      const journal = this.journal(scope);
+      await Promise.allSettled([locked, guarded, journal]);
       await locked;
-      await usable;
+      await guarded;
+
       const change = await decide(await journal);
       await this.#append(change);
       await change.afterwards?.();
-      // A repeated request writes nothing, and may have read a commit that a restart has kept from the stand-by. Only a
-      // transaction that has written to the log waits for the stand-by.
-      await database.query(
-        `select pg_logical_emit_message(true, 'lic', '') where pg_current_xact_id_if_assigned() is null`,
-      );
       return change.result;
-    }, scope?.customers[0]?.toLowerCase() ?? scope?.mentioning?.[0]);
+    });
   }
 
   async read(document: string): Promise<Buffer | undefined> {
     const text = 'select contents from lic_documents where folder = $1 and name = $2';
-    const [row] = await this.#checked(this.#database.query<{ contents: Buffer }>(text, ...keyOf(document)));
+    const [row] = await this.#database.read<{ contents: Buffer }>(text, ...keyOf(document));
     return row?.contents;
   }
 
@@ -107,7 +122,7 @@ export class PostgresStore extends OfficeStore {
 
   async list(folder: string): Promise<string[]> {
     const text = 'select name from lic_documents where folder = $1 order by name';
-    return (await this.#checked(this.#database.query<{ name: string }>(text, folder))).map(({ name }) => name);
+    return (await this.#database.read<{ name: string }>(text, folder)).map(({ name }) => name);
   }
 
   locate(document: string): string {
@@ -116,7 +131,7 @@ export class PostgresStore extends OfficeStore {
 
   /** A database allows any number of services. */
   async serve(): Promise<() => Promise<void>> {
-    await assertUsable(this.#database);
+    await this.#database.guard();
     return () => Promise.resolve();
   }
 
@@ -126,17 +141,19 @@ export class PostgresStore extends OfficeStore {
     movedTo?: string,
   ): Promise<RestoreState | undefined> {
     const database = this.#database;
-    // The key is no customer's name, so this process's changes don't queue behind the export.
-    return database.transaction(async () => {
-      if (movedTo === undefined) await database.query('set transaction isolation level repeatable read, read only');
-      else await this.#lock(undefined);
-      await assertUsable(database);
+    const send = async (): Promise<undefined> => {
+      await database.guard();
       await receive(exportTables(database));
-      if (movedTo === undefined) return undefined;
+    };
+    if (movedTo === undefined) return database.transaction(send, { isReadOnly: true });
+    // The turn is no customer's name, so this process's changes don't queue behind the move.
+    return this.#marked(' move', async () => {
+      await this.#lock(undefined);
+      await send();
       const state = await this.restoreWatch.read();
       await database.query('update lic_office set moved_to = $1', movedTo);
       return state;
-    }, ' export');
+    });
   }
 
   import(items: AsyncIterable<StoredItem>): Promise<void> {
@@ -153,20 +170,34 @@ export class PostgresStore extends OfficeStore {
   }
 
   override async warnings(): Promise<string[]> {
-    const text = `select name from unnest($1) as name where current_setting(name) = 'off'`;
-    const rows = await this.#database.query<{ name: string }>(text, ['fsync', 'synchronous_commit']);
-    return rows.map(({ name }) => `${this.name} has ${name} off, so a crash can lose changes that were answered.`);
+    const tooOld = await whyTooOld(this.#database);
+    return [...(tooOld === undefined ? [] : [tooOld]), ...(await durabilityWarnings(this.#database))];
+  }
+
+  override async rivals(): Promise<string | undefined> {
+    const rivals = await this.#database.findRivals();
+    return rivals && `In ${this.name}, ${rivals}. Stop the old one, or make it a stand-by.`;
+  }
+
+  override acceptLosses(): void {
+    this.#guard.forget();
+    this.#database.forgetTimeline();
   }
 
   override close(): Promise<void> {
     return this.#database.close();
   }
 
-  /** Checks the tables while a read is in flight. A change has checked them already. */
-  async #checked<Result>(read: Promise<Result>): Promise<Result> {
-    read.catch(() => {});
-    if (!this.#database.isInTransaction) await assertUsable(this.#database);
-    return read;
+  /** Runs `work` in the caller's transaction, or in a new one that waits for its turn, and ends with a mark. */
+  async #marked<Result>(turn: string, work: () => Promise<Result>): Promise<Result> {
+    const database = this.#database;
+    if (database.isInTransaction) return work();
+    const outcome = await database.transaction(
+      async () => ({ result: await work(), onCommitted: this.#guard.expect(await leaveMark(database)) }),
+      { inTurn: (start) => this.#turns.run(turn, start) },
+    );
+    outcome.onCommitted();
+    return outcome.result;
   }
 
   /** Takes a scope's locks. All changes take them in one order, so that only nested changes can deadlock. */

@@ -1,8 +1,7 @@
 import { LicError } from '@lic/interfaces';
-import { officeMoved } from '@lic/vendor/store';
-import type { Database } from './database.ts';
+import { type Database, whyTooOld } from '@lic/postgres';
 
-const schemaVersion = 1;
+export const schemaVersion = 1;
 
 const definitions = [
   // The only row. `restore` is valid only where `stamp` is: see `StampWatch`.
@@ -23,8 +22,10 @@ export interface Line {
   readonly terms: readonly string[];
 }
 
-/** Creates the tables in the first schema of the search path, in the caller's transaction. Throws `USAGE` if it has an office. */
+/** Creates the tables in the first schema of the search path, in the caller's transaction. Throws `USAGE` if it can't take an office. */
 export async function createTables(database: Database): Promise<void> {
+  const tooOld = await whyTooOld(database);
+  if (tooOld !== undefined) throw new LicError('USAGE', tooOld);
   await database.query(`select pg_advisory_xact_lock(hashtextextended('lic ' || current_schema(), 0))`);
   const [found] = await database.query<{ isTaken: boolean; encoding: string }>(
     `select exists (select from pg_tables where schemaname = current_schema() and tablename = 'lic_office') as "isTaken",
@@ -33,22 +34,6 @@ export async function createTables(database: Database): Promise<void> {
   if (found?.isTaken) throw new LicError('USAGE', `${database.name} has an office already.`);
   if (found?.encoding !== 'UTF8') throw new LicError('USAGE', `${database.name} needs the encoding UTF8.`);
   await Promise.all(definitions.map((definition) => database.query(definition)));
-}
-
-/** Precedes each read, and follows each change's locks. Throws if the office is missing, has moved, or is too new. */
-export async function assertUsable(database: Database): Promise<void> {
-  const [office] = await database.query<{ version: number; moved_to: string | null }>(
-    // pg_restore adds the keys after all rows.
-    `select version, moved_to from lic_office where to_regclass('lic_terms_pkey') is not null`,
-  );
-  if (office === undefined)
-    throw new LicError('OFFICE_MISSING', `${database.name} has an office's tables, but not all of its data.`);
-  if (office.moved_to !== null) throw officeMoved(database.name, office.moved_to);
-  if (office.version > schemaVersion)
-    throw new LicError(
-      'OFFICE_UNAVAILABLE',
-      `The tables of ${database.name} have version ${office.version}, and this lic knows only ${schemaVersion}. Upgrade lic.`,
-    );
 }
 
 /** Appends lines to their journals, in the caller's transaction. */

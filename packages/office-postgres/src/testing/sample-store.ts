@@ -1,6 +1,6 @@
 import { Office } from '@lic/vendor';
 import type { JournalEntry, OfficeStore } from '@lic/vendor/store';
-import { onTestFinished } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { PostgresStore, type PostgresStoreOptions } from '../index.ts';
 
 /** A store that is closed when the test ends. */
@@ -58,3 +58,9 @@ export function gate() {
   };
   return made;
 }
+
+/** Matches `OFFICE_UNAVAILABLE` with a part of its message. */
+export const unavailable = (text = '') => ({
+  code: 'OFFICE_UNAVAILABLE',
+  message: expect.stringContaining(text) as string,
+});

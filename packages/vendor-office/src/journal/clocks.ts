@@ -15,3 +15,10 @@ export async function reachedNow(store: OfficeStore): Promise<string> {
   const ownAt = store.now();
   return sharedAt !== undefined && sharedAt < ownAt ? sharedAt : ownAt;
 }
+
+/** The later of the times on this process's clock and on the store's. No entry so far was dated after it. */
+export async function latestNow(store: OfficeStore): Promise<string> {
+  const sharedAt = await sharedNow(store);
+  const ownAt = store.now();
+  return sharedAt !== undefined && sharedAt > ownAt ? sharedAt : ownAt;
+}

@@ -1,8 +1,9 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
-import { errorMessage, isLicError, type LicError } from '@lic/interfaces';
+import { errorMessage, isLicError, type LicError, type Logger } from '@lic/interfaces';
 import type { Office } from '../office/office.ts';
 import { folders } from '../store/documents.ts';
-import { isMerging, skipDamaged } from '../store/faults.ts';
+import { hasProblem, isMerging, skipDamaged } from '../store/faults.ts';
+import { describeClockDifference } from './clock-difference.ts';
 import { Probe, type ProbeTimes } from './probe.ts';
 import type { Problem, Problems } from './problems.ts';
 import type { Startup } from './startup.ts';
@@ -15,7 +16,9 @@ const costly: ProbeTimes = { waitMs: 1_000, timeoutMs: 20_000, restMs: 10_000 };
 /** What a probe signs. It is not JSON, so its signature is that of no license. */
 const probeMessage = new TextEncoder().encode('lic: a check that this signer works');
 
-const readingKinds: readonly Problem['kind'][] = ['merging', 'catalog', 'secret', 'store'];
+const readingKinds: readonly Problem['kind'][] = ['merging', 'catalog', 'secret', 'behind', 'store'];
+/** While the store has one of these problems, further probes would fail or hang too. */
+const unreadableKinds: readonly Problem['kind'][] = ['merging', 'behind', 'store'];
 
 type DamageSearch = (onDamaged: (error: LicError) => void) => Promise<unknown>;
 
@@ -23,6 +26,14 @@ interface Service {
   readonly office: Office;
   readonly signers: readonly LicenseSigner[];
   readonly problems: Problems;
+}
+
+interface HealthOptions {
+  readonly startup: Startup;
+  /** Gets the store's warnings. */
+  readonly logger: Logger;
+  /** A search for damage outside the journals. */
+  readonly findDamage?: DamageSearch | undefined;
 }
 
 /** Whether a service with these problems can refresh. It needs its store, and one of its signers. */
@@ -36,11 +47,14 @@ export function canRefresh(problems: readonly Problem[], signers: readonly Licen
 export class Health {
   readonly #service: Service;
   readonly #startup: Startup;
+  readonly #logger: Logger;
   readonly #findOtherDamage: DamageSearch | undefined;
   readonly #probes = new Map<string, Probe>();
+  #warnings: readonly string[] = [];
 
-  constructor(service: Service, startup: Startup, findOtherDamage?: DamageSearch) {
-    this.#findOtherDamage = findOtherDamage;
+  constructor(service: Service, { startup, logger, findDamage }: HealthOptions) {
+    this.#findOtherDamage = findDamage;
+    this.#logger = logger;
     this.#service = service;
     this.#startup = startup;
   }
@@ -50,26 +64,46 @@ export class Health {
     const signatures = this.#service.signers.map((signer) =>
       this.#try('signer', keyIdOf(signer.publicKey), async () => signer.sign(probeMessage)),
     );
-    await this.checkReading(() => this.#try('unwritable', '', () => this.#write()));
+    await this.checkReading(() => this.#checkWriting());
     await Promise.all(signatures);
   }
 
   /** As {@link check}, without a signature or a write. `further` runs too if the store can be read. */
   async checkReading(further?: () => Promise<void>): Promise<void> {
-    const { problems } = this.#service;
+    const { office, problems } = this.#service;
+    // Several primaries may be the reason why the store can't be read.
+    const rivals = this.#observe('rivals', async () => this.#conclude('primaries', '', await office.store.rivals()));
     await this.#probe('reading', reading).run(
       () => this.#read(),
       (error) => {
         for (const kind of readingKinds) this.#conclude(kind, '', kind === kindOf(error) ? error : undefined);
       },
     );
-    if (problems.list().some(({ kind }) => kind === 'store' || kind === 'merging')) return;
-    // A search that fails leaves the known damage as it is.
-    const searched = this.#probe('damage', costly).run(
-      () => this.#findDamage(),
-      () => {},
+    if (problems.list().some(({ kind }) => unreadableKinds.includes(kind))) return rivals;
+    await Promise.all([
+      rivals,
+      this.#observe('damage', () => this.#findDamage()),
+      this.#observe('clock', async () => this.#conclude('clock', '', await describeClockDifference(office.store))),
+      this.#observe('warnings', () => this.#logWarnings()),
+      further?.(),
+    ]);
+  }
+
+  #checkWriting(): Promise<void> {
+    return this.#probe('writing', costly).run(
+      () => this.#write(),
+      (error) => {
+        this.#conclude('unwritable', '', error);
+        this.#conclude('standby', '', hasProblem(error, 'standby') ? error : undefined);
+      },
     );
-    await Promise.all([searched, further?.()]);
+  }
+
+  /** Logs each warning when it begins, since a vendor may add a stand-by long after the service has started. */
+  async #logWarnings(): Promise<void> {
+    const warnings = await this.#service.office.store.warnings();
+    for (const warning of warnings) if (!this.#warnings.includes(warning)) this.#logger.warn(warning);
+    this.#warnings = warnings;
   }
 
   async #read(): Promise<void> {
@@ -113,6 +147,11 @@ export class Health {
     return this.#probe(`${kind} ${subject}`, costly).run(test, (error) => this.#conclude(kind, subject, error));
   }
 
+  /** Runs a probe that reports what it finds by itself. If it fails, what is known stays as it is. */
+  #observe(name: string, observe: () => Promise<void>): Promise<void> {
+    return this.#probe(name, costly).run(observe, () => {});
+  }
+
   #probe(name: string, times: ProbeTimes): Probe {
     const probe = this.#probes.get(name) ?? new Probe(this.#service.office.store.runtime, times);
     this.#probes.set(name, probe);
@@ -127,6 +166,7 @@ export class Health {
 
 function kindOf(error: unknown): Problem['kind'] {
   if (isMerging(error)) return 'merging';
+  if (hasProblem(error, 'behind')) return 'behind';
   if (isLicError(error, 'CATALOG_INVALID')) return 'catalog';
   return isLicError(error, 'OFFICE_SECRET_MISSING') ? 'secret' : 'store';
 }

@@ -1,5 +1,6 @@
 import { canonicalize, sha256Hex } from '@lic/core';
 import * as z from 'zod';
+import { latestNow } from '../journal/clocks.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
@@ -50,7 +51,8 @@ export class Restores {
       const pending = state?.restore?.isApproved === false ? state.restore : undefined;
       const isRecorded = incarnation !== undefined && pending?.incarnation === incarnation;
       if (state !== undefined && (!isDeclared || isRecorded)) return state.restore;
-      const noticed = { id: store.randomHex(8), at: store.now(), isApproved: false, incarnation };
+      // A restore that is dated too early would exempt the sales after that date from their approval.
+      const noticed = { id: store.randomHex(8), at: await latestNow(store), isApproved: false, incarnation };
       const restore = isNew && !isDeclared ? undefined : noticed;
       await watch.write({ restore });
       return restore;

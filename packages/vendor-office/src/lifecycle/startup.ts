@@ -3,13 +3,13 @@ import { isLicError, type Logger } from '@lic/interfaces';
 import { lacksSecret, shownSecretPath } from '../directory/secret-file.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import type { Office } from '../office/office.ts';
-import { isMerging, unlessDiskFull } from '../store/faults.ts';
+import { hasProblem, isMerging, unlessDiskFull } from '../store/faults.ts';
 import { Restores } from './restores.ts';
 import { Secret } from './secret.ts';
 
 /**
- * What a service does once, before its first change. A full disk, git's merge or a damaged root journal only postpones
- * that, and refreshes don't wait for it.
+ * What a service does once, before its first change. A full disk, a missing stand-by, git's merge or a damaged root
+ * journal only postpones that, and refreshes don't wait for it.
  */
 export class Startup {
   /** When the office noticed a restore that awaited approval at the start. */
@@ -33,7 +33,8 @@ export class Startup {
   /** Makes the first attempt. It throws only for a mistake in the set-up, such as a wrong secret. */
   async begin(): Promise<void> {
     await this.complete().catch((error: unknown) => {
-      if (!isMerging(error) && !isLicError(error, 'JOURNAL_INVALID')) unlessDiskFull(error);
+      const isTemporary = isMerging(error) || hasProblem(error, 'standby') || isLicError(error, 'JOURNAL_INVALID');
+      if (!isTemporary) unlessDiskFull(error);
     });
   }
 

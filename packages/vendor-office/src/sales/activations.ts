@@ -64,7 +64,7 @@ export class Activations implements AsyncDisposable {
     this.#context = new ServiceContext(office, parts);
     this.problems = this.#context.problems;
     this.#desktops = new Desktops(this.#context);
-    this.#health = new Health(this, parts.startup, parts.findDamage);
+    this.#health = new Health(this, parts);
   }
 
   /**
@@ -76,6 +76,7 @@ export class Activations implements AsyncDisposable {
   static async open(office: Office, options: ActivationOptions): Promise<Activations> {
     const { isRestored = false, logger = silentLogger, findDamage } = options;
     const signers = await Promise.all(options.signers.map(signerOf));
+    if (isRestored) office.store.acceptLosses();
     const close = await office.store.serve();
     try {
       const startup = new Startup(office, { isRestored, logger });

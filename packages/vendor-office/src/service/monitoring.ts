@@ -94,7 +94,7 @@ export function metricsRoute(
       if (!mayRead(exchange)) throw new LicError('FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
       const problems = await activations.check();
       // A store that can't be read may also hang.
-      const canCount = !problems.some(({ kind }) => kind === 'store');
+      const canCount = !problems.some(({ kind }) => kind === 'store' || kind === 'behind');
       const text = await requests.text(problems, canCount ? await countWaiting().catch(() => undefined) : undefined);
       return new Response(text, { headers: { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' } });
     },

@@ -94,7 +94,6 @@ export class OfficeService implements AsyncDisposable {
     const logger = boundedLogger(options.logger ?? silentLogger, office.store.runtime);
     const findDamage: ActivationOptions['findDamage'] = (onDamaged) => new Shop(office).waiting(undefined, onDamaged);
     const activations = await Activations.open(office, { signers, isRestored, logger, findDamage });
-    for (const warning of await office.store.warnings()) logger.warn(warning);
     return new OfficeService(activations, { ...options, logger });
   }
 

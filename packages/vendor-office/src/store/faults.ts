@@ -21,6 +21,20 @@ export function isMerging(error: unknown): boolean {
   return isLicError(error, 'OFFICE_BUSY') && error.details['isMerging'] === true;
 }
 
+/**
+ * A state of a store's servers that the vendor must end. An error of the store names it as `details.problem`.
+ *
+ * - `standby`: changes wait for a stand-by that is missing. Reads go on.
+ * - `behind`: the store lacks changes that this process has seen.
+ * - `primaries`: several servers take changes, and the store can't choose one.
+ */
+export type StoreProblem = 'standby' | 'behind' | 'primaries';
+
+/** Whether an error of a store has this cause. */
+export function hasProblem(error: unknown, problem: StoreProblem): boolean {
+  return isLicError(error) && error.details['problem'] === problem;
+}
+
 /** Gets the error of each damaged journal or order, which a listing then skips. */
 export type OnDamaged = (error: LicError) => void;
 

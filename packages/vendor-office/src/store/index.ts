@@ -7,6 +7,7 @@ export { customerIdSchema, type JournalEntry } from '../journal/entries.ts';
 export { type Journal, journalOf } from '../journal/journal.ts';
 export { lineOf, parseLine, termsOf } from '../journal/lines.ts';
 export { catalogName, isDocumentName } from './documents.ts';
+export type { StoreProblem } from './faults.ts';
 export {
   type JournalScope,
   lockAbandonedMs,

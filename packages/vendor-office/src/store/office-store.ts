@@ -221,6 +221,14 @@ export abstract class OfficeStore implements AsyncDisposable {
     return Promise.resolve([]);
   }
 
+  /** Describes the other servers that take changes for this store, such as an old primary. Undefined if there is none. */
+  rivals(): Promise<string | undefined> {
+    return Promise.resolve(undefined);
+  }
+
+  /** Lets a store go on although it lacks changes that this process has seen. A declared restore begins with it. */
+  acceptLosses(): void {}
+
   /** Releases the store's connections, once its changes have ended. */
   close(): Promise<void> {
     return Promise.resolve();

@@ -1,0 +1,41 @@
+import { LicError } from '@lic/interfaces';
+import type { Fault } from '@lic/postgres';
+import type { StoreProblem } from '@lic/vendor/store';
+
+/** Puts a fault of the database `name` into the words and codes of an office. */
+export function errorOf(name: string, { kind, message, codes }: Fault): LicError {
+  const unavailable = (text: string, problem?: StoreProblem): LicError =>
+    new LicError('OFFICE_UNAVAILABLE', text, { retryable: true, details: { codes, ...(problem && { problem }) } });
+  const cause = `The database ${name} can't be used: ${message}.`;
+
+  switch (kind) {
+    case 'noDatabase':
+      return new LicError('OFFICE_MISSING', `The database ${name} does not exist. Create it with createdb.`);
+    case 'noTable':
+      return new LicError(
+        'OFFICE_MISSING',
+        `${name} is not a vendor's office: its search path has no office's tables. Fill it with lic office copy, or lic office init.`,
+      );
+    case 'contended':
+      return new LicError(
+        'OFFICE_BUSY',
+        'Another command is changing the office, or this one took too long. Nothing was changed: try again.',
+      );
+    case 'standbyMissing':
+      return unavailable(
+        `The database ${name} can't record changes: ${message}. Start a stand-by, or empty synchronous_standby_names. This change may then take effect after all.`,
+        'standby',
+      );
+    case 'behind':
+      return unavailable(
+        `${cause} Start the primary that has all changes. If there is none, start one service with --restored.`,
+        'behind',
+      );
+    case 'severalPrimaries':
+      return unavailable(`${cause} Stop the one that should not be a primary.`, 'primaries');
+    case 'full':
+      return unavailable(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
+    case 'unavailable':
+      return unavailable(cause);
+  }
+}

@@ -1,0 +1,130 @@
+import { LicError } from '@lic/interfaces';
+import type { Comparison, Guard, Standing } from '@lic/postgres';
+import { officeMoved } from '@lic/vendor/store';
+import { marksFolder, marksKept, parseMark } from './marks.ts';
+import { type StoredRestore, stamp } from './stamp-watch.ts';
+import { schemaVersion } from './tables.ts';
+
+/** Concurrent changes don't commit in the order of their marks, so each comparison reads several. */
+const marksRead = 8;
+const marksRemembered = 24;
+
+/** The statement has no row while `pg_restore` runs, which adds the keys after all rows. */
+const text = `select version, moved_to as "movedTo", ${stamp} as stamp, restore,
+    array(select name from unnest($1) as known (name) where not exists (
+      select from lic_documents as mark where folder = '${marksFolder}' and mark.name = known.name)) as missing,
+    array(select name from lic_documents where folder = '${marksFolder}' order by name desc limit ${marksRead}) as newest
+  from lic_office where to_regclass('lic_terms_pkey') is not null`;
+
+interface Row {
+  readonly version: number;
+  readonly movedTo: string | null;
+  readonly stamp: string;
+  readonly restore: StoredRestore | null;
+  /** The remembered marks that the server lacks. */
+  readonly missing: readonly string[];
+  /** The server's newest marks, beginning with the highest. */
+  readonly newest: readonly string[];
+}
+
+/** What a process knows of the office since its last restore. */
+interface Memory {
+  /** The stamps and the ids of restores that it has met. One that is not among them shows a further restore. */
+  readonly origins: ReadonlySet<string>;
+  /** The marks that it has written or read last, oldest first. */
+  readonly marks: Set<string>;
+  /** Whether the last comparison has found a mark missing. */
+  hasFoundLoss: boolean;
+}
+
+/**
+ * Checks with each read and change that the office can be used, and that it still has every change that this process
+ * has made or read.
+ *
+ * A missing change is never taken for a restore, because an old primary looks the same. Only a restore that the
+ * database shows by itself, or that the vendor has declared, lets the process begin anew.
+ */
+export class OfficeGuard implements Guard {
+  readonly #name: string;
+  #memory = memoryOf([]);
+
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  compare(): Comparison {
+    const memory = this.#memory;
+    return {
+      text,
+      values: [[...memory.marks]],
+      standingOf: (rows) => standingOf(rowIn(rows), memory),
+      accept: (rows) => this.#accept(rowIn(rows), memory),
+    };
+  }
+
+  /**
+   * Takes the mark of a transaction, and returns the function to call once that has committed. If a restore is noticed
+   * in between, the mark belongs to the earlier data, and is not remembered.
+   */
+  expect(mark: string): () => void {
+    const memory = this.#memory;
+    return () => remember(memory, [mark]);
+  }
+
+  /** Forgets all changes. */
+  forget(): void {
+    this.#memory = memoryOf([]);
+  }
+
+  #accept(row: Row | undefined, memory: Memory): void {
+    if (row === undefined)
+      throw new LicError('OFFICE_MISSING', `${this.#name} has an office's tables, but not all of its data.`);
+    // A comparison that began before a restore was noticed may have read the earlier data.
+    if (memory === this.#memory) {
+      if (hasNewOrigin(row, memory)) this.#memory = memoryOf([...memory.origins, ...originsOf(row)]);
+      this.#memory.hasFoundLoss = false;
+      remember(this.#memory, row.newest.toReversed());
+    }
+
+    if (row.movedTo !== null) throw officeMoved(this.#name, row.movedTo);
+    if (row.version > schemaVersion)
+      throw new LicError(
+        'OFFICE_UNAVAILABLE',
+        `The tables of ${this.#name} have version ${row.version}, and this lic knows only ${schemaVersion}. Upgrade lic.`,
+      );
+  }
+}
+
+function memoryOf(origins: readonly string[]): Memory {
+  return { origins: new Set(origins), marks: new Set(), hasFoundLoss: false };
+}
+
+function rowIn(rows: readonly object[]): Row | undefined {
+  return rows[0] as Row | undefined;
+}
+
+function standingOf(row: Row | undefined, memory: Memory): Standing {
+  if (row === undefined) return { lacksChanges: false, isRestored: false, lastChangeTimeline: undefined };
+  const [newest] = row.newest.map(parseMark);
+  const isRestored = memory.origins.size > 0 && hasNewOrigin(row, memory);
+
+  // The database has pruned the marks of a process that was idle for long. But once a loss is known, no number of
+  // later changes by other processes makes up for it.
+  const prunedBelow = memory.hasFoundLoss ? 0 : (newest?.number ?? 0) - marksKept;
+  const lacksChanges = !isRestored && row.missing.some((name) => parseMark(name).number >= prunedBelow);
+  memory.hasFoundLoss ||= lacksChanges;
+  return { lacksChanges, isRestored, lastChangeTimeline: newest?.timeline };
+}
+
+function originsOf({ stamp: tableStamp, restore }: Row): string[] {
+  return restore === null ? [tableStamp] : [tableStamp, restore.id, ...(restore.earlier ?? [])];
+}
+
+function hasNewOrigin(row: Row, { origins }: Memory): boolean {
+  return originsOf(row).some((origin) => !origins.has(origin));
+}
+
+function remember({ marks }: Memory, names: readonly string[]): void {
+  for (const name of names) marks.add(name);
+  for (const oldest of marks) if (marks.size > marksRemembered) marks.delete(oldest);
+}

@@ -1,0 +1,105 @@
+import { runtime } from '@lic/runtime';
+import { Fault } from './faults.ts';
+import type { Comparison, Guard } from './guard.ts';
+import type { Pools } from './pools.ts';
+import { Primary } from './primary.ts';
+import type { Settings } from './settings.ts';
+import { type PendingCall, Watchdog } from './watchdog.ts';
+
+/** A statement fails after this time if no host answers as the primary. */
+const silenceMsMax = 10_000;
+/** The pause before the next attempt at a server that has no free connection. */
+const fullPauseMs = 100;
+
+/** The fault of a change while commits wait for a stand-by. */
+export function standbyMissing(): Fault {
+  return new Fault('standbyMissing', 'its commits wait for a synchronous stand-by that is missing');
+}
+
+/** Gives calls their connections to the primary, and sees to it that no call waits forever. */
+export class Connections {
+  readonly primary: Primary;
+  readonly watchdog = new Watchdog((oldest) => this.#onWaiting(oldest));
+  /** A statement fails after this time in any case, as when a firewall has forgotten its connection. */
+  readonly #statementMsMax: number;
+  #isInDoubt = false;
+
+  constructor(settings: Settings, options: { readonly guard: Guard; readonly waitMs: number }) {
+    this.primary = new Primary(settings, options);
+    this.#statementMsMax = options.waitMs + silenceMsMax;
+  }
+
+  /**
+   * Runs something that is safe to repeat. It is repeated once if its server turns out to be gone, and until
+   * `deadlineMs` on the monotonic clock while the server has no free connection.
+   */
+  async use<Result>(work: (pools: Pools) => Promise<Result>, deadlineMs: number): Promise<Result> {
+    for (;;) {
+      try {
+        return await this.#useTwice(work);
+      } catch (error) {
+        const isFull = error instanceof Fault && error.kind === 'full';
+        if (!isFull || runtime.monotonic() >= deadlineMs) throw error;
+        await new Promise<void>((resolve) => runtime.setTimer(fullPauseMs, resolve));
+      }
+    }
+  }
+
+  /** Throws unless an answer has come from the chosen server. A pooler or a changed DNS name can lead to another. */
+  assertSameRun(pools: Pools, run: string | undefined): void {
+    if (run === pools.server.run) return;
+    this.primary.drop(pools);
+    throw new Fault('unavailable', `another server has answered at ${pools.server.address}`);
+  }
+
+  /** Throws if a server lacks changes that this process has seen. Otherwise the guard remembers how far it has come. */
+  assertNothingLost(pools: Pools, comparison: Comparison, rows: readonly object[]): void {
+    if (comparison.standingOf(rows).lacksChanges) {
+      this.primary.drop(pools);
+      throw new Fault('behind', `${pools.server.address} lacks changes that this process has seen`);
+    }
+    comparison.accept(rows);
+  }
+
+  async #useTwice<Result>(work: (pools: Pools) => Promise<Result>): Promise<Result> {
+    const pools = await this.#pools();
+    try {
+      return await work(pools);
+    } catch (error) {
+      if (!(error instanceof Fault) || error.kind !== 'unavailable') throw error;
+      this.#isInDoubt = true;
+      return work(await this.#pools());
+    }
+  }
+
+  async #pools(): Promise<Pools> {
+    if (!this.#isInDoubt && this.primary.pools !== undefined) return this.primary.pools;
+    const pools = await this.primary.find();
+    this.#isInDoubt = false;
+    return pools;
+  }
+
+  #onWaiting(oldest: PendingCall): void {
+    const { pools } = this.primary;
+    if (oldest.waitedMs >= this.#statementMsMax) {
+      this.primary.drop(pools);
+      return;
+    }
+    // A search that finds another primary closes the old connections, which ends their calls.
+    this.primary.find().catch(() => {
+      if (oldest.waitedMs >= silenceMsMax && this.watchdog.pending.includes(oldest)) this.primary.drop(pools);
+    });
+    // If the check fails, the server is gone, which the search finds out.
+    if (pools !== undefined) this.#abandonStalledChanges(pools).catch(() => {});
+  }
+
+  /**
+   * Fails the changes that wait behind a missing stand-by, but keeps their connections. A backend that waits for a
+   * stand-by does not notice a closed connection, so each new connection would add to those that the server still has.
+   */
+  async #abandonStalledChanges(pools: Pools): Promise<void> {
+    const changes = this.watchdog.pending.filter(({ isChange }) => isChange);
+    if (changes.length === 0 || !(await pools.isStalled())) return;
+    for (const change of changes) change.abandon(standbyMissing());
+  }
+}

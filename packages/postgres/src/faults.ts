@@ -1,0 +1,66 @@
+import { errorCode, errorMessage } from '@lic/interfaces';
+
+/**
+ * Why a call of the database has failed.
+ *
+ * - `noDatabase`, `noTable`: it does not exist.
+ * - `contended`: a lock or a connection of this process was not free in time. Nothing was changed.
+ * - `full`: the server or its pooler allows no further connection.
+ * - `standbyMissing`: commits wait for a synchronous stand-by.
+ * - `behind`: the primary lacks changes that this process has seen, or a newer primary has replaced it.
+ * - `severalPrimaries`: more than one host is a primary, and none of them is safe to use.
+ * - `unavailable`: any other cause.
+ */
+export type FaultKind =
+  | 'noDatabase'
+  | 'noTable'
+  | 'contended'
+  | 'full'
+  | 'standbyMissing'
+  | 'behind'
+  | 'severalPrimaries'
+  | 'unavailable';
+
+/**
+ * A failed call of the database. Its message is a clause without a full stop, which a user of this package puts into
+ * an error of its own. It has no `cause`, because the driver's errors hold the statement's parameters.
+ */
+export class Fault extends Error {
+  readonly kind: FaultKind;
+  /** The SQLSTATE or the driver's code, for each host that has failed. */
+  readonly codes: readonly string[];
+
+  constructor(kind: FaultKind, message: string, codes: readonly string[] = []) {
+    super(message);
+    this.kind = kind;
+    this.codes = codes;
+  }
+}
+
+const kindsByCode: Readonly<Record<string, FaultKind>> = {
+  '3D000': 'noDatabase',
+  '42P01': 'noTable',
+  '40P01': 'contended',
+  '55P03': 'contended',
+  QUEUE_TIMEOUT: 'contended',
+  '53300': 'full',
+};
+
+/** Converts an error of the driver. */
+export function faultOf(error: unknown): Fault {
+  if (error instanceof Fault) return error;
+  const code = errorCode(error) ?? '';
+  const message = code === 'CONNECTION_DESTROYED' ? 'the host does not answer' : errorMessage(error) || code;
+  // PgBouncer has one code for all of its refusals.
+  const isPoolerFull = code === '08P01' && message.includes('no more connections allowed');
+  return new Fault(isPoolerFull ? 'full' : (kindsByCode[code] ?? 'unavailable'), message, [code]);
+}
+
+/** Joins the faults of all hosts. A host that has named a cause outranks those that are merely unavailable. */
+export function faultOfAll(faults: readonly Fault[]): Fault {
+  return new Fault(
+    faults.find(({ kind }) => kind !== 'unavailable')?.kind ?? 'unavailable',
+    faults.map(({ message }) => message).join('; '),
+    faults.flatMap(({ codes }) => codes),
+  );
+}

@@ -1,0 +1,28 @@
+import type { Statement } from './statements.ts';
+
+/** How the data on one server compares with what this process has seen. */
+export interface Standing {
+  /** Whether the server lacks a change that this process has made or read. */
+  readonly lacksChanges: boolean;
+  /** Whether the data was restored on purpose since this process last saw it. Such a server may have any timeline. */
+  readonly isRestored: boolean;
+  /** The timeline on which the server's newest change was made, if that is known. */
+  readonly lastChangeTimeline: number | undefined;
+}
+
+/**
+ * One comparison of a server with what this process knew when the comparison began. Its statement only reads.
+ *
+ * A pooler hides a failover, and a restore needs no restart. So the statement goes with every read and change.
+ */
+export interface Comparison extends Statement {
+  /** Interprets the statement's rows, without remembering anything. */
+  standingOf(rows: readonly object[]): Standing;
+  /** Remembers the rows of the server in use, which lacks no changes. It throws if the data must not be used. */
+  accept(rows: readonly object[]): void;
+}
+
+/** A process's memory of how far its data had come. The owner of the tables implements it. */
+export interface Guard {
+  compare(): Comparison;
+}
