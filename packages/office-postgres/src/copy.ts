@@ -38,8 +38,9 @@ export async function importTables(database: Database, items: AsyncIterable<Stor
     [batch, bytes] = [[], 0];
   }
   await insert(database, batch);
-  // Until the next autovacuum, the planner would otherwise take the tables for small ones.
-  await database.query('analyze lic_lines, lic_terms, lic_documents');
+  // Until the next autovacuum, the planner would otherwise take the tables for small ones. The documents are left out,
+  // because they may be few now, and each change adds one.
+  await database.query('analyze lic_lines, lic_terms');
 }
 
 async function insert(database: Database, items: readonly StoredItem[]): Promise<void> {

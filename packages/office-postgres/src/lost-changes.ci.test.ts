@@ -1,3 +1,5 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { PgBouncer, whyNoPgBouncer } from '@lic/support/pgbouncer';
 import { PostgresCluster, type PostgresServer, whyNoPostgres } from '@lic/support/postgres';
 import { until } from '@lic/support/waiting';
@@ -19,6 +21,7 @@ async function pair({ isSynchronous }: { readonly isSynchronous: boolean }) {
   return {
     primary,
     standby,
+    directory: cluster.directory,
     url: await cluster.createDatabase('office'),
     /** Stops the stand-by once it has all changes so far. */
     async cutOffStandby(): Promise<void> {
@@ -74,6 +77,31 @@ describe.skipIf(whyNot !== undefined)(`an old primary that boots again (${whyNot
     await running.refresh(machine);
   });
 
+  it('is not taken while the newer one has no free connection, or for a restore of that one', async () => {
+    const { primary, standby, url, directory } = await pair({ isSynchronous: true });
+    const first = await create(url);
+    await first.exclusively(() => first.restoreWatch.write({}));
+    await first.close();
+    await standby.promote();
+    await standby.run('pg_dump', '-Fc', '-f', directory.at('dump'), 'office');
+    await standby.run('pg_restore', '--clean', '-d', 'office', directory.at('dump'));
+    const writer = open(only(url, standby));
+    await record(writer, 'acme', 'newer');
+    await writer.close();
+
+    await standby.sql('alter database office connection limit 0');
+    const store = open(`${url}?connect_timeout=0.5`);
+    const keys = keysOf(store, 'acme');
+    const sessions = `select sessions from pg_stat_database where datname = 'office'`;
+    const before = Number(await primary.sql(sessions));
+    await Promise.race([keys, until('a third search', async () => Number(await primary.sql(sessions)) > before + 2)]);
+    await standby.sql('alter database office connection limit -1');
+    expect(await keys).toEqual(['newer']);
+
+    await standby.kill();
+    await expect(keysOf(store, 'acme')).rejects.toMatchObject(unavailable('is an older primary'));
+  });
+
   it('is refused together with its successor if nothing shows which is the newer', async () => {
     const { primary, standby, url } = await pair({ isSynchronous: true });
     await create(url);
@@ -115,6 +143,24 @@ describe.skipIf(whyNot !== undefined)(`a failover that loses commits (${whyNot ?
     await expect(writer.refresh(machine)).rejects.toMatchObject(unavailable('each has changes that the other lacks'));
     await standby.kill();
     await writer.refresh(machine);
+  });
+
+  it('is named while the old primary is silent, but stops no service that has lost only checks of its health', async () => {
+    const { primary, standby, url, cutOffStandby } = await pair({ isSynchronous: false });
+    const serve = await servedOffice(url);
+    const checked = await serve();
+    const writer = await serve();
+    await cutOffStandby();
+    expect(await checked.health()).toBe('200');
+    await writer.sell('late');
+    primary.freeze();
+    writeFileSync(join(standby.path, 'postgresql.auto.conf'), '');
+    await standby.start();
+    await standby.promote();
+
+    await expect(keysOf(writer.store, 'late')).rejects.toMatchObject(lacking);
+    expect(await writer.health()).toBe('503 behind');
+    await checked.sell('next');
   });
 
   it('is noticed behind a pooler, however many changes follow, until one service declares a restore', async () => {
@@ -170,6 +216,14 @@ describePostgres('a process that remembers changes', (cluster) => {
     await primary.run('pg_restore', '--clean', '-d', databaseOf(url), directory.at('dump'));
     await record(store, 'acme', 'restored');
     expect(await keysOf(store, 'acme')).toEqual(['dumped', 'restored']);
+  });
+
+  it('makes backups while it takes changes', async () => {
+    const store = await create(await cluster().createDatabase());
+    const changes = Array.from({ length: 300 }, (_, n) => record(store, `c${n % 8}`, `key${n}`));
+    for (let n = 0; n < 30; n++) await store.export(async () => {});
+    await Promise.all(changes);
+    expect((await store.journal()).customers.size).toBe(8);
   });
 
   it('does not take the loss of a restore for another restore', async () => {

@@ -29,6 +29,16 @@ export function parseMark(name: string): Mark {
 }
 
 /**
+ * SQL for the names of the newest marks, beginning with the highest. It walks the index backwards from the end of the
+ * folder. With a plain condition on the folder, outdated statistics would make the planner sort all marks.
+ */
+export function selectNewestMarks(count: number): string {
+  return `select name from (
+    select folder, name from lic_documents where (folder, name) < ('${marksFolder}', '~')
+    order by folder desc, name desc limit ${count}) as last where folder = '${marksFolder}'`;
+}
+
+/**
  * Adds the mark of the caller's transaction, and resolves to its name.
  *
  * The mark has a second job. A repeated request writes nothing else, but may have read a commit that a restart has kept
@@ -39,7 +49,7 @@ export async function leaveMark(database: Database): Promise<string> {
   const [row] = await database.query<{ name: string }>(
     `insert into lic_documents (folder, name, contents)
      select '${marksFolder}', lpad((coalesce(left(max(name), ${numberDigits})::bigint, 0) + 1)::text, ${numberDigits}, '0') || $1, ''
-     from lic_documents where folder = '${marksFolder}' returning name`,
+     from (${selectNewestMarks(1)}) as newest returning name`,
     suffix,
   );
   if (row === undefined) throw new Error('The insert of a mark has returned no row.');

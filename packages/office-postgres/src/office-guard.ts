@@ -1,36 +1,44 @@
 import { LicError } from '@lic/interfaces';
 import type { Comparison, Guard, Standing } from '@lic/postgres';
 import { officeMoved } from '@lic/vendor/store';
-import { marksFolder, marksKept, parseMark } from './marks.ts';
+import { marksFolder, marksKept, parseMark, selectNewestMarks } from './marks.ts';
 import { type StoredRestore, stamp } from './stamp-watch.ts';
 import { schemaVersion } from './tables.ts';
 
 /** Concurrent changes don't commit in the order of their marks, so each comparison reads several. */
-const marksRead = 8;
-const marksRemembered = 24;
+const marksRead = 4;
+const marksRemembered = 12;
 
-/** The statement has no row while `pg_restore` runs, which adds the keys after all rows. */
-const text = `select version, moved_to as "movedTo", ${stamp} as stamp, restore,
-    array(select name from unnest($1) as known (name) where not exists (
-      select from lic_documents as mark where folder = '${marksFolder}' and mark.name = known.name)) as missing,
-    array(select name from lic_documents where folder = '${marksFolder}' order by name desc limit ${marksRead}) as newest
+/** A scalar subquery looks each mark up in the index. The planner would turn `not exists` into a scan of all marks. */
+const selectMissing = `select known from unnest(string_to_array($1, ' ')) as known
+  where (select name from lic_documents where folder = '${marksFolder}' and name = known) is null`;
+
+/**
+ * The statement has no row while `pg_restore` runs, which adds the keys after all rows. It goes with every read, so its
+ * lists of marks are texts with spaces, which cost the driver less than arrays.
+ */
+const text = `select version, moved_to as "movedTo", ${stamp} as stamp, stamp as "recordedStamp", restore,
+    array_to_string(array(${selectMissing}), ' ') as missing,
+    array_to_string(array(${selectNewestMarks(marksRead)}), ' ') as newest
   from lic_office where to_regclass('lic_terms_pkey') is not null`;
 
 interface Row {
   readonly version: number;
   readonly movedTo: string | null;
+  /** The stamp that the tables have now. It differs from the recorded one in a copy that no process has used yet. */
   readonly stamp: string;
+  readonly recordedStamp: string | null;
   readonly restore: StoredRestore | null;
   /** The remembered marks that the server lacks. */
-  readonly missing: readonly string[];
+  readonly missing: string;
   /** The server's newest marks, beginning with the highest. */
-  readonly newest: readonly string[];
+  readonly newest: string;
 }
 
 /** What a process knows of the office since its last restore. */
 interface Memory {
   /** The stamps and the ids of restores that it has met. One that is not among them shows a further restore. */
-  readonly origins: ReadonlySet<string>;
+  readonly origins: Set<string>;
   /** The marks that it has written or read last, oldest first. */
   readonly marks: Set<string>;
   /** Whether the last comparison has found a mark missing. */
@@ -56,7 +64,7 @@ export class OfficeGuard implements Guard {
     const memory = this.#memory;
     return {
       text,
-      values: [[...memory.marks]],
+      values: [[...memory.marks].join(' ')],
       standingOf: (rows) => standingOf(rowIn(rows), memory),
       accept: (rows) => this.#accept(rowIn(rows), memory),
     };
@@ -82,8 +90,10 @@ export class OfficeGuard implements Guard {
     // A comparison that began before a restore was noticed may have read the earlier data.
     if (memory === this.#memory) {
       if (hasNewOrigin(row, memory)) this.#memory = memoryOf([...memory.origins, ...originsOf(row)]);
+      this.#memory.origins.add(row.stamp);
+      for (const pruned of namesIn(row.missing)) this.#memory.marks.delete(pruned);
       this.#memory.hasFoundLoss = false;
-      remember(this.#memory, row.newest.toReversed());
+      remember(this.#memory, namesIn(row.newest).toReversed());
     }
 
     if (row.movedTo !== null) throw officeMoved(this.#name, row.movedTo);
@@ -103,21 +113,27 @@ function rowIn(rows: readonly object[]): Row | undefined {
   return rows[0] as Row | undefined;
 }
 
+function namesIn(list: string): string[] {
+  return list === '' ? [] : list.split(' ');
+}
+
 function standingOf(row: Row | undefined, memory: Memory): Standing {
   if (row === undefined) return { lacksChanges: false, isRestored: false, lastChangeTimeline: undefined };
-  const [newest] = row.newest.map(parseMark);
+  const [newest] = namesIn(row.newest).slice(0, 1).map(parseMark);
   const isRestored = memory.origins.size > 0 && hasNewOrigin(row, memory);
 
   // The database has pruned the marks of a process that was idle for long. But once a loss is known, no number of
   // later changes by other processes makes up for it.
   const prunedBelow = memory.hasFoundLoss ? 0 : (newest?.number ?? 0) - marksKept;
-  const lacksChanges = !isRestored && row.missing.some((name) => parseMark(name).number >= prunedBelow);
+  const lacksChanges = !isRestored && namesIn(row.missing).some((name) => parseMark(name).number >= prunedBelow);
   memory.hasFoundLoss ||= lacksChanges;
   return { lacksChanges, isRestored, lastChangeTimeline: newest?.timeline };
 }
 
-function originsOf({ stamp: tableStamp, restore }: Row): string[] {
-  return restore === null ? [tableStamp] : [tableStamp, restore.id, ...(restore.earlier ?? [])];
+/** A stamp that is recorded shows no restore: it may be that of an old primary, from before this process has started. */
+function originsOf(row: Row): string[] {
+  const restores = row.restore === null ? [] : [row.restore.id, ...(row.restore.earlier ?? [])];
+  return row.stamp === row.recordedStamp ? restores : [row.stamp, ...restores];
 }
 
 function hasNewOrigin(row: Row, { origins }: Memory): boolean {

@@ -33,6 +33,9 @@ export interface PostgresStoreOptions {
   readonly idleMs?: number | undefined;
 }
 
+/** The folder in which a service writes to see whether it can. */
+const healthFolder = '.lic/health/';
+
 /** The key of an advisory lock. The table's oid keeps the offices of one database apart. */
 const lockKey = (name: string): string => `hashtextextended(${name}, 'lic_office'::regclass::oid::bigint)`;
 
@@ -117,7 +120,10 @@ export class PostgresStore extends OfficeStore {
 
   write(document: string, contents: string | Uint8Array | undefined): Promise<void> {
     const put = (): Promise<void> => putDocument(this.#database, document, contents);
-    return this.#database.isInTransaction ? put() : this.exclusively(put);
+    if (this.#database.isInTransaction) return put();
+    if (!document.startsWith(healthFolder)) return this.exclusively(put);
+    // A check of the health leaves no mark, because a failover that loses only such writes must stop no service.
+    return this.#database.transaction(() => this.#database.guard().then(put));
   }
 
   async list(folder: string): Promise<string[]> {

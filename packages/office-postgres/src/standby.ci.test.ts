@@ -42,6 +42,16 @@ describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 're
     expect(await keysOf(service.store, 'second0')).toEqual([]);
   });
 
+  it("that is missing is noticed by a role that can't see what its sessions wait for", async () => {
+    await using cluster = await PostgresCluster.start({ settings: { track_activities: 'off' } });
+    const standby = await cluster.addStandby();
+    const store = await create(await cluster.createDatabase());
+    await standby.kill();
+    for (const customer of ['first', 'second'])
+      await expect(record(store, customer, 'key')).rejects.toMatchObject(missing);
+    expect((await cluster.primary.sql(waits)).split('\n')).toHaveLength(1);
+  });
+
   it('is not replaced by somebody who cancels the wait for it', async () => {
     await using cluster = await PostgresCluster.start();
     const standby = await cluster.addStandby();

@@ -1,13 +1,15 @@
 import { runtime } from '@lic/runtime';
 import { Fault } from './faults.ts';
 import type { Comparison, Guard } from './guard.ts';
-import type { Pools } from './pools.ts';
+import { connectionWaitMs, type Pools } from './pools.ts';
 import { Primary } from './primary.ts';
 import type { Settings } from './settings.ts';
 import { type PendingCall, Watchdog } from './watchdog.ts';
 
 /** A statement fails after this time if no host answers as the primary. */
 const silenceMsMax = 10_000;
+/** A statement fails after this time in any case, as when a firewall has forgotten its connection. */
+const statementMsMax = connectionWaitMs + silenceMsMax;
 /** The pause before the next attempt at a server that has no free connection. */
 const fullPauseMs = 100;
 
@@ -20,13 +22,10 @@ export function standbyMissing(): Fault {
 export class Connections {
   readonly primary: Primary;
   readonly watchdog = new Watchdog((oldest) => this.#onWaiting(oldest));
-  /** A statement fails after this time in any case, as when a firewall has forgotten its connection. */
-  readonly #statementMsMax: number;
   #isInDoubt = false;
 
-  constructor(settings: Settings, options: { readonly guard: Guard; readonly waitMs: number }) {
-    this.primary = new Primary(settings, options);
-    this.#statementMsMax = options.waitMs + silenceMsMax;
+  constructor(settings: Settings, guard: Guard) {
+    this.primary = new Primary(settings, guard);
   }
 
   /**
@@ -81,7 +80,7 @@ export class Connections {
 
   #onWaiting(oldest: PendingCall): void {
     const { pools } = this.primary;
-    if (oldest.waitedMs >= this.#statementMsMax) {
+    if (oldest.waitedMs >= statementMsMax) {
       this.primary.drop(pools);
       return;
     }

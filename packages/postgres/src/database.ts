@@ -3,8 +3,8 @@ import type { Runtime, Timer } from '@lic/interfaces';
 import { runtime as systemRuntime } from '@lic/runtime';
 import { Connections } from './connections.ts';
 import { Fault } from './faults.ts';
-import type { Guard } from './guard.ts';
-import type { Pools } from './pools.ts';
+import type { Comparison, Guard } from './guard.ts';
+import { connectionWaitMs, type Pools } from './pools.ts';
 import type { Settings } from './settings.ts';
 import { queryOf, type Statement, selectRun, type Value } from './statements.ts';
 import { Transaction } from './transaction.ts';
@@ -17,7 +17,7 @@ export interface DatabaseOptions {
   readonly errorOf: (fault: Fault) => Error;
   /** The clock for `transactionMsMax`. The connections always use the platform's. */
   readonly runtime: Runtime;
-  /** How long a call waits for a connection, and a transaction for its turn and its locks. */
+  /** How long a transaction waits for its turn and its locks. At most a minute. */
   readonly waitMs: number;
   /** After how many milliseconds a frozen or vanished process loses its locks. */
   readonly idleMs: number;
@@ -36,6 +36,8 @@ export interface TransactionOptions {
 /** The transaction that the calls of one callback join. */
 interface Scope {
   readonly transaction: Transaction;
+  /** A transaction with one snapshot is compared with what the process knew before that snapshot. */
+  readonly comparison: Comparison | undefined;
   isOver: boolean;
 }
 
@@ -51,7 +53,7 @@ export class Database {
   constructor(settings: Settings, options: DatabaseOptions) {
     this.name = settings.name;
     this.#options = options;
-    this.#connections = new Connections(settings, options);
+    this.#connections = new Connections(settings, options.guard);
   }
 
   /** Whether the caller runs in a transaction. */
@@ -92,7 +94,7 @@ export class Database {
       await this.read('select');
       return;
     }
-    const comparison = this.#options.guard.compare();
+    const comparison = this.#scope.getStore()?.comparison ?? this.#options.guard.compare();
     await this.#converted(
       transaction
         .query(comparison)
@@ -109,7 +111,9 @@ export class Database {
     const result = inTurn(async () => {
       // Without this limit, a long queue would wait for a silent server once for each of its changes.
       if (systemRuntime.monotonic() > deadlineMs) throw new Fault('contended', 'earlier changes took too long');
-      return this.#run(await Transaction.begin(this.#connections, { isReadOnly, deadlineMs, idleMs }), work);
+      const comparison = isReadOnly ? this.#options.guard.compare() : undefined;
+      const transaction = await Transaction.begin(this.#connections, { isReadOnly, deadlineMs, idleMs });
+      return this.#run({ transaction, comparison, isOver: false }, work);
     });
     this.#unfinished.add(result);
     return this.#converted(result).finally(() => this.#unfinished.delete(result));
@@ -139,7 +143,7 @@ export class Database {
   }
 
   #use<Result>(work: (pools: Pools) => Promise<Result>): Promise<Result> {
-    return this.#connections.use(work, systemRuntime.monotonic() + this.#options.waitMs);
+    return this.#connections.use(work, systemRuntime.monotonic() + connectionWaitMs);
   }
 
   async #readGuarded<Row extends object>(pools: Pools, statement: Statement): Promise<Row[]> {
@@ -147,18 +151,16 @@ export class Database {
     const comparison = this.#options.guard.compare();
     // A batch is one transaction, so a pooler gives it to one server. The comparison follows the read, so that the
     // guard learns of every change that the read has seen.
-    const batch = reads.batch([
-      queryOf<Row>(reads, statement),
-      queryOf(reads, comparison),
-      queryOf<{ run: string }>(reads, { text: selectRun, values: [] }),
-    ]);
-    const [rows, compared, runs] = await this.#connections.watchdog.watch(batch, { isChange: false });
-    this.#connections.assertSameRun(pools, runs[0]?.run);
+    const withRun = { text: `${selectRun}, * from (${comparison.text}) as compared`, values: comparison.values };
+    const batch = reads.batch([queryOf<Row>(reads, statement), queryOf<{ run: string }>(reads, withRun)]);
+    const [rows, compared] = await this.#connections.watchdog.watch(batch, { isChange: false });
+    for (const { run } of compared) this.#connections.assertSameRun(pools, run);
     this.#connections.assertNothingLost(pools, comparison, compared);
     return rows;
   }
 
-  async #run<Result>(transaction: Transaction, work: () => Promise<Result>): Promise<Result> {
+  async #run<Result>(scope: Scope, work: () => Promise<Result>): Promise<Result> {
+    const { transaction } = scope;
     const { runtime, idleMs, transactionMsMax } = this.#options;
     // The server ends a session that is silent for `idleMs`, so a commit arrives within that time of the last check.
     const endMs = runtime.monotonic() + transactionMsMax - idleMs;
@@ -171,7 +173,6 @@ export class Database {
         heartbeat = beatLater();
       });
     let heartbeat = beatLater();
-    const scope: Scope = { transaction, isOver: false };
     try {
       const result = await this.#scope.run(scope, work).finally(() => {
         heartbeat.cancel();

@@ -11,12 +11,13 @@ export interface Standing {
 }
 
 /**
- * One comparison of a server with what this process knew when the comparison began. Its statement only reads.
+ * One comparison of a server with what this process knew when the comparison began. Its statement only reads,
+ * and has a row if the data can be used.
  *
  * A pooler hides a failover, and a restore needs no restart. So the statement goes with every read and change.
  */
 export interface Comparison extends Statement {
-  /** Interprets the statement's rows, without remembering anything. */
+  /** Interprets the statement's rows, which may come from a server that is not in use. The guard may note a loss. */
   standingOf(rows: readonly object[]): Standing;
   /** Remembers the rows of the server in use, which lacks no changes. It throws if the data must not be used. */
   accept(rows: readonly object[]): void;

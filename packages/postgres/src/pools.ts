@@ -1,3 +1,4 @@
+import { runtime } from '@lic/runtime';
 import postgres from 'postgres';
 import type { Server } from './host-probe.ts';
 import { connectionOptions } from './statements.ts';
@@ -6,22 +7,22 @@ import { connectionOptions } from './statements.ts';
  * A commit that has waited this long for a synchronous stand-by counts as stalled. A stand-by retries its connection
  * every 5 s by default, so a restart of either server takes less.
  */
-export const stallMs = 10_000;
+const stallMs = 10_000;
 
 /** An idle connection is closed after this time, so that a process that waits for a free one gets it. */
 const idleSeconds = 5;
 
-/** A role sees the waits of its own sessions, whichever process has opened them. */
-const selectStalled = `select from pg_stat_activity
-  where wait_event = 'SyncRep' and query_start < clock_timestamp() - interval '${stallMs} ms' limit 1`;
+/** How long a call waits for a connection, of this process or of the server. */
+export const connectionWaitMs = 60_000;
 
-/** The limits of {@link Pools}. */
-export interface PoolLimits {
-  /** The most connections to a server. One of them is left for probes. */
-  readonly connectionsMax: number;
-  /** How long a call waits for one of this process's connections. */
-  readonly waitMs: number;
-}
+/**
+ * A role sees the waits of its own sessions, whichever process has opened them. It is blind to them after `SET ROLE`, or
+ * if `track_activities` is off.
+ */
+const selectStalled = `select
+  exists (select from pg_stat_activity
+    where wait_event = 'SyncRep' and query_start < clock_timestamp() - interval '${stallMs} ms') as "isSeen",
+  exists (select from pg_stat_activity where pid = pg_backend_pid() and query_start is null) as "isBlind"`;
 
 /** The connections to one run of one server. */
 export class Pools {
@@ -34,8 +35,11 @@ export class Pools {
   /** Until the first check, an earlier process may have left stalled commits behind. */
   #mayBeStalled = true;
   #check: Promise<boolean> | undefined;
+  /** This process's commits that the server has not answered, oldest first. */
+  readonly #commits = new Set<{ readonly sentAtMs: number }>();
 
-  constructor(server: Server, { connectionsMax, waitMs }: PoolLimits) {
+  /** Opens no connection yet. One of `connectionsMax` is left for probes. */
+  constructor(server: Server, connectionsMax: number) {
     const options = {
       ...server.host,
       ...connectionOptions,
@@ -43,7 +47,7 @@ export class Pools {
       prepare: !server.isPooled,
       min: 1,
       idle_timeout: idleSeconds,
-      queue_timeout: waitMs / 1000,
+      queue_timeout: connectionWaitMs / 1000,
     };
     const onnotice = ({ routine }: postgres.Notice): void => {
       if (routine === 'SyncRepWaitForLSN') this.cancelledWaits++;
@@ -62,15 +66,28 @@ export class Pools {
   /** Asks the server whether commits wait for a stand-by that is missing. Concurrent calls share one statement. */
   isStalled(): Promise<boolean> {
     this.#check ??= this.reads
-      .unsafe(selectStalled)
-      .then((rows) => {
-        this.#mayBeStalled = rows.length > 0;
+      .unsafe<{ isSeen: boolean; isBlind: boolean }[]>(selectStalled)
+      .then(([row]) => {
+        const [oldest] = this.#commits;
+        const isOverdue = oldest !== undefined && runtime.monotonic() - oldest.sentAtMs > stallMs;
+        this.#mayBeStalled = row?.isBlind === true ? isOverdue : row?.isSeen === true;
         return this.#mayBeStalled;
       })
       .finally(() => {
         this.#check = undefined;
       });
     return this.#check;
+  }
+
+  /** Notes a commit until the server answers it, even if its caller has given up. */
+  async trackCommit<Result>(commit: PromiseLike<Result>): Promise<Result> {
+    const entry = { sentAtMs: runtime.monotonic() };
+    this.#commits.add(entry);
+    try {
+      return await commit;
+    } finally {
+      this.#commits.delete(entry);
+    }
   }
 
   /** Closes all connections, which fails their statements. It cancels none, since that would end a wait for a stand-by. */

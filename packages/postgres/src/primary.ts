@@ -1,9 +1,13 @@
+import { runtime } from '@lic/runtime';
 import { choosePrimary, describeRivals, distinctServers, type Experience, isObviousChoice } from './choose-primary.ts';
 import { Fault, faultOfAll } from './faults.ts';
 import type { Guard } from './guard.ts';
 import { type Host, probeHost, type Server, type Timeline } from './host-probe.ts';
 import { Pools } from './pools.ts';
 import type { Settings } from './settings.ts';
+
+/** While all primaries are refused, a call waits this long for a search, which a silent host prolongs. */
+const refusedWaitMs = 1000;
 
 /** What each host has answered, in the order of the URL. */
 type Answers = readonly (Server | Fault)[];
@@ -17,17 +21,17 @@ type Answers = readonly (Server | Fault)[];
 export class Primary {
   readonly #settings: Settings;
   readonly #guard: Guard;
-  readonly #waitMs: number;
   /** Searches share the probes in flight, so each host has at most one connection for them. */
   readonly #probes = new Map<Host, Promise<Server | Fault>>();
   #pools: Pools | undefined;
   #timeline: Timeline | undefined;
+  /** Why the last search has refused the primaries that it has found. */
+  #refusal: Fault | undefined;
   #isClosed = false;
 
-  constructor(settings: Settings, { guard, waitMs }: { readonly guard: Guard; readonly waitMs: number }) {
+  constructor(settings: Settings, guard: Guard) {
     this.#settings = settings;
     this.#guard = guard;
-    this.#waitMs = waitMs;
   }
 
   /** The connections to the server that the last search has chosen, unless they were dropped. */
@@ -50,7 +54,8 @@ export class Primary {
       const isObvious = !(answer instanceof Fault) && isObviousChoice(answer, this.#experience);
       return isObvious ? this.#decide([answer], before) : decided;
     });
-    return Promise.race([decided, ...decidedEarly]);
+    const found = Promise.race([decided, ...decidedEarly]);
+    return this.#refusal === undefined ? found : orRefused(found, this.#refusal);
   }
 
   /** As {@link find}, but it always waits for all hosts. Resolves to a clause that names the primaries, if there are several. */
@@ -72,6 +77,7 @@ export class Primary {
 
   /** Allows a primary on any timeline again. */
   forgetTimeline(): void {
+    this.#refusal = undefined;
     this.#timeline = undefined;
   }
 
@@ -109,17 +115,32 @@ export class Primary {
     if (this.#isClosed) throw new Fault('unavailable', 'the connection is closed');
     // Another search has ended meanwhile, and its answers may be newer.
     if (this.#pools !== undefined && this.#pools !== before) return this.#pools;
+    this.#refusal = undefined;
     const primaries = primariesIn(answers);
-    if (primaries.length === 0) throw faultOfAll(answers.filter((answer) => answer instanceof Fault));
+    const faults = answers.filter((answer) => answer instanceof Fault);
+    // A host without a free connection may be the newer primary, so a process that has none yet waits for it.
+    const mustWait = this.#pools === undefined && faults.some(({ kind }) => kind === 'full');
+    if (primaries.length === 0 || mustWait) throw faultOfAll(faults);
 
     const choice = choosePrimary(primaries, this.#experience);
     if (choice === this.#pools?.server) return this.#pools;
     this.drop(this.#pools);
-    if (choice instanceof Fault) throw choice;
+    if (choice instanceof Fault) {
+      this.#refusal = choice;
+      throw choice;
+    }
     this.#timeline = choice.timeline ?? this.#timeline;
-    this.#pools = new Pools(choice, { connectionsMax: this.#settings.connectionsMax, waitMs: this.#waitMs });
+    this.#pools = new Pools(choice, this.#settings.connectionsMax);
     return this.#pools;
   }
+}
+
+/** Rejects with the last refusal if the search takes long, so that callers learn the cause instead of timing out. */
+function orRefused(search: Promise<Pools>, refusal: Fault): Promise<Pools> {
+  return new Promise((resolve, reject) => {
+    const timer = runtime.setTimer(refusedWaitMs, () => reject(refusal), { keepAlive: false });
+    void search.then(resolve, reject).finally(() => timer.cancel());
+  });
 }
 
 function primariesIn(answers: Answers): Server[] {

@@ -65,7 +65,7 @@ export class Transaction {
   /** Resolves once the commit is as durable as the server's settings make it. */
   async commit(): Promise<void> {
     const { cancelledWaits } = this.pools;
-    const { command } = await this.#send(() => this.#sql.unsafe('commit'));
+    const { command } = await this.#send(() => this.pools.trackCommit(this.#sql.unsafe('commit')));
     // The server answers a commit with a rollback if a statement has failed that nobody has waited for.
     if (command !== 'COMMIT') throw new Fault('unavailable', 'it has rolled the change back');
     // The driver does not say on which connection a wait was cancelled, so it may have been this one.
@@ -91,6 +91,8 @@ export class Transaction {
       `set local lock_timeout = ${waitMs}`,
       `set local idle_in_transaction_session_timeout = ${idleMs}`,
       `set local tcp_user_timeout = ${idleMs}`,
+      // Otherwise the server plans each statement with an array anew, which takes longer than running it.
+      'set local plan_cache_mode = force_generic_plan',
       selectRun,
     ];
     const results = await this.#send(() => this.#sql.unsafe<{ run: string }[][]>(statements.join('; ')));

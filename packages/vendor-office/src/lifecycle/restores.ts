@@ -1,8 +1,8 @@
 import { canonicalize, sha256Hex } from '@lic/core';
 import * as z from 'zod';
-import { latestNow } from '../journal/clocks.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
+import { latestNow } from '../store/clocks.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OfficeStore, Restore } from '../store/office-store.ts';
 

@@ -23,12 +23,12 @@ import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
 import { signerOf, signFile } from '../issuing/sign-file.ts';
 import { assertNoFork, baseFile } from '../issuing/starting-point.ts';
-import { reachedNow } from '../journal/clocks.ts';
 import { type Author, type LicenseEntry, type RevocationEntry, withAuthor } from '../journal/entries.ts';
 import { hasTwin } from '../journal/forks.ts';
 import { type Journal, unknownCustomer } from '../journal/journal.ts';
 import { type CheckedStatement, fileStatement } from '../statements/file-statement.ts';
 import { readStatement } from '../statements/read-statement.ts';
+import { reachedNow } from '../store/clocks.ts';
 import { catalogName } from '../store/documents.ts';
 import type { JournalScope, OfficeStore } from '../store/office-store.ts';
 

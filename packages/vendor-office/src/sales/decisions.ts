@@ -1,5 +1,5 @@
-import { sharedNow } from '../journal/clocks.ts';
 import type { Office } from '../office/office.ts';
+import { sharedNow } from '../store/clocks.ts';
 import { Places } from './places.ts';
 import type { SaleState } from './sale.ts';
 import type { ClockReadings } from './sale-clocks.ts';

@@ -1,7 +1,7 @@
 import { isLicError, LicError } from '@lic/interfaces';
 import type { LicenseRequest } from '../input/request.ts';
-import { reachedNow } from '../journal/clocks.ts';
 import type { IssuedFile } from '../office/office.ts';
+import { reachedNow } from '../store/clocks.ts';
 import { assertRunning } from './sale.ts';
 import { type ServiceContext, saleOfKey } from './service-context.ts';
 

@@ -7,12 +7,12 @@ import { checkInput } from '../input/check-input.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
-import { sharedNow } from '../journal/clocks.ts';
 import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
+import { sharedNow } from '../store/clocks.ts';
 import { skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { rulesOf } from './decisions.ts';
@@ -193,6 +193,6 @@ export async function readSale(store: OfficeStore, customer: string): Promise<Sa
 /** The places of a sale under today's catalog, by both clocks. Machines' requests use `decideRequest`, which is faster. */
 export async function placesOf(office: Office, sale: SaleState): Promise<Places> {
   const rules = await rulesOf(office);
-  const sharedAt = sale.kind === 'desktops' ? await sharedNow(office.store) : undefined;
+  const sharedAt = await sharedNow(office.store);
   return new Places(sale, rules, { ownAt: office.store.now(), sharedAt });
 }

@@ -5,11 +5,11 @@ import { Emails } from '../customers/emails.ts';
 import { checkInput } from '../input/check-input.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import { Editions } from '../issuing/editions.ts';
-import { reachedNow } from '../journal/clocks.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { shopPrefix } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
+import { reachedNow } from '../store/clocks.ts';
 import { doubtsAbout, whyNotIgnored } from './renewal-doubts.ts';
 import { digestOfWaiting, ShopFiles, type WaitingOrder } from './shop-files.ts';
 import {

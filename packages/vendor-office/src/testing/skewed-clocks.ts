@@ -149,6 +149,12 @@ export function testSkewedClocks(makeOffice: () => Promise<SkewedOffice>): void 
     expect(Math.abs(record.issuedAtMs - shared.nowMs)).toBeLessThan(dayMs);
   });
 
+  it('a clock that is ahead does not end a running sale for servers', async () => {
+    const { right, wrong } = await twoProcesses(fortyDaysMs);
+    const key = await right.sell({ for: '20d', machines: undefined });
+    expect(await wrong.service.find(key, 'servers')).toMatchObject({ hasEnded: false });
+  });
+
   it('an activation at a clock that is ahead does not misdate later ones', async () => {
     const { shared, right, wrong } = await twoProcesses(fortyDaysMs);
     const key = await right.sell({ machines: 2 });

@@ -1,4 +1,4 @@
-import type { OfficeStore } from '../store/office-store.ts';
+import type { OfficeStore } from './office-store.ts';
 
 /** The time on the clock that all processes of a store share, in the form of `store.now()`. Undefined if it has none. */
 export async function sharedNow(store: OfficeStore): Promise<string | undefined> {
