@@ -175,6 +175,7 @@ export const importOrder = {
   'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], ['demo', 'by-key']],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor-office/src': [
+    'causes',
     'journal',
     'store',
     'store-suite',

@@ -1,10 +1,12 @@
+import { type Cause, inWords } from '../causes/cause.ts';
 import type { Day } from '../input/calendar.ts';
 import { grantsNothing } from '../issuing/cancellation.ts';
 import { Editions } from '../issuing/editions.ts';
-import { describeChange } from '../issuing/order-text.ts';
+import { changeOf, forkOf } from '../issuing/order-text.ts';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';
-import { headsOf, standingOrders } from '../journal/forks.ts';
+import { headsOf, keyOf, standingOrders } from '../journal/forks.ts';
 import { type CustomerHistory, type Journal, type TimelineEntry, unknownCustomer } from '../journal/journal.ts';
+import { machinesOf } from '../journal/machines.ts';
 import { timelineOf } from '../journal/timeline.ts';
 import { type Customer, customerOf } from './customer-list.ts';
 
@@ -18,8 +20,12 @@ export interface HistoryItem {
   readonly type: 'license' | 'revocation' | 'statement';
   /** The name of an order's license file, such as `acme-0002`. A later order can pass it as `undo`. */
   readonly name?: string;
+  /** The order's key, which `undo` also takes. Unlike `name`, it is unique after a merge. */
+  readonly key?: string;
   /** A human-readable description of what happened. */
   readonly text: string;
+  /** What happened, as a value: a `code`, and the facts that `text` has. */
+  readonly cause?: Cause;
   /** The order's `reference`, if it had one. */
   readonly reference?: string | undefined;
   /** The order's `note`, or the reason for a revocation. */
@@ -35,7 +41,9 @@ export interface CustomerRecord extends Customer, Pick<LicenseEntry, 'servers' |
   /** The customer's orders, revocations and statements, oldest first. */
   readonly history: readonly HistoryItem[];
   /** The keys that clerks have replaced and the machines that they have released, oldest first. Absent if none. */
-  readonly actions?: readonly Pick<HistoryItem, 'at' | 'by' | 'text'>[];
+  readonly actions?: readonly Pick<HistoryItem, 'at' | 'by' | 'text' | 'cause'>[];
+  /** The description in `fork`, as a value. */
+  readonly forkCause?: Cause;
 }
 
 /** Builds a customer's record from the journal. Throws `UNKNOWN_CUSTOMER`. */
@@ -44,10 +52,8 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
   const last = history && headsOf(history.licenses).at(-1);
   if (history === undefined || last === undefined) throw unknownCustomer(customer);
   const { licenses } = history;
-  const actions = (history.activity ?? []).flatMap((entry) => {
-    if (entry.type === 'machine' || entry.by === undefined || (entry.type === 'key' && entry.number === 1)) return [];
-    return { at: entry.at, by: entry.by, text: entry.type === 'key' ? 'replaced the key' : `released: ${entry.id}` };
-  });
+  const actions = actionsIn(history);
+  const forkCause = forkOf(licenses);
   return {
     ...customerOf(history, last, { editions: new Editions({ products: {} }, journal), today }),
     servers: last.servers,
@@ -56,7 +62,23 @@ export function customerRecord(customer: string, journal: Journal, today: Day): 
     hostId: last.hostId,
     history: historyItems(history),
     ...(actions.length > 0 && { actions }),
+    ...(forkCause !== undefined && { forkCause }),
   };
+}
+
+function described(cause: Cause): Pick<HistoryItem, 'text' | 'cause'> {
+  return { text: inWords(cause, 'command'), cause };
+}
+
+function actionsIn(history: CustomerHistory): NonNullable<CustomerRecord['actions']> {
+  const names = new Map(machinesOf(history).map(({ id, name }) => [id, name]));
+  return (history.activity ?? []).flatMap((entry) => {
+    if (entry.type === 'machine' || entry.by === undefined) return [];
+    const { at, by } = entry;
+    if (entry.type === 'key') return entry.number === 1 ? [] : { at, by, ...described({ code: 'keyReplaced' }) };
+    const { id } = entry;
+    return { at, by, ...described({ code: 'machineReleased', id, name: names.get(id) ?? id }) };
+  });
 }
 
 /** Describes a customer's orders, revocations and statements in the journal's order. */
@@ -65,12 +87,28 @@ function historyItems(history: CustomerHistory): HistoryItem[] {
   const standing = new Set(standingOrders(licenses));
   return withCausesFirst(timelineOf(history)).map((entry): HistoryItem => {
     const { at, by, type } = entry;
-    if (entry.type === 'statement') return { at, by, type, text: `filed: ${entry.file}` };
+    if (entry.type === 'statement') return { at, by, type, ...described({ code: 'statementFiled', file: entry.file }) };
     if (entry.type === 'revocation')
-      return { at, by, type, text: `revoked: ${[...entry.licenses, ...entry.keys].join(', ')}`, note: entry.reason };
+      return {
+        at,
+        by,
+        type,
+        ...described({ code: 'revoked', ids: [...entry.licenses, ...entry.keys] }),
+        note: entry.reason,
+      };
     const { reference, note } = entry;
-    const text = describeChange(entry, licenses);
-    return { at, by, type, name: nameOf(entry), text, reference, note, isTakenBack: !standing.has(entry) };
+    const change = described({ code: 'ordered', change: changeOf(entry, licenses) });
+    return {
+      at,
+      by,
+      type,
+      name: nameOf(entry),
+      key: keyOf(entry),
+      ...change,
+      reference,
+      note,
+      isTakenBack: !standing.has(entry),
+    };
   });
 }
 

@@ -1,9 +1,12 @@
 import { inWords, schemaProblems } from '@lic/core';
-import { type ErrorCode, LicError, plain } from '@lic/interfaces';
-import type * as z from 'zod';
+import type { ErrorCode } from '@lic/interfaces';
+import * as z from 'zod';
+import { refusal } from '../causes/cause.ts';
+import type { FieldProblem } from '../causes/fields.ts';
 
 /** The longest line of an error message. It has room for the list of an order's keys. */
 const lineCharsMax = 400;
+const problemsMax = 10;
 
 /**
  * Checks a value against its schema. The error names the fields; it quotes the input only shortened, and with control
@@ -16,6 +19,15 @@ export function checkInput<Schema extends z.ZodType>(
 ): z.output<Schema> {
   const result = schema.safeParse(value, { ...inWords, reportInput: true });
   if (result.success) return result.data;
-  const lines = schemaProblems(result.error).map((line) => `\n  ${plain(line.slice(0, lineCharsMax))}`);
-  throw new LicError(code, `${subject} can't be accepted:${lines.join('')}`);
+  const problems = result.error.issues.slice(0, problemsMax).map(problemOf);
+  throw refusal({ code: 'invalidFields', subject, problems }, code);
+}
+
+function problemOf(issue: z.core.$ZodIssue): FieldProblem {
+  const lineOf = (one: z.core.$ZodIssue): string =>
+    schemaProblems(new z.ZodError([one]))
+      .join()
+      .slice(0, lineCharsMax);
+  const path = issue.path.map((step) => String(step).slice(0, lineCharsMax));
+  return { path, problem: lineOf({ ...issue, path: [] }), line: lineOf(issue) };
 }

@@ -24,7 +24,7 @@ export function tidyName(name: string | null | undefined): string | undefined {
 export const licenseeSchema = z.string().nullish().transform(tidyName).pipe(textSchema.optional());
 
 /** The most desktops of one sale. Each refresh reads all their lines. */
-const machinesMax = 1000;
+export const machinesMax = 1000;
 
 const quantities = (least: number) => z.record(nameSchema, z.int().min(least).max(licenseLimits.countMax));
 
@@ -41,6 +41,10 @@ export const orderSchema = z.strictObject({
   sale: z.boolean().optional(),
   /** The number of desktops that may activate with the sale's key. Each gets all products. */
   machines: z.int().min(1).max(machinesMax).optional(),
+  /** Raises the number of desktops by this many, instead of naming their total in `machines`. */
+  addMachines: z.int().min(1).max(machinesMax).optional(),
+  /** Lowers the number of desktops by this many. At least one stays. */
+  reduceMachines: z.int().min(1).max(machinesMax).optional(),
   /** Issues a trial without servers, which ends this many days after its first use, and at the latest with `for`. */
   trial: licenseFeatureSchema.shape.days,
   /**
@@ -132,7 +136,8 @@ export const orderSchema = z.strictObject({
 /**
  * An order for {@link Office.issue}: a customer's first license, or a change to it.
  *
- * Its fields are the options of `lic issue`. An order decides the license's terms, so never let a customer write one.
+ * Its fields are the options of `lic issue`, which takes desktops only as a total. An order decides the license's terms,
+ * so never let a customer write one.
  */
 export type Order = z.infer<typeof orderSchema>;
 
@@ -161,7 +166,7 @@ export function orderHash({
   return sha256Hex(canonicalize(JSON.parse(JSON.stringify(essence)))).slice(0, 16);
 }
 
-/** The error for an order that contradicts itself, the catalog or the journal. */
+/** An `ORDER_INVALID` whose words suit every reader. One that names an option is a `refusal`, with a cause. */
 export function orderInvalid(message: string): LicError {
   return new LicError('ORDER_INVALID', message);
 }

@@ -3,8 +3,8 @@ import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { machinesOf } from '../journal/machines.ts';
-import { ambiguous, type Concern } from './concern.ts';
-import { describeHoldings } from './holdings/holding.ts';
+import { type Concern, concern } from './concern.ts';
+import { quantitiesOf } from './holdings/holding.ts';
 import { hasStep, type Step } from './steps.ts';
 
 // A cancellation is an ordinary entry whose file has already expired, and a revocation. So a clone of the office with
@@ -49,9 +49,6 @@ export function revokedConcerns(steps: readonly Step[], history: CustomerHistory
   const lasting = last.holdings.filter(
     ({ renews, until, ownEnd }) => renews || (until === ownEnd && dayOf(until) >= today),
   );
-  return [
-    ambiguous(
-      `The current license was revoked on ${revocation.at.slice(0, 10)}, and this file has its seats again${lasting.length > 0 ? `: ${describeHoldings(lasting)}` : ''}. Say so with --reissue. If they were refunded, use --cancel first, or --start-over.`,
-    ),
-  ];
+  const day = revocation.at.slice(0, 10);
+  return [concern('ambiguous', { code: 'grantsRevokedSeats', day, quantities: [...quantitiesOf(lasting)] })];
 }

@@ -1,5 +1,6 @@
+import type { Cause } from '../causes/cause.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
-import type { Concern } from './concern.ts';
+import { type Concern, concern } from './concern.ts';
 import { hasStep, type Step } from './steps.ts';
 
 /** An order, and the copy of the office in which it is planned. */
@@ -11,11 +12,10 @@ interface Ordered {
 }
 
 /** Remarks on an order for a customer with a license key, whose sale the service may be changing in its own copy. */
-export function cloneRemarks({ mayBeClone, history, steps }: Ordered): { notes: string[]; concerns: Concern[] } {
+export function cloneRemarks({ mayBeClone, history, steps }: Ordered): { notes: Cause[]; concerns: Concern[] } {
   if (mayBeClone !== true || history?.activity?.some(({ type }) => type === 'key') !== true)
     return { notes: [], concerns: [] };
   const { customer } = history;
-  const note = `${customer} has a license key, and no service runs on this copy of the office. If one runs on another, order there, so that the sale can't fork: set LIC_OFFICE to the URL of its --staff-listen.`;
-  const message = `A service on another copy of the office may have given the key of ${customer} to other servers already, or may do so before it has this order. The customer would then have two pools.`;
-  return { notes: [note], concerns: hasStep(steps, 'activate') ? [{ kind: 'other', message }] : [] };
+  const concerns = hasStep(steps, 'activate') ? [concern('other', { code: 'activatedInClone', customer })] : [];
+  return { notes: [{ code: 'orderInClone', customer }], concerns };
 }

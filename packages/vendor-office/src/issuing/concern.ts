@@ -1,3 +1,5 @@
+import { type Cause, inWords } from '../causes/cause.ts';
+
 /** A warning that needs confirmation. */
 export interface Concern {
   /**
@@ -14,28 +16,38 @@ export interface Concern {
   readonly message: string;
   /** The features that the warning is about. Absent if it is about the whole order. */
   readonly features?: readonly string[];
+  /** The warning as a value: a `code`, and the facts that its text has. Absent in a plan of 0.6.0 or earlier. */
+  readonly cause?: Cause;
 }
 
-export function ambiguous(message: string): Concern {
-  return { kind: 'ambiguous', message };
+/** The warning for a cause. */
+export function concern(kind: Concern['kind'], cause: Cause): Concern {
+  const { features } = cause;
+  return { kind, message: inWords(cause, 'command'), ...(features !== undefined && { features }), cause };
 }
 
-/** A message about one feature, which does not name it. */
+/** A cause that is about one feature, and does not name it. */
 export interface FeatureRemark {
   readonly feature: string;
-  readonly text: string;
+  readonly cause: Cause;
 }
 
 /**
- * Turns remarks into warnings. Features with the same remark share a warning, so that a product with many features
+ * Turns remarks into warnings. Features with the same cause share a warning, so that a product with many features
  * causes few.
  */
 export function concernsOf(kind: Concern['kind'], remarks: readonly FeatureRemark[]): Concern[] {
-  const byText = new Map<string, Set<string>>();
-  for (const { feature, text } of remarks) byText.set(text, (byText.get(text) ?? new Set<string>()).add(feature));
-  return [...byText].map(([text, [...features]]) => ({
-    kind,
-    message: `${features.map((name) => `"${name}"`).join(', ')}: ${text}`,
-    features,
-  }));
+  const groups = new Map<string, { readonly cause: Cause; readonly features: Set<string> }>();
+  for (const { feature, cause } of remarks) {
+    const key = JSON.stringify(cause);
+    const group = groups.get(key) ?? { cause, features: new Set() };
+    group.features.add(feature);
+    groups.set(key, group);
+  }
+  return [...groups.values()].map(({ cause, features }) => concern(kind, { ...cause, features: [...features] }));
+}
+
+/** The causes without repeats. */
+export function distinct(causes: readonly Cause[]): Cause[] {
+  return [...new Map(causes.map((cause) => [JSON.stringify(cause), cause])).values()];
 }

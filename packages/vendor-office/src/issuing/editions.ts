@@ -1,7 +1,7 @@
 import { LicError } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
 import { type Catalog, editionOf, type Product, productSchema } from '../input/catalog.ts';
 import { checkInput } from '../input/check-input.ts';
-import { orderInvalid } from '../input/order.ts';
 import type { Journal } from '../journal/journal.ts';
 
 /** The definitions of products: today's from the catalog, and those that were sold from the journal. */
@@ -31,7 +31,7 @@ export class Editions {
   forSale(name: string): string {
     const edition = this.current(name);
     if (edition !== undefined) return edition;
-    throw orderInvalid(`The catalog has no product "${name}". It has: ${[...this.#catalog.keys()].join(', ')}.`);
+    throw refusal({ code: 'unknownProduct', product: name, names: [...this.#catalog.keys()] });
   }
 
   /** Returns an edition's product definition. Throws `JOURNAL_INVALID` if the journal has lost it. */

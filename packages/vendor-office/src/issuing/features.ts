@@ -1,8 +1,10 @@
 import { type LicenseFeature, parseVersion } from '@lic/core';
+import { type Cause, refusal } from '../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import type { ProductFeature } from '../input/catalog.ts';
-import { orderInvalid } from '../input/order.ts';
 import type { Stock } from '../journal/entries.ts';
+import { distinct } from './concern.ts';
+import { latestDayAt, withEarlyStarts } from './first-days.ts';
 import { layersOf, type Period, sumPeriods, withGrace } from './periods.ts';
 import { differingTerms, kindTerms } from './pools/best-terms.ts';
 import type { Pool } from './pools/pools.ts';
@@ -12,9 +14,9 @@ export function poolOf({ name, version }: Pick<LicenseFeature, 'name' | 'version
   return `${name} ${parseVersion(version).join('.')}`;
 }
 
-/** The first day from today on which an entry has begun. */
+/** The first paid day from today on which an entry has begun. */
 export function firstDayOf({ startsAt }: LicenseFeature, today: Day): Day {
-  return startsAt === undefined ? today : Math.max(today, dayOf(startsAt));
+  return startsAt === undefined ? today : Math.max(today, latestDayAt(startsAt));
 }
 
 /** The last day on which an entry grants anything. */
@@ -36,30 +38,27 @@ export function withMembers(entry: LicenseFeature): LicenseFeature[] {
 export interface FileFeatures {
   /** The file's feature entries. A feature whose count changes over time has several. */
   readonly entries: readonly LicenseFeature[];
-  readonly notes: readonly string[];
+  readonly notes: readonly Cause[];
 }
 
 /** The features that grant what the customer has from today on. Throws `ORDER_INVALID` if products conflict. */
 export function featuresFor(pools: readonly Pool[], stocks: readonly Stock[], today: Day): FileFeatures {
-  const notes = new Set(pools.flatMap(differences));
+  const notes = distinct(pools.flatMap(differences));
   const entries = pools.flatMap((pool) =>
     pool.terms.metered === 'once' ? stockEntries(pool, stocks) : seatEntries(pool, today),
   );
-  return { entries: entries.filter((entry) => graceEndOf(entry) >= today), notes: [...notes] };
+  const lasting = entries.filter((entry) => graceEndOf(entry) >= today);
+  const holdings = pools.flatMap(({ sources }) => sources.map(({ holding }) => holding));
+  return { entries: withEarlyStarts(lasting, holdings), notes };
 }
 
-function differences({ sources: [first, ...others] }: Pool): readonly string[] {
-  return others.flatMap(({ feature, holding: { product, edition } }) => {
+function differences({ sources: [first, ...others] }: Pool): readonly Cause[] {
+  return others.flatMap(({ feature, holding: { product, edition } }): Cause[] => {
     if (first === undefined || edition === first.holding.edition) return [];
     const fields = differingTerms(first.feature, feature);
-    const subject =
-      product === first.holding.product
-        ? `Two editions of ${product}`
-        : `The products ${first.holding.product} and ${product}`;
-    const problem = `${subject} differ in ${fields.join(', ')} of "${feature.name}"`;
-    if (fields.some((field) => kindTerms.includes(field)))
-      throw orderInvalid(`${problem}, so they can't be combined. Make them agree in the catalog, and add --update.`);
-    return fields.length === 0 ? [] : `${problem}. All its seats get the same terms.`;
+    const difference = { products: [first.holding.product, product] as const, terms: fields, feature: feature.name };
+    if (fields.some((field) => kindTerms.includes(field))) throw refusal({ code: 'productsConflict', difference });
+    return fields.length === 0 ? [] : [{ code: 'productsDiffer', difference }];
   });
 }
 

@@ -1,6 +1,6 @@
 import { describeTimeline, type SeatTimeline } from '@lic/core';
 import type { Holding } from '../journal/entries.ts';
-import type { Concern } from './concern.ts';
+import { type Concern, concern } from './concern.ts';
 import { quantitiesOf } from './holdings/holding.ts';
 import type { PoolChange } from './pools/pool-change.ts';
 import type { Draft } from './remarks.ts';
@@ -14,11 +14,8 @@ export function idleSeatConcerns(draft: Compared): Concern[] {
   if (hasStep(steps, 'machines', 'moveSeat', 'reduce', 'undo', 'merge')) return [];
   const idle = changesNothing(draft) ? Object.keys(order.add ?? {}) : raisedOnDesktops(draft);
   if (idle.length === 0) return [];
-  const subject = `More of ${idle.join(', ')} grants nothing, because the customer has its features uncounted.`;
-  if (entry.sale?.machines !== undefined)
-    return [{ kind: 'other', message: `${subject} For more desktops, raise their number with --machines.` }];
-  const advice = entry.hostId === undefined ? '' : ' For more desktops, use lic office key, and then --machines.';
-  return [{ kind: 'other', message: subject + advice }];
+  if (entry.sale?.machines !== undefined) return [concern('other', { code: 'idleOnDesktops', names: idle })];
+  return [concern('other', { code: entry.hostId === undefined ? 'idleSeats' : 'idleOnSingleSeat', names: idle })];
 }
 
 /** Whether an add-on leaves each feature's seats and terms as they are. */

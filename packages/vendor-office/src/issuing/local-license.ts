@@ -1,6 +1,6 @@
 import type { LicenseFeature } from '@lic/core';
+import { refusal } from '../causes/cause.ts';
 import { type Day, dayOf } from '../input/calendar.ts';
-import { orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { poolOf } from './features.ts';
 
@@ -20,10 +20,7 @@ export function localFeatures(
     const { graceDays: _grace, ...withoutGrace } = entry;
     if (!features.has(poolOf(entry)))
       features.set(poolOf(entry), trialDays === undefined ? entry : { ...withoutGrace, days: trialDays });
-    else if (dayOf(entry.expiresAt) >= today)
-      throw orderInvalid(
-        `A license without servers has one count and one end for "${entry.name}". Change the quantity from today on, with --add or --reduce.`,
-      );
+    else if (dayOf(entry.expiresAt) >= today) throw refusal({ code: 'localCountChanges', feature: entry.name });
   }
   return [...features.values()].map((feature) => (isUncounted === true ? uncounted(feature) : feature));
 }

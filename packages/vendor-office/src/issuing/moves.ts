@@ -1,7 +1,8 @@
 import type { LicenseServer } from '@lic/core';
+import type { Cause } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
-import { ambiguous, type Concern, concernsOf } from './concern.ts';
+import { type Concern, concern, concernsOf } from './concern.ts';
 import { type Draft, reportedLicenses } from './remarks.ts';
 import { hasStep, startsAnew } from './steps.ts';
 
@@ -20,18 +21,13 @@ function movedSeat({ order, steps, earlier, entry, before }: Draft): Concern[] {
     startsAnew(steps)
   )
     return [];
-  const text = 'the used units start anew on the new machine.';
+  const cause: Cause = { code: 'unitsMoveWithSeat' };
   const units = concernsOf(
     'inUse',
-    before.flatMap(({ feature, metered }) => (metered === undefined ? [] : { feature, text })),
+    before.flatMap(({ feature, metered }) => (metered === undefined ? [] : { feature, cause })),
   );
   if (!hasStep(steps, 'add') && order.products === undefined) return units;
-  return [
-    ambiguous(
-      `This moves all seats of ${entry.customer} to the new machine, and the old machine's license will be revoked. For a second machine, order --product with --host-id under another customer name. To move the seats, order --host-id alone first.`,
-    ),
-    ...units,
-  ];
+  return [concern('ambiguous', { code: 'seatMovesWithPurchase', customer: entry.customer }), ...units];
 }
 
 /** A single server can't load the file of a triad, so the triad starts with an empty ledger. */
@@ -39,9 +35,9 @@ function growth({ steps, earlier }: Draft): Concern[] {
   const last = earlier.at(-1);
   if (last === undefined || !hasStep(steps, 'grow')) return [];
   return [
-    `The single server's file ${last.file} still serves its seats ${last.lastDay === undefined ? 'permanently' : `until ${last.lastDay}`}, and can't be recalled. The customer must stop that server first.`,
-    "The servers form a new triad, so the single server's borrows are lost: their seats are granted again, and used units start anew.",
-  ].map((message) => ({ kind: 'inUse', message }));
+    concern('inUse', { code: 'singleServerStays', file: last.file, until: last.lastDay }),
+    concern('inUse', { code: 'borrowsLostInGrowth' }),
+  ];
 }
 
 /**
@@ -58,8 +54,7 @@ function secondTriad({ earlier, entry }: Draft): Concern[] {
   });
   if (old === undefined) return [];
   const names = replacedIn(old, entry).map(({ name }) => name);
-  const message = `The old machines of ${names.join(' and ')} can form a second triad with ${old.file}, and grant its seats again ${old.lastDay === undefined ? 'permanently' : `until ${old.lastDay}`}. Only products that list them as revoked refuse it.`;
-  return [{ kind: 'inUse', message }];
+  return [concern('inUse', { code: 'secondTriad', names, file: old.file, until: old.lastDay })];
 }
 
 function replacedIn(old: LicenseEntry, { servers }: Pick<LicenseEntry, 'servers'>): LicenseServer[] {
@@ -69,12 +64,12 @@ function replacedIn(old: LicenseEntry, { servers }: Pick<LicenseEntry, 'servers'
 }
 
 function adoptedStocks({ order }: Draft): Concern[] {
-  const text = 'units that are metered once start anew. What was used under the superseded license is not deducted.';
+  const cause: Cause = { code: 'unitsOfAdoptedLicense' };
   const features = reportedLicenses(order).flatMap((one) =>
     order.supersedes?.includes(one.id) === true ? one.features : [],
   );
   return concernsOf(
     'inUse',
-    features.flatMap(({ name, metered }) => (metered === 'once' ? { feature: name, text } : [])),
+    features.flatMap(({ name, metered }) => (metered === 'once' ? { feature: name, cause } : [])),
   );
 }

@@ -1,4 +1,4 @@
-import { orderInvalid } from '../input/order.ts';
+import { refusal } from '../causes/cause.ts';
 import type { Holding, LicenseEntry, Stock } from '../journal/entries.ts';
 import type { Concern } from './concern.ts';
 import type { Account, OrderContext } from './holdings/account.ts';
@@ -43,8 +43,7 @@ export function nextHoldings(before: LicenseEntry | undefined, context: OrderCon
 function begin(account: Account, { products, term }: Step & { readonly kind: 'begin' | 'startOver' }): void {
   account.stocks.clear();
   if (hasStep(account.steps, 'period')) return;
-  if (products === undefined || term === undefined)
-    throw orderInvalid('A first license needs products and a term, such as --product studio=25 --for 1y.');
+  if (products === undefined || term === undefined) throw refusal({ code: 'noProductsOrTerm' });
   add(account, products, term);
   maintain(account, { reduced: [], sellsPeriod: true });
 }

@@ -1,14 +1,6 @@
-import {
-  canonicalize,
-  type License,
-  type LicenseFeature,
-  licenseFilesMax,
-  licenseLimits,
-  parseTerms,
-  type Terms,
-} from '@lic/core';
+import { canonicalize, type License, type LicenseFeature, licenseFilesMax, parseTerms, type Terms } from '@lic/core';
+import { refusal } from '../causes/cause.ts';
 import { type Day, dayOf } from '../input/calendar.ts';
-import { orderInvalid } from '../input/order.ts';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { ancestryOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
@@ -66,15 +58,13 @@ export function nextLicenses(entries: readonly LicenseFeature[], context: Licens
   const dated = withPeriodStart(entries, next.holdings, context);
   const file = isTooMany ? undefined : packFile(dated, issuedBefore(context), { today, leavesRoom });
   if (file === undefined) {
+    const { customer } = next;
+    if (!leavesRoom) throw refusal({ code: 'tooManyDates', customer });
     const end = next.holdings.some(({ until }) => until === undefined)
       ? 'permanent'
       : next.holdings.find(({ renews }) => renews)?.until;
-    const advice = leavesRoom
-      ? `Give the add-on the common end date: --for ${end}, without --start.`
-      : 'Give all seats a common end date with --start-over.';
-    throw orderInvalid(
-      `The seats of ${next.customer} would have too many different dates for a file of ${licenseFilesMax} licenses that each supersede at most ${licenseLimits.supersedesMax} others. ${advice}`,
-    );
+
+    throw refusal({ code: 'addOnHasTooManyDates', customer, term: end });
   }
   return [
     ...file.fresh.map(({ id, features, supersedes }, at) => ({

@@ -1,12 +1,12 @@
 import { type LicenseFeature, parseTerms } from '@lic/core';
+import { refusal } from '../causes/cause.ts';
 import type { Day } from '../input/calendar.ts';
 import { sampleServer } from '../input/catalog.ts';
-import { orderInvalid } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { machinesOf, machinesOn } from '../journal/machines.ts';
-import type { Concern } from './concern.ts';
+import { type Concern, concern } from './concern.ts';
 import type { OrderContext } from './holdings/account.ts';
 import { localFeatures } from './local-license.ts';
 import { findStep, hasStep, startsAnew } from './steps.ts';
@@ -23,26 +23,20 @@ export function nextSale(last: LicenseEntry | undefined, context: SaleContext): 
   const { order, steps, vendor, earlier } = context;
   const { customer, requests = [] } = order;
   if (hasStep(steps, 'undo') && kindOf(last) !== kindOf(headsOf(earlier).at(-1)))
-    throw orderInvalid(
-      "That order has decided where the license runs, so it can't be undone. Use --cancel or --rehost.",
-    );
+    throw refusal({ code: 'undoOfPlace' });
   const before = hasStep(steps, 'sale') ? undefined : last?.sale;
   if (hasStep(steps, 'sale')) checkNewSale(last, context);
   else if (hasStep(steps, 'machines') && before?.machines === undefined)
-    throw orderInvalid(
-      `${customer} has no key for desktops. A new or cancelled customer gets one with lic sell --machines, and a single seat with lic office key.`,
-    );
+    throw refusal({ code: 'noDesktopKey', customer });
   else if (before === undefined) return undefined;
   const machines = findStep(steps, 'sale', 'machines')?.machines ?? before?.machines;
   const { bindHosts = before?.bindHosts } = order;
   if (order.hostId !== undefined || hasStep(steps, 'trial', 'rehost', 'rekey'))
-    throw orderInvalid(
-      `${customer} activates with a key, so the order takes no --host-id, --trial, --rehost or --rekey.`,
-    );
+    throw refusal({ code: 'keyWithOwnMachine', customer });
   if (machines === undefined)
     return requests.length > 0 ? undefined : { vendor, ...(bindHosts !== undefined && { bindHosts }) };
   if (requests.length > 0 || bindHosts !== undefined || hasStep(steps, 'supersede'))
-    throw orderInvalid('A sale for desktops has no servers, so it takes no --request, --bind-hosts or --supersedes.');
+    throw refusal({ code: 'desktopsWithServers' });
   return { vendor, machines };
 }
 
@@ -57,9 +51,7 @@ function checkNewSale(last: LicenseEntry | undefined, { order, steps, earlier }:
   const isSingleSeat = last?.hostId !== undefined && last.trialDays === undefined;
   const getsOnlyKey = isSingleSeat && machines !== undefined && products === undefined;
   if (earlier.some(({ servers }) => servers.length > 0) || !(startsAnew(steps) || getsOnlyKey))
-    throw orderInvalid(
-      `${customer} is a customer already. Order more with lic issue ${customer}, show the key with lic office key ${customer}, or sell under another name.`,
-    );
+    throw refusal({ code: 'saleToCustomer', customer });
 }
 
 /**
@@ -85,6 +77,5 @@ export function placeConcerns(history: CustomerHistory | undefined, sale: Licens
   const places = sale?.machines ?? Infinity;
   if (history === undefined || places === machinesOn(history.licenses.at(-1)?.sale, at)) return [];
   const active = machinesOf(history).filter(({ release }) => release === undefined).length;
-  const message = `${active} machines are active, and only ${places} can stay. The newest lose their places, unless you release others first with lic office release. Their files work until they end.`;
-  return active > places ? [{ kind: 'loss', message }] : [];
+  return active > places ? [concern('loss', { code: 'placesLost', count: active, places })] : [];
 }

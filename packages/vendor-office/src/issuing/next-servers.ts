@@ -1,7 +1,6 @@
 import { endpointOf, type LicenseServer } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
 import type { Catalog } from '../input/catalog.ts';
-import { orderInvalid } from '../input/order.ts';
 import type { LicenseRequest, RequestedServer } from '../input/request.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import type { OrderContext } from './holdings/account.ts';
@@ -37,18 +36,10 @@ export function nextMachines(
 
 function localMachine(last: LicenseEntry | undefined, { order, steps }: OrderContext) {
   if ((order.requests ?? []).length > 0 || hasStep(steps, 'rehost', 'bindHosts', 'unbindHosts', 'supersede'))
-    throw orderInvalid(
-      'A trial or a single seat has no servers, so it takes no --request, --rehost, --bind-hosts or --supersedes. Name its machine with --host-id.',
-    );
+    throw refusal({ code: 'seatWithServers' });
   const [hostId, trialDays] = [order.hostId ?? last?.hostId, startsAnew(steps) ? order.trial : last?.trialDays];
-  if ((hostId ?? trialDays) === undefined) throw noMachine();
+  if ((hostId ?? trialDays) === undefined) throw refusal({ code: 'noMachine' });
   return { servers: [], ...(hostId !== undefined && { hostId }), ...(trialDays !== undefined && { trialDays }) };
-}
-
-function noMachine(): LicError {
-  return orderInvalid(
-    'A first license needs --request FILE, which the customer writes with lic request, or --host-id for a single seat. lic sell needs neither.',
-  );
 }
 
 function nextServers(
@@ -65,20 +56,14 @@ function nextServers(
     if (!bindHosts) return server;
     const hostId = known ?? reported.find(({ key }) => key === server.key)?.hostId;
     if (hostId !== undefined) return { ...server, hostId };
-    throw orderInvalid(
-      `No request has a host id for the server ${server.name}. Ask for one that has, or issue with --no-bind-hosts.`,
-    );
+    throw refusal({ code: 'noHostId', name: server.name });
   });
 }
 
 function firstServers(requested: readonly RequestedServer[], counts: readonly number[]): readonly LicenseServer[] {
-  if (requested.length === 0) throw noMachine();
-  if (new Set(requested.map(({ key }) => key)).size < requested.length)
-    throw orderInvalid('The requests name the same server key twice. Each machine needs a request of its own.');
-  if (!counts.includes(requested.length))
-    throw orderInvalid(
-      `The requests name ${requested.length} servers, but a license has ${counts.join(' or ')} (serverCounts in the catalog).`,
-    );
+  if (requested.length === 0) throw refusal({ code: 'noMachine' });
+  if (new Set(requested.map(({ key }) => key)).size < requested.length) throw refusal({ code: 'serverKeyTwice' });
+  if (!counts.includes(requested.length)) throw refusal({ code: 'wrongServerCount', count: requested.length, counts });
   const names = requested.flatMap(({ name }) => name ?? []);
   const areNamed = new Set(names).size === requested.length;
   return requested.map(({ name, address, key, hostId }, at) => ({
@@ -93,15 +78,10 @@ function firstServers(requested: readonly RequestedServer[], counts: readonly nu
 /** Returns the servers after a rehost. The new machine takes the rank and the name of the server that it replaces. */
 function rehosted(before: readonly LicenseServer[], request: LicenseRequest, replaces: string | undefined) {
   const [added, ...more] = request.servers.filter(({ key }) => !before.some((server) => server.key === key));
-  if (more.length > 0)
-    throw new LicError(
-      'ONE_SERVER_AT_A_TIME',
-      `The request has ${more.length + 1} new servers, but a running triad exchanges one at a time. Rehost each with its own request.`,
-    );
+  if (more.length > 0) throw refusal({ code: 'severalNewServers', count: more.length + 1 }, 'ONE_SERVER_AT_A_TIME');
   const unlisted = before.filter(({ key }) => !request.servers.some((server) => server.key === key));
   const replaced = added && replacedBy(added, unlisted, replaces);
-  if (added === undefined && replaces !== undefined)
-    throw orderInvalid('The request has no new server key, so it replaces no server. Leave out --replaces.');
+  if (added === undefined && replaces !== undefined) throw refusal({ code: 'noNewServer' });
   const after = before.map((server): LicenseServer => {
     const next = server === replaced ? added : request.servers.find(({ key }) => key === server.key);
     if (next === undefined) return server;
@@ -110,7 +90,7 @@ function rehosted(before: readonly LicenseServer[], request: LicenseRequest, rep
   });
   const factsOf = (servers: readonly LicenseServer[]): string =>
     servers.map(({ key, address, hostId }) => `${key} ${address} ${hostId}`).join();
-  if (factsOf(after) === factsOf(before)) throw orderInvalid('The license has the servers of this request already.');
+  if (factsOf(after) === factsOf(before)) throw refusal({ code: 'sameServers' });
   return after;
 }
 
@@ -124,7 +104,7 @@ function replacedBy(added: RequestedServer, candidates: readonly LicenseServer[]
         only(candidates))
       : named(replaces);
   if (server !== undefined) return server;
-  if (candidates.length === 0) throw orderInvalid('The request adds a server, but a rehost can only replace one.');
-  const list = candidates.map(({ name, address }) => `${name} (${address})`).join(', ');
-  throw orderInvalid(`Name the server that the new machine replaces with --replaces NAME: ${list}.`);
+  if (candidates.length === 0) throw refusal({ code: 'addedServer' });
+  const servers = candidates.map(({ name, address }) => ({ name, address }));
+  throw refusal({ code: 'unclearReplacedServer', servers });
 }

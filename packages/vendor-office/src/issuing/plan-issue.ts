@@ -1,5 +1,4 @@
 import {
-  describeLoss,
   type License,
   type LicenseFeature,
   type LicenseServer,
@@ -10,18 +9,20 @@ import {
   timelineLosses,
   unpackFeatures,
 } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { type Cause, inWords, refusal } from '../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
-import { type Order, orderHash, orderInvalid } from '../input/order.ts';
+import { type Order, orderHash } from '../input/order.ts';
 import { type Holding, type JournalEntry, type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { headsOf, keyOf } from '../journal/forks.ts';
 import type { CustomerHistory, Journal } from '../journal/journal.ts';
 import { grantsNothing, idsToRevoke, revokedConcerns } from './cancellation.ts';
 import { cloneRemarks } from './clones.ts';
-import type { Concern } from './concern.ts';
+import { type Concern, concern, distinct } from './concern.ts';
+import { type DesktopChange, desktopChange, fallOf, withTotalMachines } from './desktops.ts';
 import { Editions } from './editions.ts';
 import { featuresFor, lastDayIn } from './features.ts';
+import { withPaidStart } from './first-days.ts';
 import type { OrderContext } from './holdings/account.ts';
 import { maintenanceDates } from './holdings/holding.ts';
 import { expanded, recorded } from './holdings/recorded.ts';
@@ -59,6 +60,8 @@ export interface IssuePlan {
   readonly before: readonly SeatTimeline[];
   /** The customer's seats of each feature from now on, with this order. */
   readonly after: readonly SeatTimeline[];
+  /** The number of desktops from today on, before and after this order. Absent if neither is a sale for desktops. */
+  readonly desktops?: DesktopChange;
   /** The last day of maintenance of each permanent feature that has any, before and after this order. */
   readonly maintenance?: Readonly<Record<'before' | 'after', Readonly<Record<string, string>>>>;
   /** The periods in which the customer would have fewer seats than were sold. Grace periods don't count. */
@@ -67,10 +70,12 @@ export interface IssuePlan {
   readonly warnings: readonly string[];
   /** The entries of `warnings`, each with its kind. */
   readonly concerns?: readonly Concern[];
-  /** Warnings that need no confirmation: terms of desktops that only JavaScript supports. Absent if there are none. */
+  /** Warnings that need no confirmation: fewer desktops, or terms that only JavaScript supports. Absent if none. */
   readonly cautions?: readonly string[];
   /** Remarks that need no confirmation, but that the vendor should know or tell the customer. */
   readonly notes: readonly string[];
+  /** The entries of `cautions` and `notes` as values, like {@link Concern.cause}. */
+  readonly causes?: Readonly<Record<'cautions' | 'notes', readonly Cause[]>>;
 }
 
 /** The state of an office that a plan starts from. */
@@ -118,27 +123,30 @@ export function planIssue(order: Order, office: OfficeState): PlannedIssue {
 
 interface Admitted extends OfficeState, OrderContext, Pick<Draft, 'vendor' | 'earlier'> {
   readonly history: CustomerHistory | undefined;
+  /** The hash of the order as it was given. `order` has the total of the desktops that it adds or takes away. */
+  readonly hash: string;
   readonly start: StartingPoint;
   readonly last: LicenseEntry | undefined;
   readonly sale: LicenseEntry['sale'];
 }
 
 /** Stage 1: finds what the customer has, parses the order, and refuses steps that don't fit. */
-function admit(order: Order, office: OfficeState): Admitted {
+function admit(given: Order, office: OfficeState): Admitted {
   const { catalog, journal, issued, at } = office;
-  const history = journal.customers.get(order.customer);
+  const history = journal.customers.get(given.customer);
   const earlier = history?.licenses ?? [];
-  if (earlier.length === 0) checkNewName(order.customer, journal);
+  if (earlier.length === 0) checkNewName(given.customer, journal);
   const [editions, today] = [new Editions(catalog, journal), dayOf(at)];
-  const start = startingPoint(order, earlier, { editions, today });
+  const start = startingPoint(given, earlier, { editions, today });
   const last = start.state;
+  const order = withTotalMachines(given, last);
   const steps = stepsOf(order, last);
   const vendor = issued[0]?.vendor ?? earlier.findLast((one) => one.sale)?.sale?.vendor ?? catalog.vendor;
   const context = { ...office, order, steps, editions, today, history, earlier, start, last, vendor };
   const sale = nextSale(last, context);
   checkSteps(steps, order, last);
   const subscribed = { ...context, subscription: nextSubscription(start, context) };
-  return { ...subscribed, sale: withDatedMachines(sale, subscribed) };
+  return { ...subscribed, hash: orderHash(given), sale: withDatedMachines(sale, subscribed) };
 }
 
 type Applied = Admitted & Holdings & Pick<LicenseContext, 'next'> & Pick<LicenseEntry, 'termsOf'>;
@@ -165,7 +173,7 @@ function applySteps(admitted: Admitted): Applied {
 interface PlannedFile extends Applied, Pick<Draft, 'entry' | 'licenses'>, Pick<PoolChange['after'], 'pools'> {
   /** Whether the order leaves nothing in force. */
   readonly isCancelled: boolean;
-  readonly featureNotes: readonly string[];
+  readonly featureNotes: readonly Cause[];
 }
 
 /** Stage 3: turns the holdings into features, and packs these into licenses. */
@@ -179,7 +187,12 @@ function planFile(applied: Applied): PlannedFile {
   return { ...applied, pools, isCancelled, featureNotes, licenses, entry: entryFor(licenses, applied) };
 }
 
-type Compared = PlannedFile & Draft & { readonly had: readonly Holding[]; readonly change: PoolChange };
+type Compared = PlannedFile &
+  Draft & {
+    readonly had: readonly Holding[];
+    readonly change: PoolChange;
+    readonly desktops: DesktopChange | undefined;
+  };
 
 /** Stage 4: compares the new file with what was sold before. A trial does not count as sold. */
 function compare(file: PlannedFile): Compared {
@@ -197,20 +210,41 @@ function compare(file: PlannedFile): Compared {
   const seats = compareSeats(old, granted, { name: nameOf(entry), nowMs: Date.parse(file.at) });
   const before = { pools, entries: unpackFeatures(old) };
   const change = { before, after: { pools: file.pools, entries: granted }, today };
-  return { ...file, ...seats, had: had?.holdings ?? [], change };
+  const desktops = desktopChange({ before: had?.sale, after: file.isCancelled ? undefined : file.sale }, dateOf(today));
+  return { ...file, ...seats, had: had?.holdings ?? [], change, desktops };
 }
 
 /** Stage 5: collects what the vendor must confirm or should know. */
 function review(draft: Compared): IssuePlan {
-  const { steps, history, start, isCancelled, sale, licenses, before, after, losses, editions } = draft;
-  const other = (message: string): Concern => ({ kind: 'other', message });
-  const nowMs = Date.parse(draft.at);
+  const { sale, licenses, before, after, losses, desktops, editions } = draft;
+  const { customer, file } = draft.entry;
+  const { concerns, cautions, notes } = remarksOn(draft);
+  const textsOf = (causes: readonly Cause[]): string[] => causes.map((cause) => inWords(cause, 'command'));
+  return {
+    customer,
+    file,
+    licenses,
+    before,
+    after,
+    losses,
+    maintenance: { before: maintenanceDates(draft.had, editions), after: maintenanceDates(draft.holdings, editions) },
+    warnings: concerns.map(({ message }) => message),
+    concerns,
+    notes: textsOf(notes),
+    ...(sale !== undefined && { sale }),
+    ...(desktops !== undefined && { desktops }),
+    ...(cautions.length > 0 && { cautions: textsOf(cautions) }),
+    causes: { cautions, notes },
+  };
+}
+
+function remarksOn(draft: Compared): { concerns: Concern[]; cautions: Cause[]; notes: Cause[] } {
+  const { steps, history, start, isCancelled, sale, licenses, losses, desktops, today } = draft;
+  const other = (cause: Cause): Concern => concern('other', cause);
   const clone = cloneRemarks(draft);
   const effects = [
     ...draft.concerns,
-    ...losses.map(
-      (one): Concern => ({ kind: 'loss', message: `${describeLoss(one, nowMs)}.`, features: [one.feature] }),
-    ),
+    ...losses.map((loss) => lossConcern(loss, Date.parse(draft.at))),
     ...poolConcerns(draft),
     ...moveConcerns(draft),
     ...idleSeatConcerns(draft),
@@ -218,23 +252,26 @@ function review(draft: Compared): IssuePlan {
   ];
   const concerns = [
     ...start.warnings.map(other),
-    ...(history === undefined || isCancelled || startsAnew(steps) ? [] : revokedConcerns(steps, history, draft.today)),
+    ...(history === undefined || isCancelled || startsAnew(steps) ? [] : revokedConcerns(steps, history, today)),
     ...(isPaidFor(draft.order) ? [] : effects),
     ...warningsOn(draft).map(other),
     ...clone.concerns,
   ];
-  const warnings = concerns.map(({ message }) => message);
+  if (isCancelled) return { concerns, cautions: [], notes: [...start.notes, ...clone.notes] };
   // Every product that can open a license without servers knows its terms.
-  const refusals = new Set(
-    licenses.flatMap(({ terms }) => (terms.servers.length === 0 ? [] : (refusalByReleases(terms) ?? []))),
-  );
-  const onSeats = isCancelled ? [] : [...draft.featureNotes, ...notesOn(draft), ...refusals];
-  const notes = [...start.notes, ...onSeats, ...clone.notes];
-  const ends = { before: maintenanceDates(draft.had, editions), after: maintenanceDates(draft.holdings, editions) };
-  const { customer, file } = draft.entry;
-  const plan = { customer, file, licenses, before, after, losses, maintenance: ends, warnings, concerns, notes };
-  const cautions = isCancelled ? [] : cautionsOn(draft);
-  return { ...plan, ...(sale !== undefined && { sale }), ...(cautions.length > 0 && { cautions }) };
+  const refusals = licenses
+    .flatMap(({ terms }) => (terms.servers.length === 0 ? [] : (refusalByReleases(terms) ?? [])))
+    .map((sentence): Cause => ({ code: 'refusedByOldReleases', sentence }));
+  return {
+    concerns,
+    cautions: [...(desktops === undefined ? [] : fallOf(desktops, dateOf(today))), ...cautionsOn(draft)],
+    notes: [...start.notes, ...draft.featureNotes, ...notesOn(draft), ...distinct(refusals), ...clone.notes],
+  };
+}
+
+function lossConcern(loss: TimelineLoss, nowMs: number): Concern {
+  const atMs = loss.atMs <= nowMs ? 0 : loss.atMs;
+  return { ...concern('loss', { code: 'seatsLost', loss: { ...loss, atMs } }), features: [loss.feature] };
 }
 
 function entryFor(licenses: readonly PlannedLicense[], applied: Applied): PlannedIssue['entry'] {
@@ -250,7 +287,7 @@ function entryFor(licenses: readonly PlannedLicense[], applied: Applied): Planne
     ...next,
     follows: headsOf(applied.earlier).map(keyOf),
     reasons,
-    order: orderHash(order),
+    order: applied.hash,
     file: applied.sale === undefined ? `licenses/${order.customer}/${nameOf(next)}.lic` : nameOf(next),
     ids: licenses.map(({ id }) => id),
     ...(start.takenBack.length > 0 && { takesBack: start.takenBack.map(keyOf) }),
@@ -283,7 +320,7 @@ function otherEntries(file: PlannedFile): JournalEntry[] {
 function chosenProduct({ order, steps, last }: Admitted, holdings: readonly Holding[]): string | undefined {
   const chosen = order.termsOf ?? (startsAnew(steps) ? undefined : last?.termsOf);
   if (holdings.some(({ product }) => product === chosen)) return chosen;
-  if (order.termsOf !== undefined) throw orderInvalid(`--terms-of names ${chosen}, which the customer does not have.`);
+  if (order.termsOf !== undefined) throw refusal({ code: 'termsOfUnowned', product: order.termsOf });
   return undefined;
 }
 
@@ -296,7 +333,8 @@ function poolConcerns({ order, steps, earlier, editions, change }: Compared): Co
 }
 
 function compareSeats(old: LicenseFeature[], next: LicenseFeature[], { name, nowMs }: { name: string; nowMs: number }) {
-  const timelinesOf = (features: LicenseFeature[]) => seatTimelines([{ id: name, features }], nowMs);
+  const timelinesOf = (list: LicenseFeature[]) =>
+    seatTimelines([{ id: name, features: list.map(withPaidStart) }], nowMs);
   // Named seats have most of their grace as part of their term, so all of it counts.
   const withoutGrace = (list: LicenseFeature[]) =>
     timelinesOf(list.map((feature) => (feature.named === undefined ? { ...feature, graceDays: 0 } : feature)));
@@ -312,24 +350,23 @@ function checkNewName(customer: string, journal: Journal): void {
   const lowerCase = customer.toLowerCase();
   const similar = [...journal.customers.keys()].find((other) => other.toLowerCase() === lowerCase);
   if (similar !== undefined && similar !== customer)
-    throw new LicError('UNKNOWN_CUSTOMER', `There is no customer ${customer}, but there is ${similar}.`);
+    throw refusal({ code: 'similarCustomer', customer, similar }, 'UNKNOWN_CUSTOMER');
 }
 
 /** Refuses an order that leaves nothing in force, unless it is a cancellation or a correction. */
 function checkCancellation({ order, steps, last }: Admitted): void {
   if (hasStep(steps, 'period')) return;
-  if (startsAnew(steps)) throw orderInvalid('The order has no products.');
+  if (startsAnew(steps)) throw refusal({ code: 'noProducts' });
   if (hasStep(steps, 'undo', 'reduce', 'merge')) return;
-  if (last?.holdings.length === 0)
-    throw orderInvalid(`All that ${order.customer} had is cancelled. Sell a license with --product and --for.`);
-  const advice = last?.subscribed === undefined ? 'Add --renew TERM.' : "It continues with the shop's next period.";
-  if (!hasStep(steps, 'cancel')) throw orderInvalid(`The license has ended. ${advice}`);
+  if (last?.holdings.length === 0) throw refusal({ code: 'allCancelled', customer: order.customer });
+
+  if (!hasStep(steps, 'cancel'))
+    throw refusal({ code: last?.subscribed === undefined ? 'licenseEnded' : 'subscriptionEnded' });
 }
 
 function checkServerKeys({ next, history }: Applied): void {
   const revoked = next.servers.find(({ key }) => history?.revocations.some(({ keys }) => keys.includes(key)));
-  if (revoked !== undefined)
-    throw orderInvalid(`The key of ${revoked.name} is revoked. Replace that server with --rehost.`);
+  if (revoked !== undefined) throw refusal({ code: 'revokedServerKey', name: revoked.name });
 }
 
 /**

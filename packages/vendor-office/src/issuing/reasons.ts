@@ -1,4 +1,5 @@
-import { type Order, orderInvalid } from '../input/order.ts';
+import { refusal } from '../causes/cause.ts';
+import type { Order } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { unknownCustomer } from '../journal/journal.ts';
 import { findStep, hasStep, type Step, startsAnew } from './steps.ts';
@@ -32,7 +33,7 @@ export function checkSteps(steps: readonly Step[], order: Order, last: LicenseEn
   checkChoices(steps, order);
   checkPeriod(steps, order, last);
   if (hasStep(steps, 'trial') && hasStep(steps, 'maintenance', 'renewMaintenance'))
-    throw orderInvalid('A trial has no maintenance.');
+    throw refusal({ code: 'trialWithMaintenance' });
   if (last === undefined) checkFirst(steps, order);
   else checkLater(steps, order, last);
 }
@@ -43,25 +44,21 @@ function checkPeriod(steps: readonly Step[], order: Order, last: LicenseEntry | 
   if (event === undefined) return;
   const isAlone = steps.every(({ kind }) => ['period', 'begin', 'sale', 'rename'].includes(kind));
   if (!isAlone || order.reference === undefined || (order.products ?? order.for ?? order.start) !== undefined)
-    throw orderInvalid('A period needs a reference, and is an order of its own.');
+    throw refusal({ code: 'periodNotAlone' });
   if ((last === undefined || last.trialDays !== undefined) && !(event.type === 'paid' && startsAnew(steps)))
-    throw orderInvalid('A subscription begins with the sale of a paid period.');
+    throw refusal({ code: 'periodBeforeSale' });
 }
 
 /** Refuses `seats` and `edition` in an order that would ignore them. */
 function checkChoices(steps: readonly Step[], { seats, edition, products, renew, only }: Order): void {
-  if (only !== undefined && !hasStep(steps, 'update')) throw orderInvalid('--only needs --update.');
+  if (only !== undefined && !hasStep(steps, 'update')) throw refusal({ code: 'onlyWithoutUpdate' });
   if (edition !== undefined && products === undefined && !hasStep(steps, 'add'))
-    throw orderInvalid('--edition needs --add or --product.');
+    throw refusal({ code: 'editionWithoutProducts' });
   if (seats === undefined) return;
   if (!hasStep(steps, 'reduce', 'update', ...renewals) && findStep(steps, 'maintenance')?.isForAddOn !== false)
-    throw orderInvalid('--seats needs --reduce, --update, --renew or --maintenance. The term of an add-on is --for.');
-  if (renew !== undefined && seats.includes('-'))
-    throw orderInvalid(
-      '--renew takes no date as --seats. Use --maintenance, or continue an add-on with --add, --start and --for.',
-    );
-  if (renew === 'permanent' && seats === 'permanent')
-    throw orderInvalid('--renew permanent is for the subscription. Leave out --seats.');
+    throw refusal({ code: 'seatsWithoutChange' });
+  if (renew !== undefined && seats.includes('-')) throw refusal({ code: 'renewalOfDatedSeats' });
+  if (renew === 'permanent' && seats === 'permanent') throw refusal({ code: 'permanentRenewedPermanently' });
 }
 
 /** Refuses what only an existing customer can order. */
@@ -73,42 +70,28 @@ function checkFirst(steps: readonly Step[], { customer, products, seats, replace
 
 function checkLater(steps: readonly Step[], order: Order, last: LicenseEntry): void {
   const { customer, replaces } = order;
-  if (hasStep(steps, 'merge') && hasStep(steps, 'undo')) throw orderInvalid('Use --merge first, and --undo after it.');
-  if (replaces !== undefined && !hasStep(steps, 'rehost')) throw orderInvalid('--replaces needs --rehost.');
+  if (hasStep(steps, 'merge') && hasStep(steps, 'undo')) throw refusal({ code: 'undoWithMerge' });
+  if (replaces !== undefined && !hasStep(steps, 'rehost')) throw refusal({ code: 'replacesWithoutRehost' });
   const [isAnew, changesSeats] = [startsAnew(steps), hasStep(steps, ...seatChanges)];
   if (last.trialDays !== undefined && (changesSeats || (!isAnew && hasStep(steps, 'maintenance', 'trial'))))
-    throw orderInvalid(
-      `${customer} has a trial. Order --product with --for to sell a license, or with --trial for another trial.`,
-    );
-  if (isAnew && changesSeats) throw orderInvalid('--start-over excludes --renew, --add and --reduce.');
+    throw refusal({ code: 'changeOfTrial', customer });
+  if (isAnew && changesSeats) throw refusal({ code: 'startOverWithChange' });
   if (!isAnew) checkChange(steps, order, last);
   if (hasStep(steps, 'cancel') && steps.some(({ kind }) => !['cancel', 'merge', 'rekey'].includes(kind)))
-    throw orderInvalid('--cancel takes away all that the customer has, so it is an order of its own.');
+    throw refusal({ code: 'cancelNotAlone' });
   if (steps.length > 0) return;
-  throw orderInvalid(
-    last.sale === undefined
-      ? `Nothing would change for ${customer}, whose last file is ${last.file}. Use --renew, --add or --rehost. To get that file again: lic customers ${customer} -o FILE`
-      : `Nothing would change for ${customer}. Use --renew or --add. To see the key: lic office key ${customer}`,
-  );
+  throw refusal({ code: 'noChange', customer, ...(last.sale === undefined && { file: last.file }) });
 }
 
 /** Refuses the options of a first license in an order that changes an existing one. */
 function checkChange(steps: readonly Step[], order: Order, last: LicenseEntry): void {
   const { customer, products } = order;
-  if (hasStep(steps, 'trial'))
-    throw orderInvalid(
-      `${customer} has a license already. Issue the trial under another name, or use --add with --for.`,
-    );
-  if (order.hostId !== undefined && last.servers.length > 0)
-    throw orderInvalid(
-      `${customer} has servers. Sell the single seat under another name, or replace a server with --rehost.`,
-    );
+  if (hasStep(steps, 'trial')) throw refusal({ code: 'trialAfterLicense', customer });
+  if (order.hostId !== undefined && last.servers.length > 0) throw refusal({ code: 'seatBesideServers', customer });
   const extendsMaintenance = hasStep(steps, 'maintenance') && !hasStep(steps, 'add') && order.for === undefined;
   if (products !== undefined && !hasStep(steps, ...renewals) && !extendsMaintenance)
-    throw orderInvalid(
-      `${customer} has a license already. Use --add for more seats, --renew with --product for the next period, or --reduce, --undo or --start-over to correct it.`,
-    );
-  if (order.for !== undefined && !hasStep(steps, 'add')) throw orderInvalid('--for needs --add.');
+    throw refusal({ code: 'productsWithoutRenewal', customer });
+  if (order.for !== undefined && !hasStep(steps, 'add')) throw refusal({ code: 'termWithoutProducts' });
   if (order.start !== undefined && !hasStep(steps, ...seatChanges) && !extendsMaintenance)
-    throw orderInvalid('--start needs --add, --renew, --maintenance or --reduce.');
+    throw refusal({ code: 'startWithoutProducts' });
 }

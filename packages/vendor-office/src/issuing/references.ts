@@ -1,4 +1,5 @@
-import { isLicError, LicError, plain } from '@lic/interfaces';
+import { isLicError } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
 import { type Order, orderHash } from '../input/order.ts';
 import type { Holding, LicenseEntry } from '../journal/entries.ts';
@@ -6,7 +7,7 @@ import { parentsOf, standingOrders } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
 import { Editions } from './editions.ts';
 import { nextHoldings } from './next-holdings.ts';
-import { describeOrder } from './order-text.ts';
+import { recordedOrder } from './order-text.ts';
 import { checkSteps, reasonsOf } from './reasons.ts';
 import { stepsOf } from './steps.ts';
 
@@ -28,10 +29,7 @@ export function repeatedEntry(order: Order, journal: Journal): LicenseEntry | un
     one.order === undefined ? hasSameResult(order, one, journal) : one.order === hash,
   );
   if (same !== undefined || order.undo === reference) return same;
-  throw new LicError(
-    'REFERENCE_USED',
-    `The reference "${plain(reference)}" belongs to a different order: ${describeOrder(first, files)}. Nothing was issued. Give this order its own reference.`,
-  );
+  throw refusal({ code: 'referenceUsed', reference, order: recordedOrder(first, files) }, 'REFERENCE_USED');
 }
 
 /** Whether an order would have produced this entry on its day. Entries of 0.3.0 have no order hash to compare. */

@@ -1,13 +1,13 @@
 import {
   compareVersions,
+  endpointOf,
   featureGraceEndMs,
   type License,
   licensesInForce,
   type SeatTimeline,
-  sharedAddresses,
   type TimelineLoss,
 } from '@lic/core';
-import { plain } from '@lic/interfaces';
+import type { Cause } from '../causes/cause.ts';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
 import type { Order } from '../input/order.ts';
@@ -42,69 +42,65 @@ export function reportedLicenses({ requests = [], rehost }: Order): readonly Lic
 }
 
 /** What could harm the customer or the vendor, apart from lost seats. The vendor must confirm it. */
-export function warningsOn({ order, steps, journal, vendor, earlier, entry, licenses, losses }: Draft): string[] {
+export function warningsOn({ order, steps, journal, vendor, earlier, entry, licenses, losses }: Draft): Cause[] {
   const warnings = repeats(order, earlier, entry);
   const last = earlier.at(-1);
   const isCorrection = hasStep(steps, 'undo', 'reduce') || (order.startOver === true && losses.length > 0);
   // A period may lie in the past, and a refund has been accepted as such.
   const endsAll = grantsNothing(entry) && !hasStep(steps, 'period');
   if (entry.sale !== undefined && (isCorrection || endsAll))
-    warnings.push(
-      `${grantsNothing(entry) ? 'Nothing is left, so the key and all refreshes are refused' : 'This correction reaches each machine with its next file'}. A file that a machine already has works until it ends.`,
-    );
-  else if (endsAll)
-    warnings.push(
-      "Nothing is left, so all of the customer's licenses are revoked. A file that was already sent can't be recalled: it works until it ends, except in products that list it as revoked.",
-    );
-  else if (isCorrection)
-    warnings.push(
-      "A file that was already sent can't be recalled: the customer can go on using it until it ends. This correction takes effect only when they load the new file.",
-    );
+    warnings.push({ code: grantsNothing(entry) ? 'saleCancelled' : 'saleCorrected' });
+  else if (endsAll) warnings.push({ code: 'fileCancelled' });
+  else if (isCorrection) warnings.push({ code: 'fileCorrected' });
   const isPermanent = entry.holdings.some(({ until }) => until === undefined);
   if (order.startOver === true && isPermanent && last?.maintenance !== undefined && entry.maintenance === undefined)
-    warnings.push('The customer had maintenance. Without --maintenance, its end date no longer limits the releases.');
-  const sharedBefore = sharedAddresses(last?.servers ?? []);
-  warnings.push(...sharedAddresses(entry.servers).filter((warning) => !sharedBefore.includes(warning)));
+    warnings.push({ code: 'maintenanceDropped' });
+  const sharedBefore = sharedAddresses(last?.servers ?? []).map((one) => JSON.stringify(one));
+  warnings.push(...sharedAddresses(entry.servers).filter((one) => !sharedBefore.includes(JSON.stringify(one))));
   const known = new Set(licenses.flatMap(({ id, terms: { supersedes = [] } }) => [id, ...supersedes]));
   for (const { id, features } of reportedLicenses(order))
     if (!known.has(id) && features.some((feature) => featureGraceEndMs(feature) > Date.parse(entry.at)))
-      warnings.push(
-        `The customer has license "${plain(id)}", which this office has not issued to them. Its seats would add to the new ones, unless you name it with --supersedes.`,
-      );
+      warnings.push({ code: 'unknownLicense', id });
   const foreign = reportedLicenses(order).find((license) => license.vendor !== vendor);
-  if (foreign !== undefined)
-    warnings.push(`The servers have a license of the vendor ${foreign.vendor}, so they refuse a file of ${vendor}.`);
+  if (foreign !== undefined) warnings.push({ code: 'otherVendor', name: foreign.vendor, vendor });
   for (const { name, key } of newServers(last, entry))
     for (const { customer } of customersWithServerKey(journal, key))
-      if (customer !== entry.customer) warnings.push(`The key of ${name} is also in a license of ${customer}.`);
+      if (customer !== entry.customer) warnings.push({ code: 'serverOfOtherCustomer', name, customer });
   for (const { name, key } of newServers(last, entry)) {
     const rehost = earlier.findLast(({ replaced }) => replaced?.some((server) => server.key === key));
-    if (rehost !== undefined)
-      warnings.push(`${name} gets a key back that ${rehost.file} has replaced. The request may be outdated.`);
+    if (rehost !== undefined) warnings.push({ code: 'replacedKeyReturns', name, file: rehost.file });
   }
   if (last !== undefined && last.servers.length > 0 && newServers(last, entry).length > 1 && !hasStep(steps, 'grow'))
-    warnings.push("Several servers change, so the running triad can't load this file: it is for a new triad.");
+    warnings.push({ code: 'newTriad' });
   const rebound = entry.servers.filter(({ rank, hostId }) => last?.servers[rank - 1]?.hostId !== hostId);
   if (hasStep(steps, 'rehost') && !hasStep(steps, 'bindHosts', 'unbindHosts') && rebound.length > 1)
-    warnings.push(`The request moves ${rebound.length} servers to other machines, enough for a second triad.`);
+    warnings.push({ code: 'severalServersMove', count: rebound.length });
   return warnings;
+}
+
+/** A warning for each group of servers that have the same address. */
+function sharedAddresses(all: LicenseEntry['servers']): Cause[] {
+  const endpoints = new Set(all.map(({ address }) => endpointOf(address)));
+  return [...endpoints].flatMap((endpoint): Cause[] => {
+    const names = all.filter(({ address }) => endpointOf(address) === endpoint).map(({ name }) => name);
+    return names.length > 1 ? [{ code: 'sharedAddress', names, address: endpoint }] : [];
+  });
 }
 
 /**
  * Warns of an order that seems to be run twice, which would give away a period or seats. A reference already tells a
  * repeat from a new order.
  */
-function repeats({ add, reference, trial }: Order, files: readonly LicenseEntry[], entry: Draft['entry']): string[] {
-  const warnings: string[] = [];
+function repeats({ add, reference, trial }: Order, files: readonly LicenseEntry[], entry: Draft['entry']): Cause[] {
+  const warnings: Cause[] = [];
   const tried = files.findLast(({ reasons }) => reasons.includes('trial'));
-  if (trial !== undefined && tried !== undefined)
-    warnings.push(`${tried.file} was a trial already. This one starts anew.`);
+  if (trial !== undefined && tried !== undefined) warnings.push({ code: 'secondTrial', file: tried.file });
   const earlier = standingOrders(files).filter((one) => entry.takesBack?.includes(keyOf(one)) !== true);
   if (reference !== undefined) {
     const undone = files.find(
       (one) => one.reference === reference && one.order === entry.order && !earlier.includes(one),
     );
-    if (undone !== undefined) warnings.push(`${undone.file} had this order, and was taken back. This issues it again.`);
+    if (undone !== undefined) warnings.push({ code: 'repeatsUndone', file: undone.file });
     return warnings;
   }
   const today = dayOf(entry.at);
@@ -114,18 +110,21 @@ function repeats({ add, reference, trial }: Order, files: readonly LicenseEntry[
   const maintained = since.findLast((one) => extendsMaintenance(one, earlier[earlier.indexOf(one) - 1]));
   const oldEnds = Object.values((maintained && earlier[earlier.indexOf(maintained) - 1]?.maintenance) ?? {});
   const hasNotBegun = oldEnds.length > 0 && oldEnds.every((end) => dayOf(end) >= today);
-  if (extendsMaintenance(entry, earlier.at(-1)) && (dayOf(maintained?.at) === today || hasNotBegun))
-    warnings.push(`${maintained?.file} has renewed the maintenance already. This adds another period.`);
+  if (
+    maintained !== undefined &&
+    extendsMaintenance(entry, earlier.at(-1)) &&
+    (dayOf(maintained.at) === today || hasNotBegun)
+  )
+    warnings.push({ code: 'repeatsMaintenance', file: maintained.file });
   const renewal = since.findLast(({ reasons }) => reasons.includes('renew'));
   const periods = renewal?.holdings.filter(({ renews }) => renews) ?? [];
   if (
+    renewal !== undefined &&
     entry.reasons.includes('renew') &&
     periods.length > 0 &&
-    (dayOf(renewal?.at) === today || periods.some(({ from }) => dayOf(from) > today))
+    (dayOf(renewal.at) === today || periods.some(({ from }) => dayOf(from) > today))
   )
-    warnings.push(
-      `${renewal?.file} has renewed the license until ${periods[0]?.until} already. This adds another period.`,
-    );
+    warnings.push({ code: 'repeatsRenewal', file: renewal.file, until: periods[0]?.until });
   const ordered = Object.entries(add ?? {});
   const same = since.findLast(
     (one) =>
@@ -133,7 +132,7 @@ function repeats({ add, reference, trial }: Order, files: readonly LicenseEntry[
       one.reasons.includes('add') &&
       one.holdings.slice(-ordered.length).every(({ product, quantity }) => add?.[product] === quantity),
   );
-  if (same !== undefined) warnings.push(`${same.file} has added the same today. This adds it again.`);
+  if (same !== undefined) warnings.push({ code: 'repeatsAddOn', file: same.file });
   return warnings;
 }
 
@@ -147,81 +146,63 @@ function extendsMaintenance(entry: Draft['entry'], before: LicenseEntry | undefi
 }
 
 /** What the vendor should know, or tell the customer. */
-export function notesOn({ catalog, order, steps, editions, earlier, entry, licenses, before, after }: Draft): string[] {
-  const notes: string[] = [];
+export function notesOn({ catalog, order, steps, editions, earlier, entry, licenses, before, after }: Draft): Cause[] {
+  const notes: Cause[] = [];
   const raised = before.filter(({ feature, version }) => {
     const signs = after.flatMap((one) => (one.feature === feature ? compareVersions(one.version, version) : []));
     return !signs.includes(0) && signs.some((sign) => sign > 0);
   });
   if (raised.length > 0)
-    notes.push(
-      `The version of ${[...new Set(raised.map(({ feature }) => `"${feature}"`))].join(', ')} rises. Seats in use, named users and used units carry over if all servers run a lic newer than 0.3.0.`,
-    );
+    notes.push({ code: 'versionRises', names: [...new Set(raised.map(({ feature }) => feature))] });
   for (const { name, version, count } of entry.stocks ?? [])
     if (
       count > 0 &&
       entry.stocks?.some((one) => one.name === name && compareVersions(one.version, version) > 0) === true
     )
-      notes.push(`${count} units of "${name}" stay at version ${version}, because they have a counter of their own.`);
+      notes.push({ code: 'unitsKeepVersion', feature: name, version, count });
   const unportable = unportableIn(licenses);
   const isLocal = entry.sale === undefined ? entry.servers.length === 0 : entry.sale.machines !== undefined;
-  if (isLocal && entry.sale === undefined && unportable !== '')
-    notes.push(`Only products in JavaScript accept this file: the other clients need servers for ${unportable}.`);
-  const single = licenses.flatMap(({ terms }) =>
-    terms.features.filter(allowsOneProcess).map(({ name }) => `"${name}"`),
-  );
-  if (isLocal && single.length > 0)
-    notes.push(
-      `Only one process at a time can use ${single.join(', ')}, so a second window is refused. To allow any number, for all users of the machine, put "localSeats: uncounted" into the catalog${earlier.length === 0 ? '' : ' and add --update'}.`,
-    );
+  if (isLocal && entry.sale === undefined && unportable.length > 0)
+    notes.push({ code: 'onlyForJavaScript', terms: unportable });
+  const single = licenses.flatMap(({ terms }) => terms.features.filter(allowsOneProcess).map(({ name }) => name));
+  if (isLocal && single.length > 0) notes.push({ code: 'oneProcess', names: single, isFirst: earlier.length === 0 });
   const last = earlier.at(-1);
   const { days, wholeTerm = false } = catalog.activation;
   if (!wholeTerm && hasPermanentDesktops(entry) && (order.sale === true || !hasPermanentDesktops(last)))
-    notes.push(
-      `The sale is permanent, but its desktops stop at most ${days} days after your service does. Before you close the service, run it that long with "wholeTerm: true" under "activation" in the catalog. lic office file writes such a file for one machine.`,
-    );
+    notes.push({ code: 'permanentNeedsService', days });
   if (last?.hostId !== undefined && last.hostId !== entry.hostId && entry.sale === undefined)
-    notes.push(
-      `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${dateOf(dayOf(entry.at) + rehostDays)} on.`,
-    );
+    notes.push({ code: 'oldSeatRevoked', from: dateOf(dayOf(entry.at) + rehostDays) });
   for (const [product, edition] of new Map(entry.holdings.map((one) => [one.product, one.edition]))) {
     const current = editions.current(product);
-    if (current === undefined)
-      notes.push(`The catalog no longer has ${product}. The customer keeps it as it was sold.`);
-    else if (current !== edition)
-      notes.push(`The catalog has changed ${product}. The customer keeps it as it was sold, unless you add --update.`);
+    if (current === undefined) notes.push({ code: 'productDiscontinued', product });
+    else if (current !== edition) notes.push({ code: 'productChanged', product });
   }
   const ordered = Object.keys(order.add ?? {}).length;
   for (const { product, until, renews } of entry.holdings.slice(entry.holdings.length - ordered))
-    if (!renews && until !== undefined) notes.push(`The added ${product} ends on ${until}, and --renew leaves it out.`);
+    if (!renews && until !== undefined) notes.push({ code: 'addOnNotRenewed', product, until });
   const requested = (order.requests ?? []).flatMap(({ servers }) => servers);
   if (requested.some(({ key }) => !entry.servers.some((server) => server.key === key)))
-    notes.push('The request names other servers than the license. Only --rehost changes a server.');
+    notes.push({ code: 'requestOfOtherServers' });
   const tooOld = earlier.findLastIndex((one) => one.servers.length > 0 && newServers(one, entry).length > 1);
   const step = tooOld === -1 ? undefined : earlier[tooOld + 1];
   if (step !== undefined && dayOf(earlier[tooOld]?.lastDay) >= dayOf(entry.at))
-    notes.push(
-      `A triad exchanges one server at a time, so the customer must have loaded ${step.file} or a later file.`,
-    );
+    notes.push({ code: 'earlierFileNeeded', file: step.file });
   for (const { name, revokedFrom } of entry.replaced ?? [])
-    notes.push(`The old key of ${name} is in the list of revoked keys from ${revokedFrom} on.`);
-  if (entry.servers.length === 1 && entry.replaced !== undefined)
-    notes.push('A single server is not exchanged while it runs: the customer starts the new one with this file.');
-  if (hasStep(steps, 'rekey')) notes.push("The customer's products and servers must list the new vendor key first.");
+    notes.push({ code: 'oldServerRevoked', name, from: revokedFrom });
+  if (entry.servers.length === 1 && entry.replaced !== undefined) notes.push({ code: 'singleServerReplaced' });
+  if (hasStep(steps, 'rekey')) notes.push({ code: 'newVendorKey' });
   return notes;
 }
 
 /** Warnings that need no confirmation. A product in JavaScript may rightly have them in each of its automatic orders. */
-export function cautionsOn({ entry, licenses }: Draft): string[] {
+export function cautionsOn({ entry, licenses }: Draft): Cause[] {
   const unportable = unportableIn(licenses);
-  if (entry.sale?.machines === undefined || unportable === '') return [];
-  return [
-    `On desktops, only products in JavaScript support ${unportable}. In any other client, the key takes a place, and the whole license is refused.`,
-  ];
+  if (entry.sale?.machines === undefined || unportable.length === 0) return [];
+  return [{ code: 'desktopsOnlyForJavaScript', terms: unportable }];
 }
 
-function unportableIn(licenses: Draft['licenses']): string {
-  return [...new Set(licenses.flatMap(({ terms }) => terms.features.flatMap(unportableTerms)))].join(', ');
+function unportableIn(licenses: Draft['licenses']): string[] {
+  return [...new Set(licenses.flatMap(({ terms }) => terms.features.flatMap(unportableTerms)))];
 }
 
 function hasPermanentDesktops(entry: Draft['entry'] | undefined): boolean {

@@ -1,12 +1,12 @@
-import { LicError, plain } from '@lic/interfaces';
+import { type Cause, refusal } from '../causes/cause.ts';
 import { type Day, dayOf } from '../input/calendar.ts';
-import { type Order, orderInvalid } from '../input/order.ts';
+import type { Order } from '../input/order.ts';
 import { type LicenseEntry, nameOf } from '../journal/entries.ts';
 import { ancestryOf, hasTwin, headsOf, keyOf, parentsOf, standingOrders } from '../journal/forks.ts';
 import { applyChange } from './apply-change.ts';
 import type { HoldingContext } from './holdings/holding.ts';
 import { expanded } from './holdings/recorded.ts';
-import { describeFork, describeOrder } from './order-text.ts';
+import { forkOf, recordedOrder } from './order-text.ts';
 
 /** What a customer has once an order's `merge` or `undo` is applied. The rest of the order starts from here. */
 export interface StartingPoint {
@@ -14,14 +14,14 @@ export interface StartingPoint {
   readonly state: LicenseEntry | undefined;
   /** The orders that no longer count. */
   readonly takenBack: readonly LicenseEntry[];
-  readonly warnings: readonly string[];
-  readonly notes: readonly string[];
+  readonly warnings: readonly Cause[];
+  readonly notes: readonly Cause[];
 }
 
 /** Throws `OFFICE_FORKED` if no file has all of a customer's orders. */
 export function assertNoFork(files: readonly LicenseEntry[]): void {
-  const fork = describeFork(files);
-  if (fork !== undefined) throw new LicError('OFFICE_FORKED', fork);
+  const fork = forkOf(files);
+  if (fork !== undefined) throw refusal(fork, 'OFFICE_FORKED');
 }
 
 /** The file whose licenses the next one continues: the last, or in a fork the newest whose name is unique. */
@@ -44,36 +44,31 @@ export function startingPoint(
   assertNoFork(files);
   if (head === undefined || undo === undefined)
     return { state: head && stateOf(head), takenBack: [], warnings: [], notes: [] };
-  const wrong = orderNamed(undo, files);
-  const named = describeOrder(wrong, files);
+  const wrong = orderNamed(undo, head.customer, files);
+  const order = recordedOrder(wrong, files);
   const [parent = { ...wrong, holdings: [], stocks: [] }, ...others] = parentsOf(wrong, files);
   const cancellation = standingOrders(files).findLast(({ holdings, period }) => holdings.length === 0 && !period);
   if (cancellation !== undefined && cancellation !== wrong && ancestryOf(cancellation, files).has(wrong))
-    throw orderInvalid(`${named} was cancelled by ${nameOf(cancellation)}. Take that one back first.`);
-  if (others.length > 0) throw orderInvalid(`${named} is a merge. Take back one of the orders that it has merged.`);
+    throw refusal({ code: 'undoOfCancelled', order, name: nameOf(cancellation) });
+  if (others.length > 0) throw refusal({ code: 'undoOfMerge', order });
   // The vendor key changes only with `rekey`.
   const change = { from: stateOf(wrong), to: { ...stateOf(parent), keyId: wrong.keyId } };
   const state = applyChange(stateOf(head), change, context.today);
-  if (state === undefined || renewingEnds(state).length > 1)
-    throw orderInvalid(`A later order builds on ${named}. Take that one back first, or use --reduce or --cancel.`);
-  return { state, takenBack: [wrong], warnings: [], notes: [`This takes back ${named}.`] };
+  if (state === undefined || renewingEnds(state).length > 1) throw refusal({ code: 'undoOfBase', order });
+  return { state, takenBack: [wrong], warnings: [], notes: [{ code: 'takesBack', order }] };
 }
 
-function orderNamed(name: string, files: readonly LicenseEntry[]): LicenseEntry {
+function orderNamed(name: string, customer: string, files: readonly LicenseEntry[]): LicenseEntry {
   const isNamed = (one: LicenseEntry) =>
     [one.reference, nameOf(one), `${nameOf(one)}.lic`, one.file, keyOf(one)].includes(name);
   const named = standingOrders(files).filter(isNamed);
   const [order, other] = named;
   if (other !== undefined) {
-    const choices = named.map((one) => `\n  --undo ${keyOf(one)} for ${describeOrder(one, files)}`);
-    throw orderInvalid(`Several orders have the name "${plain(name)}". Use:${choices.join('')}`);
+    const keyed = named.map((one) => ({ key: keyOf(one), order: recordedOrder(one, files) }));
+    throw refusal({ code: 'undoOfSeveral', name, keyed });
   }
   if (order !== undefined) return order;
-  throw orderInvalid(
-    files.some(isNamed)
-      ? `The order "${plain(name)}" was taken back already.`
-      : `There is no file or reference "${plain(name)}". lic customers ${files[0]?.customer} lists the orders.`,
-  );
+  throw refusal(files.some(isNamed) ? { code: 'undoneAlready', name } : { code: 'undoOfUnknown', customer, name });
 }
 
 /** Adds the orders of the other copies to the newest file. Each keeps the days that it was sold with. */
@@ -85,13 +80,13 @@ function merged(
   const stateOf = (entry: LicenseEntry) => expanded(entry, files, editions);
   const included = new Set(ancestryOf(head, files));
   const missing = files.filter((one) => !included.has(one));
-  if (missing.length === 0) throw orderInvalid(`There is nothing to merge: ${head.file} has all orders.`);
+  if (missing.length === 0) throw refusal({ code: 'nothingToMerge', file: head.file });
   const takenBack: LicenseEntry[] = [];
-  const warnings: string[] = [];
-  const notes: string[] = [];
+  const warnings: Cause[] = [];
+  const notes: Cause[] = [];
   let state = stateOf(head);
   for (const entry of missing.filter(({ reasons }) => reasons.join() !== 'merge')) {
-    const named = describeOrder(entry, files);
+    const order = recordedOrder(entry, files);
     const known = ancestryOf(entry, files);
     const isTwice = [...included].some(
       (one) =>
@@ -104,24 +99,20 @@ function merged(
         : applyChange(state, { from: stateOf(from), to: stateOf(entry) }, today);
     if (isTwice && entry.reference !== undefined) {
       takenBack.push(entry);
-      notes.push(`${named} was issued in both copies, and counts once.`);
+      notes.push({ code: 'mergedOnce', order });
     } else if (next === undefined) {
       takenBack.push(entry);
-      warnings.push(
-        `${named} is left out, because the other copy has changed the same. Order it again if both are meant.`,
-      );
+      warnings.push({ code: 'leftOutOfMerge', order });
     } else {
       state = next;
       included.add(entry);
-      if (isTwice) warnings.push(`Both copies have ordered the same as ${named}. It counts twice.`);
+      if (isTwice) warnings.push({ code: 'mergedTwice', order });
     }
   }
   const end = Math.max(...renewingEnds(state));
   const holdings = state.holdings.map((one) => {
     if (!one.renews || one.isPeriod === true || dayOf(one.until) === end) return one;
-    notes.push(
-      `${one.product}=${one.quantity} ends on ${one.until}, because the other copy's renewal did not have it.`,
-    );
+    notes.push({ code: 'notRenewedInCopy', product: one.product, quantity: one.quantity, until: one.until });
     return { ...one, renews: false, ownEnd: one.until };
   });
   return { state: { ...state, holdings }, takenBack, warnings, notes };

@@ -1,5 +1,6 @@
 import { canonicalize } from '@lic/core';
-import { LicError, plain } from '@lic/interfaces';
+import type { LicError } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
 import type {
   JournalEntry,
   KeyEntry,
@@ -102,8 +103,5 @@ export function customersWithServerKey(journal: Journal, key: string): readonly 
 
 /** The error for a name that the journal does not have. */
 export function unknownCustomer(customer: string): LicError {
-  return new LicError(
-    'UNKNOWN_CUSTOMER',
-    `No license was issued to ${plain(customer)}. lic customers lists the customers.`,
-  );
+  return refusal({ code: 'unknownCustomer', customer }, 'UNKNOWN_CUSTOMER');
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { keyIdOf, type License, type LicenseSigner, parseLicense, splitLicenses } from '@lic/core';
 import { decodeText, errorCode, errorMessage, LicError, plain, type Runtime } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
 import { type Customer, type CustomerFilter, listCustomers } from '../customers/customer-list.ts';
 import { type CustomerRecord, customerRecord } from '../customers/customer-record.ts';
 import {
@@ -254,10 +255,7 @@ export class Office {
     assertNoFork(files);
     const last = files.at(-1);
     if (last === undefined) throw unknownCustomer(customer);
-    if (last.sale !== undefined)
-      throw orderInvalid(
-        `The office has no file for ${customer}, whose machines activate with a key: lic office key ${customer}`,
-      );
+    if (last.sale !== undefined) throw refusal({ code: 'noFile', customer });
     return this.#fileOf(last);
   }
 
@@ -371,10 +369,8 @@ function scopeOf({ customer, requests = [], rehost, undo, merge }: Order): Journ
 /** Refuses a change of the vendor key without `rekey`, since servers and products reject keys that they don't list. */
 function checkKey({ customer, rekey = false }: Order, keyId: string, lastKeyId: string | undefined): void {
   if (lastKeyId === undefined || rekey === (keyId !== lastKeyId)) return;
-  throw orderInvalid(
-    rekey
-      ? `--rekey needs a new vendor key, but key ${keyId} has signed the last file of ${customer}.`
-      : `The last file of ${customer} was signed with key ${lastKeyId}, not with ${keyId}. Use that key, or add --rekey once the customer's products and servers list the new one.`,
+  throw refusal(
+    rekey ? { code: 'sameVendorKey', customer, keyId } : { code: 'otherVendorKey', customer, keyId, lastKeyId },
   );
 }
 

@@ -1,5 +1,6 @@
 import { parseLicense, splitLicenses } from '@lic/core';
 import type { LicError } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
 import { customerOf, describeProducts } from '../customers/customer-list.ts';
 import { Emails, emailSchema } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
@@ -93,7 +94,7 @@ export class Sales {
     }: Pick<IssueOptions, 'by' | 'review'> & { readonly replace?: boolean | undefined } = {},
   ): Promise<string> {
     const { kind, head } = await readSale(this.#store, customer);
-    if (head.trialDays !== undefined) throw orderInvalid(`${customer} has a trial. Sell a license with lic sell.`);
+    if (head.trialDays !== undefined) throw refusal({ code: 'trialHasNoKey', customer });
     if (kind === undefined) return (await this.sell({ customer, machines: 1 }, options)).key;
     const secret = await Secret.load(this.#office);
     return this.#store.change(
@@ -104,8 +105,7 @@ export class Sales {
         const key = secret.licenseKey(nonce);
         const hash = hashOfKey(key);
         if (hash === old?.hash) return { entries: [], result: key };
-        if (nonce === old?.nonce)
-          throw orderInvalid(`The key of ${customer} still works, but was made with a lost secret. Use --replace.`);
+        if (nonce === old?.nonce) throw refusal({ code: 'keyOfLostSecret', customer });
         const [at, number] = [this.#store.now(), (old?.number ?? 0) + 1];
         const entry: KeyEntry = { type: 'key', at, customer, sale: keyOf(start), number, nonce, hash };
         return { entries: [withAuthor(entry, options)], result: key };

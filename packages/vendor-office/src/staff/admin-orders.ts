@@ -1,3 +1,4 @@
+import type { Restricted } from '../causes/office-refusals.ts';
 import type { Catalog } from '../input/catalog.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
@@ -8,7 +9,7 @@ import type { CustomerHistory } from '../journal/journal.ts';
 const salesFields: ReadonlySet<string> = new Set<keyof Order>([
   ...(['customer', 'licensee', 'reference', 'note', 'requests', 'hostId', 'sale', 'machines', 'trial'] as const),
   ...(['products', 'for', 'start', 'renew', 'add', 'maintenance', 'reduce', 'seats', 'edition', 'termsOf'] as const),
-  ...(['update', 'only', 'cancel', 'undo', 'bindHosts', 'period'] as const),
+  ...(['update', 'only', 'cancel', 'undo', 'bindHosts', 'period', 'addMachines', 'reduceMachines'] as const),
 ]);
 
 /** The journal's reasons for the orders that the role `sales` may undo. */
@@ -26,6 +27,11 @@ const undoable = [
   'period',
 ];
 
+/** Whether the role `sales` may undo an order that the journal has with this reason. */
+export function isUndoableBySales(reason: string): boolean {
+  return undoable.includes(reason);
+}
+
 /** A longer trial without a host id would be a license that is bound to nothing. */
 const unboundTrialDaysMax = 90;
 
@@ -39,30 +45,30 @@ export interface PlannedOrder {
 }
 
 /** Names the part of an order that only an admin may order. Undefined if the role `sales` suffices. Pure. */
-export function adminPartOf(planned: PlannedOrder): string | undefined {
+export function adminPartOf(planned: PlannedOrder): Restricted | undefined {
   return field(planned) ?? product(planned) ?? machines(planned) ?? correction(planned);
 }
 
-function field({ order }: PlannedOrder): string | undefined {
-  if (order.bindHosts === false) return 'Unbinding hosts';
+function field({ order }: PlannedOrder): Restricted | undefined {
+  if (order.bindHosts === false) return { kind: 'unbinding' };
   const isSet = (value: unknown): boolean => value !== undefined && value !== false;
   const [name] = Object.entries(order).find(([one, value]) => isSet(value) && !salesFields.has(one)) ?? [];
-  return name && `An order with --${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
+  return name === undefined ? undefined : { kind: 'field', name };
 }
 
 /** The office itself still sells a discontinued product to a customer who has it. */
-function product({ order, catalog }: PlannedOrder): string | undefined {
+function product({ order, catalog }: PlannedOrder): Restricted | undefined {
   const ordered = [order.products, order.add, order.period?.type === 'paid' ? order.period.products : {}].flatMap(
     (quantities) => Object.entries(quantities ?? {}),
   );
   const [name] = ordered.find(([one, quantity]) => quantity > 0 && !Object.hasOwn(catalog.products, one)) ?? [];
-  return name && `Selling ${name}, which the catalog no longer has,`;
+  return name === undefined ? undefined : { kind: 'discontinuedProduct', name };
 }
 
 /** Compares the outcome, since many orders can move a license: an undo, or a new one after a cancellation. */
-function machines({ order, entry, history }: PlannedOrder): string | undefined {
+function machines({ order, entry, history }: PlannedOrder): Restricted | undefined {
   if (entry.hostId === undefined && (order.trial ?? 0) > unboundTrialDaysMax)
-    return `A trial of more than ${unboundTrialDaysMax} days on any machine`;
+    return { kind: 'unboundTrial', daysMax: unboundTrialDaysMax };
   const bound = history?.licenses.findLast(
     ({ servers, hostId, trialDays }) => trialDays === undefined && (servers.length > 0 || hostId !== undefined),
   );
@@ -70,16 +76,16 @@ function machines({ order, entry, history }: PlannedOrder): string | undefined {
   if (bound === undefined || (bound.servers.length === 0 && entry.sale?.machines !== undefined)) return undefined;
   const textOf = ({ servers, hostId }: PlannedOrder['entry']): string =>
     JSON.stringify([hostId, servers.map((one) => [one.key, one.address, one.hostId])]);
-  return textOf(bound) === textOf(entry) ? undefined : "Changing a customer's servers or machine";
+  return textOf(bound) === textOf(entry) ? undefined : { kind: 'move' };
 }
 
-function correction({ entry, history }: PlannedOrder): string | undefined {
+function correction({ entry, history }: PlannedOrder): Restricted | undefined {
   const { licenses = [], revocations = [] } = history ?? {};
   const undone = licenses.filter((one) => entry.takesBack?.includes(keyOf(one))).flatMap(({ reasons }) => reasons);
-  const reason = undone.find((one) => !undoable.includes(one));
-  if (reason !== undefined) return `Undoing an order of the kind ${reason}`;
+  const reason = undone.find((one) => !isUndoableBySales(one));
+  if (reason !== undefined) return { kind: 'undo', reason };
   const { ids = [], holdings = [] } = headsOf(licenses).at(-1) ?? {};
   const isRevoked = holdings.length > 0 && revocations.some((one) => one.licenses.some((id) => ids.includes(id)));
   // A cancellation too, since the next order would not meet the revocation.
-  return isRevoked ? 'An order for a revoked license' : undefined;
+  return isRevoked ? { kind: 'revokedLicense' } : undefined;
 }

@@ -137,7 +137,7 @@ it('leaves to an admin each order that changes servers, also indirectly', async 
 
 it('leaves a field that orders may get later to an admin', () => {
   const planned = { order: { customer: 'acme', newField: 1 }, entry: {}, catalog: { products: {} } };
-  expect(adminPartOf(planned as unknown as PlannedOrder)).toBe('An order with --new-field');
+  expect(adminPartOf(planned as unknown as PlannedOrder)).toEqual({ kind: 'field', name: 'newField' });
 });
 
 it('takes a confirmation only for the plan, the reasons or the catalog that were shown', async () => {

@@ -24,7 +24,7 @@ export function pathOfCall(name: CallName): string {
 
 /** Throws `FORBIDDEN` unless the clerk's role allows the call. */
 export function assertMayCall(clerk: Clerk, name: CallName): void {
-  assertRole(clerk, staffCalls[name].role, `The call ${name}`);
+  assertRole(clerk, staffCalls[name].role, { kind: 'call', name });
 }
 
 /** Makes a call: checks the clerk's role, validates the input, and runs it. Every caller goes through here. */

@@ -1,6 +1,7 @@
 import { statementLimits } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { refusal } from '../causes/cause.ts';
 import { Emails, emailSchema } from '../customers/emails.ts';
 import { revocationSchema } from '../customers/revocations.ts';
 import { unknownCustomer } from '../journal/journal.ts';
@@ -174,10 +175,7 @@ async function licenseKey(
 ): Promise<{ key: string }> {
   const { hostId, trialDays } = await context.office.customer(customer);
   if (hostId !== undefined && trialDays === undefined && confirmed !== true)
-    throw new LicError(
-      'USAGE',
-      `${customer} has a single seat and no key. With a key, its product must activate to get renewals, and lic issue writes no more files. To give it one, add --yes.`,
-    );
+    throw refusal({ code: 'seatHasNoKey', customer }, 'USAGE');
   // The key of a single seat takes an order, and so the role for one.
   return { key: await new Sales(context.office).key(customer, { ...optionsFor(context), replace }) };
 }

@@ -150,7 +150,7 @@ export function optionsFor(
     by: clerk.name,
     confirmed: confirmed !== false,
     async review({ order, plan, entry, journal }) {
-      assertRole(clerk, 'sales', 'An order');
+      assertRole(clerk, 'sales', { kind: 'order' });
       const history = journal.customers.get(order.customer);
       const part = hasRole(clerk, 'admin')
         ? undefined

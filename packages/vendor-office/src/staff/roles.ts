@@ -1,4 +1,5 @@
-import { LicError } from '@lic/interfaces';
+import { refusal } from '../causes/cause.ts';
+import type { Restricted } from '../causes/office-refusals.ts';
 
 /** The roles of an office's staff. Each may do all that the ones before it may. */
 export const roles = ['viewer', 'support', 'sales', 'admin'] as const;
@@ -15,9 +16,9 @@ export function hasRole({ role }: Clerk, needed: Role): boolean {
   return roles.indexOf(role) >= roles.indexOf(needed);
 }
 
-/** Throws `FORBIDDEN` unless the clerk has the role. `what` begins the message. */
-export function assertRole(clerk: Clerk, needed: Role, what: string): void {
+/** Throws `FORBIDDEN` unless the clerk has the role.  */
+export function assertRole(clerk: Clerk, needed: Role, what: Restricted): void {
   if (hasRole(clerk, needed)) return;
-  const message = `${what} needs the role ${needed}, and ${clerk.name} has the role ${clerk.role}.`;
-  throw new LicError('FORBIDDEN', message, { details: { role: needed } });
+  const { name, role } = clerk;
+  throw refusal({ code: 'roleNeeded', what, needed, name, role }, 'FORBIDDEN', { role: needed });
 }

@@ -12,7 +12,10 @@ import { showPlan } from './show-plan.ts';
 /** Options of `lic issue`. */
 export interface IssueOptions
   extends OfficeOptions,
-    Omit<Order, 'customer' | 'requests' | 'products' | 'rehost' | 'sale' | 'period'> {
+    Omit<
+      Order,
+      'customer' | 'requests' | 'products' | 'rehost' | 'sale' | 'period' | 'addMachines' | 'reduceMachines'
+    > {
   readonly request?: readonly string[];
   readonly product?: Order['products'];
   readonly rehost?: string;

@@ -1,7 +1,8 @@
+import { refusal } from '../../causes/cause.ts';
 import { type Day, dateOf, dayOf, lastDayOf } from '../../input/calendar.ts';
-import { type Order, orderInvalid } from '../../input/order.ts';
+import type { Order } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
-import { ambiguous, type Concern } from '../concern.ts';
+import { type Concern, concern } from '../concern.ts';
 import type { Period } from '../periods.ts';
 import { hasStep, type Step } from '../steps.ts';
 import type { Subscription } from '../subscription/timeline.ts';
@@ -31,9 +32,9 @@ export function startOf({ order, today }: Account): Day {
 /** The last day of a term that is sold. Throws `ORDER_INVALID`. */
 export function endOf(first: Day, term: string, today: Day): Day {
   const last = lastDayOf(first, term);
-  if (last < first) throw orderInvalid(`The term would end on ${dateOf(last)}, before its start on ${dateOf(first)}.`);
-  if (last < today) throw orderInvalid(`The term would end on ${dateOf(last)}, which is in the past.`);
-  if (last !== Infinity && last > dayOf('9000-01-01')) throw orderInvalid('The term is too long. Use "permanent".');
+  if (last < first) throw refusal({ code: 'termEndsBeforeStart', from: dateOf(first), until: dateOf(last) });
+  if (last < today) throw refusal({ code: 'termInPast', until: dateOf(last) });
+  if (last !== Infinity && last > dayOf('9000-01-01')) throw refusal({ code: 'termTooLong' });
   return last;
 }
 
@@ -58,10 +59,6 @@ export function editionFor(
   if (order.edition === 'sold' || current === undefined) return sold;
   if (hasStep(steps, 'update')) return current;
   if (peers.length > 0 ? peers.some(({ edition }) => edition !== sold) : own.some(({ edition }) => edition !== current))
-    concerns.push(
-      ambiguous(
-        `The catalog has changed ${product}, and the new seats get it as the customer's oldest seats have it. Say which is meant: --edition sold, or --edition catalog for today's.`,
-      ),
-    );
+    concerns.push(concern('ambiguous', { code: 'unclearEdition', product }));
   return sold;
 }

@@ -1,7 +1,7 @@
+import { refusal } from '../../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../../input/calendar.ts';
-import { orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
-import { ambiguous } from '../concern.ts';
+import { concern } from '../concern.ts';
 import { type Account, editionFor, endOf, holdingOf, startOf } from './account.ts';
 import { isPermanent } from './holding.ts';
 
@@ -32,21 +32,14 @@ export function commonTerm(account: Account, reduced: readonly Holding[]): strin
   const holdings = [...account.holdings, ...reduced];
   const end = order.renew === 'permanent' ? undefined : holdings.find(({ renews }) => renews)?.until;
   const first: Day = Math.max(startOf(account), today);
-  if (dayOf(end) < first)
-    throw orderInvalid(`The license ends on ${end}, before the add-on. Add --renew TERM, or --for TERM.`);
+  if (end !== undefined && dayOf(end) < first) throw refusal({ code: 'addOnAfterEnd', until: end });
   const hasPermanent = holdings.some(({ until }) => until === undefined);
-  if (end === undefined && !hasPermanent)
-    throw orderInvalid('The license has no common end date that the add-on could share. Add --for TERM.');
+  if (end === undefined && !hasPermanent) throw refusal({ code: 'noCommonEnd' });
   const rented = holdings.filter((one) => !isPermanent(one) && dayOf(one.until) >= today);
   const others = hasPermanent
     ? ['permanent', ...rented.flatMap(({ ownEnd, until }) => ownEnd ?? end ?? until ?? [])]
     : reduced.flatMap(({ ownEnd }) => ownEnd ?? []);
   const terms = [...new Set([end ?? 'permanent', ...others])];
-  if (terms.length > 1)
-    concerns.push(
-      ambiguous(
-        `The customer's seats have different terms, and the added ones ${end === undefined ? 'are permanent' : `end on ${end}`}. Say which is meant: ${terms.map((term) => `--for ${term}`).join(' or ')}.`,
-      ),
-    );
+  if (terms.length > 1) concerns.push(concern('ambiguous', { code: 'unclearTerm', until: end, terms }));
   return end ?? 'permanent';
 }

@@ -1,7 +1,7 @@
+import { refusal } from '../../causes/cause.ts';
 import { type Day, dateOf, dayOf, lastDayOf } from '../../input/calendar.ts';
-import { orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
-import { ambiguous, concernsOf, type FeatureRemark } from '../concern.ts';
+import { concern, concernsOf, type FeatureRemark } from '../concern.ts';
 import type { Editions } from '../editions.ts';
 import { findStep, hasStep, type Step } from '../steps.ts';
 import { type Account, startOf } from './account.ts';
@@ -24,17 +24,14 @@ export function maintain(account: Account, { reduced, sellsPeriod }: Done): void
   const ordered = term === undefined ? [] : orderedHoldings(account);
   const fresh = account.holdings.filter(({ until, maintenance }) => until === undefined && maintenance === undefined);
   if (order.maintenance !== undefined && ordered.length + fresh.length === 0)
-    throw orderInvalid(
+    throw refusal(
       order.seats === undefined
-        ? 'Maintenance is for permanent products, and this order has none. Use --for permanent.'
-        : `--seats ${order.seats} selects no permanent seats. A date must be the last day of their maintenance.`,
+        ? { code: 'maintenanceWithoutPermanent' }
+        : { code: 'maintenanceOfNoSeats', seats: order.seats },
     );
   if (term !== undefined) {
     if (!sellsPeriod) checkRenewal(account, ordered);
-    if (!extend(account, ordered, term) && !sellsPeriod)
-      throw orderInvalid(
-        'This order extends no maintenance: it lasts that long already, or all products are left out.',
-      );
+    if (!extend(account, ordered, term) && !sellsPeriod) throw refusal({ code: 'maintenanceNotExtended' });
   }
   if (fresh.length === 0) return;
   const ownTerm = ordered.length === 0 ? order.maintenance : undefined;
@@ -84,15 +81,11 @@ function checkRenewal(account: Account, ordered: readonly Holding[]): void {
   const { order, holdings, editions } = account;
   for (const [product, quantity] of Object.entries(order.products ?? {}))
     if (quantity > 0 || !holdings.some((one) => one.product === product))
-      throw orderInvalid(
-        `This renews maintenance, so --product can only leave out one of the customer's products with 0, not order ${product}=${quantity}. Use --add or --reduce.`,
-      );
+      throw refusal({ code: 'maintenanceWithQuantity', product, quantity });
   const ends = ordered.flatMap((one) => maintenanceDays(one, editions));
   if (order.start === undefined || hasStep(account.steps, 'add', 'reduce') || ends.length === 0) return;
   if (!ends.some((end) => isRestarted(account, end)))
-    throw orderInvalid(
-      `The maintenance continues on ${dateOf(Math.min(...ends) + 1)}. --start is for a later day, once it has lapsed.`,
-    );
+    throw refusal({ code: 'maintenanceWithGap', from: dateOf(Math.min(...ends) + 1) });
 }
 
 function isRestarted({ order: { start }, today }: Account, end: Day): boolean {
@@ -108,10 +101,7 @@ function extend(account: Account, ordered: readonly Holding[], term: string): bo
   const endOf: EndOf = (feature, supportedUntil) => {
     if (supportedUntil === undefined) {
       if (order.maintenance === undefined) return null;
-      limited.push({
-        feature,
-        text: `it was sold for all releases. From now on it is for those until ${dateOf(fromStart)}.`,
-      });
+      limited.push({ feature, cause: { code: 'releasesLimited', until: dateOf(fromStart) } });
       return dateOf(fromStart);
     }
     const end = dayOf(supportedUntil);
@@ -139,17 +129,13 @@ function sharedEnds({ steps, holdings, today, concerns }: Account, reduced: read
   const sold = soldMaintenance(owned);
   const dates = [...new Set(owned.flatMap(({ maintenance = {} }) => Object.values(maintenance)))];
   const common = latest(dates);
-  const hasEnded = common !== null && dayOf(common) < today;
-  if (dates.length > 1 || hasEnded)
-    concerns.push(
-      ambiguous(
-        `The customer's maintenance ${hasEnded ? `ended on ${common}` : `has different ends (${dates.map((date) => date ?? 'none').join(', ')})`}, and the new seats get the latest date of their features. Say what they were sold with: --maintenance TERM or DATE.`,
-      ),
-    );
+  const endedOn = common !== null && dayOf(common) < today ? common : undefined;
+  if (dates.length > 1 || endedOn !== undefined)
+    concerns.push(concern('ambiguous', { code: 'unclearMaintenance', endedOn, ends: dates }));
   return (feature) => {
     if (sold.has(feature)) return sold.get(feature) ?? null;
-    if (hasEnded && hasStep(steps, 'add'))
-      throw orderInvalid(`The maintenance ended on ${common}, before the add-on. Add --maintenance TERM.`);
+    if (endedOn !== undefined && hasStep(steps, 'add'))
+      throw refusal({ code: 'addOnAfterMaintenance', until: endedOn });
     return common;
   };
 }

@@ -1,7 +1,7 @@
+import { refusal } from '../../causes/cause.ts';
 import { dateOf, dayOf } from '../../input/calendar.ts';
-import { orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
-import { ambiguous } from '../concern.ts';
+import { concern } from '../concern.ts';
 import { layersOf, type Period, periodOf, subtractPeriods } from '../periods.ts';
 import { type Account, holdingOf, startOf } from './account.ts';
 import { selected, termOf } from './holding.ts';
@@ -21,7 +21,7 @@ export function reduce(account: Account, product: string, quantity: number): Hol
   const groups = terms
     .map((term) => ({ term, holdings: held.filter((one) => termOf(one) === term) }))
     .filter(({ holdings }) => holdings.length > 0);
-  const taken: string[] = [];
+  const taken: { amount: number; term: string }[] = [];
   const reduced: Holding[] = [];
   let rest = quantity;
   let leavesSeats = false;
@@ -33,17 +33,20 @@ export function reduce(account: Account, product: string, quantity: number): Hol
     subtract(account, holdings, { first, last: Infinity, amount });
     rest -= amount;
     reduced.push(...holdings);
-    taken.push(`${amount} from the ${term.includes('-') ? `seats that end on ${term}` : `${term} seats`}`);
+    taken.push({ amount, term });
   }
   if (rest > 0)
-    throw orderInvalid(
-      `The customer has ${product}=${quantity - rest} on ${dateOf(first)}${order.seats === undefined ? '' : ` with --seats ${order.seats}`}, so ${quantity} can't be taken away.`,
-    );
+    throw refusal({
+      code: 'reducesTooMany',
+      product,
+      held: quantity - rest,
+      quantity,
+      from: dateOf(first),
+      seats: order.seats,
+    });
   if (groups.length > 1 && leavesSeats && order.seats !== 'all')
     concerns.push(
-      ambiguous(
-        `The seats of ${product} have different terms, and this takes ${taken.join(' and ')}. Say which are meant: ${groups.map(({ term }) => `--seats ${term}`).join(' or ')}.`,
-      ),
+      concern('ambiguous', { code: 'unclearReduction', product, taken, terms: groups.map(({ term }) => term) }),
     );
   return reduced;
 }

@@ -1,10 +1,10 @@
+import { refusal } from '../../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../../input/calendar.ts';
-import { orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
-import { ambiguous } from '../concern.ts';
+import { concern } from '../concern.ts';
 import type { Period } from '../periods.ts';
 import { type Account, editionFor, endOf, holdingOf } from './account.ts';
-import { describeHoldings, lastGraceDay, maintenanceDays, quantitiesOf, withoutEnded } from './holding.ts';
+import { lastGraceDay, maintenanceDays, quantitiesOf, withoutEnded } from './holding.ts';
 
 /** Adds the subscription's next period. Returns false if the renewal is only for maintenance. */
 export function renew(account: Account, term: string): boolean {
@@ -15,11 +15,7 @@ export function renew(account: Account, term: string): boolean {
   if (renewing.length === 0 || [...quantities.values()].every((quantity) => quantity === 0)) {
     const hasMaintenance = account.holdings.some((one) => maintenanceDays(one, editions).length > 0);
     if (hasMaintenance && term !== 'permanent' && (order.seats ?? 'all') === 'all') return false;
-    throw orderInvalid(
-      renewing.length === 0
-        ? 'There is nothing to renew: the license is permanent, or was reduced to nothing. Use --maintenance or --add.'
-        : 'This renewal has no products. A license that is not renewed ends by itself.',
-    );
+    throw refusal({ code: renewing.length === 0 ? 'nothingToRenew' : 'renewalWithoutProducts' });
   }
   const isLapsed = renewing.every((one) => lastGraceDay(one, editions) < today);
   const first = firstDay(account, dayOf(renewing[0]?.until) + 1, isLapsed);
@@ -35,33 +31,21 @@ function firstDay({ order, today }: Account, next: Day, isLapsed: boolean): Day 
   if (order.start === undefined) return isLapsed ? today : next;
   const start = dayOf(order.start);
   if (start === next || (isLapsed && start > next)) return start;
-  throw orderInvalid(
-    isLapsed
-      ? `The renewal can't start before ${dateOf(next)}, the day after the license ended.`
-      : `The renewal starts on ${dateOf(next)}, so that there is no gap or overlap. Leave out --start.`,
-  );
+  throw refusal({ code: isLapsed ? 'renewalBeforeEnd' : 'renewalWithGap', from: dateOf(next) });
 }
 
 function checkReadings(account: Account, renewing: readonly Holding[], isLapsed: boolean): void {
   const { order, holdings, editions, today, concerns } = account;
   const end = renewing[0]?.until;
-  const renewed = `This renews the rented ${describeHoldings(renewing)}, which ${dayOf(end) < today ? 'ended' : 'ends'} on ${end}`;
+  const renewed = { quantities: [...quantitiesOf(renewing)], until: end, hasEnded: dayOf(end) < today };
   const maintained = holdings
     .filter(({ product, until }) => until === undefined && order.products?.[product] !== 0)
     .flatMap((one) => maintenanceDays(one, editions));
   if (order.maintenance === undefined && order.renew !== 'permanent' && maintained.some((day) => day !== dayOf(end)))
-    concerns.push(
-      ambiguous(
-        `${renewed}, and also the maintenance of the permanent seats. For the maintenance alone, use --maintenance ${order.renew} instead. Otherwise add --seats subscription, or --seats all for both.`,
-      ),
-    );
+    concerns.push(concern('ambiguous', { code: 'renewsMaintenanceToo', ...renewed, term: order.renew }));
   const addOns = holdings.filter(({ ownEnd }) => ownEnd !== undefined);
   if (isLapsed && addOns.length > 0)
-    concerns.push(
-      ambiguous(
-        `${renewed}, and not the add-on ${describeHoldings(addOns)}. Say so with --seats subscription, or continue the add-on with --add, --start and --for.`,
-      ),
-    );
+    concerns.push(concern('ambiguous', { code: 'renewsNoAddOn', ...renewed, addOns: [...quantitiesOf(addOns)] }));
 }
 
 /**
@@ -82,9 +66,7 @@ function renewProduct(
   let change = [...held.values()].reduce((rest, quantity) => rest - quantity, period.amount);
   if (held.size > 1 && change !== 0)
     concerns.push(
-      ambiguous(
-        `The subscription has ${product} in ${held.size} editions, and the one that was bought ${change > 0 ? 'last grows' : 'first shrinks'}. Add --update to give all seats today's, or use --add with --edition.`,
-      ),
+      concern('ambiguous', { code: 'unclearRenewedEdition', product, count: held.size, isGrowing: change > 0 }),
     );
   for (const [at, [edition, quantity]] of [...held].entries()) {
     const amount = change < 0 || at === held.size - 1 ? Math.max(0, quantity + change) : quantity;

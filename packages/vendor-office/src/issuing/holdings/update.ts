@@ -1,21 +1,21 @@
+import { refusal } from '../../causes/cause.ts';
 import { dayOf } from '../../input/calendar.ts';
-import { orderInvalid } from '../../input/order.ts';
 import type { Holding } from '../../journal/entries.ts';
-import { ambiguous, concernsOf, type FeatureRemark } from '../concern.ts';
+import { concern, concernsOf, type FeatureRemark } from '../concern.ts';
 import type { Editions } from '../editions.ts';
 import { periodOf, sumPeriods } from '../periods.ts';
 import { worseTerms } from '../pools/best-terms.ts';
 import type { Account } from './account.ts';
-import { describeHoldings, featuresOf, isPermanent, selected } from './holding.ts';
+import { featuresOf, isPermanent, quantitiesOf, selected } from './holding.ts';
 
 /** Gives the selected holdings today's editions. */
 export function update(account: Account): void {
   const { order, holdings, editions, today, concerns } = account;
   if (order.only !== undefined && !holdings.some(({ product }) => product === order.only))
-    throw orderInvalid(`--only names ${order.only}, which the customer does not have.`);
+    throw refusal({ code: 'updateOfUnowned', product: order.only });
   const chosen = selected(holdings, order.seats, editions).filter(({ product }) => product === (order.only ?? product));
   if (chosen.length === 0 && order.seats !== undefined && order.add === undefined)
-    throw orderInvalid(`--seats ${order.seats} selects nothing that the customer has.`);
+    throw refusal({ code: 'updateOfNoSeats', seats: order.seats });
   const current = new Map(
     [...new Set(chosen.map(({ product }) => product))].map((one) => [one, editions.current(one)]),
   );
@@ -24,11 +24,7 @@ export function update(account: Account): void {
   const permanent = changed.filter((one) => isPermanent(one));
   const hasRented = holdings.some((one) => !isPermanent(one)) || (order.for ?? 'permanent') !== 'permanent';
   if (order.seats === undefined && permanent.length > 0 && hasRented)
-    concerns.push(
-      ambiguous(
-        `This updates the permanent ${describeHoldings(permanent)} as well as the rented seats. Say which are meant: --seats rented, --seats permanent or --seats all.`,
-      ),
-    );
+    concerns.push(concern('ambiguous', { code: 'updatesPermanentToo', quantities: [...quantitiesOf(permanent)] }));
   concerns.push(
     ...concernsOf(
       'loss',
@@ -42,12 +38,12 @@ export function update(account: Account): void {
 
 export function lostTerms(before: Holding, after: Holding, editions: Editions): FeatureRemark[] {
   const features = new Map(featuresOf(after, editions).map((one) => [one.name, one]));
-  return featuresOf(before, editions).flatMap((old) => {
+  return featuresOf(before, editions).flatMap((old): FeatureRemark[] => {
     const fields = worseTerms(old, features.get(old.name) ?? old).filter(
       (field) => field !== 'graceDays' || before.until !== undefined,
     );
-    const text = `today's ${before.product} has worse terms than were sold, in ${fields.join(', ')}.`;
-    return fields.length === 0 ? [] : { feature: old.name, text };
+    if (fields.length === 0) return [];
+    return [{ feature: old.name, cause: { code: 'worseTerms', product: before.product, terms: fields } }];
   });
 }
 

@@ -1,3 +1,4 @@
+import type { Cause } from '../../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../../input/calendar.ts';
 import { type Concern, concernsOf } from '../concern.ts';
 import { poolOf } from '../features.ts';
@@ -34,11 +35,11 @@ export function excessConcerns({ before, after, today }: PoolChange, termsOf: st
   return [
     ...concernsOf(
       'excess',
-      fresh.map((one) => ({ feature: one.pool.terms.name, text: describeExcess(one) })),
+      fresh.map((one) => ({ feature: one.pool.terms.name, cause: excessCause(one) })),
     ),
     ...concernsOf(
       'ambiguous',
-      unchosen.map((one) => ({ feature: one.pool.terms.name, text: describeChoice(one) })),
+      unchosen.map((one) => ({ feature: one.pool.terms.name, cause: choiceCause(one) })),
     ),
   ];
 }
@@ -82,18 +83,22 @@ function daysOfExcess({ pool: { terms, sources }, term, source }: Omit<Excess, '
   );
 }
 
-function describeExcess({ pool, term, source: { feature, holding }, periods }: Excess): string {
-  const quantity = Math.max(...sumPeriods(periods).map(({ amount }) => amount));
+function excessCause({ pool, term, source: { feature, holding }, periods }: Excess): Cause {
   const last = Math.max(...periods.map((one) => one.last));
-  const who = `the ${isPermanent(holding) ? 'permanent' : 'rented'} ${holding.product}=${quantity}`;
-  const what = isChoice(term, feature, pool.terms) ? 'other terms than were sold' : 'more than was sold';
-  return `all seats of a pool have the same terms, so ${who} gets ${what}${last === Infinity ? '' : ` until ${dateOf(last)}`}: ${term} is ${termText(pool.terms, term)} instead of ${termText(feature, term)}.`;
+  return {
+    code: 'betterTerms',
+    product: holding.product,
+    quantity: Math.max(...sumPeriods(periods).map(({ amount }) => amount)),
+    isPermanent: isPermanent(holding),
+    isChoice: isChoice(term, feature, pool.terms),
+    until: last === Infinity ? undefined : dateOf(last),
+    term,
+    granted: termText(pool.terms, term),
+    sold: termText(feature, term),
+  };
 }
 
-function describeChoice({ pool, term, source: { holding } }: Excess): string {
-  const advice =
-    holding.product === pool.product
-      ? 'Its editions differ in that. Give all seats the same one with --update --seats all.'
-      : `Say which is meant: --terms-of ${pool.product} or --terms-of ${holding.product}.`;
-  return `all seats get the ${term} of ${pool.product}, from the moment that the file is loaded. ${advice}`;
+function choiceCause({ pool: { product }, term, source: { holding } }: Excess): Cause {
+  if (holding.product === product) return { code: 'termOfEitherEdition', term, product };
+  return { code: 'termOfEitherProduct', term, product, other: holding.product };
 }

@@ -1,4 +1,6 @@
 import { compareVersions, type LicenseFeature } from '@lic/core';
+import type { Cause } from '../../causes/cause.ts';
+import type { PoolName } from '../../causes/seat-warnings.ts';
 import { type Day, dateOf } from '../../input/calendar.ts';
 import { type Concern, concernsOf, type FeatureRemark } from '../concern.ts';
 import { firstDayOf, graceEndOf, poolOf } from '../features.ts';
@@ -108,7 +110,7 @@ function leftBehind(olds: readonly Supply[], supplies: readonly Supply[], day: D
     const left = heir === undefined ? 0 : countOn(heir, day);
     if (heir !== undefined && left >= inherited(heir)) return [];
     const to = grown ?? (left === 0 ? substituteFor(old, supplies, day) : undefined);
-    return to === undefined ? [] : moved(old, to, { when: 'when the file is loaded', isWhole: left === 0 });
+    return to === undefined ? [] : moved(old, to, { isWhole: left === 0 });
   });
 }
 
@@ -124,8 +126,8 @@ function takenBack(
   return former.flatMap((origin) => {
     const [[from], [to, higher]] = [successorsOf(origin, olds), successorsOf(origin, supplies)];
     if (!from || !to || !higher || compareVersions(to.terms.version, from.terms.version) >= 0) return [];
-    const text = `use that has carried over to ${labelOf(from)} goes back to ${labelOf(to)}, so ${labelOf(higher)} grants as much again.`;
-    return { feature: from.feature, text };
+    const cause: Cause = { code: 'useGoesBack', source: nameOf(from), target: nameOf(to), higher: nameOf(higher) };
+    return { feature: from.feature, cause };
   });
 }
 
@@ -141,13 +143,19 @@ function laterChanges(supplies: readonly Supply[], today: Day): FeatureRemark[] 
       // The seats are paid until `last`, and usable until `end`.
       const growths = [...new Set([last, end])].flatMap((day) => {
         const grown = supplies.find((one) => one !== old && countOn(one, day + 1) > countOn(one, day));
-        return grown === undefined ? [] : { grown, when: `on ${dateOf(day + 1)}` };
+        return grown === undefined ? [] : { grown, day: dateOf(day + 1) };
       });
-      const moves = growths.map(({ grown, when }) => moved(old, grown, { when, isWhole }));
+      const moves = growths.map(({ grown, day }) => moved(old, grown, { day, isWhole }));
       const other = isWhole && metered === undefined ? substituteFor(old, supplies.map(withGrace), end + 1) : undefined;
       if (other === undefined || growths.some(({ grown }) => grown.key === other.key)) return moves;
-      const text = `${labelOf(old)} expires after ${dateOf(end)}. Its ${old.terms.named === undefined ? 'jobs end' : 'named users lose their seats'} then, even if ${labelOf(other)} has free seats.`;
-      return [...moves, { feature: old.feature, text }];
+      const cause: Cause = {
+        code: 'useEndsWithPool',
+        source: nameOf(old),
+        target: nameOf(other),
+        until: dateOf(end),
+        isNamed: old.terms.named !== undefined,
+      };
+      return [...moves, { feature: old.feature, cause }];
     });
   });
 }
@@ -156,23 +164,20 @@ function withGrace(supply: Supply): Supply {
   return { ...supply, seats: supply.seats.map((one) => ({ ...one, last: one.last + (supply.terms.graceDays ?? 0) })) };
 }
 
-function moved(from: Supply, to: Supply, { when, isWhole }: { when: string; isWhole: boolean }): FeatureRemark {
+/** Without a `day`, the seats move when the file is loaded. */
+function moved(from: Supply, to: Supply, { day, isWhole }: { day?: string; isWhole: boolean }): FeatureRemark {
   const { metered, named, name } = from.terms;
-  const ofSeats = isWhole
-    ? 'running jobs end with the old seats, and borrowed seats are granted again'
-    : 'running and borrowed seats are granted again';
-  const ofNamed = isWhole
-    ? 'named users lose their seats'
-    : 'named users stay behind, and their seats are granted again';
-  const effect =
-    metered === undefined ? (named === undefined ? ofSeats : ofNamed) : `the units of the ${metered} start anew`;
-  const advice = name === to.terms.name ? ' Use carries over if --update gives all products the same version.' : '';
-  return {
-    feature: from.feature,
-    text: `${metered === undefined ? 'seats' : 'units'} move from ${labelOf(from)} to ${labelOf(to)} ${when}, but their use does not: ${effect}.${advice}`,
+  const cause: Cause = {
+    code: 'useStaysBehind',
+    source: nameOf(from),
+    target: nameOf(to),
+    day,
+    ...(metered === undefined ? { isWhole, isNamed: named !== undefined } : { metered }),
+    isNewVersion: name === to.terms.name,
   };
+  return { feature: from.feature, cause };
 }
 
-function labelOf({ feature, terms: { name, version } }: Supply): string {
-  return name === feature ? `version ${version}` : `"${name}" ${version}`;
+function nameOf({ feature, terms: { name, version } }: Supply): PoolName {
+  return name === feature ? { version } : { name, version };
 }

@@ -1,0 +1,50 @@
+import { type ErrorCode, isLicError, LicError } from '@lic/interfaces';
+import { historyWordings } from './history.ts';
+import { noteWordings } from './notes.ts';
+import { officeRefusals } from './office-refusals.ts';
+import { orderRefusals } from './order-refusals.ts';
+import { orderWarnings } from './order-warnings.ts';
+import { seatRefusals } from './seat-refusals.ts';
+import { seatWarnings } from './seat-warnings.ts';
+import { serverWordings } from './servers.ts';
+import { subscriptionWordings } from './subscriptions.ts';
+import { type CauseIn, quoted, type Reader, wordsIn } from './words.ts';
+
+/**
+ * The words for each code. To add a cause, add its wording to one of these tables: its type follows from that.
+ *
+ * The command's words are released, since scripts and stored waiting orders have them.
+ */
+export const wordings = {
+  ...officeRefusals,
+  ...orderRefusals,
+  ...seatRefusals,
+  ...orderWarnings,
+  ...seatWarnings,
+  ...serverWordings,
+  ...subscriptionWordings,
+  ...noteWordings,
+  ...historyWordings,
+};
+
+/** A refusal, warning, note or item of a history, as plain JSON: a code, and the facts that its words need. */
+export type Cause = CauseIn<typeof wordings> & {
+  /** The features that the cause is about, if its words don't name them. */
+  readonly features?: readonly string[];
+};
+
+/** Puts a cause into words. */
+export function inWords(cause: Cause, reader: Reader): string {
+  const text = wordsIn(wordings, cause, reader);
+  return cause.features === undefined ? text : `${quoted(cause.features)}: ${text}`;
+}
+
+/** The error for a cause. Its message has the command's words, and `details.cause` the cause. */
+export function refusal(cause: Cause, code: ErrorCode = 'ORDER_INVALID', details: object = {}): LicError {
+  return new LicError(code, inWords(cause, 'command'), { details: { ...details, cause } });
+}
+
+/** The cause of an error that {@link refusal} has made. Undefined for any other. */
+export function causeOf(error: unknown): Cause | undefined {
+  return isLicError(error) ? (error.details['cause'] as Cause | undefined) : undefined;
+}

@@ -1,0 +1,93 @@
+import { plain } from '@lic/interfaces';
+import { type FieldProblem, field, labelled, optionOf } from './fields.ts';
+import { orderText, type RecordedOrder, reasonName } from './recorded-order.ts';
+import type { Reader, Wordings } from './words.ts';
+
+/** Something that not every role may do. */
+export type Restricted =
+  | { readonly kind: 'order' | 'unbinding' | 'move' | 'revokedLicense' }
+  | { readonly kind: 'call' | 'field' | 'discontinuedProduct'; readonly name: string }
+  | { readonly kind: 'unboundTrial'; readonly daysMax: number }
+  | { readonly kind: 'undo'; readonly reason: string };
+
+function restrictedText(what: Restricted, reader: Reader): string {
+  const isCommand = reader === 'command';
+  switch (what.kind) {
+    case 'order':
+      return 'An order';
+    case 'unbinding':
+      return 'Unbinding hosts';
+    case 'move':
+      return "Changing a customer's servers or machine";
+    case 'revokedLicense':
+      return 'An order for a revoked license';
+    case 'call':
+      return isCommand ? `The call ${what.name}` : 'This step';
+    case 'field':
+      return isCommand ? `An order with ${optionOf(what.name)}` : 'This kind of order';
+    case 'discontinuedProduct':
+      return `Selling ${what.name}, which the catalog no longer has,`;
+    case 'unboundTrial':
+      return `A trial of more than ${what.daysMax} days on any machine`;
+    case 'undo':
+      return `Undoing an order of the kind ${isCommand ? what.reason : `“${reasonName(what.reason)}”`}`;
+  }
+}
+
+/** Why the office refuses a call, whatever its order would do to the seats. */
+export const officeRefusals = {
+  invalidFields: ({ subject, problems }: { subject: string; problems: readonly FieldProblem[] }, reader: Reader) => {
+    const lines = problems.map((one) => (reader === 'command' ? one.line : labelled(one)));
+    return `${subject} can't be accepted:${[...new Set(lines)].map((line) => `\n  ${plain(line)}`).join('')}`;
+  },
+  roleNeeded: (facts: { what: Restricted; needed: string; name: string; role: string }, reader: Reader) =>
+    `${restrictedText(facts.what, reader)} needs the role ${facts.needed}, and ${facts.name} has the role ${facts.role}.`,
+  unknownCustomer: ({ customer }: { customer: string }) => ({
+    text: `No license was issued to ${plain(customer)}.`,
+    command: 'lic customers lists the customers.',
+    page: 'Look under “Customers”.',
+  }),
+  similarCustomer: ({ customer, similar }: { customer: string; similar: string }) =>
+    `There is no customer ${customer}, but there is ${similar}.`,
+  referenceUsed: ({ reference, order }: { reference: string; order: RecordedOrder }, reader: Reader) => ({
+    text: `The reference "${plain(reference)}" belongs to a different order: ${orderText(order, reader)}.`,
+    command: 'Nothing was issued. Give this order its own reference.',
+    page: `Nothing was recorded. For a further order, enter a new ${field('reference')}.`,
+  }),
+  forked: ({ customer, orders }: { customer: string; orders: readonly RecordedOrder[] }, reader: Reader) =>
+    [
+      `Copies of the office have issued to ${customer} independently, and no file has all of these orders:`,
+      ...orders.map((order) => `  ${orderText(order, reader)}`),
+      reader === 'command'
+        ? `Issue one that has them with: lic issue ${customer} --merge -k KEY`
+        : 'An admin merges them under “Waiting”.',
+    ].join('\n'),
+  noFile: ({ customer }: { customer: string }) => ({
+    command: `The office has no file for ${customer}, whose machines activate with a key: lic office key ${customer}`,
+    page: `The office has no file for ${customer}, whose machines activate with a key.`,
+  }),
+  sameVendorKey: ({ customer, keyId }: { customer: string; keyId: string }) => ({
+    command: `--rekey needs a new vendor key, but key ${keyId} has signed the last file of ${customer}.`,
+    page: `The vendor key ${keyId} has signed the last file of ${customer} already.`,
+  }),
+  otherVendorKey: ({ customer, keyId, lastKeyId }: { customer: string; keyId: string; lastKeyId: string }) => ({
+    text: `The last file of ${customer} was signed with key ${lastKeyId}, not with ${keyId}.`,
+    command: "Use that key, or add --rekey once the customer's products and servers list the new one.",
+    page: 'Ask an admin to give the service that key.',
+  }),
+  trialHasNoKey: ({ customer }: { customer: string }) => ({
+    text: `${customer} has a trial.`,
+    command: 'Sell a license with lic sell.',
+    page: 'Sell a license first.',
+  }),
+  seatHasNoKey: ({ customer }: { customer: string }) => ({
+    text: `${customer} has a single seat and no key. With a key, its product must activate to get renewals,`,
+    command: 'and lic issue writes no more files. To give it one, add --yes.',
+    page: 'and the office writes no more files. To give it one, use “Give a key”.',
+  }),
+  keyOfLostSecret: ({ customer }: { customer: string }) => ({
+    text: `The key of ${customer} still works, but was made with a lost secret.`,
+    command: 'Use --replace.',
+    page: 'Use “Replace the key”.',
+  }),
+} satisfies Wordings;

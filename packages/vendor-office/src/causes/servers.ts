@@ -1,0 +1,92 @@
+import type { LicenseServer } from '@lic/core';
+import { plain } from '@lic/interfaces';
+import { untilText, type Wordings } from './words.ts';
+
+type Addressed = Pick<LicenseServer, 'name' | 'address'>;
+
+/** The refusals, warnings and notes about the machines that a license runs on. */
+export const serverWordings = {
+  noMachine: {
+    command:
+      'A first license needs --request FILE, which the customer writes with lic request, or --host-id for a single seat. lic sell needs neither.',
+    page: 'The order names no machine for the license. Use “Sell”, which needs none.',
+  },
+  noHostId: ({ name }: { name: string }) => ({
+    text: `No request has a host id for the server ${name}.`,
+    command: 'Ask for one that has, or issue with --no-bind-hosts.',
+    page: 'Ask for one that has.',
+  }),
+  serverKeyTwice: 'The requests name the same server key twice. Each machine needs a request of its own.',
+  wrongServerCount: ({ count, counts }: { count: number; counts: readonly number[] }) =>
+    `The requests name ${count} servers, but a license has ${counts.join(' or ')} (serverCounts in the catalog).`,
+  severalNewServers: ({ count }: { count: number }) =>
+    `The request has ${count} new servers, but a running triad exchanges one at a time. Rehost each with its own request.`,
+  noNewServer: {
+    text: 'The request has no new server key, so it replaces no server.',
+    command: 'Leave out --replaces.',
+    page: '',
+  },
+  sameServers: 'The license has the servers of this request already.',
+  addedServer: 'The request adds a server, but a rehost can only replace one.',
+  unclearReplacedServer: ({ servers }: { servers: readonly Addressed[] }) => {
+    const list = servers.map(({ name, address }) => `${name} (${address})`).join(', ');
+    return {
+      command: `Name the server that the new machine replaces with --replaces NAME: ${list}.`,
+      page: `The request does not say which server the new machine replaces: ${list}.`,
+    };
+  },
+  revokedServerKey: ({ name }: { name: string }) => ({
+    text: `The key of ${name} is revoked.`,
+    command: 'Replace that server with --rehost.',
+    page: 'An admin must replace that server first.',
+  }),
+
+  sharedAddress: ({ names, address }: { names: readonly string[]; address: string }) =>
+    `The servers ${names.join(', ')} have the same address, ${address}, so only one of them can be reached there.`,
+  unknownLicense: ({ id }: { id: string }) => ({
+    text: `The customer has license "${plain(id)}", which this office has not issued to them.`,
+    command: 'Its seats would add to the new ones, unless you name it with --supersedes.',
+    page: 'Its seats would add to the new ones.',
+  }),
+  otherVendor: ({ name, vendor }: { name: string; vendor: string }) =>
+    `The servers have a license of the vendor ${name}, so they refuse a file of ${vendor}.`,
+  serverOfOtherCustomer: ({ name, customer }: { name: string; customer: string }) =>
+    `The key of ${name} is also in a license of ${customer}.`,
+  replacedKeyReturns: ({ name, file }: { name: string; file: string }) =>
+    `${name} gets a key back that ${file} has replaced. The request may be outdated.`,
+  newTriad: "Several servers change, so the running triad can't load this file: it is for a new triad.",
+  severalServersMove: ({ count }: { count: number }) =>
+    `The request moves ${count} servers to other machines, enough for a second triad.`,
+  seatMovesWithPurchase: ({ customer }: { customer: string }) => ({
+    text: `This moves all seats of ${customer} to the new machine, and the old machine's license will be revoked.`,
+    command:
+      'For a second machine, order --product with --host-id under another customer name. To move the seats, order --host-id alone first.',
+    page: 'Sell a second machine under another customer name.',
+  }),
+  unitsMoveWithSeat: 'the used units start anew on the new machine.',
+  unitsOfAdoptedLicense:
+    'units that are metered once start anew. What was used under the superseded license is not deducted.',
+  singleServerStays: ({ file, until }: { file: string; until: string | undefined }) =>
+    `The single server's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop that server first.`,
+  borrowsLostInGrowth:
+    "The servers form a new triad, so the single server's borrows are lost: their seats are granted again, and used units start anew.",
+  secondTriad: ({ names, file, until }: { names: readonly string[]; file: string; until: string | undefined }) =>
+    `The old machines of ${names.join(' and ')} can form a second triad with ${file}, and grant its seats again ${untilText(until)}. Only products that list them as revoked refuse it.`,
+  activatedInClone: ({ customer }: { customer: string }) =>
+    `A service on another copy of the office may have given the key of ${customer} to other servers already, or may do so before it has this order. The customer would then have two pools.`,
+
+  oldSeatRevoked: ({ from }: { from: string }) =>
+    `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${from} on.`,
+  requestOfOtherServers: {
+    text: 'The request names other servers than the license.',
+    command: 'Only --rehost changes a server.',
+    page: 'This order changes no server.',
+  },
+  earlierFileNeeded: ({ file }: { file: string }) =>
+    `A triad exchanges one server at a time, so the customer must have loaded ${file} or a later file.`,
+  oldServerRevoked: ({ name, from }: { name: string; from: string }) =>
+    `The old key of ${name} is in the list of revoked keys from ${from} on.`,
+  singleServerReplaced:
+    'A single server is not exchanged while it runs: the customer starts the new one with this file.',
+  newVendorKey: "The customer's products and servers must list the new vendor key first.",
+} satisfies Wordings;

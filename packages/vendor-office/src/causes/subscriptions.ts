@@ -1,0 +1,22 @@
+import { field } from './fields.ts';
+import type { Wordings } from './words.ts';
+
+/** The causes that only a shop's subscriptions have. */
+export const subscriptionWordings = {
+  periodsDecideProduct: ({ customer, product }: { customer: string; product: string }) => ({
+    text: `The shop's paid periods decide the ${product} of ${customer}. Change the subscription in the shop,`,
+    command: 'or take a period back with --undo.',
+    page: 'or undo a period in the history.',
+  }),
+  periodsDecideTerm: ({ customer }: { customer: string }) => ({
+    text: `The shop's paid periods decide the term of ${customer}. To give more time,`,
+    command: 'use --add with --start and --for.',
+    page: `use “Add” with a ${field('start')} and a ${field('for')}.`,
+  }),
+  periodsDecideMachines: ({ customer }: { customer: string }, reader) =>
+    `The shop's paid periods decide the ${reader === 'command' ? 'machines' : 'desktops'} of ${customer}. Change the subscription in the shop.`,
+  periodNeedsMachines: ({ customer }: { customer: string }) =>
+    `${customer} has a key for desktops, so a period needs machines.`,
+  periodTakesNoMachines: ({ customer }: { customer: string }) =>
+    `${customer} has no key for desktops, so a period takes no machines.`,
+} satisfies Wordings;
