@@ -23,7 +23,7 @@ it('grace follows only the paid end, and never lengthens a file', async () => {
   expect(record).toMatchObject({ urgentAtMs: Date.parse('2027-01-11'), fileEndsAtMs: Date.parse('2027-01-25') });
   expect(await fileOn(shop, '2027-01-24')).toBe('1 until 2027-01-10+14');
   shop.sample.today = '2027-01-25';
-  await expect(shop.refresh(record)).rejects.toMatchObject(refusal('SALE_ENDED', 'ended on 2027-01-10'));
+  await expect(shop.refresh(record)).rejects.toMatchObject(refusal('SALE_ENDED', 'ended on 2027-01-10 UTC'));
   await shop.order({ renew: '1y' });
   expect(await shop.refresh(record)).toMatchObject({
     licenseId: record.licenseId,
@@ -52,9 +52,36 @@ it('an add-on that ends does not end the file', async () => {
 
 it('a sale that starts later activates once a file reaches its start', async () => {
   await using shop = await salesOffice({ start: '2026-03-01' });
-  await expect(shop.activate('early')).rejects.toMatchObject(refusal('NEEDS_CLERK', 'from 2026-01-31 on'));
+  await expect(shop.activate('early')).rejects.toMatchObject(
+    refusal('NEEDS_CLERK', 'starts on 2026-03-01 UTC. Activate it from 2026-01-31 UTC on'),
+  );
   shop.sample.today = '2026-01-31';
-  expect(featuresIn(await shop.activate('pc'))).toMatchObject([{ startsAt: '2026-03-01', expiresAt: '2026-03-01' }]);
+  expect(featuresIn(await shop.activate('pc'))).toMatchObject([
+    { startsAt: '2026-02-28T10:00:00Z', expiresAt: '2026-03-01' },
+  ]);
+});
+
+it('an offline file begins when its first day begins in UTC+14', async () => {
+  await using shop = await salesOffice({ start: '2026-06-01' }, { offline: true });
+  const record = await shop.service.activateOffline(requestOf(shop.key, 'pc'));
+  expect(featuresIn(record)).toMatchObject([{ startsAt: '2026-05-31T10:00:00Z', expiresAt: '2027-05-31' }]);
+});
+
+it.each([
+  ['after a gap has its places and seats', '2026-02-20', 3, { count: 4, startsAt: '2026-02-28T10:00:00Z' }],
+  ['without a gap changes nothing', '2026-02-28', 1, { count: 1 }],
+])('on the evening before its first day in UTC, a period %s', async (_, until, places, feature) => {
+  await using shop = await salesOffice({ products: { compare: 1 }, for: '5d' });
+  const pay = (from: string, last: string, compare: number, machines: number) =>
+    shop.order({ reference: from, period: { type: 'paid', products: { compare }, machines, from, until: last } });
+  await pay('2026-01-16', until, 1, 1);
+  await pay('2026-03-01', '2026-03-31', 4, 3);
+  shop.sample.today = '2026-02-28';
+  expect(featuresIn(await shop.activate('pc1'))).toMatchObject([feature]);
+  await expect(shop.activate('pc2')).rejects.toMatchObject({ code: 'NO_PLACES' });
+  shop.sample.time = '10:00:00';
+  const outcomes = await Promise.allSettled(['pc1', 'pc2', 'pc3', 'pc4'].map((name) => shop.activate(name)));
+  expect(outcomes.filter(({ status }) => status === 'fulfilled')).toHaveLength(places);
 });
 
 it.each(['1y', 'permanent'])(

@@ -5,10 +5,10 @@ import { type Catalog, earlyMovesOf } from '../input/catalog.ts';
 import { orderInvalid } from '../input/order.ts';
 import { isGrantedAgain } from '../issuing/reissues.ts';
 import type { MachineEntry, ReleaseEntry } from '../journal/entries.ts';
-import { forever, laterDate, type Machine, MachineTable, machinesOn } from '../journal/machines.ts';
+import { forever, laterDate, type Machine, MachineTable } from '../journal/machines.ts';
 import { lockAbandonedMs } from '../store/office-store.ts';
 import type { ActivateRequest } from './messages.ts';
-import type { Sale, SaleState } from './sale.ts';
+import { placesAt, type Sale, type SaleState } from './sale.ts';
 import { type ClockReadings, SaleClocks } from './sale-clocks.ts';
 
 /** How often one machine may take a place in a day. Each time lengthens the journal. */
@@ -69,7 +69,7 @@ export class Places {
   /** The active machines for which neither clock finds a place: the newest ones, and offline machines last. */
   #surplus(): Machine[] {
     const active = this.active();
-    const ownCount = machinesOn(this.sale.head.sale, this.at);
+    const ownCount = placesAt(this.sale, this.at);
     if (active.length <= ownCount) return [];
     const byClaim = active.sort((a, b) => Number(this.isOffline(b)) - Number(this.isOffline(a)));
     return byClaim.slice(Math.max(ownCount, this.count()));
@@ -78,7 +78,7 @@ export class Places {
   /** The number of machines that are sold for today. */
   count(): number {
     const { sale } = this.sale.head;
-    return machinesOn(sale, sale?.later === undefined ? this.at : this.clocks.sharedAt());
+    return placesAt(this.sale, sale?.later === undefined ? this.at : this.clocks.sharedAt());
   }
 
   /** The lowest number of machines in any period. What fits into it needs no clock. */

@@ -1,7 +1,9 @@
 import { LicError } from '@lic/interfaces';
 import type * as z from 'zod';
-import { dayOf } from '../input/calendar.ts';
+import { dateOf, dayOf } from '../input/calendar.ts';
 import { Editions } from '../issuing/editions.ts';
+import { latestDayAt } from '../issuing/first-days.ts';
+import { lastGraceDay } from '../issuing/holdings/holding.ts';
 import type { KeyEntry, LicenseEntry } from '../journal/entries.ts';
 import { headsOf, keyOf } from '../journal/forks.ts';
 import { type CustomerHistory, type Journal, unknownCustomer } from '../journal/journal.ts';
@@ -66,6 +68,16 @@ function mostOf(sides: readonly LicenseEntry[]): LicenseEntry | undefined {
   return { ...longest, sale: { ...longest.sale, machines, ...(later.length > 0 && { later }) } };
 }
 
+/** The number of desktops at an instant. A period after a gap brings its desktops as early as its seats. */
+export function placesAt({ head, editions }: SaleState, at: string): number {
+  const places = machinesOn(head.sale, at);
+  const upcoming = machinesOn(head.sale, dateOf(latestDayAt(at)));
+  if (upcoming <= places) return places;
+  const today = dayOf(at);
+  const isRunning = head.holdings.some((one) => dayOf(one.from) <= today && today <= lastGraceDay(one, editions));
+  return isRunning ? places : upcoming;
+}
+
 /** The last day that was paid for, or null if something is permanent or nothing is left. */
 export function paidUntil({ holdings }: LicenseEntry): string | null {
   return holdings.toSorted((a, b) => dayOf(b.until) - dayOf(a.until) || 0)[0]?.until ?? null;
@@ -77,7 +89,7 @@ export function whyEnded({ head, history }: SaleState, at: string): string | und
   if (history.revocations.some(({ licenses }) => licenses.some((id) => head.ids.includes(id))))
     return 'The license was revoked. Ask the vendor.';
   return dayOf(head.lastDay) < dayOf(at)
-    ? `The license ended on ${paidUntil(head)}. Ask the vendor to renew it.`
+    ? `The license ended on ${paidUntil(head)} UTC. Ask the vendor to renew it.`
     : undefined;
 }
 

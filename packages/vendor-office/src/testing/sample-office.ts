@@ -73,6 +73,8 @@ export interface SampleOptions {
 /** An office with a settable date, and the triad of its customer `acme`. */
 export class SampleOffice implements AsyncDisposable {
   today = '2026-01-11';
+  /** The time of day in UTC. */
+  time = '09:00:00';
   /** The licenses in force at the customer's. */
   loaded: readonly License[] = [];
   readonly directory: TemporaryDirectory;
@@ -105,7 +107,7 @@ export class SampleOffice implements AsyncDisposable {
   }
 
   get nowMs(): number {
-    return Date.parse(`${this.today}T09:00:00Z`);
+    return Date.parse(`${this.today}T${this.time}Z`);
   }
 
   /** Writes the catalog. */

@@ -34,11 +34,13 @@ export class Stocks {
 
   buy(features: readonly ProductFeature[], quantity: number, first: Day): void {
     if (quantity <= 0) return;
+    // The first day begins earlier east of UTC. A stock's start is a date, and a day more gives no further units.
+    const start = dateOf(first > this.#today ? first - 1 : first);
     for (const { name, version, count, metered } of features) {
       if (metered !== 'once' || count === 'uncounted') continue;
-      const stock = this.find(name) ?? { name, version, from: dateOf(first), count: 0 };
+      const stock = this.find(name) ?? { name, version, from: start, count: 0 };
       // A stock that has not begun has no counter yet, so it may begin earlier.
-      const from = dayOf(stock.from) > Math.max(first, this.#today) ? dateOf(first) : stock.from;
+      const from = dayOf(stock.from) > Math.max(first, this.#today) ? start : stock.from;
       this.#replace(stock, { ...stock, from, count: stock.count + quantity * count });
     }
   }

@@ -14,8 +14,8 @@ export interface Group {
 
 /** A text that is the same for entries that grant the same from today on. The start of a stock names its counter. */
 export function essenceOf(entry: LicenseFeature, today: Day): string {
-  const { startsAt, ...begun } = entry;
-  return canonicalize(entry.metered !== 'once' && dayOf(startsAt) <= today ? begun : entry);
+  const { startsAt: _, ...begun } = entry;
+  return canonicalize(entry.metered !== 'once' && firstDayOf(entry, today) === today ? begun : entry);
 }
 
 /**
@@ -112,15 +112,15 @@ export function cutAsBefore(
   today: Day,
 ): LicenseFeature[] {
   let pieces = [...entries];
-  for (const { name, named, startsAt } of licenses.flatMap(({ features }) => features)) {
-    if (named === undefined || startsAt === undefined) continue;
-    const cut = dayOf(startsAt);
+  for (const old of licenses.flatMap(({ features }) => features)) {
+    if (old.named === undefined) continue;
+    const cut = firstDayOf(old, today);
     pieces = pieces.flatMap<LicenseFeature>((entry) => {
-      if (entry.name !== name || cut <= firstDayOf(entry, today) || cut > dayOf(entry.expiresAt)) return entry;
+      if (entry.name !== old.name || cut <= firstDayOf(entry, today) || cut > dayOf(entry.expiresAt)) return entry;
       const { graceDays: _, ...withoutGrace } = entry;
       return [
         { ...withoutGrace, expiresAt: dateOf(cut - 1) },
-        { ...entry, startsAt },
+        { ...entry, startsAt: dateOf(cut) },
       ];
     });
   }

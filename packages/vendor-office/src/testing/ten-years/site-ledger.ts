@@ -36,8 +36,9 @@ export class SiteLedger {
     this.run({ kind: 'tick' });
   }
 
+  /** 06:00 UTC, when the next day has begun nowhere. */
   get nowMs(): number {
-    return (this.today + 0.5) * dayMs;
+    return (this.today + 0.25) * dayMs;
   }
 
   run(command: Unstamped): LedgerReply {

@@ -7,7 +7,7 @@ import { changesOf, daysFrom, poolsOf } from '../model/pools.ts';
 import type { Sale } from '../model/sale.ts';
 import { dateOf } from '../model/sold.ts';
 import type { Tally } from '../tally.ts';
-import { checkCombination, checkSeats } from './seats.ts';
+import { checkCombination, checkEarlyStarts, checkSeats } from './seats.ts';
 import { isConfirmed, isCorrection, type SentFile, type Signed, signedOf } from './sent-file.ts';
 import { checkExcesses, checkTerms, type Excess } from './terms.ts';
 import { type Harm, harmedAtLoad, includesHarm, laterHarms } from './use.ts';
@@ -64,6 +64,7 @@ export class IssuedFiles {
     };
     const running = [...this.#byText.values()].filter(({ last }) => last >= today);
     checkSeats(file);
+    checkEarlyStarts(file);
     this.#checkVersions(file);
     const checked = { ...file, excesses: checkTerms(file), harms: laterHarms(file, this.sent.at(-1)?.harms ?? []) };
     this.#checkConfirmations(checked, running);

@@ -18,6 +18,16 @@ export function checkSeats({ pools, grants, issuedOn }: SentFile): void {
   }
 }
 
+/** No seats begin on the evening before their first day if others still serve their feature then. */
+export function checkEarlyStarts({ grants }: SentFile): void {
+  for (const { entry, feature, first } of grants) {
+    if (entry.startsAt?.includes('T') !== true) continue;
+    assert.equal(entry.startsAt, `${dateOf(first - 1)}T10:00:00Z`);
+    const before = grants.find((one) => one.feature === feature && one.first < first && first - 1 <= one.last);
+    assert(before === undefined, `${entry.name} adds to ${before?.key} from ${entry.startsAt}`);
+  }
+}
+
 /** Licenses of several files grant no more than was paid for. They may grant it in older versions. */
 export function checkCombination(
   set: readonly Signed[],

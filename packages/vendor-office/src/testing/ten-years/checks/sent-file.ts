@@ -1,4 +1,5 @@
 import type { License, LicenseFeature } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import type { Concern } from '../../../issuing/concern.ts';
 import { type Feature, poolKey, servedBy } from '../model/catalog.ts';
 import type { Pool } from '../model/pools.ts';
@@ -42,7 +43,8 @@ export function signedOf(text: string): Signed {
     key: poolKey(entry.name, entry.version),
     feature: servedBy(entry.name),
     version: Number(entry.version),
-    first: entry.startsAt === undefined ? 0 : dayOf(entry.startsAt),
+    // An entry that starts at an instant has the evening before its first day.
+    first: entry.startsAt === undefined ? 0 : Math.ceil(Date.parse(entry.startsAt) / dayMs),
     last: dayOf(entry.expiresAt) + (entry.graceDays ?? 0),
     quantity: Number(entry.count) + (entry.overdraft ?? 0),
   }));
