@@ -18,7 +18,7 @@ from ._coverage import Covered
 from ._encoding import Message, given
 from ._exit_hook import ExitHook
 from ._lease import Clock, system_clock
-from ._terms import time_text, utc_time
+from ._terms import day_text, time_text, utc_time
 from ._threads import blocked_signals, no_resources, run_callback, start_thread
 from ._token import Token, check_token, unusable, verify_token
 from ._trust import Trust
@@ -249,6 +249,6 @@ def _over(borrow: Borrow) -> LicenseError:
     return LicenseError(
         "BORROW_OVER",
         f'The borrow of "{borrow.feature}" ends at {end}, and this machine\'s date is '
-        f"{time_text(borrow._clock().wall_ms)[:10]}. Either the borrow has expired, or the clock is wrong. "
+        f"{day_text(borrow._clock().wall_ms)}. Either the borrow has expired, or the clock is wrong. "
         "Correct the clock, or borrow again while a license server can be reached.",
     )

@@ -7,7 +7,7 @@ from typing import Iterable, Literal, NamedTuple, Sequence
 
 from ._encoding import Message
 from ._entitlements import Entitlements, Pool, Source
-from ._terms import DAY_MS, end_ms, end_text, parse_version, start_ms, time_text
+from ._terms import DAY_MS, day_text, end_ms, end_text, parse_version, start_ms
 
 # The client's clock may be ahead of license time by this much.
 CLOCK_AHEAD_MS_MAX = 2 * DAY_MS
@@ -200,7 +200,7 @@ def _check_expiry(pool: Pool, now_ms: float) -> NotCovered | None:
     return NotCovered(
         "EXPIRED",
         f'The license for "{pool.terms["name"]}" expired on {end_text(ends_at_ms)}, and this machine\'s date is '
-        f"{time_text(now_ms)[:10]} UTC. If that date is wrong, correct the clock.",
+        f"{day_text(now_ms)}. If that date is wrong, correct the clock.",
     )
 
 

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Sequence
 from ._encoding import given
 from ._held import SERVER
 from ._sources import Source, Sources
-from ._terms import time_text
+from ._terms import day_text
 from ._text_files import is_activated_file
 from .errors import LicenseError
 
@@ -72,7 +72,7 @@ class Failures(dict[Source, LicenseError]):
         source = min(ended, key=lambda one: "refusal" in ended[one].attempt, default=source)
         message = (error := self[source]).message
         if source in ended and "code" in (attempt := ended[source].attempt):
-            day = time_text(ended[source].time_ms("fileEndsAtMs") - 1)[:10]
+            day = day_text(ended[source].time_ms("fileEndsAtMs") - 1)
             cure = "Go online, and try again. " if attempt["code"] == "ACTIVATION_UNAVAILABLE" else ""
             message = f"This machine's license file ended on {day}, and could not be refreshed. {cure}"
             message += attempt.get("message", attempt["code"])

@@ -14,7 +14,7 @@ from ._license_texts import FILE_BYTES_MAX, LicenseChecks, Usable, unusable
 from ._permissions import make_machine_directory, make_user_directory
 from ._settings import Site
 from ._shared_file import SharedFile
-from ._terms import end_text, start_ms, time_text
+from ._terms import day_text, end_text, start_ms
 from .errors import LicenseError
 
 _SUBJECT = "The text"
@@ -47,7 +47,7 @@ def _installable(license: Usable | LicenseError, site: Site, wall_ms: float) -> 
     if (vendor := license.file["vendor"]) != site.vendor:
         raise unusable(_SUBJECT, "LICENSE_SIGNATURE", f'its license is of "{vendor}", not of "{site.vendor}"')
     if (end_ms := max(ends_of_pools(license.file, wall_ms), default=0)) <= wall_ms:
-        why = f"its license ended on {end_text(end_ms)}, and this machine's date is {time_text(wall_ms)[:10]}"
+        why = f"its license ended on {end_text(end_ms)}, and this machine's date is {day_text(wall_ms)}"
         raise unusable(_SUBJECT, "EXPIRED", why)
     return license
 

@@ -18,7 +18,7 @@ from ._local_time import is_trial
 from ._local_transaction import Requester, Transaction
 from ._shared_file import process_id
 from ._store_chain import Records, StoreChain
-from ._terms import time_text
+from ._terms import day_text
 from .errors import Denied, LicenseError
 
 RENEW_S, LEASE_S = 15, 60
@@ -145,7 +145,7 @@ class LocalLicense(FileSource):
         return Transaction(self._file, now, records, client)
 
     def _expiry(self, denial: LicenseError) -> Denied:
-        message = f"{denial.message} This machine's date is {time_text(self.holder.clock().wall_ms)[:10]}."
+        message = f"{denial.message} This machine's date is {day_text(self.holder.clock().wall_ms)}."
         if self.name.kind == "trial" or is_trial(self._file):
             message += f" Ask the vendor for a license; {host_id_clause(host_facts())}."
         return Denied(denial.code, message, denial.details)

@@ -12,7 +12,7 @@ from ._local_decision import Decision, decide, has_room, pool_of
 from ._local_holders import Holders, living, making_room
 from ._local_time import FIELDS, Times, read_clock, stored_times
 from ._store_chain import Records
-from ._terms import time_text
+from ._terms import day_text
 from .errors import Denied, LicenseError
 
 
@@ -63,7 +63,7 @@ class Transaction:
     def checkout(self, requests: Sequence[Message], no_file: LicenseError | None) -> None:
         """`no_file` is the error for seats of a pool with days, if this store can't count them."""
         if self.time.is_set_back:
-            today, latest = time_text(self.at.wall_ms)[:10], time_text(self.time.at_ms)[:10]
+            today, latest = day_text(self.at.wall_ms), day_text(self.time.at_ms)
             message = f"This machine's date is {today}, but the license was issued or used on {latest}."
             self.denial, self._is_refused = LicenseError("CLOCK_SET_BACK", f"{message} Correct the clock."), True
             return

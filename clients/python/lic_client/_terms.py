@@ -43,7 +43,12 @@ def end_ms(text: str | None) -> float:
 
 def end_text(ms: float) -> str:
     """Formats an expiry: the last day, or the time if it is not the end of a day."""
-    return f"{time_text(ms - DAY_MS)[:10] if ms % DAY_MS == 0 else time_text(ms)} UTC"
+    return day_text(ms - DAY_MS) if ms % DAY_MS == 0 else f"{time_text(ms)} UTC"
+
+
+def day_text(ms: float) -> str:
+    """The day of a time, such as "2026-12-31 UTC". The user's calendar may show another day."""
+    return f"{time_text(ms)[:10]} UTC"
 
 
 def time_text(ms: float) -> str:

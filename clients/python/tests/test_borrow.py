@@ -172,7 +172,7 @@ class WrongClock(BorrowCase):
         self.terms["returnsMax"] = 0
         self.borrow()
         self.now = Instant(0, START_S + HOUR_S + 30 * DAY_S + 1)
-        self.assertRaisesRegex(LicenseError, "date is 2027-02-14. Either the borrow has expired, or", self.open)
+        self.assertRaisesRegex(LicenseError, "date is 2027-02-14 UTC. Either the borrow has expired", self.open)
         self.assertEqual(self.code_of(self.borrow), "CLOCK_AHEAD")
         self.assertEqual(self.code_of(self.borrowing.give_back), "BORROW_NOT_RETURNABLE")
         self.now = Instant(0, START_S)

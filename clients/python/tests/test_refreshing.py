@@ -200,7 +200,8 @@ class Advice(RefreshCase):
         self.go_to(35)
         self.service.answer = sending(b"", 503)
         expected = (
-            r"^This machine's license file ended on 2027-02-14, and could not be refreshed\. Go online, .* 503\. Tried"
+            r"^This machine's license file ended on 2027-02-14 UTC, and could not be refreshed\. "
+            r"Go online, .* 503\. Tried"
         )
         self.assertRegex(self.fails("EXPIRED", self.trial()), expected)
         self.assertEqual(self.service.heads.qsize(), 1)

@@ -1,13 +1,15 @@
+import { endText } from '@lic/core';
+
 /**
  * A time up to this long after an expiry is recorded, which makes the expiry final, ms. A later time is refused too,
  * but not recorded, because it may come from a wrong clock (guarantee L7 Borrowed seats).
  */
 export const recordedPastEndMsMax = 30 * 86_400_000;
 
-/** The UTC date of a time. */
-export const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+/** The day of a time, such as `2026-12-31 UTC`. The user's calendar may show another day. */
+export const dayText = (atMs: number): string => `${new Date(atMs).toISOString().slice(0, 10)} UTC`;
 
 /** Builds the message for a date far past an expiry, which may also mean that the clock is wrong. */
 export function expiredOrWrongClock(what: string, endMs: number, wallMs: number): string {
-  return `The ${what} ends on ${dayOf(endMs)}, and this machine's date is ${dayOf(wallMs)}. Either it has expired, or the clock is wrong.`;
+  return `The ${what} ends on ${endText(endMs)}, and this machine's date is ${dayText(wallMs)}. Either it has expired, or the clock is wrong.`;
 }

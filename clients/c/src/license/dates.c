@@ -76,6 +76,10 @@ struct date_text date_format_day(int64_t ms) {
   return format(ms, false);
 }
 
+struct date_text date_format_start(int64_t ms) {
+  return format(ms, ms % DAY_MS != 0);
+}
+
 struct date_text date_format_end(int64_t ms) {
   bool ends_a_day = ms > 0 && ms <= LATEST_MS + 1000 && ms % DAY_MS == 0;
   return ends_a_day ? format(ms - DAY_MS, false) : format(ms, true);

@@ -23,6 +23,9 @@ struct date_text {
 /** Such as "2026-12-31 UTC". */
 struct date_text date_format_day(int64_t ms);
 
+/** Formats a start: the first day, or the time if it is not the beginning of a day. */
+struct date_text date_format_start(int64_t ms);
+
 /** Formats an expiry: the last day, or the time if it is not the end of a day. */
 struct date_text date_format_end(int64_t ms);
 

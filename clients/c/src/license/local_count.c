@@ -99,7 +99,7 @@ static bool deny(const struct local_count *count, const struct candidate *best, 
   struct date_text date = {""};
   if (best->fit == NO_RELEASE) date = date_format_end(date_end_ms(json_text(pool, "supportedUntil")));
   if (best->fit == TOO_LATE) date = date_format_end(local_expiry_ms(pool, count->time.first_use_ms));
-  if (best->fit == TOO_EARLY) date = date_format_day(date_start_ms(json_text(pool, "startsAt")));
+  if (best->fit == TOO_EARLY) date = date_format_start(date_start_ms(json_text(pool, "startsAt")));
   char today[SENTENCE_SIZE] = "";
   if (best->fit == TOO_LATE || best->fit == TOO_EARLY)
     text_format(today, sizeof today, " This machine's date is %s.", date_format_day(count->time.wall_ms).text);

@@ -1,5 +1,5 @@
 import { type Denial, type DenialCode, denialCodes, type License } from '@lic/core';
-import { dayOf } from '../recorded-time.ts';
+import { dayText } from '../recorded-time.ts';
 import type { Machine } from './license-store.ts';
 import { isTrial } from './local-time.ts';
 import { shownHostId } from './shown-host-id.ts';
@@ -30,7 +30,7 @@ export async function localDenial(denial: Denial, circumstances: Circumstances):
 }
 
 async function explainExpiry({ license, wallMs, machine }: Circumstances): Promise<string> {
-  const causes = `This machine's date is ${dayOf(wallMs)}. Either it has expired, or the clock is wrong.`;
+  const causes = `This machine's date is ${dayText(wallMs)}. Either it has expired, or the clock is wrong.`;
   if (!isTrial(license)) return `${causes} The vendor can renew the license.`;
   const host = machine === undefined ? '' : ` for this machine (${shownHostId(await machine.hostFacts())})`;
   return `${causes} To continue after the trial, ask the vendor for a license${host}.`;

@@ -1,6 +1,6 @@
 import { featureGraceEndMs, type License, unpackFeatures, withFirstUse } from '@lic/core';
 import { LicError } from '@lic/interfaces';
-import { dayOf } from '../recorded-time.ts';
+import { dayText } from '../recorded-time.ts';
 
 /** The largest clock change that does not count as a jump, ms. A wrong time zone causes a smaller one. */
 const stepMsMax = 86_400_000;
@@ -79,7 +79,7 @@ export function checkClock({ isSetBack, atMs: latestMs }: ClockReading, wallMs: 
   if (!isSetBack) return;
   throw new LicError(
     'CLOCK_SET_BACK',
-    `This machine's date is ${dayOf(wallMs)}, but the license was issued or used on ${dayOf(latestMs)}. Correct the clock, or ask the vendor for a new license.`,
+    `This machine's date is ${dayText(wallMs)}, but the license was issued or used on ${dayText(latestMs)}. Correct the clock, or ask the vendor for a new license.`,
     { details: { wallMs, latestMs } },
   );
 }

@@ -24,13 +24,18 @@ export const featureGraceEndMs = ({
   graceDays = 0,
 }: Pick<LicenseFeature, 'expiresAt' | 'graceDays'>): number => endOf(expiresAt) + graceDays * dayMs;
 
+/** Formats a start for people: as the first valid day, such as `2027-01-01 UTC`, or with the time if it is not midnight. */
+export function startText(startMs: number): string {
+  const length = startMs % dayMs === 0 ? 10 : 16;
+  return `${new Date(startMs).toISOString().slice(0, length).replace('T', ' ')} UTC`;
+}
+
 /**
  * Formats an expiry for people: as the last valid day, such as `2026-12-31 UTC`, or with the time if it is not
  * midnight.
  */
 export function endText(endMs: number): string {
-  if (endMs % dayMs === 0) return `${new Date(endMs - dayMs).toISOString().slice(0, 10)} UTC`;
-  return `${new Date(endMs).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
+  return startText(endMs % dayMs === 0 ? endMs - dayMs : endMs);
 }
 
 /** Releases from this millisecond (UTC) on are not covered by the feature. `Infinity` if it covers all releases. */

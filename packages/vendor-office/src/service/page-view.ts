@@ -89,7 +89,7 @@ function releaseQuestion(question: NonNullable<PageState['question']>, key: stri
   const { id, name, heldUntil, earlyMoves, held, blockedUntil } = question;
   const moves = `Your license allows ${earlyMoves} at a time, and ${held} ${held === 1 ? 'is' : 'are'} in use now.`;
   return html`<h2>Release ${plain(name)}?</h2>
-  <p>The product stops working on that machine by ${heldUntil}, unless you activate it there again.</p>
+  <p>The product stops working on that machine by ${heldUntil} UTC, unless you activate it there again.</p>
   ${earlyMoves > 0 && html`<p>Until then, the release uses up one move to another machine. ${moves}</p>`}
   <p><strong>${successorText(blockedUntil)}</strong></p>
   <form method="post">
@@ -101,7 +101,7 @@ function releaseQuestion(question: NonNullable<PageState['question']>, key: stri
 function successorText(blockedUntil: string | undefined): string {
   if (blockedUntil === undefined) return 'You can activate another machine at once.';
   if (blockedUntil === forever) return "You can't activate another machine without the vendor's help.";
-  return `You can't activate another machine before ${dateOf(dayOf(blockedUntil) + 1)}.`;
+  return `You can't activate another machine before ${dateOf(dayOf(blockedUntil) + 1)} UTC.`;
 }
 
 function downloadLink({ name, text }: NonNullable<PageState['download']>) {
@@ -112,7 +112,7 @@ function downloadLink({ name, text }: NonNullable<PageState['download']>) {
 function saleSection(sale: Sale, key: string, renew: string | undefined) {
   const { hasEnded, paidUntil } = sale;
   const products = sale.products.split('; ').map((one) => html`<li>${one.replace(/(\S+)=(\d+)/, '$2 × $1')}</li>`);
-  const term = paidUntil === null ? 'This license is permanent.' : `This license is paid until ${paidUntil}.`;
+  const term = paidUntil === null ? 'This license is permanent.' : `This license is paid until ${paidUntil} UTC.`;
   const renewal = renew !== undefined && (hasEnded || paidUntil !== null) && link(renew, 'Renew your license');
   return html`<h2>${plain(sale.licensee)}</h2>
   ${!hasEnded && html`<ul>${products}</ul>`}
@@ -141,7 +141,7 @@ function machineTable({ machines, places }: Sale, key: string) {
 
 function statusOf({ id, name, isOffline, isReleased, heldUntil }: Sale['machines'][number]) {
   if (isReleased)
-    return typeof heldUntil === 'string' ? `Released. The product stops there by ${heldUntil}.` : 'Released.';
+    return typeof heldUntil === 'string' ? `Released. The product stops there by ${heldUntil} UTC.` : 'Released.';
   if (isOffline) return 'In use, also without a network. Only the vendor can release it.';
   return html`In use <button name="ask" value="${id}" aria-label="Release ${plain(name)}">Release</button>`;
 }

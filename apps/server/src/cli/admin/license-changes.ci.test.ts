@@ -73,7 +73,7 @@ it('refuses to reload a renewal that starts next month, and adds it without a qu
   const again = await triad.lic('license', 'add', files.renewal);
   expect(again).toMatchObject({ code: 0, stdout: 'The license renewal is in force already.\n' });
   const { stdout } = await triad.lic('license', 'list');
-  expect(stdout).toMatch(new RegExp(`^renewal .* from ${firstDayText(Date.parse(firstDay))} until`, 'm'));
+  expect(stdout).toMatch(new RegExp(`^renewal .* from ${firstDay} UTC until`, 'm'));
   expect(stdout).toMatch(new RegExp(`^compare +12.0 +20 seats until ${firstDayText(Date.parse(day(395)))}$`, 'm'));
 });
 
@@ -99,7 +99,7 @@ it('needs --yes for fewer seats on a later day', { timeout }, async () => {
   await triad.lic('license', 'add', files.renewal);
   const refused = await triad.lic('license', 'remove', 'renewal', '--json');
   expect([refused.code, JSON.parse(refused.stdout)]).toMatchObject([2, { code: 'NOT_CONFIRMED', lossCount: 3 }]);
-  expect(refused.stderr).toContain(`"merge" 3.1 has no seats instead of 5 from ${firstDayText(Date.parse(firstDay))}`);
+  expect(refused.stderr).toContain(`"merge" 3.1 has no seats instead of 5 from ${firstDay} UTC`);
   expect(await triad.lic('license', 'remove', 'renewal', '--yes')).toMatchObject({ code: 0 });
 
   const early = await triad.lic('license', 'add', await sign('early', renewed, ['main']));

@@ -2,13 +2,13 @@ import { readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   describeTimeline,
-  firstDayText,
+  endText,
   joinLicenses,
   type LicenseSummary,
-  lastDayText,
   seatTimelines,
   summarizeLicenses,
 } from '@lic/core';
+import { startText } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { makeDirectory } from '../../files/make-directory.ts';
@@ -80,9 +80,9 @@ async function withFiles(options: AdminOptions, work: (files: Files) => Promise<
 function validityText({ startsAt, endsAt, supersededBy }: LicenseSummary, nowMs: number): string {
   if (supersededBy !== undefined) return `superseded by ${supersededBy}`;
   const [startMs, endMs] = [Date.parse(startsAt ?? ''), Date.parse(endsAt ?? '')];
-  if (endMs <= nowMs) return `expired on ${lastDayText(endMs)}`;
-  const end = endsAt === undefined ? 'permanently' : `until ${lastDayText(endMs)}`;
-  return startMs > nowMs ? `from ${firstDayText(startMs)} ${end}` : end;
+  if (endMs <= nowMs) return `expired on ${endText(endMs)}`;
+  const end = endsAt === undefined ? 'permanently' : `until ${endText(endMs)}`;
+  return startMs > nowMs ? `from ${startText(startMs)} ${end}` : end;
 }
 
 function textOf(files: Files): string {

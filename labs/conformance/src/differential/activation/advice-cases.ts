@@ -22,7 +22,7 @@ export const adviceCases = activationCases({
     const lastDay = new Date(fileEndsAtMs! - dayMs).toISOString().slice(0, 10);
     ann.site.fault = down;
     ann.pass(35);
-    const offline = `This machine's license file ended on ${lastDay}, and could not be refreshed. Go online, and try again. `;
+    const offline = `This machine's license file ended on ${lastDay} UTC, and could not be refreshed. Go online, and try again. `;
     expectMessage(await expectError(ann.checkout(options), 'EXPIRED'), offline);
 
     ann.site.fault = undefined;
@@ -33,6 +33,23 @@ export const adviceCases = activationCases({
     for (const text of [`${changed} ${withPage}`, (await ann.desk.hostId())!]) expectMessage(mismatch, text);
     const without = await expectError(ann.checkout({ activation: undefined, localLicenses: true }), 'HOST_ID_MISMATCH');
     expectMessage(without, `${changed} ${advice} vendor's page for customers.`);
+  },
+
+  async 'a first day begins in UTC+14, and messages name their time zone'(ann) {
+    const dateIn = (days: number): string => new Date(ann.nowMs() + days * dayMs).toISOString().slice(0, 10);
+    const today = dateIn(0);
+    const lastDay = dateIn(3);
+    const key = await ann.site.sell({ customer: 'east', start: dateIn(1), for: lastDay });
+    await ann.run((one) => one.activate(key));
+    // Each case begins at 06:00 UTC.
+    const { message } = await expectError(ann.checkout(), 'NOT_STARTED');
+    const start = new RegExp(`${today}(?: 10:00 UTC|T10:00:00(?:\\.000)?Z)`);
+    expectThat(start.test(message), `The message does not give the time of the start: ${message}`);
+    ann.pass(5 / 24);
+    await ann.checkout();
+    ann.pass(40);
+    const ended = await expectError(ann.checkout(), 'EXPIRED');
+    expectThat(!/\d{4}-\d\d-\d\d(?! UTC|[ T]\d\d:)/.test(ended.message), `A date has no time zone: ${ended.message}`);
   },
 
   async "another machine's activation does not block the trial"(ann) {

@@ -1,3 +1,4 @@
+import { dayText } from '../../recorded-time.ts';
 import { reworded } from '../sources/key-advice.ts';
 import type { Failure, Failures } from '../sources/source-failures.ts';
 import type { Attempts } from './attempts.ts';
@@ -26,7 +27,7 @@ export async function explained(denials: readonly SpentDenial[], attempts: Attem
   const chosen = all.find(({ refusal }) => refusal === undefined) ?? all[0];
   if (chosen?.code === undefined) return chosen?.failure;
   const { record, failure, code, message = '' } = chosen;
-  const lastDay = new Date((record.fileEndsAtMs ?? 0) - 1).toISOString().slice(0, 10);
+  const lastDay = dayText((record.fileEndsAtMs ?? 0) - 1);
   const advice = code === 'ACTIVATION_UNAVAILABLE' ? 'Go online, and try again. ' : '';
   const cause = `This machine's license file ended on ${lastDay}, and could not be refreshed.`;
   return [failure[0], reworded(failure[1], `${cause} ${advice}${message}`)];

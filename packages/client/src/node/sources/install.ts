@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { endText, featureGraceEndMs, type License, licenseLimits, unpackFeatures } from '@lic/core';
 import { errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { mustBe } from '../../options/arguments.ts';
+import { dayText } from '../../recorded-time.ts';
 import { makeMachineDirectory, makeUserDirectory } from '../directories.ts';
 import { fileLicenseStore } from '../file-stores.ts';
 import { isVendorName, licenseDirectories } from '../setting-locations.ts';
@@ -55,7 +56,7 @@ function checkInstallable({ id, vendor, features }: License, parts: InstallParts
   if (nowMs >= endMs)
     throw new LicError(
       'EXPIRED',
-      `License ${id} ended on ${endText(endMs)}, and this machine's date is ${new Date(nowMs).toISOString().slice(0, 10)}. Ask the vendor for a renewal, or correct the clock.`,
+      `License ${id} ended on ${endText(endMs)}, and this machine's date is ${dayText(nowMs)}. Ask the vendor for a renewal, or correct the clock.`,
     );
 }
 

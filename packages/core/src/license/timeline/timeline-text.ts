@@ -1,4 +1,5 @@
 import { dayMs } from '@lic/interfaces';
+import { endText, startText } from '../validity.ts';
 import type { SeatStep, SeatTimeline } from './seat-timelines.ts';
 import type { TimelineLoss } from './timeline-losses.ts';
 
@@ -6,6 +7,8 @@ import type { TimelineLoss } from './timeline-losses.ts';
 export interface TimelineTextOptions {
   /** The most steps that are described; later ones are only counted. Default: 6. */
   readonly stepsMax?: number;
+  /** Adds "UTC" to each day, for a message that is read in any time zone. Default: false. */
+  readonly withZone?: boolean;
 }
 
 /**
@@ -14,14 +17,15 @@ export interface TimelineTextOptions {
  */
 export function describeTimeline(
   { steps, metered, tokens }: Pick<SeatTimeline, 'steps' | 'metered' | 'tokens'>,
-  { stepsMax = 6 }: TimelineTextOptions = {},
+  { stepsMax = 6, withZone = false }: TimelineTextOptions = {},
 ): string {
   const said = steps.at(-1)?.count === 0 ? steps.slice(0, -1) : steps;
   if (said.length === 0) return 'expired';
+  const untilText = withZone ? endText : lastDayText;
   const texts = said.slice(0, stepsMax).map((step, at) => {
     const count = at === 0 ? amountText(step.count, metered, tokens !== undefined) : `${step.count || 'none'}`;
     const next = steps[at + 1];
-    return `${count}${remarks(step)} ${next === undefined ? 'permanently' : `until ${lastDayText(next.fromMs)}`}`;
+    return `${count}${remarks(step)} ${next === undefined ? 'permanently' : `until ${untilText(next.fromMs)}`}`;
   });
   const left = said.length - texts.length;
   if (left > 0) texts.push(`${left} more ${left === 1 ? 'change' : 'changes'}`);
@@ -29,9 +33,14 @@ export function describeTimeline(
 }
 
 /** A loss for people: `"compare" 12.0 has 10 seats instead of 20 from 2027-01-11`, or "from now on". */
-export function describeLoss(loss: TimelineLoss, nowMs: number): string {
+export function describeLoss(
+  loss: TimelineLoss,
+  nowMs: number,
+  { withZone = false }: Pick<TimelineTextOptions, 'withZone'> = {},
+): string {
   const after = amountText(loss.after, loss.metered, loss.isOfTokens === true);
-  const when = loss.atMs <= nowMs ? 'now on' : firstDayText(loss.atMs);
+  const fromText = withZone ? startText : firstDayText;
+  const when = loss.atMs <= nowMs ? 'now on' : fromText(loss.atMs);
   const overdraft = loss.withOverdraft ? ' (overdraft included)' : '';
   return `"${loss.feature}" ${loss.version} has ${after} instead of ${loss.before}${overdraft} from ${when}`;
 }

@@ -1,9 +1,9 @@
 import {
   addLicenses,
   type DroppedLicense,
+  endText,
   joinLicenses,
   type License,
-  lastDayText,
   licenseEndMs,
   licenseFilesMax,
   licensesInForce,
@@ -116,7 +116,7 @@ async function nothingToAdd(
 function remarkOn(dropped: DroppedLicense): string[] {
   const { id } = dropped.license;
   if (dropped.reason === 'superseded') return [`License ${id} is superseded by ${dropped.by}.`];
-  return dropped.reason === 'ended' ? [`License ${id} expired on ${lastDayText(licenseEndMs(dropped.license))}.`] : [];
+  return dropped.reason === 'ended' ? [`License ${id} expired on ${endText(licenseEndMs(dropped.license))}.`] : [];
 }
 
 /** Another site's file would be refused with two lists of keys, and with advice that does not help. */

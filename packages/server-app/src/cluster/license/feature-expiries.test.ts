@@ -22,7 +22,7 @@ it.each([
   [-400, 'These features have expired, and every checkout of them is denied'],
 ])('warns %i days before the expiry', (days, notice) => {
   expect(noticesAt(days)).toEqual([
-    `${notice}: compare 12.0 (${days > 0 ? '40 seats until 2026-12-31' : '2026-12-31 UTC'}). Load a new license with \`lic license add FILE\`.`,
+    `${notice}: compare 12.0 (${days > 0 ? '40 seats until 2026-12-31 UTC' : '2026-12-31 UTC'}). Load a new license with \`lic license add FILE\`.`,
   ]);
 });
 
@@ -39,7 +39,7 @@ it('counts the features that it does not name', () => {
 
 it('warns of seats that expire while another license leaves some, and of a gap before a renewal', () => {
   expect(endings(5, ending, { ...compare, count: 5 })[0]?.text).toBe(
-    'These features lose some of their seats within 7 days: compare 12.0 (45 seats until 2026-12-31, then 5 permanently).',
+    'These features lose some of their seats within 7 days: compare 12.0 (45 seats until 2026-12-31 UTC, then 5 permanently).',
   );
   const late = { ...compare, startsAt: '2027-01-10' };
   expect(endings(5, ending, late)).toMatchObject([{ code: 'FEATURE_ENDING', feature: 'compare' }]);
@@ -86,7 +86,7 @@ it('is critical for a feature that has not begun, unless it is new in a renewal'
     {
       code: 'FEATURE_GAP',
       severity: 'critical',
-      text: expect.stringContaining('no seats until 2026-12-31, then 40'),
+      text: expect.stringContaining('no seats until 2026-12-31 UTC, then 40'),
     },
   ]);
   expect(endings(40, ending, renewal, { ...renewal, ...merge })).toMatchObject([

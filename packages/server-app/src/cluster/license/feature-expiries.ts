@@ -143,7 +143,7 @@ function noticeFor(stage: Finding['stage'], findings: readonly Finding[], timeMs
   const [code, severity, heading] = stages[stage];
   const names = findings.slice(0, namedMax).map(({ pool, atMs }) => {
     const ahead = timelineFrom(pool, timeMs);
-    const text = ahead.steps.length === 1 ? endText(atMs) : describeTimeline(ahead, { stepsMax });
+    const text = ahead.steps.length === 1 ? endText(atMs) : describeTimeline(ahead, { stepsMax, withZone: true });
     return `${pool.feature} ${pool.version} (${text})`;
   });
   const others = findings.length > namedMax ? `, and ${findings.length - namedMax} more` : '';

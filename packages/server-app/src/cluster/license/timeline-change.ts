@@ -2,7 +2,6 @@ import {
   compareVersions,
   describeLoss,
   describeTimeline,
-  firstDayText,
   type License,
   licensesInForce,
   poolKey,
@@ -12,6 +11,7 @@ import {
   type TimelineLoss,
   timelineLosses,
 } from '@lic/core';
+import { startText } from '@lic/core/internal';
 import type { TimelineChange } from '@lic/protocol/api';
 import type { ReloadSides } from './reload-preview.ts';
 
@@ -37,7 +37,7 @@ export function* compareTimelines(sides: Sides): Generator<void, Omit<TimelineCh
       at: new Date(loss.atMs).toISOString(),
       before: loss.before,
       after: loss.after,
-      text: describeLoss(loss, timeMs),
+      text: describeLoss(loss, timeMs, { withZone: true }),
     })),
     lossCount: losses.length,
     waiting: leftWaiting(losses, after, timeMs),
@@ -93,7 +93,7 @@ function adviceOn({ filesBefore, filesAfter, timeMs }: Sides): string[] {
       : `License ${id} supersedes ${ids.join(', ')}`;
     const startMs = Date.parse(summarizeLicenses([license])[0]?.startsAt ?? '');
     return startMs > timeMs
-      ? `${what} at once, but starts only on ${firstDayText(startMs)}. Run \`lic license add\` then, or ask the vendor for a license that also covers the time until then.`
+      ? `${what} at once, but starts only on ${startText(startMs)}. Run \`lic license add\` then, or ask the vendor for a license that also covers the time until then.`
       : `${what}. If it was meant to add seats, ask the vendor for a separate license, and load that with \`lic license add\`.`;
   });
 }

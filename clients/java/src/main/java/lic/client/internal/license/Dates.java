@@ -62,6 +62,11 @@ public final class Dates {
         : startMs(text) + (text.contains("T") ? 0 : DAY_MS);
   }
 
+  /** Formats a start: the first day, or the instant if it is not the beginning of a day. */
+  static String startText(double ms) {
+    return ms % DAY_MS == 0 ? dayText(ms) : instant(ms).toString();
+  }
+
   /** Formats an expiry: the last day, or the instant if it is not the end of a day. */
   public static String endText(double ms) {
     return ms % DAY_MS == 0 ? dayText(ms - DAY_MS) : instant(ms).toString();

@@ -147,7 +147,7 @@ public final class LocalCount {
       double expiryMs = parts.stream().mapToDouble(Pool.Part::expiresAtMs).max().orElseThrow();
       throw startMs.isPresent()
           ? denial(
-              wanted, "NOT_STARTED", "is licensed from " + Dates.dayText(startMs.getAsDouble()))
+              wanted, "NOT_STARTED", "is licensed from " + Dates.startText(startMs.getAsDouble()))
           : denial(wanted, "EXPIRED", "expired on " + Dates.endText(expiryMs));
     }
   }

@@ -1,7 +1,5 @@
 package lic.client.internal.sources;
 
-import java.time.LocalDate;
-import java.time.ZoneOffset;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +42,10 @@ final class Advice {
     }
     LicenseException error = ended.get().denialIn(tried).orElseThrow();
     JsonObject attempt = activations.attempts.read(ended.get()).fields();
-    var lastMoment = Dates.instant(ended.get().timeMs("fileEndsAtMs") - 1);
     String message =
         "This machine's license file ended on %s, and could not be refreshed. %s%s"
             .formatted(
-                LocalDate.ofInstant(lastMoment, ZoneOffset.UTC),
+                Dates.dayText(ended.get().timeMs("fileEndsAtMs") - 1),
                 attempt.has("code", "ACTIVATION_UNAVAILABLE") ? "Go online, and try again. " : "",
                 attempt.text("message", ""));
     return attempt.has("code") ? reworded(error, message) : error;
