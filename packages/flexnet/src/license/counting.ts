@@ -2,6 +2,7 @@ import { groupBy } from '../conversion/group-by.ts';
 import { type Entry, productOf } from './entries.ts';
 import type { Notes } from './notes.ts';
 import type { Package } from './packages.ts';
+import { withoutRepeats } from './repeats.ts';
 import type { Seats } from './seats.ts';
 import { withoutSuperseded } from './superseding.ts';
 import { moveUpgraded } from './upgrades.ts';
@@ -9,8 +10,11 @@ import { compareDecimal } from './versions.ts';
 
 /** Adds up the seats of all lines. Each line that does not count gets a note. */
 export function countSeats(entries: readonly Entry[], packages: readonly Package[], notes: Notes): readonly Seats[] {
-  const counted = moveUpgraded(withFirstFeatures(withoutSuperseded(entries, notes), notes), notes);
-  return unpack(counted, withoutSuperseded(packages, notes), notes);
+  // Repeats go first, so that a later copy of a superseded line does not bring its seats back.
+  const currentEntries = withoutSuperseded(withoutRepeats(entries, notes), notes);
+  const counted = moveUpgraded(withFirstFeatures(currentEntries, notes), notes);
+  const currentPackages = withoutSuperseded(withoutRepeats(packages, notes), notes);
+  return unpack(counted, currentPackages, notes);
 }
 
 /**
@@ -26,7 +30,7 @@ function withFirstFeatures(entries: readonly Entry[], notes: Notes): readonly En
   return entries.filter((entry) => {
     const first = isCounted(entry) ? firsts.get(productOf(entry)) : undefined;
     if (first === undefined || first === entry) return true;
-    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name} in its sort order, which is line ${first.line}.`;
+    const why = `Left out: FlexNet uses only the first counted FEATURE line of ${entry.name} in its sort order, which is ${notes.nameOf(first.line)}.`;
     notes.add(entry.line, 'FEATURE', why);
     return false;
   });

@@ -113,7 +113,7 @@ function noteAbsorbed(pool: readonly Part[], notes: Notes): void {
   const uncounted = pool.find(({ count }) => count === 'uncounted');
   if (uncounted === undefined) return;
   for (const { name, count, entry } of pool.filter((part) => part.count !== 'uncounted')) {
-    const why = `These ${count} seats of ${name} have no effect, because line ${uncounted.entry.line} makes the feature uncounted.`;
+    const why = `These ${count} seats of ${name} have no effect, because ${notes.nameOf(uncounted.entry.line)} makes the feature uncounted.`;
     notes.add(entry.line, entry.keyword, why);
   }
 }
@@ -128,7 +128,7 @@ function readCommon(parts: readonly Part[], notes: Notes): Partial<LicenseFeatur
         notes.add(
           entry.line,
           field,
-          `The value differs from line ${first.entry.line}, but lic puts these seats in one pool: ${result}.`,
+          `The value differs from ${notes.nameOf(first.entry.line)}, but lic puts these seats in one pool: ${result}.`,
         );
   };
   const sharedBy = all.some((traits) => traits.sharedBy.length === 0)

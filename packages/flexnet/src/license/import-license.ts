@@ -13,7 +13,7 @@ import { readLicensee } from './licensee.ts';
 import { splitSeats } from './local-seats.ts';
 import { Notes } from './notes.ts';
 import { type Package, readPackage } from './packages.ts';
-import { type FlexnetRecord, readRecords } from './records.ts';
+import { type FlexnetRecord, lineCount, readRecords } from './records.ts';
 import { readServers } from './servers.ts';
 import { noteOthers } from './traits.ts';
 import { noteVendors } from './vendors.ts';
@@ -30,22 +30,27 @@ export interface ImportedLicense {
   readonly notes: readonly ImportNote[];
 }
 
+/** The text of one file, or several files with their names. */
+type LicenseSource = string | readonly { readonly name: string; readonly text: string }[];
+
 const licensingKeywords: ReadonlySet<string> = new Set(['FEATURE', 'INCREMENT', 'UPGRADE']);
 
 /**
  * Converts a FlexNet license file to terms. Every line is either reflected in the terms or explained in a note.
+ * Several files are read as one, and each note then names its file.
  *
  * @returns undefined if the text has no FlexNet line, or is a file of another license manager.
  */
-export function importLicense(text: string): ImportedLicense | undefined {
-  if (otherMakerOf(text) !== undefined) return undefined;
+export function importLicense(source: LicenseSource): ImportedLicense | undefined {
+  const texts = typeof source === 'string' ? [source] : source.map(({ text }) => text);
+  if (texts.some((text) => otherMakerOf(text) !== undefined)) return undefined;
   const notes = new Notes();
   const entries: Entry[] = [];
   const packages: Package[] = [];
   const others: FlexnetRecord[] = [];
   const othersWith = (...keywords: readonly string[]) => others.filter(({ keyword }) => keywords.includes(keyword));
   let isFlexnet = false;
-  for (const record of readRecords(text, notes)) {
+  for (const record of recordsIn(source, notes)) {
     const { keyword, isExact } = record;
     isFlexnet ||= isExact && lineKeywords.has(keyword);
     if (!lineKeywords.has(keyword)) noteUnknown(record, notes);
@@ -103,6 +108,19 @@ export function importLicense(text: string): ImportedLicense | undefined {
   if (terms === undefined) notes.add(1, 'FEATURE', 'No line licenses a feature. The terms need at least one.');
   const [vendor] = othersWith('VENDOR', 'DAEMON').flatMap(({ words }) => words[0]?.value ?? []);
   return { terms: terms ?? termsOf(vendor ?? 'vendor', []), moreTerms, names, notes: notes.list() };
+}
+
+function* recordsIn(source: LicenseSource, notes: Notes): Generator<FlexnetRecord> {
+  if (typeof source === 'string') {
+    yield* readRecords(source, notes);
+    return;
+  }
+  let linesBefore = 0;
+  for (const { name, text } of source) {
+    notes.beginFile(name, linesBefore);
+    yield* readRecords(text, notes, linesBefore);
+    linesBefore += lineCount(text);
+  }
 }
 
 function noteUnknown({ line, keyword, words }: FlexnetRecord, notes: Notes): void {

@@ -5,9 +5,24 @@ interface Remark extends Omit<ImportNote, 'line'> {
   readonly lines: Set<number>;
 }
 
-/** Collects notes on lines. Repeated notes on a keyword count once. */
+/**
+ * Collects notes on lines. Repeated notes on a keyword count once. During an import, lines are numbered through all
+ * files; only the notes name each line by its own file.
+ */
 export class Notes {
   readonly #remarks = new Map<string, Remark>();
+  readonly #files: { readonly name: string; readonly linesBefore: number }[] = [];
+
+  /** Declares that the lines after the first `linesBefore` belong to a file. */
+  beginFile(name: string, linesBefore: number): void {
+    this.#files.push({ name, linesBefore });
+  }
+
+  /** How a note refers to another line: `line 4`, or `line 4 of may.lic`. */
+  nameOf(number: number, noun: 'line' | 'Line' = 'line'): string {
+    const { file, line } = this.#placeOf(number);
+    return file === undefined ? `${noun} ${line}` : `${noun} ${line} of ${file}`;
+  }
 
   add(line: number, keyword: string, why: string): void {
     const key = `${keyword} ${why}`;
@@ -21,6 +36,11 @@ export class Notes {
     const notes: ImportNote[] = [];
     for (const { keyword, why, lines } of this.#remarks.values())
       for (const line of lines) notes.push({ line, keyword, why });
-    return notes.sort((a, b) => a.line - b.line);
+    return notes.sort((a, b) => a.line - b.line).map((note) => ({ ...note, ...this.#placeOf(note.line) }));
+  }
+
+  #placeOf(line: number): Pick<ImportNote, 'file' | 'line'> {
+    const file = this.#files.findLast(({ linesBefore }) => linesBefore < line);
+    return file === undefined ? { line } : { file: file.name, line: line - file.linesBefore };
   }
 }

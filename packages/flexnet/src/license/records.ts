@@ -32,13 +32,15 @@ const licensingText = /(?:(?:FEATURE|INCREMENT|UPGRADE)\s+\S+\s+\S+\s+\d|PACKAGE
  * Reads lines without comments, joins continued ones and splits them into words. A line continues after a backslash, an
  * open quote or brace, while it is incomplete, and if the next one is indented or begins with an attribute. Empty lines
  * in between are ignored, since mail programs add them. `notes` gets the places where a line break is missing.
+ *
+ * @param linesBefore The lines of earlier files, after which the numbering continues.
  */
-export function* readRecords(text: string, notes: Notes): Generator<FlexnetRecord> {
+export function* readRecords(text: string, notes: Notes, linesBefore = 0): Generator<FlexnetRecord> {
   let reader = new WordReader();
   /** Whether an empty line or a comment followed the record, and no backslash or open quote continued it. */
   let isSeparated = false;
   let isContinued = false;
-  let line = 0;
+  let line = linesBefore;
   for (const raw of linesOf(withLineFeeds(text))) {
     line += 1;
     const content = raw.trim();
@@ -101,6 +103,13 @@ function* recordsOf({ words, isOpen }: WordReader, notes: Notes): Generator<Flex
     const isLast = at === lines.length - 1;
     yield { line: first.line, keyword, isExact: written === capital, words: others, isOpen: isOpen && isLast };
   }
+}
+
+/** The number of lines that {@link readRecords} counts in a text. */
+export function lineCount(text: string): number {
+  let count = 0;
+  for (const _ of linesOf(withLineFeeds(text))) count += 1;
+  return count;
 }
 
 /** A generator, since a file may have a million lines. */

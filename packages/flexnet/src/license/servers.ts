@@ -16,13 +16,14 @@ export function readServers(records: readonly FlexnetRecord[], notes: Notes): Li
     const [first, hostId, ...others] = words;
     const host = first?.value.toLowerCase() ?? '';
     const machine = machineOf(hostId);
+    const sameMachine = machines.get(machine);
     const problem =
       host === ''
         ? 'it names no host'
         : hosts.has(host)
           ? 'an earlier line names the same host'
-          : machines.has(machine)
-            ? `it has the same host id as line ${machines.get(machine)}`
+          : sameMachine !== undefined
+            ? `it has the same host id as ${notes.nameOf(sameMachine)}`
             : servers.length === licenseLimits.serversMax
               ? `there are more than ${licenseLimits.serversMax} servers`
               : undefined;

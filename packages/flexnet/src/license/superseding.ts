@@ -13,7 +13,11 @@ export function withoutSuperseded<Line extends Entry | Package>(lines: readonly 
     const isBefore = undated !== undefined && line.line < undated.line && !line.attributes.has('SUPERSEDE');
     const by = isOlder ? dated : isBefore ? undated : signed.get(line);
     if (by !== undefined)
-      notes.add(line.line, line.keyword, `${line.name} of this line was left out: line ${by.line} supersedes it.`);
+      notes.add(
+        line.line,
+        line.keyword,
+        `${line.name} of this line was left out: ${notes.nameOf(by.line)} supersedes it.`,
+      );
     return by === undefined;
   });
 }

@@ -51,14 +51,14 @@ export function moveUpgraded(entries: readonly Entry[], notes: Notes): readonly 
       notes.add(
         line,
         'UPGRADE',
-        `Only ${moved} of ${count} seats are upgraded, because line ${source.entry.line} has no more.`,
+        `Only ${moved} of ${count} seats are upgraded, because ${notes.nameOf(source.entry.line)} has no more.`,
       );
     source.count -= moved;
     if (source.count === 0)
       notes.add(
         source.entry.line,
         source.entry.keyword,
-        `Line ${line} upgrades all seats of this line to version ${version}.`,
+        `${notes.nameOf(line, 'Line')} upgrades all seats of this line to version ${version}.`,
       );
     add(upgraded, entry, moved);
   }

@@ -53,8 +53,8 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
 
   const imports = addCommand('import', 'convert files of another license server');
   imports
-    .command('flexnet <file>')
-    .description('convert a FlexNet license file to terms')
+    .command('flexnet <files...>')
+    .description('convert FlexNet license files to terms')
     .option('-o, --out <terms>', 'the file to write (default: standard output)')
     .option('--json', 'one line of JSON: the terms, and notes on what has no counterpart')
     .action(runs(() => import('../licenses/import-flexnet.ts'), 'importFlexnet'));

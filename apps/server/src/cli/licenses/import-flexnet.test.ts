@@ -85,6 +85,20 @@ it('prints terms and notes as one line of JSON', async () => {
   expect(notes).toContainEqual({ line: 6, keyword: 'FEATURE', why: expect.any(String) });
 });
 
+it('counts a line that several files have once, and refuses a wrong file among them', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const [may, june, other] = [directory.at('may.lic'), directory.at('june.lic'), directory.at('other.txt')];
+  const seats = (serial: number) => `INCREMENT plot acmed 1.0 permanent 4 SN=${serial} SIGN=AB0${serial}\n`;
+  await writeFile(may, `SERVER a ANY\n${seats(1)}`);
+  await writeFile(june, `${seats(2)}\n${seats(1)}`);
+  await writeFile(other, 'Dear customer');
+  const { stdout, stderr } = await lic('import', 'flexnet', may, june);
+  expect((JSON.parse(stdout) as Terms).features).toMatchObject([{ name: 'plot', count: 8 }]);
+  expect(stderr).toContain(`line 3 of ${june}  INCREMENT: Left out: this line repeats line 2 of ${may},`);
+  const refusal = expect.stringContaining(`${other} is not a FlexNet license file`);
+  expect(await lic('import', 'flexnet', may, other)).toEqual({ code: 2, stdout: '', stderr: refusal });
+});
+
 it('exits with 2 for a file that is not FlexNet’s, and for none', async () => {
   await using directory = await TemporaryDirectory.make();
   await writeFile(directory.at('terms.json'), '{"vendor": "acme"}');

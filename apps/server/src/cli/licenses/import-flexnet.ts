@@ -1,6 +1,6 @@
 import { extname } from 'node:path';
 import type { Terms } from '@lic/core';
-import type { ImportNote } from '@lic/flexnet';
+import type { ImportedLicense, ImportNote } from '@lic/flexnet';
 import { encodingNotes, groupNotes, importLicense } from '@lic/flexnet';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
 import { fileKinds } from '../../files/file-kinds.ts';
@@ -10,24 +10,17 @@ import { usageError } from '../../system/usage-error.ts';
 import { readFlexnetFile } from './flexnet-file.ts';
 
 /**
- * `lic import flexnet FILE [-o TERMS]`: converts a FlexNet license file to terms, and lists everything that has no
+ * `lic import flexnet FILE… [-o TERMS]`: converts FlexNet license files to terms, and lists everything that has no
  * counterpart.
  */
 export async function importFlexnet(
-  file: string,
+  paths: readonly string[],
   options: { readonly out?: string; readonly json?: boolean },
 ): Promise<number> {
-  const read = await readFlexnetFile(file, fileKinds.flexnetLicense);
-  const imported = importLicense(read.text);
-  if (imported === undefined)
-    throw usageError(
-      `${file} is not a FlexNet license file: no line begins with SERVER, VENDOR, FEATURE, INCREMENT, PACKAGE or UPGRADE. For an options file use lic import flexnet-options.`,
-    );
-  const { terms, moreTerms } = imported;
-  const notes = [...encodingNotes(read), ...imported.notes];
+  const { terms, moreTerms, notes } = await importFiles(paths);
   if (terms.features.length === 0) {
     printNotes(notes);
-    throw usageError(`No line of ${file} licenses a feature, so there are no terms to write.`);
+    throw usageError(`No line of ${paths.join(', ')} licenses a feature, so there are no terms to write.`);
   }
   const files = options.out === undefined ? [] : await writeTerms(options.out, [terms, ...moreTerms]);
   if (options.json === true) {
@@ -50,6 +43,31 @@ export async function importFlexnet(
   return 0;
 }
 
+/** Imports files together. Notes name their file only if there are several. */
+async function importFiles(paths: readonly string[]): Promise<ImportedLicense> {
+  const files = await Promise.all(
+    paths.map(async (name) => ({ name, ...(await readFlexnetFile(name, fileKinds.flexnetLicense)) })),
+  );
+  // Each file is tried alone, so that a wrong one does not pass as comments of the others.
+  const alone = files.map((file) => {
+    const imported = importLicense(file.text);
+    if (imported === undefined) throw notFlexnet(file.name);
+    return { ...imported, notes: [...encodingNotes(file), ...imported.notes] };
+  });
+  const [only, second] = alone;
+  if (only !== undefined && second === undefined) return only;
+  const together = importLicense(files);
+  if (together === undefined) throw notFlexnet(paths.join(', '));
+  const onEncodings = files.flatMap((file) => encodingNotes(file).map((note) => ({ file: file.name, ...note })));
+  return { ...together, notes: [...onEncodings, ...together.notes] };
+}
+
+function notFlexnet(path: string): Error {
+  return usageError(
+    `${path} is not a FlexNet license file: no line begins with SERVER, VENDOR, FEATURE, INCREMENT, PACKAGE or UPGRADE. For an options file use lic import flexnet-options.`,
+  );
+}
+
 /** Writes the terms to `terms.json`, `terms-2.json` and so on. */
 async function writeTerms(path: string, all: readonly Terms[]): Promise<readonly string[]> {
   const ending = extname(path);
@@ -68,8 +86,10 @@ async function writeTerms(path: string, all: readonly Terms[]): Promise<readonly
 /** Notes that apply to many lines are printed once, with the line numbers. */
 function printNotes(notes: readonly ImportNote[]): void {
   if (notes.length > 0) printError(style('bold', 'Please check these lines:', process.stderr));
-  for (const { keyword, why, lines } of groupNotes(notes))
-    printError(plain(`  ${lines.length === 1 ? 'line' : 'lines'} ${spans(lines)}  ${keyword}: ${why}`));
+  for (const { file, keyword, why, lines } of groupNotes(notes)) {
+    const ofFile = file === undefined ? '' : ` of ${file}`;
+    printError(plain(`  ${lines.length === 1 ? 'line' : 'lines'} ${spans(lines)}${ofFile}  ${keyword}: ${why}`));
+  }
 }
 
 /** The maximum number of line ranges in a printed note. Further lines are only counted; `--json` lists all. */
