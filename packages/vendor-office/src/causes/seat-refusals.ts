@@ -23,8 +23,8 @@ export const seatRefusals = {
   unknownProduct: ({ product, names }: { product: string; names: readonly string[] }) =>
     `The catalog has no product "${product}". It has: ${names.join(', ')}.`,
   termEndsBeforeStart: ({ from, until }: { from: string; until: string }) =>
-    `The term would end on ${until}, before its start on ${from}.`,
-  termInPast: ({ until }: { until: string }) => `The term would end on ${until}, which is in the past.`,
+    `The term would end on ${until} UTC, before its start on ${from} UTC.`,
+  termInPast: ({ until }: { until: string }) => `The term would end on ${until} UTC, which is in the past.`,
   termTooLong: 'The term is too long. Use "permanent".',
   termsOfUnowned: ({ product }: { product: string }) => ({
     command: `--terms-of names ${product}, which the customer does not have.`,
@@ -39,7 +39,7 @@ export const seatRefusals = {
     page: `The value ${seats} under ${field('seats')} selects nothing that the customer has.`,
   }),
   addOnAfterEnd: ({ until }: { until: string }) => ({
-    text: `The license ends on ${until}, before the add-on.`,
+    text: `The license ends on ${until} UTC, before the add-on.`,
     command: 'Add --renew TERM, or --for TERM.',
     page: `Renew it first, or enter a ${field('for')}.`,
   }),
@@ -63,9 +63,9 @@ export const seatRefusals = {
   },
   renewalWithoutProducts: 'This renewal has no products. A license that is not renewed ends by itself.',
   renewalBeforeEnd: ({ from }: { from: string }) =>
-    `The renewal can't start before ${from}, the day after the license ended.`,
+    `The renewal can't start before ${from} UTC, the day after the license ended.`,
   renewalWithGap: ({ from }: { from: string }) => ({
-    text: `The renewal starts on ${from}, so that there is no gap or overlap.`,
+    text: `The renewal starts on ${from} UTC, so that there is no gap or overlap.`,
     command: 'Leave out --start.',
     page: `Leave ${field('start')} empty.`,
   }),
@@ -86,7 +86,7 @@ export const seatRefusals = {
   maintenanceWithGap: ({ from }: { from: string }, reader: Reader) =>
     `The maintenance continues on ${from}. ${reader === 'command' ? '--start' : field('start')} is for a later day, once it has lapsed.`,
   addOnAfterMaintenance: ({ until }: { until: string }) => ({
-    text: `The maintenance ended on ${until}, before the add-on.`,
+    text: `The maintenance ended on ${until} UTC, before the add-on.`,
     command: 'Add --maintenance TERM.',
     page: `Enter a term under ${field('maintenance')}.`,
   }),
