@@ -31,7 +31,9 @@ const structuredFacts = {
   servers: [{ name: 'primary', address: 'lic1:7411' }],
   taken: [{ amount: 1, term: 'permanent' }],
   ...Object.fromEntries(['quantities', 'addOns'].map((name) => [name, [['studio', 2]]])),
-  ...Object.fromEntries(['names', 'terms', 'ends', 'ids', 'counts'].map((name) => [name, ['a', 'b']])),
+  ...Object.fromEntries(
+    ['names', 'terms', 'ends', 'ids', 'counts', 'added', 'sentences'].map((name) => [name, ['a', 'b']]),
+  ),
   ...Object.fromEntries(['source', 'target', 'higher'].map((name) => [name, { version: '1' }])),
   features: undefined,
 };
@@ -92,10 +94,10 @@ it("a refusal has the command's words as its message, and its cause as plain JSO
   const error = refusal({ code: 'addOnAfterEnd', until: '2027-01-10' });
   expect(error).toMatchObject({
     code: 'ORDER_INVALID',
-    message: 'The license ends on 2027-01-10, before the add-on. Add --renew TERM, or --for TERM.',
+    message: 'The license ends on 2027-01-10 UTC, before the add-on. Add --renew TERM, or --for TERM.',
   });
   const cause = JSON.parse(JSON.stringify(causeOf(error))) as Cause;
   expect(inWords(cause, 'page')).toBe(
-    'The license ends on 2027-01-10, before the add-on. Renew it first, or enter a “Term”.',
+    'The license ends on 2027-01-10 UTC, before the add-on. Renew it first, or enter a “Term”.',
   );
 });
