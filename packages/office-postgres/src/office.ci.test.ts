@@ -102,6 +102,21 @@ describePostgres('an office in PostgreSQL', (cluster) => {
     expect((await post('replace', 2)).issued?.license).toContain('lic2.example.com');
   });
 
+  it('gives a machine one of two sales that it asks for at two services, and keeps a request for the other', async () => {
+    const { serve } = await sharedOffice();
+    const [one, other] = await Promise.all([serve(), serve()]);
+    const machine = { servers: ['tls://lic1.example.com:7411'], rank: 1, hostId: `host:m${'1'.repeat(16)}` };
+    const register = async (service: typeof one, customer: string) => {
+      const { key } = await service.sales.sell({ ...sale, customer });
+      const fields = { licSetup: 1 as const, key, run: '0'.repeat(16), ...machine };
+      return new ServerDesk(service).register(await withProof('register', fields, await keyPairOf('server 1')));
+    };
+    const answers = await Promise.all([register(one, 'first'), register(other, 'second')]);
+    expect(answers.filter(({ issued }) => issued !== undefined)).toHaveLength(1);
+    const context = { office: one.office, clerk: { name: 'ann', role: 'admin' }, order: one.order.bind(one) } as const;
+    expect((await runCall('waiting', {}, context)).serverRequests).toHaveLength(1);
+  });
+
   it('tells the machines that poll one service that the license of the other is the first', async () => {
     const { serve } = await sharedOffice();
     const services = await Promise.all([serve(), serve()]);

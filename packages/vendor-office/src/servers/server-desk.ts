@@ -1,8 +1,12 @@
 import { keyIdOf, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
+import { dayOf } from '../input/calendar.ts';
 import { parseLicenseKey } from '../input/license-key.ts';
 import type { Activations } from '../sales/activations.ts';
+import { needsConfirmation } from '../sales/first-file.ts';
+import { formerSales, hasTakenOver, lapsesOf } from '../sales/former-sales.ts';
 import type { Sale, SaleState } from '../sales/sale.ts';
+import { readSale } from '../sales/sales.ts';
 import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -17,6 +21,12 @@ export const pullAgeMsMax = 3_600_000;
 const firstFileMark = (customer: string): string => `${folders.firstFiles}/${customer.toLowerCase()}`;
 
 const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Ask the vendor.');
+
+const waitingFor = (missing: readonly string[]): string =>
+  `This server is registered. Waiting for ${missing.join(', ')}.`;
+
+const withVendor =
+  'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
 
 /** Answers the requests of `lic setup` and `lic license pull`. */
 export class ServerDesk {
@@ -37,7 +47,8 @@ export class ServerDesk {
   }
 
   /**
-   * Registers a machine. The last machine of a list issues the license, and from then on only its servers get it.
+   * Registers a machine. The last machine of a list issues the license, and from then on only its servers get it. If
+   * that license needs a confirmation, the machines wait as a request for a clerk.
    *
    * @throws `REQUEST_INVALID`, `REGISTRATION_REPLACED`, `NEEDS_CLERK`, and as {@link sale} does.
    */
@@ -45,8 +56,9 @@ export class ServerDesk {
     const sale = await this.#find(body.key);
     await checkProof('register', body);
     const { customer } = sale;
-    const missing = sale.servers.length > 0 ? [] : await this.#store.exclusively(() => this.#enter(body), customer);
-    if (missing.length > 0) return { message: `This server is registered. Waiting for ${missing.join(', ')}.` };
+    const message =
+      sale.servers.length > 0 ? undefined : await this.#store.exclusively(() => this.#enter(body), customer);
+    if (message !== undefined) return { message };
     return this.#issued(customer, body.identity);
   }
 
@@ -77,9 +89,7 @@ export class ServerDesk {
     if (isGrowth ? !(await office.catalog()).serverCounts.includes(wanted) : wanted !== servers.length)
       throw new LicError('REQUEST_INVALID', `This license can't go from ${servers.length} to ${wanted} servers.`);
     const missing = await new ServerRequests(office).enter(sale, body);
-    return missing.length > 0
-      ? `This server is registered. Waiting for ${missing.join(', ')}.`
-      : 'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
+    return missing.length > 0 ? waitingFor(missing) : withVendor;
   }
 
   async #issued(customer: string, identity: string): Promise<ServerAnswer<'register'>> {
@@ -89,6 +99,7 @@ export class ServerDesk {
         'NEEDS_CLERK',
         "This key's license was issued for other machines, and a key never moves a license. To replace a server, ask the vendor, and send this machine's request: lic request --identity DIRECTORY --address tls://HOST:7411",
       );
+    await this.#assertNotTakenOver(await readSale(this.#store, customer), identity);
     const signer = this.#activations.signers.find(({ publicKey }) => keyIdOf(publicKey) === entry.keyId);
     if (signer === undefined)
       throw new LicError('NEEDS_CLERK', 'The service lacks the vendor key of this license. Ask the vendor for both.');
@@ -113,7 +124,21 @@ export class ServerDesk {
     if (sale?.vendor !== body.vendor || !sale.servers.some(({ key }) => key === body.identity))
       throw new LicError('NEEDS_CLERK', "The vendor's latest license does not name this server. Ask the vendor.");
     if (sale.hasEnded) throw saleEnded();
+    await this.#assertNotTakenOver(await readSale(this.#store, body.customer), body.identity);
     return { license: (await office.lastFile(body.customer)).text };
+  }
+
+  /** A late payment can revive a sale whose server has got a new sale meanwhile. That server must not get both pools. */
+  async #assertNotTakenOver({ customer, history }: SaleState, identity: string): Promise<void> {
+    const lapses = lapsesOf(history);
+    if (lapses.length === 0) return;
+    const journal = await this.#store.journal({ customers: [], mentioning: [identity] });
+    const today = dayOf(this.#store.now());
+    if (formerSales(journal, customer, [identity]).some((other) => hasTakenOver(other, lapses, today)))
+      throw new LicError(
+        'NEEDS_CLERK',
+        'This server got the license of another key while this one had expired. Use that key, or ask the vendor.',
+      );
   }
 
   async #find(key: string): Promise<Sale> {
@@ -127,9 +152,10 @@ export class ServerDesk {
     return new RegistrationFile(this.#store, sha256Hex(parseLicenseKey(key)));
   }
 
-  /** Stores a registration, and returns the servers that are still missing. If none is, it issues the license. */
-  async #enter(body: ServerBody<'register'>): Promise<readonly string[]> {
-    if ((await this.#find(body.key)).servers.length > 0) return [];
+  /** Stores a registration, and says what it waits for. Undefined once the license is issued. */
+  async #enter(body: ServerBody<'register'>): Promise<string | undefined> {
+    const { customer, servers } = await this.#find(body.key);
+    if (servers.length > 0) return undefined;
     const { serverCounts } = await this.#activations.office.catalog();
     if (!serverCounts.includes(body.servers.length))
       throw new LicError(
@@ -141,23 +167,31 @@ export class ServerDesk {
     const all = withRegistration(before, body);
     if (all !== before) await file.write(all);
     const { present, missing } = rollCall(all, body);
-    if (missing.length > 0) return missing;
-    await this.#issue(body.key, present);
-    await file.remove();
-    return [];
+    if (missing.length > 0) return waitingFor(missing);
+    if ((await this.#issue(body.key, present)) === 'issued') {
+      await file.remove();
+      return undefined;
+    }
+    // A machine without a network registers only once, so the request takes the other machines along.
+    const requests = new ServerRequests(this.#activations.office);
+    const declined = await requests.enter(await readSale(this.#store, customer), body, present);
+    if (declined.length > 0) return waitingFor(declined);
+    return `The vendor has to confirm these servers, for example because their earlier license has not expired. ${withVendor}`;
   }
 
-  async #issue(key: string, machines: readonly Registration[]): Promise<void> {
+  async #issue(key: string, machines: readonly Registration[]): Promise<'issued' | 'unconfirmed'> {
     const servers = machines.map((one) => ({ address: addressOf(one), key: one.identity, hostId: one.hostId }));
     try {
       const requests = [{ licRequest: 1 as const, servers }];
-      const { isFirstEver, entry } = await this.#activations.issueToServers(key, { requests });
+      const { isFirstEver, entry } = await this.#activations.issueToServers(key, { requests, areProved: true });
       if (isFirstEver) await this.#store.write(firstFileMark(entry.customer), entry.file);
     } catch (error) {
+      if (needsConfirmation(error)) return 'unconfirmed';
       if (isLicError(error, 'ORDER_INVALID'))
         throw new LicError('NEEDS_CLERK', `No license can be issued. Tell the vendor: ${error.message}`);
       // The customer has had servers before.
       if (!isLicError(error, 'NO_PLACES')) throw error;
     }
+    return 'issued';
   }
 }

@@ -1,9 +1,11 @@
 import { type LicenseServer, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Order } from '../input/order.ts';
 import { saleIfReadable } from '../lookup/summaries.ts';
 import type { Office } from '../office/office.ts';
+import { formerSales } from '../sales/former-sales.ts';
 import { type SaleState, whyEnded } from '../sales/sale.ts';
 import { readSale } from '../sales/sales.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
@@ -35,8 +37,9 @@ const documentOf = (customer: string): string => `${folders.serverRequests}/${cu
 const basisOf = ({ key, head }: SaleState): string => [key?.hash, ...head.servers.map((one) => one.key)].join();
 
 /**
- * The requests of machines that want to replace a server, or to form a triad in place of a single server. They grant
- * nothing, so they are not in the journal. Only {@link ServerRequests.accept} turns one into an order.
+ * The requests of machines that want to replace a server, to form a triad in place of a single server, or to get a
+ * first license that needs a confirmation. They grant nothing, so they are not in the journal. Only
+ * {@link ServerRequests.accept} turns one into an order.
  */
 export class ServerRequests {
   readonly #office: Office;
@@ -48,15 +51,19 @@ export class ServerRequests {
   /**
    * Stores a machine's request, and returns the machines that a new triad still lacks. The caller holds the customer's
    * lock. Throws `REGISTRATION_REPLACED`, or `NEEDS_CLERK` once after a clerk has declined the request.
+   *
+   * @param group The machines of the same list that have registered, and may not ask again.
    */
-  async enter(sale: SaleState, own: Registration): Promise<readonly string[]> {
+  async enter(sale: SaleState, own: Registration, group: readonly Registration[] = []): Promise<readonly string[]> {
     const before = await this.#read(sale);
     const others = before.filter(({ identity }) => identity !== own.identity);
     if (before.some((one) => one.isDeclined === true && !others.includes(one))) {
       await this.#write(sale, others);
       throw new LicError('NEEDS_CLERK', 'The vendor has declined this request. Ask the vendor before you repeat it.');
     }
-    const all = withRegistration(before, { ...own, at: this.#office.store.now() });
+    const at = this.#office.store.now();
+    let all = before;
+    for (const one of [...group, own]) all = withRegistration(all, { ...one, at });
     if (all !== before) await this.#write(sale, all.slice(-askingMachinesMax));
     return groupOf(own, all, sale).missing;
   }
@@ -107,9 +114,11 @@ export class ServerRequests {
     const pending = [];
     for (const one of machines.filter(({ replacedBy, isDeclined }) => (replacedBy ?? isDeclined) === undefined)) {
       const { present, missing } = groupOf(one, machines, sale);
+      // A sale that has no servers yet replaces none.
       const old = head.servers[one.rank - 1];
+      const isUnknownRank = old === undefined && head.servers.length > 0;
       // The first machine of a new triad stands for all three.
-      if (missing.length > 0 || present[0] !== one || old === undefined) continue;
+      if (missing.length > 0 || present[0] !== one || isUnknownRank) continue;
       const servers = present.map((each) => ({ address: addressOf(each), key: each.identity, hostId: each.hostId }));
       const { order, summary } = orderFor(customer, servers, old);
       const { warnings, notes } = await this.#office.plan(order).catch((error: unknown) => {
@@ -117,10 +126,28 @@ export class ServerRequests {
         return { warnings: [`It can't be issued: ${error.message}`], notes: [] };
       });
       const reference = `servers-${sha256Hex(JSON.stringify([order, old, warnings])).slice(0, 16)}`;
-      const request = { at: one.at, customer, reference, summary, servers, reasons: [...warnings, ...notes] };
+      const pools = old === undefined ? await this.#secondPools(customer, servers) : [];
+      const request = { at: one.at, customer, reference, summary, servers, reasons: [...warnings, ...pools, ...notes] };
       pending.push({ request, order });
     }
     return pending;
+  }
+
+  /** Tells the clerk which other files of these machines are still valid. */
+  async #secondPools(customer: string, servers: ServerRequest['servers']): Promise<string[]> {
+    const { store } = this.#office;
+    const keys = servers.map(({ key }) => key);
+    const journal = await store.journal({ customers: [], mentioning: keys }).catch((error: unknown) => {
+      // The plan has read the same journals, so the request's reasons name the damage already.
+      if (!isLicError(error, 'JOURNAL_INVALID')) throw error;
+    });
+    if (journal === undefined) return [];
+    const running = formerSales(journal, customer, keys).filter(({ lastDay }) => lastDay >= dayOf(store.now()));
+    const notes = running.map(({ history, lastDay }) => {
+      const term = lastDay === Infinity ? 'without a known end' : `until ${dateOf(lastDay)}`;
+      return `A file of ${history.customer} still serves ${term}, and can't be recalled. Its seats add to the new ones, and the servers no longer pull its renewals.`;
+    });
+    return [...new Set(notes)];
   }
 
   async #read(sale: SaleState): Promise<readonly Machine[]> {
@@ -142,7 +169,13 @@ function groupOf(own: Registration, all: readonly Machine[], { head }: SaleState
   return rollCall(standing, own);
 }
 
-function orderFor(customer: string, servers: ServerRequest['servers'], { name, address }: LicenseServer) {
+function orderFor(customer: string, servers: ServerRequest['servers'], old: LicenseServer | undefined) {
+  if (old === undefined) {
+    const order: Order = { customer, requests: [{ licRequest: 1, servers }] };
+    const machines = servers.length === 1 ? 'a server asks' : `${servers.length} servers ask`;
+    return { order, summary: `${machines} for the first license of this sale` };
+  }
+  const { name, address } = old;
   if (servers.length > 1) {
     const order: Order = { customer, requests: [{ licRequest: 1, servers }] };
     return { order, summary: `${servers.length} servers replace the single server at ${address}` };
