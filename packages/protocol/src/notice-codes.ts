@@ -238,7 +238,7 @@ export const noticeCodes = {
   LICENSE_NOT_LOADED: {
     severity: 'warning',
     isPublic: true,
-    meaning: "A server's license file has another license than the one in force.",
+    meaning: "A server's license file has another license than the one in force, or a pulled file is held back.",
     advice:
       'If it is newer, load it with `lic license add FILE`. Otherwise remove it, or replace it with the one in force.',
   },

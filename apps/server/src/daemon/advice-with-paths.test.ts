@@ -24,3 +24,11 @@ it.each(['FEATURE_ENDING', 'FEATURE_IN_GRACE', 'FEATURE_ENDED', 'FEATURE_GAP', '
     expect(adviceWithPaths({ ...one, advice: 'Nothing needs to be done.' }, paths, 'on')).not.toContain('pull');
   },
 );
+
+it('says that a pulled file will be loaded, instead of only advising an order', () => {
+  const paths = { config: undefined, license: [], certificate: '' };
+  const ending = notice('FEATURE_ENDING', 'These features expire within a day.');
+  expect(adviceWithPaths(ending, paths, 'on', '2026-02-11 UTC')).toMatch(
+    /by itself on 2026-02-11 UTC\. Unless .* order/,
+  );
+});

@@ -7,8 +7,12 @@ import type { PullMode } from './pull-loop.ts';
 const pull = 'lic license pull';
 
 /** The advice for a license that has to be replaced, if the server knows the way to its vendor. */
-function renewalAdvice(code: string, pulls: PullMode): string | undefined {
-  const order = `Order ${code === 'FEATURE_GAP' ? 'a license for the days without seats' : 'a new license'} from the vendor`;
+function renewalAdvice(code: string, pulls: PullMode, dueText: string | undefined): string | undefined {
+  const wanted = code === 'FEATURE_GAP' ? 'a license for the days without seats' : 'a new license';
+  const order =
+    dueText === undefined
+      ? `Order ${wanted} from the vendor`
+      : `A pulled file waits, and the server loads it by itself on ${dueText}. Unless that has the renewal, order ${wanted} from the vendor`;
   return {
     on: `${order}. The server pulls it by itself, or at once if you run \`${pull}\` there.`,
     manual: `${order}, and run \`${pull}\` on a server. If you get a file instead, load it with \`lic license add FILE\`.`,
@@ -26,10 +30,19 @@ export interface ServerPaths {
   readonly certificate: string;
 }
 
-/** The advice of a notice with this server's files in its commands, so that they work in any directory. */
-export function adviceWithPaths({ code, advice: given }: Notice, paths: ServerPaths, pulls: PullMode = 'none'): string {
+/**
+ * The advice of a notice with this server's files in its commands, so that they work in any directory.
+ *
+ * @param dueText When the server will load a pulled file that it has held back.
+ */
+export function adviceWithPaths(
+  { code, advice: given }: Notice,
+  paths: ServerPaths,
+  pulls: PullMode = 'none',
+  dueText?: string,
+): string {
   const needsLicense = /^(FEATURE_|LICENSE_SUPERSEDED$)/.test(code) && given.includes('lic license add');
-  const advice = (needsLicense ? renewalAdvice(code, pulls) : undefined) ?? given;
+  const advice = (needsLicense ? renewalAdvice(code, pulls, dueText) : undefined) ?? given;
   const { config, firstConfig, license, certificate } = paths;
   if (firstConfig !== undefined && advice.includes(pull))
     return advice.replace(pull, () =>

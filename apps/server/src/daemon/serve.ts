@@ -11,6 +11,7 @@ import { usageDirectory } from '../config/data-paths.ts';
 import { ledgerSettingsOf } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { firstConfigPath } from '../config/site-members.ts';
+import { readOwnFile } from '../files/read-own-file.ts';
 import { certificatePath } from '../keys/certificate.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../system/product-version.ts';
@@ -26,7 +27,7 @@ import { logOptions } from './log-options.ts';
 import { droppedLineNotices } from './logging/server-log.ts';
 import { ServerMetrics } from './metrics/server-metrics.ts';
 import { type Puller, PullLoop } from './pull-loop.ts';
-import { PulledLicense } from './pulled-license.ts';
+import { PulledLicense, type PulledLicenseParts, pulledPath } from './pulled-license.ts';
 import { UsageDisk } from './usage-disk.ts';
 
 /** Composes the server for a configuration. The plug-ins are chosen only here. */
@@ -47,7 +48,7 @@ export async function composeServer(
      */
     readonly usageReader?: (directory: string) => UsageReader;
     /** Pulls renewals. It starts a child process too. */
-    readonly puller?: Puller;
+    readonly puller?: Puller & Pick<PulledLicenseParts, 'loadSaved'>;
     /** The files of the console, which only `lic` itself contains. */
     readonly assets?: HttpApiOptions['assets'];
     /** Lists the triads of the site, given this server's report. */
@@ -64,9 +65,17 @@ export async function composeServer(
   const certificate = config.tls?.cert ?? certificatePath(data);
   const disk = new DiskSpace();
   await disk.watch(runtime, data);
-  const [files, pulled] = [licenseFiles(license), new PulledLicense()];
+  const files = licenseFiles(license);
+  const pulled = new PulledLicense({
+    runtime,
+    logger: options.logger,
+    path: pulledPath(data),
+    readSaved: () => readOwnFile(pulledPath(data)),
+    readLicense: files.readLicense,
+    loadSaved: puller?.loadSaved,
+  });
   const firstConfig = options.configPath && firstConfigPath(options.configPath, config);
-  await pulled.watch(runtime, data, files.readLicense);
+  await pulled.prepare();
   // Without a clock, it never writes synchronously.
   const usageDisk = new UsageDisk(nodeFileSystem(), runtime);
   const logNotices = droppedLineNotices(droppedLogLines, runtime);
@@ -109,7 +118,12 @@ export async function composeServer(
       ...(pulls?.notices() ?? []),
     ],
     adviceFor: (notice) =>
-      adviceWithPaths(notice, { config: options.configPath, firstConfig, license, certificate }, pulls?.mode),
+      adviceWithPaths(
+        notice,
+        { config: options.configPath, firstConfig, license, certificate },
+        pulls?.mode,
+        pulled.dueText,
+      ),
     diskFreeBytes: () => disk.freeBytes,
     probeDisk: () => probeDisk(data),
     isLockedOut: () => certificateProblems(live.certificates, runtime.now()).some(({ locksOut }) => locksOut),
@@ -138,6 +152,7 @@ export async function composeServer(
   });
   notices.logTo(options.logger);
   void pulls?.watch();
+  void pulled.watch();
   return server;
 }
 

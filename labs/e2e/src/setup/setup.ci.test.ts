@@ -133,10 +133,11 @@ it('lets a server from a file pull, and leaves a loss to the administrator', asy
   await vendor.run('issue', 'example', '--reduce', 'studio=5', '--yes');
   const held = await pull();
   expect(held).toMatchObject(failure(2, '20 seats instead of 25'));
+  const [due = 'no time'] = /The server loads it by itself on \S+ UTC/.exec(held.stderr) ?? [];
   const pulled = site.at('one/data/pulled.lic');
   await server.stop('SIGTERM');
   await using _restarted = new LicProcess('serve', '-c', config);
-  await until('the notice', async () => (await ask('status')).stdout.includes('pulled from the vendor'));
+  await until('the notice', async () => (await ask('status')).stdout.includes(`takes seats away. ${due}`));
   expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 
   const [, advised = ''] = /Preview it with: .*?(license add .*) --dry-run/.exec(held.stderr) ?? [];

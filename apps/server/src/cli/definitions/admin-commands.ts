@@ -43,10 +43,11 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   );
   licenses
     .command('pull')
-    .description("on a server: fetch the vendors' latest files, and load those by which nobody loses anything")
+    .description("on a server: fetch the vendors' latest files, and load those that need no administrator")
     .option('--dir <dir>', 'the directory that lic setup was given')
     .addOption(new Option('-c, --config <file>', 'pull only for the server of this configuration').conflicts('dir'))
     .option('--proxy <url>', 'use only this HTTP proxy (LIC_PROXY; default: that of lic setup, or try HTTPS_PROXY)')
+    .option('--saved', "don't ask the vendor: load the file that a pull has held back, if that is due")
     .option('--json', 'one line of JSON for each vendor')
     .action(runs(() => import('../servers/license-pull.ts'), 'pullLicenses'));
   licenses

@@ -1,12 +1,14 @@
-import { rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { withProof } from '@lic/vendor/internal';
 import { pullFailuresPath } from '../../config/data-paths.ts';
+import { pulledPath } from '../../daemon/pulled-license.ts';
 import { withPriority } from '../../output/journal.ts';
 import { plain, print, printError } from '../../output/print.ts';
-import { loadUnattended } from '../../site/by-key/load-unattended.ts';
+import { type Loaded, loadUnattended } from '../../site/by-key/load-unattended.ts';
 import {
   firstConfigIn,
   type LocalServer,
@@ -24,11 +26,13 @@ export interface PullOptions {
   readonly dir?: string;
   readonly config?: string;
   readonly proxy?: string;
+  /** Tries the file that an earlier pull has saved, without the vendor. */
+  readonly saved?: boolean;
   readonly json?: boolean;
 }
 
-/** `lic license pull`: asks each vendor of this machine. Exit code 2: a file needs an administrator. */
-export async function pullLicenses({ dir, config, json, ...options }: PullOptions): Promise<number> {
+/** `lic license pull`: asks each vendor of this machine. Exit code 2: a file is held back. */
+export async function pullLicenses({ dir, config, saved, json, ...options }: PullOptions): Promise<number> {
   namedProxy(options);
   const first = config === undefined ? firstConfigIn(dir) : resolve(config);
   const exitCodes: number[] = [];
@@ -36,7 +40,8 @@ export async function pullLicenses({ dir, config, json, ...options }: PullOption
     const { vendor, record } = server;
     if (record === undefined) continue;
     try {
-      const outcome = await pull(server, { ...record, ...laterProxy(options, record) });
+      const outcome =
+        saved === true ? await loadSaved(server) : await pull(server, { ...record, ...laterProxy(options, record) });
       print(json === true ? JSON.stringify({ ok: true, vendor, ...outcome }) : plain(`${vendor}: ${outcome.message}`));
       exitCodes.push(0);
     } catch (error) {
@@ -50,7 +55,15 @@ export async function pullLicenses({ dir, config, json, ...options }: PullOption
   throw usageError(`No server in ${dirname(first)} knows its vendor's service. Run lic setup URL KEY, or pass --dir.`);
 }
 
-async function pull({ path, vendor }: LocalServer, record: SetupRecord) {
+async function loadSaved({ path }: LocalServer): Promise<Loaded> {
+  using _account = await actAsOwnerOf(dirname(path));
+  const server = await OwnServer.of(path);
+  const file = pulledPath(server.config.data);
+  if (!existsSync(file)) return { changed: false, message: 'No pulled file waits.' };
+  return await loadUnattended(server, await readFile(file, 'utf8'), { isSaved: true });
+}
+
+async function pull({ path, vendor }: LocalServer, record: SetupRecord): Promise<Loaded> {
   using _account = await actAsOwnerOf(dirname(path));
   const server = await OwnServer.of(path);
   const body = await withProof('pull', { vendor, customer: record.customer, atMs: runtime.now() }, server.identity);

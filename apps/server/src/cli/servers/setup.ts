@@ -17,6 +17,7 @@ import { describeFailure } from '../../remote/requests.ts';
 import { configureServer } from '../../site/by-key/configure-server.ts';
 import { finishSetup } from '../../site/by-key/finish-setup.ts';
 import { firstConfigIn, localServers, type SetupRecord, writeRecord } from '../../site/by-key/local-site.ts';
+import { isNewSale, saveNewSale } from '../../site/by-key/new-sale.ts';
 import { type Issued, obtainLicense, offlineRequest, type SetupTask } from '../../site/by-key/obtain-license.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
 import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
@@ -34,6 +35,9 @@ export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replac
   /** The file that the vendor's page has returned. */
   readonly answer?: string;
 }
+
+/** What a set-up has learned from the vendor. A repeated one has only its record, and so no `license`. */
+type Facts = Pick<Issued, 'customer' | 'isFirst'> & Partial<Pick<Issued, 'license'> & TakeOver>;
 
 interface Configured {
   readonly server: OwnServer;
@@ -67,8 +71,8 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
     if (!isService) return serveInForeground(outcome);
     await startAsService(outcome);
   }
-  const isReachable = await asOwner(first, () => finishSetup(server, record));
-  return isApplied && isReachable ? 0 : 1;
+  const isComplete = await asOwner(first, () => finishSetup(server, record));
+  return isApplied && isComplete ? 0 : 1;
 }
 
 /** Root works as the owner of the file's directory, so that checks, files and the host id are those of that account. */
@@ -88,12 +92,19 @@ async function configure(
   const onProxy = (url: string | undefined): void => {
     usedProxy = url;
   };
-  const remember = async (path: string, facts: Pick<Issued, 'customer' | 'isFirst'> & Partial<TakeOver>) => {
-    const { customer, isFirst, joinSteps, isRebuilt = false } = facts;
+  const remember = async (path: string, facts: Facts) => {
+    const { customer, license, isFirst, joinSteps, isRebuilt = false } = facts;
     const server = await OwnServer.of(path);
     const before = task.site.find((one) => one.path === path);
-    if (before !== undefined && !isRebuilt)
-      print(plain(`${path} exists, and stays as it is. lic license pull loads the vendor's latest file.`));
+    if (before !== undefined && !isRebuilt) {
+      const isReturn = license !== undefined && (await isNewSale(server, before.record, { customer, license }));
+      // The file is saved before the record, because a command that finds the record no longer asks the vendor.
+      if (isReturn) await saveNewSale(server, license);
+      const next = isReturn
+        ? "Its server gets this key's license."
+        : "lic license pull loads the vendor's latest file.";
+      print(plain(`${path} exists, and stays as it is. ${next}`));
+    }
     const isEmpty = !existsSync(usageDirectory(server.config.data));
     const needsAdministrator = isEmpty || before?.record?.needsAdministrator === true;
     const way = usedProxy === undefined ? laterProxy(task, before?.record) : { proxy: usedProxy, isSiteProxy: true };

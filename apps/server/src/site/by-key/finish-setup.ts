@@ -19,6 +19,7 @@ import { productVersion } from '../../system/product-version.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { openingDelayNote } from '../setup/start-command.ts';
 import { type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
+import { loadNewSale } from './new-sale.ts';
 import type { OwnServer } from './own-server.ts';
 import { checkReachable } from './setup-warnings.ts';
 import { waitFor } from './wait-for.ts';
@@ -29,11 +30,17 @@ const starting = 'Waiting for this server to start.';
 /** The refusals of a triad whose leader is just changing. */
 const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
-/** Waits for the triad of a started server, creates the first administrator, and prints what users need. False if they may not reach every server. */
+/**
+ * Waits for the triad of a started server, loads the license of a new sale, creates the first administrator, and prints
+ * what users need. False if that license was refused, or if users may not reach every server.
+ */
 export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<boolean> {
   for (const line of record.joinSteps ?? []) print(plain(line));
   const report = await formedTriad(server, record.joinSteps !== undefined);
-  const license = parseLicense(splitLicenses(await readLicenses(server.config.license))[0]);
+  const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
+  // The server writes a loaded license into its file a moment later.
+  const text = newSale.kind === 'loaded' ? newSale.license : await readLicenses(server.config.license);
+  const license = parseLicense(splitLicenses(text)[0]);
   const servers = configuredServers(server.config, license);
   const secret = join(dirname(server.path), 'admin.secret');
   // A running triad has its administrators.
@@ -69,10 +76,11 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
   const others = servers.filter(
     ({ key, name }) => key !== server.identity.publicKey && (record.needsAdministrator || !isLost(name)),
   );
-  return checkReachable(
+  const isReachable = await checkReachable(
     report,
     others.flatMap(({ addresses }) => addresses.slice(0, 1)),
   );
+  return isReachable && newSale.kind !== 'refused';
 }
 
 /** Waits for the other servers without a limit, since somebody may still be on the way to them. */
@@ -111,8 +119,13 @@ async function addAdministrator(server: OwnServer, path: string): Promise<object
     print(plain(`${name} is the first administrator. The secret is in ${path}`));
     return added;
   } catch (error) {
-    const isPassing = isLicError(error) && passingCodes.has(error.code);
-    if (isPassing || isOutcomeUnknown(error)) return `Still trying: ${errorMessage(error)}`;
-    throw error;
+    return waitIfPassing(error);
   }
+}
+
+/** Turns the failure of a request that may be repeated into a reason to wait, and throws any other error. */
+function waitIfPassing(error: unknown): string {
+  const isPassing = isLicError(error) && passingCodes.has(error.code);
+  if (isPassing || isOutcomeUnknown(error)) return `Still trying: ${errorMessage(error)}`;
+  throw error;
 }

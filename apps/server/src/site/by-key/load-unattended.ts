@@ -1,48 +1,93 @@
 import { rm } from 'node:fs/promises';
 import { joinLicenses, verifyLicenses } from '@lic/core';
+import { startText } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
-import { runtime } from '@lic/runtime';
 import { whyNotUnattended } from '@lic/vendor/internal';
 import { changeBy, pulledPath } from '../../daemon/pulled-license.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { isOutcomeUnknown } from '../../remote/requests.ts';
+import { dueTimeMs } from './due-time.ts';
 import type { OwnServer } from './own-server.ts';
 
+/** The vendor's file is in force, or is outdated. */
+export interface Loaded {
+  readonly changed: boolean;
+  readonly message: string;
+}
+
+/** The vendor's file was not loaded. */
+interface HeldBack {
+  readonly reason: string;
+  /** The time from which the server confirms the file by itself. `Infinity` if it needs an administrator. */
+  readonly dueMs: number;
+  /** The file was due, and the servers have refused it all the same. */
+  readonly isOverdue: boolean;
+}
+
 /**
- * Adds the vendor's file to the licenses in force, if nobody loses anything and neither the servers nor the vendor's
- * key change. Otherwise it saves the file, and throws `NOT_CONFIRMED`.
+ * Adds the vendor's file to the licenses in force, if neither the servers, the terms nor the vendor's key change, and
+ * if nobody loses anything or the file is due. Otherwise it saves the file, and throws `NOT_CONFIRMED`.
+ *
+ * @param isSaved The text comes from the saved file, which another pull may have replaced since.
  */
-export async function loadUnattended(server: OwnServer, license: string) {
+export async function loadUnattended(server: OwnServer, license: string, { isSaved = false } = {}): Promise<Loaded> {
   const file = pulledPath(server.config.data);
   const outcome = await tryToLoad(server, license);
-  if (typeof outcome !== 'string') {
+  if ('changed' in outcome) {
     await rm(file, { force: true });
     return outcome;
   }
-  await replaceFile(file, license);
-  throw new LicError(
-    'NOT_CONFIRMED',
-    `The vendor's file was saved, but not loaded. ${outcome} Preview it with: ${server.commandLine('license', 'add', file)} --dry-run`,
-    { details: { file } },
-  );
+  if (!isSaved) await replaceFile(file, license);
+  const { reason, dueMs, isOverdue } = outcome;
+  const sentences = ["The vendor's file was saved, but not loaded.", reason];
+  if (dueMs !== Infinity && !isOverdue) sentences.push(`The server loads it by itself on ${startText(dueMs)}.`);
+  sentences.push(`Preview it with: ${server.commandLine('license', 'add', file)} --dry-run`);
+  const details = dueMs === Infinity ? { file } : { file, dueAt: new Date(dueMs).toISOString() };
+  throw new LicError('NOT_CONFIRMED', sentences.join(' '), { details });
 }
 
-/** A text is the reason why the file needs an administrator. */
-async function tryToLoad(server: OwnServer, license: string) {
+/** The part of {@link loadUnattended} that needs no disk. */
+export async function tryToLoad(
+  server: Pick<OwnServer, 'ask' | 'vendorKeys'>,
+  license: string,
+): Promise<Loaded | HeldBack> {
+  const nowMs = await agreedTimeMs(server);
   const { files } = (await server.ask({ verb: 'licenseFiles' })).result;
-  const change = changeBy(license, joinLicenses(files.map(({ text }) => text)), runtime.now());
+  const change = changeBy(license, joinLicenses(files.map(({ text }) => text)), nowMs);
   if (change === undefined) return { changed: false, message: 'The licenses in force are up to date.' };
-  const reason = whyNotUnattended(change.before, change.after, runtime.now());
-  if (reason !== undefined) return reason;
+  const reason = whyNotUnattended(change.before, change.after, nowMs);
+  if (reason !== undefined) return { reason, dueMs: Infinity, isOverdue: false };
   await verifyLicenses(license, server.vendorKeys);
+
+  const dueMs = dueTimeMs(change, nowMs);
+  const isDue = dueMs <= nowMs;
   try {
     // Without a confirmation, the leader refuses any loss of seats or grants at the moment of the change.
-    const { message, result } = await server.ask({ verb: 'licenseAdd', license });
+    const { message, result } = await server.ask({ verb: 'licenseAdd', license, ...(isDue && { yes: true }) });
     return { changed: result.changed, message };
   } catch (error) {
-    const refusal =
-      isLicError(error) && ['ADMIN_FAILED', 'LICENSE_REFUSED'].includes(error.code) ? error.message : undefined;
-    if (refusal === undefined || isOutcomeUnknown(error)) throw error;
-    return refusal.replace('Nothing has changed. ', '').replace(/ To confirm the change.*/, '');
+    if (!isRefusal(error)) throw error;
+    // A peer that is just restarting also causes a refusal, so a file that is due stays due.
+    const staysDue = isDue || error.details['reason'] === 'NOT_CONFIRMED';
+    return { reason: refusalText(error), dueMs: staysDue ? dueMs : Infinity, isOverdue: isDue };
   }
+}
+
+/**
+ * The time on which the servers agree, so that one wrong clock takes no seats early. After a long stop, license time
+ * leaps to it within minutes, and the file must be in force before that.
+ */
+async function agreedTimeMs(server: Pick<OwnServer, 'ask'>): Promise<number> {
+  const { agreed, pendingLeapMs } = (await server.ask({ verb: 'time' })).result;
+  return Date.parse(agreed) + Math.floor(pendingLeapMs ?? 0);
+}
+
+/** Whether the servers have refused a license, and so have certainly not loaded it. */
+export function isRefusal(error: unknown): error is LicError {
+  return isLicError(error) && ['ADMIN_FAILED', 'LICENSE_REFUSED'].includes(error.code) && !isOutcomeUnknown(error);
+}
+
+/** The reason of a refusal, without the parts that are meant for the sender of a request. */
+export function refusalText({ message }: LicError): string {
+  return message.replace('Nothing has changed. ', '').replace(/ To confirm the change.*/, '');
 }

@@ -3,6 +3,7 @@ import { errorCode, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { pullFailuresPath } from '../../config/data-paths.ts';
 import type { Puller } from '../../daemon/pull-loop.ts';
+import type { SavedOutcome } from '../../daemon/pulled-license.ts';
 import { readOwnFile } from '../../files/read-own-file.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { ownCommand } from '../../system/own-command.ts';
@@ -15,14 +16,23 @@ const pullMsMax = 120_000;
  * Runs `lic license pull` in a child process, for the server of the configuration at this absolute path. So the server
  * loads none of that code, and neither a slow name lookup nor the vendor's answer can delay or crash it.
  */
-export function processPuller(config: string, data: string): Puller {
+export function processPuller(config: string, data: string): Puller & { loadSaved(): Promise<SavedOutcome> } {
   const path = pullFailuresPath(data);
   return {
     async mode() {
       const record = await readRecord(config);
       return record === undefined ? 'none' : record.pulls === true ? 'on' : 'manual';
     },
-    pull: () => pullInChild(config),
+    async pull() {
+      const { changed, message } = await pullInChild(config);
+      return changed === true ? message : undefined;
+    },
+    async loadSaved() {
+      if ((await readRecord(config)) === undefined) return { kind: 'heldBack', dueMs: Infinity };
+      const { ok, message, details } = await pullInChild(config, '--saved');
+      if (ok) return { kind: 'loaded', message };
+      return { kind: 'heldBack', dueMs: details?.dueAt === undefined ? Infinity : Date.parse(details.dueAt) };
+    },
     readFailures: () =>
       readOwnFile(path).then(
         (text) => Math.max(0, Number.parseInt(text, 10) || 0),
@@ -35,19 +45,33 @@ export function processPuller(config: string, data: string): Puller {
   };
 }
 
-async function pullInChild(config: string): Promise<string | undefined> {
+/** The line that `lic license pull --json` prints. */
+interface PullLine {
+  readonly ok: boolean;
+  readonly changed?: boolean;
+  readonly code: string;
+  readonly message: string;
+  readonly details?: { readonly dueAt?: string };
+}
+
+/** Throws the command's error, unless it has only held a file back. */
+async function pullInChild(config: string, ...flags: readonly string[]): Promise<PullLine> {
   const options = { timeout: pullMsMax, killSignal: 'SIGKILL', windowsHide: true } as const;
   const line = await new Promise<string>((resolve, reject) => {
-    const child = execFile(...ownCommand('license', 'pull', '--json', '-c', config), options, (error, stdout) => {
-      forget?.();
-      if (stdout === '') reject(new Error(error?.message ?? 'The pull has printed nothing.'));
-      else resolve(stdout);
-    });
+    const child = execFile(
+      ...ownCommand('license', 'pull', '--json', '-c', config, ...flags),
+      options,
+      (error, stdout) => {
+        forget?.();
+        if (stdout === '') reject(new Error(error?.message ?? 'The pull has printed nothing.'));
+        else resolve(stdout);
+      },
+    );
     const forget = runtime.onExit?.(() => child.kill('SIGKILL'));
   });
   // The line is not validated, since this program wrote it.
-  const outcome = JSON.parse(line) as { ok: boolean; changed?: boolean; code: string; message: string };
-  // A file that needs an administrator has arrived, and has its own notice.
+  const outcome = JSON.parse(line) as PullLine;
+  // A file that is held back has arrived, and has its own notice.
   if (!outcome.ok && outcome.code !== 'NOT_CONFIRMED') throw new LicError(outcome.code, outcome.message);
-  return outcome.changed === true ? outcome.message : undefined;
+  return outcome;
 }

@@ -1,0 +1,80 @@
+// A customer who comes back has a new sale, and a server that still has the files of the old one. A running server
+// takes its licenses from its log, so `lic setup` has to load the new sale's first file.
+import { existsSync } from 'node:fs';
+import { readFile, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { joinLicenses, type License, parseLicense, splitLicenses } from '@lic/core';
+import { runtime } from '@lic/runtime';
+import { pullFailuresPath } from '../../config/data-paths.ts';
+import { changeBy } from '../../daemon/pulled-license.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { readLicenses } from '../../keys/license-input.ts';
+import { plain, print, printError } from '../../output/print.ts';
+import { isRefusal, refusalText } from './load-unattended.ts';
+import type { SetupRecord } from './local-site.ts';
+import type { OwnServer } from './own-server.ts';
+
+/** The file stays until it is loaded, so that a repeated command finishes the work without the vendor. */
+const newSalePath = (config: string): string => join(dirname(config), 'new-sale.lic');
+
+const licensesIn = (text: string): License[] => splitLicenses(text).map((one) => parseLicense(one));
+
+/** Whether the vendor's file is of another sale than a configured server's. `record` is that of its last set-up. */
+export async function isNewSale(
+  server: OwnServer,
+  record: SetupRecord | undefined,
+  issued: { readonly customer: string; readonly license: string },
+): Promise<boolean> {
+  if (record !== undefined) return record.customer !== issued.customer;
+  // A server that was set up with a file does not know its customer. Within one sale, files keep or supersede licenses.
+  const continued = new Set(licensesIn(issued.license).flatMap(({ id, supersedes = [] }) => [id, ...supersedes]));
+  const own = licensesIn(await readLicenses(server.config.license));
+  return !own.some(({ id }) => continued.has(id));
+}
+
+/** Saves a new sale's file for {@link loadNewSale}. */
+export function saveNewSale(server: OwnServer, license: string): Promise<void> {
+  return replaceFile(newSalePath(server.path), license);
+}
+
+/** What {@link loadNewSale} has done. `license` is the text that it has put into force. */
+export type NewSaleOutcome =
+  | { readonly kind: 'none' | 'refused' }
+  | { readonly kind: 'loaded'; readonly license: string };
+
+/** Loads a saved file, and prints the result. It may be repeated, and each server of a triad may run it at once. */
+export async function loadNewSale(server: OwnServer): Promise<NewSaleOutcome> {
+  const path = newSalePath(server.path);
+  if (!existsSync(path)) return { kind: 'none' };
+  const license = await readFile(path, 'utf8');
+  const refusal = await addLicense(server, license);
+  if (refusal !== undefined) {
+    printError(plain(`Warning: the new license was saved, but not loaded. ${refusal}`));
+    printError(plain(`Preview it with: ${server.commandLine('license', 'add', path)} --dry-run`));
+    return { kind: 'refused' };
+  }
+  // The pulls of the old sale have failed since it ended.
+  await rm(pullFailuresPath(server.config.data), { force: true });
+  await rm(path, { force: true });
+  print('The new license is in force.');
+  return { kind: 'loaded', license };
+}
+
+/** Returns the reason if the license needs an administrator. */
+async function addLicense(server: OwnServer, license: string): Promise<string | undefined> {
+  const { files } = (await server.ask({ verb: 'licenseFiles' })).result;
+  const change = changeBy(license, joinLicenses(files.map(({ text }) => text)), runtime.now());
+  if (change === undefined) return undefined;
+  // Unlike a pull, this may change addresses, since the machines have just registered them. A new machine still needs
+  // the confirmation of its key.
+  const knownKeys = new Set(change.before.flatMap(({ servers }) => servers.map(({ key }) => key)));
+  const stranger = change.after.flatMap(({ servers }) => servers).find(({ key }) => !knownKeys.has(key));
+  if (stranger !== undefined) return `It brings in another machine, with the identity key ${stranger.key}.`;
+  try {
+    await server.ask({ verb: 'licenseAdd', license });
+    return undefined;
+  } catch (error) {
+    if (isRefusal(error)) return refusalText(error);
+    throw error;
+  }
+}

@@ -1,0 +1,114 @@
+import { existsSync } from 'node:fs';
+import { readFile, writeFile } from 'node:fs/promises';
+import { dayMs } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { freeBasePort } from '@lic/support/free-ports';
+import { LicProcess } from '@lic/support/lic-process';
+import { runLic } from '@lic/support/run-lic';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { Office, type Order, parseRequest, Sales } from '@lic/vendor';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { Vendor } from './vendor.ts';
+
+const ready = 'Ctrl-C stops it';
+let vendor: Vendor;
+let site: TemporaryDirectory;
+let port: number;
+
+beforeEach(async () => {
+  [vendor, site, port] = await Promise.all([Vendor.make('acme'), TemporaryDirectory.make(), freeBasePort()]);
+});
+afterEach(async () => {
+  for (const part of [vendor, site]) await part[Symbol.asyncDispose]();
+});
+
+const address = (n: number) => `127.0.0.1:${port + 4 * (n - 1)}`;
+const line = (key: string, n: number, list: readonly number[]) => [
+  ...['setup', vendor.url, key, '--dir', site.at(`lic${n}`)],
+  ...['--servers', list.map(address).join(), '--as', address(n)],
+];
+const ask = (...args: string[]) =>
+  runLic([...args, '--servers', `tls://${address(1)}`, '--vendor-key', vendor.directory.at('vendor.pub')]);
+const status = async () => JSON.parse((await ask('status', '--json')).stdout);
+
+/** A period of `studio`, which has 7 days of grace. Its days count from today. */
+function period(seats: number, from: number, until: number): Partial<Order> {
+  const date = (days: number): string => new Date(runtime.now() + days * dayMs).toISOString().slice(0, 10);
+  const paid = { products: { studio: seats }, from: date(from), until: date(until), mayReduce: true };
+  return { reference: `invoice${from}`, period: { type: 'paid', ...paid } };
+}
+
+const officeOn = (day: number): Office =>
+  new Office(vendor.directory.path, { runtime: { ...runtime, now: () => runtime.now() + day * dayMs } });
+
+async function issueOn(day: number, order: Partial<Order>): Promise<string> {
+  const signer = await readFile(vendor.directory.at('vendor.key'), 'utf8');
+  return (await officeOn(day).issue({ customer: 'old', ...order }, { signer, confirmed: true })).text;
+}
+
+/** Sells 20 seats for 30 days on an earlier day. Returns the lines that set up its servers, from the vendor's answer. */
+async function subscribeOn(day: number, list: readonly number[]): Promise<string[][]> {
+  await vendor.serve();
+  const { key } = await new Sales(officeOn(day)).sell({ customer: 'old', ...period(20, day, day + 29) });
+  const requests = await Promise.all(
+    list.map(async (n) => {
+      const file = site.at(`request-${n}.json`);
+      await runLic(['request', '--identity', site.at(`lic${n}`), '--address', `tls://${address(n)}`, '-o', file]);
+      return parseRequest(await readFile(file, 'utf8'));
+    }),
+  );
+  const vendorKey = (await readFile(vendor.directory.at('vendor.pub'), 'utf8')).trim();
+  const issued = { customer: 'old', license: await issueOn(day, { requests }), vendorKey, isFirst: false };
+  await writeFile(site.at('answer.json'), JSON.stringify({ message: '', issued }));
+  return list.map((n) => [...line(key, n, list), '--answer', site.at('answer.json')]);
+}
+
+it('loads a saved downgrade by itself in the grace period, while the vendor is down', async () => {
+  const [setup = []] = await subscribeOn(-32, [1]);
+  await issueOn(-20, period(5, -20, -3));
+  const paid = await issueOn(-3, period(5, -2, 27));
+  await vendor.crash();
+  await using first = new LicProcess(...setup);
+  await first.line(ready);
+  expect(await status()).toMatchObject({ pools: [{ count: 20 }] });
+  await first.stop('SIGINT');
+
+  await writeFile(site.at('lic1/data/pulled.lic'), paid);
+  await using server = new LicProcess(...setup);
+  await server.line('a pulled license no longer waits');
+  expect(await status()).toMatchObject({ pools: [{ count: 5 }] });
+  expect(existsSync(site.at('lic1/data/pulled.lic'))).toBe(false);
+});
+
+it('gives a running triad the license of a new key, once its old one has expired', async () => {
+  const triad = [1, 2, 3];
+  const [one = [], two = [], three = []] = await subscribeOn(-60, triad);
+  await using first = new LicProcess(...one);
+  await using second = new LicProcess(...two);
+  await using third = new LicProcess(...three);
+  for (const server of [first, second, third]) await server.line(ready);
+  expect((await ask('status')).stdout).toContain('FEATURE_ENDED');
+
+  const key = await vendor.sell('new');
+  for (const result of await Promise.all(triad.map((n) => runLic(line(key, n, triad)))))
+    expect(result).toMatchObject({ code: 0, stdout: expect.stringContaining('The new license is in force') });
+  expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
+  expect((await ask('status')).stdout).not.toContain('FEATURE_ENDED');
+  await vendor.run('issue', 'new', '--add', 'studio=5');
+  expect(await runLic(['license', 'pull', '--dir', site.at('lic3')])).toMatchObject({ code: 0 });
+  expect(await status()).toMatchObject({ pools: [{ count: 30 }] });
+});
+
+it('waits for a clerk while the old license is valid, and then grants under both', async () => {
+  await vendor.serve();
+  await using old = new LicProcess(...line(await vendor.sell('old'), 1, [1]));
+  await old.line(ready);
+  await old.stop('SIGINT');
+
+  await using server = new LicProcess(...line(await vendor.sell('new'), 1, [1]));
+  await server.line('The request is with the vendor');
+  const [{ reference }] = JSON.parse(await vendor.run('office', 'orders')).serverRequests;
+  await vendor.run('office', 'orders', 'new', '--accept', reference);
+  await server.line(ready);
+  expect(await status()).toMatchObject({ open: true, pools: [{ count: 50 }] });
+});
