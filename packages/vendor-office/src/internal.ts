@@ -1,4 +1,7 @@
 // Code that only the `lic` command uses. It may change in any version.
+
+export { inWords as causeInWords } from './causes/cause.ts';
+export { productLines } from './customers/customer-list.ts';
 export { secretName } from './directory/layout.ts';
 export { looksLikeSecret } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';

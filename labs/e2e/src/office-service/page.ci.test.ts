@@ -7,6 +7,7 @@ import { ed25519Scheme, parseLicense } from '@lic/core';
 import { withProof } from '@lic/vendor/internal';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { brokenWords } from '../browser/broken-words.ts';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { activation, ServedOffice, vendorKey } from './served-office.ts';
 
@@ -87,6 +88,18 @@ describe.skipIf(needsChromium !== '')(`the customers' page${needsChromium}`, { t
     expect((await new AxeBuilder({ page }).analyze()).violations).toEqual([]);
     // The policy would block a style whose hash is wrong.
     expect((await page.locator('main').boundingBox())?.width).toBeLessThan(800);
+  });
+
+  it('breaks no heading within a word on a phone', async () => {
+    const key = await served.sell('phone');
+    await served.activate(key, 1, { name: 'WORKSTATION-ACCOUNTING-0017.intranet.example.com' });
+    await served.activate(key, 2);
+    await served.sales.release('phone', 'pc2');
+    await page.setViewportSize({ width: 320, height: 640 });
+    await enter(key);
+    expect(await brokenWords(page)).toEqual([]);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(320);
+    await page.setViewportSize({ width: 1280, height: 720 });
   });
 
   it('warns before a release that leaves no move for another machine', async () => {

@@ -7,6 +7,7 @@ import { Office } from '@lic/vendor';
 import { type CallContext, type Role, runCall } from '@lic/vendor/internal';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { brokenWords } from '../browser/broken-words.ts';
 import { launchChromium, needsChromium } from '../browser/chromium.ts';
 import { ServedOffice, vendorKey } from './served-office.ts';
 import { StaffTab } from './staff-tab.ts';
@@ -88,7 +89,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await appendFile(served.folder.at(`office/${journal}`), `${last}\n`);
 
     const support = ['Save', 'Show the key', 'Replace the key', 'Release'];
-    const sales = ['Renew', 'Add', 'Reduce', 'Cancel', ...support];
+    const sales = ['Renew', 'Add', 'Reduce', 'Correct the name', 'Cancel', ...support];
     const decisions = ['Accept', 'Dismiss'];
     const expected = [
       ['viewer', [], []],
@@ -107,7 +108,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     }
 
     await using tab = await signIn('admin');
-    await tab.press('Waiting');
+    expect(await tab.press('Waiting')).not.toMatch(/--[a-z]/);
     expect(await tab.flaws()).toEqual([]);
     expect(await tab.press('Accept re_1')).toContain('The order is recorded.');
     await tab.press('Dismiss re_2');
@@ -137,7 +138,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await tab.press('Release pc7')).toContain('Release the machine?');
     expect(await tab.press('Go back')).toContain('1 of 1 in use');
     await tab.press('Release pc7');
-    expect(await tab.press('Release the machine')).toMatch(/0 of 1 in use.*support-clerk\s+released/s);
+    expect(await tab.press('Release the machine')).toMatch(/0 of 1 in use.*support-clerk\s+Release of pc7/s);
     expect(await tab.press('Show the key')).toContain(key);
     await tab.press('Replace the key');
     await tab.press('Replace the key');
@@ -169,12 +170,12 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await tab.press('Preview', { 'Renew for': 'soon' })).toContain('expected a term');
     const preview = await tab.press('Preview', { 'Renew for': '1y' });
     const { stdout } = await served.lic('issue bob --renew 1y --dry-run');
-    expect(preview).toContain(/after +(.+)/.exec(stdout)?.[1]);
+    expect(preview).toContain(/compare 1\n.*\n +after +(.+)/.exec(stdout)?.[1]);
     await served.office.issue({ customer: 'bob', add: { studio: 2 } });
     expect(await tab.press('Confirm')).toContain('This is the new plan.');
     expect(await orderCount('bob')).toBe(2);
     const posted = tab.page.waitForRequest((one) => one.method() === 'POST');
-    expect(await tab.press('Confirm')).toMatch(/The order is recorded.*sales-clerk\s+renew/s);
+    expect(await tab.press('Confirm')).toMatch(/The order is recorded.*sales-clerk\s+Renewal/s);
     const again = { data: (await posted).postData(), headers: { 'sec-fetch-site': 'same-origin' } };
     expect(await (await tab.page.request.post(`${url}order`, again)).text()).toContain('The order is recorded');
     expect(await orderCount('bob')).toBe(3);
@@ -183,13 +184,78 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await tab.press('Preview', { studio: '1', Desktops: '4' });
     await tab.press('Change the order');
     await tab.press('Preview', { studio: '3' });
-    expect(await tab.press('Confirm')).toMatch(/studio × 10.*each of 4 desktops/s);
+    expect(await tab.press('Confirm')).toMatch(/studio × 10.*each of 6 desktops/s);
     await tab.press('Reduce');
     expect(await tab.press('Preview', { studio: '4' })).toContain('Warning:');
     expect(await tab.press('Confirm despite the warnings')).toContain('studio × 6');
     await tab.press('Cancel');
     await tab.press('Preview');
     expect(await tab.press('Confirm despite the warnings')).toContain('cancelled');
+  });
+
+  it('takes a new clerk through a sale, a correction, a refund and a return, and back', async () => {
+    await using tab = await signIn('sales');
+    /** Presses a control, and checks that the next view has a clerk's words and suits a phone. */
+    async function press(name: string, fields?: Record<string, string>): Promise<string> {
+      const text = await tab.press(name, fields);
+      expect(text).not.toMatch(/--[a-z]|\blic \w|first, sale|startOver/);
+      await tab.page.setViewportSize({ width: 320, height: 640 });
+      expect(await brokenWords(tab.page)).toEqual([]);
+      expect(await tab.page.evaluate('document.documentElement.scrollWidth')).toBe(320);
+      await tab.page.setViewportSize({ width: 1280, height: 720 });
+      return text;
+    }
+    const keyIn = (text: string): string => /The license key is (\S+)/.exec(text)?.[1] ?? expect.unreachable();
+    const term = 'Term(?!s)';
+
+    await press('Sell');
+    const buyer = { Customer: 'dana', Licensee: 'Dnaa Example', 'E-mail': 'dana@example.com' };
+    expect(await press('Preview', { ...buyer, Desktops: '10', studio: '1' })).toContain('A sale needs a “Term”');
+    expect(await press('Preview', { [term]: '1y' })).toContain('each of 10 desktops');
+    await tab.back();
+    expect(await tab.page.getByLabel(/^Term(?!s)/).inputValue()).toBe('1y');
+    await press('Preview');
+    const key = keyIn(await press('Confirm'));
+    expect(await tab.back()).toContain('is not recorded again');
+    await tab.page.goForward();
+    expect(await tab.text()).toContain(key);
+
+    await press('Correct the name');
+    expect(await press('Preview', { Licensee: 'Dana Example' })).toMatch(/Licensee\s+Dnaa Example\s+Dana Example/);
+    expect(await press('Confirm')).toMatch(/^Dana Example.*Correction.*Sale\s+\+1 studio/s);
+    await press('Add');
+    expect(await press('Preview', { Desktops: '20', [term]: '1y' })).toContain('“Term” applies to added products');
+    expect(await press('Preview', { [term]: '' })).toMatch(/Desktops\s+10\s+30/);
+    await press('Confirm');
+    expect(await press('Undo dana-0003')).toContain('30 desktops instead of 10');
+    expect(await press('Preview')).toContain('falls from 30 to 10');
+    expect(await press('Confirm despite the warnings')).toMatch(/each of 10 desktops.*Undo of dana-0003.*taken back/s);
+
+    await served.activate(key, 21);
+    for (const text of ['Dana Example <dana@example.com>', key]) {
+      await tab.openCustomer(text);
+      expect(await tab.back()).toContain('Dana Example');
+      expect(await tab.page.getByRole('searchbox').inputValue()).toBe(text);
+    }
+    await press('Dana Example');
+    await press('Release pc21');
+    await press('Release the machine');
+    expect(await tab.back()).toContain('0 of 10 in use');
+
+    await press('Cancel');
+    expect(await press('Preview', { Note: 'Refunded in full' })).toMatch(/Desktops\s+10\s+none/);
+    await press('Confirm despite the warnings');
+    expect((await served.activate(key, 22)).body.error.code).toBe('SALE_ENDED');
+
+    await press('Sell again');
+    await press('Preview', { [term]: '1y', Desktops: '2', studio: '1' });
+    const newKey = keyIn(await press('Confirm'));
+    expect((await served.activate(newKey, 22)).status).toBe(200);
+    expect(await tab.flaws()).toEqual([]);
+    expect(await press('Customers')).toMatch(/Dana Example\s+dana\s+active/);
+    expect(await tab.flaws()).toEqual([]);
+    await press('Overview');
+    expect(tab.requests.join()).not.toMatch(new RegExp(`${key}|${newKey}|example`, 'i'));
   });
 
   it('shows hostile text as text in each view, on a narrow and dark screen', async () => {

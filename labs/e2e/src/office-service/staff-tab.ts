@@ -28,6 +28,12 @@ export class StaffTab extends ConsoleTab {
     return this.#leaveBy(this.card('Customers').getByRole('link').first());
   }
 
+  /** Presses the browser's Back. It rejects if the browser has only its error page for the view before. */
+  async back(): Promise<string> {
+    await this.page.goBack();
+    return this.text();
+  }
+
   /** The names of the view's buttons. */
   controls(): Promise<string[]> {
     return this.page.locator('main :is(button, .button)').allTextContents();

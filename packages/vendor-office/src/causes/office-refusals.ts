@@ -60,7 +60,7 @@ export const officeRefusals = {
       ...orders.map((order) => `  ${orderText(order, reader)}`),
       reader === 'command'
         ? `Issue one that has them with: lic issue ${customer} --merge -k KEY`
-        : 'An admin merges them under “Waiting”.',
+        : 'An admin must merge them, under “Waiting”.',
     ].join('\n'),
   noFile: ({ customer }: { customer: string }) => ({
     command: `The office has no file for ${customer}, whose machines activate with a key: lic office key ${customer}`,

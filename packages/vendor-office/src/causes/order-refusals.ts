@@ -25,11 +25,11 @@ export const orderRefusals = {
   severalMachineCounts: conflict('An order takes only one of machines, addMachines and reduceMachines.'),
   editionWithoutProducts: {
     command: '--edition needs --add or --product.',
-    page: `${field('edition')} applies to added products. Enter a quantity, or leave it empty.`,
+    page: `${field('edition')} applies to added products. Enter a quantity, or leave ${field('edition')} empty.`,
   },
   seatsWithoutChange: {
     command: '--seats needs --reduce, --update, --renew or --maintenance. The term of an add-on is --for.',
-    page: `${field('seats')} chooses the products that are renewed or taken away. Enter a term or a quantity, or leave it empty.`,
+    page: `${field('seats')} chooses the products that are renewed or taken away. Enter a term or a quantity, or leave ${field('seats')} empty.`,
   },
   renewalOfDatedSeats: {
     command:
@@ -42,16 +42,16 @@ export const orderRefusals = {
   },
   termWithoutProducts: {
     command: '--for needs --add.',
-    page: `${field('for')} applies to added products, and desktops last as long as the license. Enter a quantity, or leave it empty.`,
+    page: `${field('for')} applies to added products, and desktops last as long as the license. Enter a quantity, or leave ${field('for')} empty.`,
   },
   startWithoutProducts: {
     command: '--start needs --add, --renew, --maintenance or --reduce.',
-    page: `${field('start')} applies to products, and desktops change at once. Enter a term or a quantity, or leave it empty.`,
+    page: `${field('start')} applies to products, and desktops change at once. Enter a term or a quantity, or leave ${field('start')} empty.`,
   },
   changeOfTrial: ({ customer }: Named) => ({
     text: `${customer} has a trial.`,
     command: 'Order --product with --for to sell a license, or with --trial for another trial.',
-    page: 'Use “Sell” to sell a license.',
+    page: 'Use “Sell a license”.',
   }),
   trialAfterLicense: ({ customer }: Named) => ({
     text: `${customer} has a license already.`,

@@ -75,6 +75,10 @@ export const serverWordings = {
   activatedInClone: ({ customer }: { customer: string }) =>
     `A service on another copy of the office may have given the key of ${customer} to other servers already, or may do so before it has this order. The customer would then have two pools.`,
 
+  formerFileServes: ({ customer, until }: { customer: string; until: string | undefined }) =>
+    `A file of ${customer} still serves ${until === undefined ? 'without a known end' : `until ${until}`}, and can't be recalled. Its seats add to the new ones, and the servers no longer pull its renewals.`,
+  requestRefused: "It can't be issued:",
+
   oldSeatRevoked: ({ from }: { from: string }) =>
     `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${from} on.`,
   requestOfOtherServers: {

@@ -1,5 +1,6 @@
 import { csvRow } from '@lic/core';
 import * as z from 'zod';
+import { quantitiesText, type Reader } from '../causes/words.ts';
 import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import { checkInput } from '../input/check-input.ts';
 import { Editions } from '../issuing/editions.ts';
@@ -223,6 +224,11 @@ function periodsOf(holdings: readonly Holding[], today: Day): ProductPeriod[] {
  * An end date that equals {@link Customer.until} is left out.
  */
 export function describeProducts(customer: Customer): string {
+  return productLines(customer, 'command').join('; ');
+}
+
+/** The parts of {@link describeProducts}: one for each product, and then those for maintenance and a trial. */
+export function productLines(customer: Customer, reader: Reader): string[] {
   const { maintenance = {}, shorterMaintenance = [], trialDays } = customer;
   const ends = [...new Set(Object.values(maintenance))].sort();
   const maintained = ends.map((end) => {
@@ -231,23 +237,24 @@ export function describeProducts(customer: Customer): string {
   });
   const trial = trialDays === undefined ? [] : [`for ${trialDays} days from the first use`];
   const shorter = shorterMaintenance.map(
-    (one) => `maintenance of ${one.product}=${one.quantity} only until ${one.until}`,
+    (one) => `maintenance of ${quantitiesText([[one.product, one.quantity]], reader)} only until ${one.until}`,
   );
-  return [describePeriods(customer), ...maintained, ...shorter, ...trial].join('; ');
+  return [...periodLines(customer, reader), ...maintained, ...shorter, ...trial];
 }
 
-function describePeriods({ products, until: commonEnd }: Customer): string {
-  return products
-    .map(({ product, quantity, from, until }, at) => {
-      const before = products[at - 1];
-      const isSame = before?.product === product;
-      const follows = isSame && dayOf(before.until ?? undefined) + 1 === dayOf(from ?? undefined);
-      const lead = isSame ? ', then ' : `${at === 0 ? '' : '; '}${product}=`;
+function periodLines({ products, until: commonEnd }: Customer, reader: Reader): string[] {
+  return [...new Set(products.map(({ product }) => product))].map((product) => {
+    const periods = products.filter((one) => one.product === product);
+    const texts = periods.map(({ quantity, from, until }, at) => {
+      const before = periods[at - 1];
+      const follows = before !== undefined && dayOf(before.until ?? undefined) + 1 === dayOf(from ?? undefined);
+      const amount = before === undefined ? quantitiesText([[product, quantity]], reader) : quantity;
       const start = from === null || follows ? '' : ` from ${from}`;
       const end = until === null ? ' permanently' : ` until ${until}`;
-      return `${lead}${quantity}${start}${until === commonEnd ? '' : end}`;
-    })
-    .join('');
+      return `${amount}${start}${until === commonEnd ? '' : end}`;
+    });
+    return texts.join(', then ');
+  });
 }
 
 /** Formats customers as CSV with a header row, escaped so that it is safe to open in a spreadsheet. */

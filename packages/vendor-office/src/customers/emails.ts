@@ -10,6 +10,12 @@ export const emailSchema = z
   .max(254)
   .refine((text) => /^[^\s@\p{C}]+@[^\s@\p{C}]+$/u.test(text), 'expected an e-mail address');
 
+/** Splits an address as a mail program copies it: `Ann Example <ann@example.com>`. Undefined for any other text. */
+export function parseMailbox(text: string): { readonly name: string; readonly address: string } | undefined {
+  const [, name = '', address] = /^([^<]*)<(?:mailto:)?([^\s<>@]+@[^\s<>@]+)>[,;]?$/.exec(text.trim()) ?? [];
+  return address === undefined ? undefined : { name: name.replaceAll('"', '').trim(), address };
+}
+
 /** A shop's order, whose reference has no spaces. */
 interface Source {
   readonly customer: string;

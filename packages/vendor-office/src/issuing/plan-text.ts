@@ -1,13 +1,14 @@
 import { basename } from 'node:path';
 import { describeTimeline, type SeatTimeline } from '@lic/core';
+import type { DesktopChange } from './desktops.ts';
 import type { IssuePlan } from './plan-issue.ts';
 
 /** More would bury what changes, so their features are only counted. */
 const unchangedBlocksMax = 3;
 
-/** The features that have the same timelines. A first license has no `before`. */
+/** The desktops, or the features that have the same timelines. A first license has no `before`. */
 interface Block {
-  readonly features: string[];
+  readonly subjects: string[];
   readonly before: string | undefined;
   readonly after: string;
 }
@@ -21,7 +22,7 @@ export interface PlanText {
   readonly place: string | undefined;
   /** A table of the servers, whose first row has the headings. */
   readonly servers: readonly (readonly string[])[];
-  /** What changes comes first. */
+  /** The desktops, and then the features, of which those that change come first. */
   readonly blocks: readonly Block[];
   /** Counts the features that `blocks` leaves out, if any. */
   readonly rest: string | undefined;
@@ -37,6 +38,7 @@ export function describePlan(plan: IssuePlan): PlanText | undefined {
   const kept = licenses.flatMap(({ id, isKept }) => (isKept ? id : []));
   const kind = days === undefined ? 'A single seat' : `A trial for ${days} days from its first use`;
   const local = servers.length === 0 ? `${kind}, on ${hostId}` : undefined;
+  const { blocks, rest } = blocksOf(plan, days !== undefined);
   return {
     title: `${sale ? 'Order' : 'License'} ${basename(file, '.lic')} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`,
     relations: Object.entries({ Supersedes: superseded, Keeps: kept }).flatMap(([verb, ids]) =>
@@ -47,7 +49,8 @@ export function describePlan(plan: IssuePlan): PlanText | undefined {
       ['Rank', 'Server', 'Address', 'Key', 'Host id'],
       ...servers.map((one) => [String(one.rank), one.name, one.address, short(one.key), short(one.hostId)]),
     ],
-    ...blocksOf(plan, days !== undefined),
+    blocks: [...desktopBlocks(plan), ...blocks],
+    rest,
   };
 }
 
@@ -57,20 +60,28 @@ export function describeMachines({ machines }: NonNullable<IssuePlan['sale']>): 
   return machines === 1 ? 'one desktop' : `each of ${machines} desktops`;
 }
 
+/** A first sale has no block for its desktops, since the plan's `place` has their number. */
+function desktopBlocks({ desktops }: IssuePlan): Block[] {
+  if (desktops === undefined || desktops.before.every(({ machines }) => machines === 0)) return [];
+  const textOf = (counts: DesktopChange['after']): string =>
+    counts.map(({ from, machines }, at) => `${machines || 'none'}${at === 0 ? '' : ` from ${from}`}`).join(', then ');
+  return [{ subjects: ['Desktops'], before: textOf(desktops.before), after: textOf(desktops.after) }];
+}
+
 function blocksOf({ before, after, maintenance }: IssuePlan, isTrial: boolean): Pick<PlanText, 'blocks' | 'rest'> {
   const [was, is] = [textsOf(before, maintenance?.before), textsOf(after, maintenance?.after)];
   if (isTrial) for (const [feature, text] of is) is.set(feature, text.replace(' permanently', ''));
   const blocks = new Map<string, Block>();
   for (const feature of new Set([...was.keys(), ...is.keys()])) {
     const [old = 'nothing', now = 'nothing'] = [was.get(feature), is.get(feature)];
-    const block = blocks.get(`${old}\n${now}`) ?? { features: [], before: before[0] && old, after: now };
-    block.features.push(feature);
+    const block = blocks.get(`${old}\n${now}`) ?? { subjects: [], before: before[0] && old, after: now };
+    block.subjects.push(feature);
     blocks.set(`${old}\n${now}`, block);
   }
   const changed = [...blocks.values()].filter((one) => one.before !== one.after);
   const unchanged = [...blocks.values()].filter((one) => one.before === one.after);
   if (unchanged.length <= unchangedBlocksMax) return { blocks: [...changed, ...unchanged], rest: undefined };
-  return { blocks: changed, rest: `${unchanged.flatMap(({ features }) => features).length} features are unchanged.` };
+  return { blocks: changed, rest: `${unchanged.flatMap(({ subjects }) => subjects).length} features are unchanged.` };
 }
 
 function textsOf(

@@ -1,4 +1,4 @@
-import { createHmac, timingSafeEqual } from 'node:crypto';
+import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto';
 import { LicError } from '@lic/interfaces';
 import { createSecretFile, keepOutOfGit, readSecretFile, shownSecretPath } from '../directory/secret-file.ts';
 import { licenseKeyOf } from '../input/license-key.ts';
@@ -7,8 +7,12 @@ import { fingerprintName, folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { Restores } from './restores.ts';
 
-/** An office's secret, which derives license keys and authenticates tokens. */
+const tagBytes = 16;
+
+/** An office's secret, which derives license keys, authenticates tokens, and encrypts the states of views. */
 export class Secret {
+  /** The length of the random nonce that {@link encrypt} needs. */
+  static readonly nonceBytes = 12;
   readonly #text: string;
 
   private constructor(text: string) {
@@ -78,6 +82,29 @@ export class Secret {
     const [given, expected] = [Buffer.from(token), Buffer.from(this.#token(body, purpose))];
     if (given.length !== expected.length || !timingSafeEqual(given, expected)) return undefined;
     return JSON.parse(Buffer.from(body, 'base64url').toString());
+  }
+
+  /** Encodes a JSON value so that nobody else can read or change it. Each purpose has its own key for AES-GCM. */
+  encrypt(value: unknown, { purpose, nonce }: { readonly purpose: string; readonly nonce: Uint8Array }): string {
+    const cipher = createCipheriv('aes-256-gcm', this.#mac(`cipher ${purpose}`), nonce);
+    const body = Buffer.concat([cipher.update(JSON.stringify(value)), cipher.final()]);
+    return Buffer.concat([nonce, cipher.getAuthTag(), body]).toString('base64url');
+  }
+
+  /** The value of a text, or undefined if this secret has not encrypted it for this purpose. */
+  decrypt(text: string, purpose: string): unknown {
+    const bytes = Buffer.from(text, 'base64url');
+    const bodyAt = Secret.nonceBytes + tagBytes;
+    if (bytes.length <= bodyAt) return undefined;
+    const nonce = bytes.subarray(0, Secret.nonceBytes);
+    const decipher = createDecipheriv('aes-256-gcm', this.#mac(`cipher ${purpose}`), nonce);
+    decipher.setAuthTag(bytes.subarray(Secret.nonceBytes, bodyAt));
+    try {
+      return JSON.parse(Buffer.concat([decipher.update(bytes.subarray(bodyAt)), decipher.final()]).toString());
+    } catch {
+      // Node reports a wrong tag only by an error without a code.
+      return undefined;
+    }
   }
 
   get #fingerprint(): string {

@@ -1,6 +1,6 @@
 import { isLicError } from '@lic/interfaces';
 import type { Customer } from '../customers/customer-list.ts';
-import { Emails } from '../customers/emails.ts';
+import { Emails, parseMailbox } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
 import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
 import { type SaleState, saleIn, shopPrefix } from '../sales/sale.ts';
@@ -13,8 +13,22 @@ const matchesMax = 50;
 /** A customer who was found. `matched` says by what, and never has a license key. */
 export type Match = Pick<Customer, 'customer' | 'licensee' | 'state' | 'until'> & { readonly matched: string };
 
+export interface Found {
+  readonly matches: Match[];
+  /** Whether more customers match. */
+  readonly isCut: boolean;
+}
+
 /** Finds customers. Whole values come first, then parts of names, and then other parts; each group is sorted by name. */
-export async function search(store: OfficeStore, typed: string): Promise<{ matches: Match[]; isCut: boolean }> {
+export async function search(store: OfficeStore, typed: string): Promise<Found> {
+  const mailbox = parseMailbox(typed);
+  if (mailbox === undefined) return searchText(store, typed);
+  const byAddress = await searchText(store, mailbox.address);
+  // A customer may write from an address that the office does not have.
+  return byAddress.matches.length > 0 ? byAddress : searchText(store, mailbox.name);
+}
+
+async function searchText(store: OfficeStore, typed: string): Promise<Found> {
   const byKey = await ownersOfKey(store, typed);
   if (byKey.length > 0) return { matches: byKey, isCut: false };
   const query = folded(typed).trim().replaceAll(/\s+/g, ' ');

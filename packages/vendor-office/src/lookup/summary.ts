@@ -1,9 +1,12 @@
+import type { Cause } from '../causes/cause.ts';
 import { type Customer, customerOf, dueDay } from '../customers/customer-list.ts';
 import { type Day, dayAt, dayOf } from '../input/calendar.ts';
+import { forkOf } from '../issuing/order-text.ts';
 import { headsOf, standingOrders } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { machinesOf } from '../journal/machines.ts';
 import { type SaleState, shopPrefix } from '../sales/sale.ts';
+import { type SubscriptionDays, subscriptionDays } from './subscribers.ts';
 
 /** The weeks for which sales and activations are counted. */
 export const weeksShown = 26;
@@ -13,14 +16,15 @@ export interface Summary {
   readonly customer: string;
   /** The name, the licensee and all {@link termsIn} the journal: folded, and each between line ends. */
   readonly text: string;
-  /** The next day on which a period, its maintenance or an add-on ends. */
+  /** The next day on which a period, its maintenance or an add-on ends. A shop renews its own periods, so they don't count. */
   readonly endDay: Day;
+  readonly subscription: SubscriptionDays | undefined;
   /** The last day on which `endDay` is certain to be right. */
   readonly validThrough: Day;
   /** The days of recent sales to a new customer or of a new key, and those of recent activations. */
   readonly sales: readonly Day[];
   readonly activations: readonly Day[];
-  readonly fork: string | undefined;
+  readonly fork: Cause | undefined;
   /** When the sale was made, if new machines can activate with its key. */
   readonly soldAt: string | undefined;
 }
@@ -60,25 +64,30 @@ export function termsIn(history: CustomerHistory): Map<string, string> {
 export function summaryOf(sale: SaleState, today: Day): Summary {
   const { history, head, start } = sale;
   const shown = customerIn(sale, today);
-  const { customer, licensee, until, addOnUntil, fork } = shown;
+  const { customer, licensee, until, addOnUntil } = shown;
   const due = dueDay(shown, today);
-  const ends = due === Infinity ? [] : [dayOf(until ?? undefined), dayOf(addOnUntil)];
+
   const recent = (days: Day[]): readonly Day[] => {
     const kept = days.filter((day) => day > today - 7 * weeksShown);
     // A filtered array has spare capacity, which its copy lacks.
     return kept.length === 0 ? none : kept.slice();
   };
   const standing = standingOrders(history.licenses).filter(({ trialDays }) => trialDays === undefined);
+  const isInForce = shown.state !== 'cancelled' && shown.state !== 'revoked';
+  const subscription = isInForce ? subscriptionDays(sale, standing) : undefined;
+  const renewalDay = dayOf(until ?? undefined);
+  const ends = [dayOf(addOnUntil), ...(renewalDay === subscription?.lastPaidDay ? [] : [renewalDay])];
   const daysOf = (...kinds: string[]): Day[] =>
     standing.filter(({ reasons }) => reasons.some((one) => kinds.includes(one))).map(({ at }) => dayOf(at));
   return {
     customer,
     text: folded(['', customer, licensee, ...termsIn(history).keys(), ''].join('\n')),
-    endDay: Math.min(...ends.filter((end) => end >= today)),
+    endDay: due === Infinity ? Infinity : Math.min(...ends.filter((end) => end >= today)),
+    subscription,
     validThrough: Math.max(due, today),
     sales: recent(daysOf('first', 'sale')),
     activations: recent([...daysOf('activate'), ...machinesOf(history).map(({ sinceMs }) => dayAt(sinceMs))]),
-    fork,
+    fork: forkOf(history.licenses),
     soldAt: head.sale && start.at,
   };
 }

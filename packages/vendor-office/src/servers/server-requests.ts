@@ -1,8 +1,10 @@
 import { type LicenseServer, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { type Cause, causeOf, inWords } from '../causes/cause.ts';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import type { Order } from '../input/order.ts';
+import { distinct } from '../issuing/concern.ts';
 import { saleIfReadable } from '../lookup/summaries.ts';
 import type { Office } from '../office/office.ts';
 import { formerSales } from '../sales/former-sales.ts';
@@ -25,11 +27,18 @@ export const serverRequestSchema = z.object({
   summary: z.string(),
   servers: z.array(serverSchema).describe('The machines that ask, with their identity keys.'),
   reasons: z.array(z.string()).describe("The order's warnings and notes, or why it can't be issued."),
+  causes: z
+    .array(z.looseObject({ code: z.string() }))
+    .optional()
+    .describe('The reasons as values with a code.'),
 });
 
 /** A request for other servers, as a clerk sees it. */
-export type ServerRequest = z.infer<typeof serverRequestSchema>;
+export type ServerRequest = Omit<z.infer<typeof serverRequestSchema>, 'causes'> & {
+  readonly causes?: readonly Cause[];
+};
 type Machine = z.infer<typeof machineSchema>;
+type Remarks<Remark> = Readonly<Record<'warnings' | 'notes', readonly Remark[]>>;
 
 const documentOf = (customer: string): string => `${folders.serverRequests}/${customer.toLowerCase()}.json`;
 
@@ -121,20 +130,34 @@ export class ServerRequests {
       if (missing.length > 0 || present[0] !== one || isUnknownRank) continue;
       const servers = present.map((each) => ({ address: addressOf(each), key: each.identity, hostId: each.hostId }));
       const { order, summary } = orderFor(customer, servers, old);
-      const { warnings, notes } = await this.#office.plan(order).catch((error: unknown) => {
-        if (!isLicError(error)) throw error;
-        return { warnings: [`It can't be issued: ${error.message}`], notes: [] };
-      });
+      const { warnings, notes, causes } = await this.#remarksOn(order);
       const reference = `servers-${sha256Hex(JSON.stringify([order, old, warnings])).slice(0, 16)}`;
       const pools = old === undefined ? await this.#secondPools(customer, servers) : [];
-      const request = { at: one.at, customer, reference, summary, servers, reasons: [...warnings, ...pools, ...notes] };
+      const reasons = [...warnings, ...pools.map((pool) => inWords(pool, 'command')), ...notes];
+      const allCauses = causes && { causes: [...causes.warnings, ...pools, ...causes.notes] };
+      const request = { at: one.at, customer, reference, summary, servers, reasons, ...allCauses };
       pending.push({ request, order });
     }
     return pending;
   }
 
+  /** An order's warnings and notes, or why it can't be issued. A fault of the office has no causes. */
+  async #remarksOn(order: Order): Promise<Remarks<string> & { readonly causes?: Remarks<Cause> | undefined }> {
+    try {
+      const { warnings, notes, concerns = [], causes } = await this.#office.plan(order);
+      const ofWarnings = concerns.flatMap(({ cause }) => cause ?? []);
+      return { warnings, notes, causes: { warnings: ofWarnings, notes: causes?.notes ?? [] } };
+    } catch (error) {
+      if (!isLicError(error)) throw error;
+      const refused: Cause = { code: 'requestRefused' };
+      const cause = causeOf(error);
+      const warnings = [`${inWords(refused, 'command')} ${error.message}`];
+      return { warnings, notes: [], causes: cause && { warnings: [refused, cause], notes: [] } };
+    }
+  }
+
   /** Tells the clerk which other files of these machines are still valid. */
-  async #secondPools(customer: string, servers: ServerRequest['servers']): Promise<string[]> {
+  async #secondPools(customer: string, servers: ServerRequest['servers']): Promise<Cause[]> {
     const { store } = this.#office;
     const keys = servers.map(({ key }) => key);
     const journal = await store.journal({ customers: [], mentioning: keys }).catch((error: unknown) => {
@@ -143,11 +166,11 @@ export class ServerRequests {
     });
     if (journal === undefined) return [];
     const running = formerSales(journal, customer, keys).filter(({ lastDay }) => lastDay >= dayOf(store.now()));
-    const notes = running.map(({ history, lastDay }) => {
-      const term = lastDay === Infinity ? 'without a known end' : `until ${dateOf(lastDay)}`;
-      return `A file of ${history.customer} still serves ${term}, and can't be recalled. Its seats add to the new ones, and the servers no longer pull its renewals.`;
+    const causes = running.map(({ history, lastDay }): Cause => {
+      const until = lastDay === Infinity ? undefined : dateOf(lastDay);
+      return { code: 'formerFileServes', customer: history.customer, until };
     });
-    return [...new Set(notes)];
+    return distinct(causes);
   }
 
   async #read(sale: SaleState): Promise<readonly Machine[]> {

@@ -32,6 +32,12 @@ td button { margin-left: .5rem }
 button { padding: .3rem .9rem; font: inherit; white-space: nowrap }
 table { width: 100%; border-collapse: collapse }
 th, td { padding: .4rem .75rem .4rem 0; border-bottom: 1px solid #8886; text-align: left }
+th, time { white-space: nowrap }
+@media (width < 30rem) {
+  tr { display: grid; grid-template-columns: 7rem 1fr; align-items: baseline; padding: .4rem 0; border-bottom: 1px solid #8886 }
+  th, td { padding: 0; border: 0 }
+  tr > :first-child { grid-column: 1 / -1; font-weight: 600 }
+}
 [role] { padding: .5rem 1rem; border-left: .3rem solid #2a7; background: #8882; white-space: pre-line }
 [role=alert] { border-color: #d33 }`;
 
@@ -129,7 +135,7 @@ function serverList({ servers }: Sale) {
 function machineTable({ machines, places }: Sale, key: string) {
   const rows = machines.map(
     (one) =>
-      html`<tr><td>${plain(one.name)}</td><td>${one.activatedAt.slice(0, 10)}</td><td>${statusOf(one)}</td></tr>`,
+      html`<tr><td>${plain(one.name)}</td><td><time>${one.activatedAt.slice(0, 10)}</time></td><td>${statusOf(one)}</td></tr>`,
   );
   const table = html`<form method="post">
     <input type="hidden" name="key" value="${key}">

@@ -8,6 +8,7 @@ import type { Clerk } from '../staff/roles.ts';
 import { Staff } from '../staff/staff.ts';
 import { type SessionOptions, Sessions } from '../staff-page/sessions.ts';
 import { StaffPage } from '../staff-page/staff-page.ts';
+import { ViewStates } from '../staff-page/view-states.ts';
 import { AddressRates } from './admission.ts';
 import { bearerToken, parseJson, readBody } from './body.ts';
 import { HttpPort } from './http-port.ts';
@@ -45,7 +46,8 @@ export class StaffPort extends HttpPort {
       });
     this.describe(() => staffOpenApiOf(version));
     const randomHex = (bytes: number): string => activations.office.store.randomHex(bytes);
-    const page = new StaffPage({ sessions, call: (...args) => this.#call(...args), readBody, randomHex });
+    const states = new ViewStates(activations.office);
+    const page = new StaffPage({ sessions, states, call: (...args) => this.#call(...args), readBody, randomHex });
     for (const route of page.routes()) this.on(...route);
   }
 

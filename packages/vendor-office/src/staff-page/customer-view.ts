@@ -1,61 +1,59 @@
 import { html } from 'hono/html';
-import type { CustomerRecord, HistoryItem } from '../customers/customer-record.ts';
+import { inWords } from '../causes/cause.ts';
+import type { CustomerRecord } from '../customers/customer-record.ts';
 import { describeMachines } from '../issuing/plan-text.ts';
 import type { Sale } from '../sales/sale.ts';
 import type { CallResult } from '../staff/calls.ts';
-import { badge, button, card, customerLink, day, form, notice, products, table, urlOf } from './parts.ts';
+import { history } from './history.ts';
+import { badge, button, card, day, form, notice, products, table, urlOf } from './parts.ts';
 import type { Content, View, Visit } from './visit.ts';
 
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
+  ['sale', 'The sale is recorded. Send the key to the customer.'],
   ['order', 'The order is recorded. The machines get it with their key.'],
   ['file', 'The order is recorded. Servers from a key pull it; any other customer needs the latest file.'],
-  ['cancel', "The license is cancelled. lic customers --revoked lists what your products' next release should refuse."],
+  ['cancel', 'The license is cancelled. Files that were already sent work until they end.'],
   ['release', 'The machine is released.'],
   ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
   ['email', 'The e-mail address is saved.'],
   ['erase', 'The e-mail address is erased.'],
 ]);
 
-/** Lists the customers who match a text. */
-export async function find({ call, fields: { text = '' } }: Visit): Promise<View> {
-  const { matches, isCut } = await call('search', { text });
-  const rows = matches.map(({ customer, licensee, state, until, matched }) => [
-    [customerLink(customer, licensee), licensee !== customer && html`<small>${customer}</small>`],
-    badge(state),
-    day(until),
-    matched,
-  ]);
-  const found = table(['Customer', 'State', 'Until', 'Found by'], rows) || html`<p>No customer matches this text.</p>`;
-  const more = isCut && notice('info', 'More customers match. Type more of the text.');
-  return { title: 'Find', body: [more, card('Customers', found)] };
-}
-
 /** Shows a customer. `key` is the license key, if the clerk has asked for it. */
 export async function customerView(visit: Visit, key?: string): Promise<View> {
   const { customer = '', done = '' } = visit.fields;
   const shown = await visit.call('customer', { customer });
   const { record, sale } = shown;
-  const orders = ['Renew', 'Add', 'Reduce', 'Cancel'].map(
-    (name) => html`<a class="button" href="${urlOf('order', { kind: name.toLowerCase(), customer })}">${name}</a>`,
-  );
+
   const waits = html`<a href="waiting">See what waits.</a>`;
   const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
   return {
     title: record.licensee,
     detail: badge(record.state),
-    actions: visit.may('issue') && record.state !== 'cancelled' && orders,
+    actions: visit.may('issue') && orderLinks(record),
     body: [
       outcomes.has(done) && notice('good', outcomes.get(done)),
       key !== undefined && notice('good', html`The license key is <b><code>${key}</code></b>`),
-      record.fork !== undefined && notice('warning', [record.fork, '\n', waits]),
+      record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
       html`<div class="columns">${holdings(record)}${support(shown, visit)}</div>`,
       sale?.kind === 'desktops' && machines(sale, visit),
       servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),
-      history(record, sale),
+      history(record, visit),
     ],
   };
+}
+
+/** The orders that suit the customer's state. */
+function orderLinks({ customer, state, trialDays, servers }: CustomerRecord): Content {
+  const link = (label: string, kind: string): Content =>
+    html`<a class="button" href="${urlOf('order', { kind, customer })}">${label}</a>`;
+  // A new key would give a customer who has had servers a second pool.
+  if (state === 'cancelled') return servers.length === 0 && link('Sell again', 'sell');
+  const corrections = [link('Correct the name', 'rename'), link('Cancel', 'cancel')];
+  if (trialDays !== undefined) return [link('Sell a license', 'sell'), corrections];
+  return [link('Renew', 'renew'), link('Add', 'add'), link('Reduce', 'reduce'), corrections];
 }
 
 function holdings(record: CustomerRecord): Content {
@@ -65,7 +63,7 @@ function holdings(record: CustomerRecord): Content {
     Customer: customer,
     Products: products(record),
     Until: day(until),
-    'Runs on': sale === undefined ? place : describeMachines(sale),
+    'Runs on': record.state !== 'cancelled' && (sale === undefined ? place : describeMachines(sale)),
   });
   return card(
     'License',
@@ -112,25 +110,4 @@ function machines({ customer, machines: all, places }: Sale, { may }: Visit): Co
   ]);
   const used = html`<p>${all.filter(({ isReleased }) => !isReleased).length} of ${places} in use</p>`;
   return card('Machines', used, table(['Machine', 'Id', 'Activated', 'State', 'Action'], rows));
-}
-
-function history({ history: orders, actions = [] }: CustomerRecord, sale: Sale | undefined): Content {
-  const named = actions.map((action) => {
-    const machine = sale?.machines.find(({ id }) => action.text.endsWith(id));
-    return machine === undefined ? action : { ...action, note: machine.name };
-  });
-  const items: Omit<HistoryItem, 'type'>[] = [...orders];
-  // The orders keep the journal's order, which their times may contradict. Only the actions are placed by time.
-  for (const action of named) {
-    const previous = items.findLastIndex(({ at }) => Date.parse(at) <= Date.parse(action.at));
-    items.splice(previous + 1, 0, action);
-  }
-  const rows = items.map(({ at, by, name, reference, text, note, isTakenBack }) => [
-    day(at),
-    by,
-    [isTakenBack && [badge('taken back'), ' '], text.replaceAll('; ', '\n'), note && html`<small>${note}</small>`],
-    reference,
-    name,
-  ]);
-  return card('History', table(['Date', 'By', 'What', 'Reference', 'Order'], rows.reverse()));
 }

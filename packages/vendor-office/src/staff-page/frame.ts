@@ -7,14 +7,15 @@ import type { Html, View, Visit } from './visit.ts';
 const logo = html`<svg width="32" height="32" aria-hidden="true"><rect width="32" height="32" rx="8" fill="#2f56c9"/><path d="M16 9.5 9 21.5h14z" fill="none" stroke="#a9bdf7" stroke-width="1.5"/><g fill="#fff"><circle cx="16" cy="9.5" r="3.5"/><circle cx="9" cy="21.5" r="3"/><circle cx="23" cy="21.5" r="3"/></g></svg>`;
 
 /** Renders a view. Only a clerk who has signed in gets the menu and the search. */
-export async function render({ title, detail, actions, body, status = 200 }: View, visit?: Visit): Promise<Response> {
+export async function render(view: View, visit?: Visit): Promise<Response> {
+  const { title, detail, actions, body, searched, status = 200 } = view;
   const page = await html`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title} · lic office</title>
 <style>${raw(style)}</style>
-${visit && [menu(title, visit), tools(visit)]}
+${visit && [menu(title, visit), tools(searched, visit)]}
 <main><div class="row">${visit === undefined && logo}<h1>${title} ${detail}</h1>${actions}</div>${body}</main>
 </html>
 `;
@@ -26,14 +27,19 @@ ${visit && [menu(title, visit), tools(visit)]}
 }
 
 function menu(title: string, { may }: Visit): Html {
-  const links = Object.entries({ Overview: './', Waiting: 'waiting', ...(may('sell') && { Sell: 'order?kind=sell' }) });
+  const links = Object.entries({
+    Overview: './',
+    Customers: 'customers',
+    Waiting: 'waiting',
+    ...(may('sell') && { Sell: 'order?kind=sell' }),
+  });
   return html`<nav aria-label="Views"><div class="row">${logo}<b>Office</b></div>${links.map(
     ([name, url]) => html`<a href="${url}" ${name === title && html`aria-current="page"`}>${name}</a>`,
   )}</nav>`;
 }
 
-function tools({ clerk, fields }: Visit): Html {
-  const search = html`<input type="search" name="text" value="${fields['text']}" required autocomplete="off" spellcheck="false"
+function tools(searched: string | undefined, { clerk }: Visit): Html {
+  const search = html`<input type="search" name="text" value="${searched}" required autocomplete="off" spellcheck="false"
     aria-label="Find a customer" placeholder="Name, e-mail address, key, machine or reference"><button>Find</button>`;
   return html`<header class="row"><search>${form('find', {}, search)}</search>
     ${form('sign-out', {}, html`<span><b>${clerk.name}</b> <small>${clerk.role}</small></span><button>Sign out</button>`)}</header>`;

@@ -1,129 +1,68 @@
-import { LicError } from '@lic/interfaces';
 import { html } from 'hono/html';
-import type { Order } from '../input/order.ts';
-import type { CallInput } from '../staff/calls.ts';
-import { customerLink } from './parts.ts';
+import { fieldLabels } from '../causes/fields.ts';
+import type { CustomerRecord } from '../customers/customer-record.ts';
+import { itemText } from './history.ts';
+import { type Input, type InputName, inputs, kindOf, quantityPrefix } from './order-kinds.ts';
+import { customerLink, hiddenInputs, notice } from './parts.ts';
 import type { Content, Fields, View, Visit } from './visit.ts';
 
-const term = 'Such as 1y, 18m, 90d or a last day';
+/** The form of an order, with what the clerk has entered so far, and why it was refused. */
+export async function orderForm(visit: Visit): Promise<View> {
+  const { call, refusal, randomHex } = visit;
+  const { title, help, desktops, usual = [], rare = [], fixed } = kindOf(visit.fields);
+  const { kind, customer = '', undo, formId = `page-${randomHex(4)}` } = visit.fields;
+  const shown = fixed?.sale ? undefined : await call('customer', { customer });
+  const record = shown?.record;
+  const fields: Fields = { licensee: record?.licensee, ...visit.fields };
+  const inputsFor = (names: readonly InputName[]): Content =>
+    names.map((name) => input(name, fieldLabels[name], { ...inputs[name], value: fields[name] }));
 
-/** The label, hint and attributes of each field. Its name is that of the order's field, and of the command's option. */
-const inputs = {
-  customer: ['Customer', 'Your short name for them, such as acme', html`required`],
-  licensee: ['Licensee', 'The name in the license, if it differs'],
-  email: ['E-mail address', 'Optional: only for finding the customer', html`inputmode="email"`],
-  for: ['Term', `${term}, or permanent`],
-  renew: ['Renew for', term],
-  machines: ['Desktops', 'How many may activate in all', html`type="number" min="1"`],
-  reference: ['Reference', 'Your order number, if there is one'],
-  note: ['Note', 'Optional: for the history'],
-  start: ['Start', 'If it is not today', html`type="date"`],
-  maintenance: ['Maintenance', 'For permanent products, such as 1y'],
-  seats: ['Seats', 'permanent, subscription, rented, all, or their last day'],
-  edition: ['Edition', 'catalog, or sold: as the customer has bought it'],
-  termsOf: ['Terms of', 'The product that decides if two share a feature'],
-} satisfies Record<string, readonly [string, string, Content?]>;
+  const hasDesktops = shown === undefined || shown.sale?.kind === 'desktops';
+  const held = shown?.sale === undefined ? '' : `Has ${shown.sale.places}. `;
+  const desktopInput =
+    desktops !== undefined &&
+    hasDesktops &&
+    input(desktops, fieldLabels[desktops], {
+      ...inputs[desktops],
+      hint: held + inputs[desktops].hint,
+      value: fields[desktops],
+    });
 
-type Name = keyof typeof inputs;
-
-/** One kind of order, as a form. */
-interface Kind {
-  readonly title: string;
-  readonly help: string;
-  /** The order's field for the quantities of products. */
-  readonly quantities?: 'products' | 'add' | 'reduce';
-  readonly usual: readonly Name[];
-  readonly rare?: readonly Name[];
-  readonly fixed?: Partial<Order>;
-}
-
-const kinds = new Map<string, Kind>(
-  Object.entries({
-    sell: {
-      title: 'Sell',
-      help: 'With a number of desktops, each of them gets all products. Without one, the key is for servers.',
-      quantities: 'products',
-      usual: ['customer', 'licensee', 'email', 'for', 'machines'],
-      rare: ['start', 'maintenance', 'termsOf'],
-      fixed: { sale: true },
-    },
-    renew: {
-      title: 'Renew',
-      help: 'Enter only the quantities that change in the new period. 0 ends a product.',
-      quantities: 'products',
-      usual: ['renew'],
-      rare: ['start', 'maintenance', 'seats', 'termsOf'],
-    },
-    add: {
-      title: 'Add',
-      help: 'Enter the quantities to add. Without a term, they end with the license.',
-      quantities: 'add',
-      usual: ['for', 'machines'],
-      rare: ['start', 'maintenance', 'edition', 'termsOf'],
-    },
-    reduce: {
-      title: 'Reduce',
-      help: 'Enter the quantities to take away.',
-      quantities: 'reduce',
-      usual: ['start', 'machines'],
-      rare: ['seats', 'termsOf'],
-    },
-    cancel: { title: 'Cancel', help: 'This takes away all that the customer has.', usual: [], fixed: { cancel: true } },
-    merge: { title: 'Merge', help: 'This combines the orders of all copies.', usual: [], fixed: { merge: true } },
-  } as const),
-);
-
-const quantityPrefix = 'quantity:';
-
-/** The kind of order that a form is for. Throws `NOT_FOUND`. */
-export function kindOf({ kind = '' }: Fields): Kind {
-  const found = kinds.get(kind);
-  if (found === undefined) throw new LicError('NOT_FOUND', 'There is no such kind of order.');
-  return found;
-}
-
-/** The order in a form, which the call validates. It always has a reference, so a repeat records nothing. */
-export function orderIn(fields: Fields): CallInput<'plan'> {
-  const { quantities, usual, rare = [], fixed } = kindOf(fields);
-  const { customer = '', formId, reference = formId, note, machines } = fields;
-  const amounts = Object.entries(fields).flatMap(([name, value]) =>
-    name.startsWith(quantityPrefix) ? [[name.slice(quantityPrefix.length), Number(value)] as const] : [],
-  );
-  return {
-    ...Object.fromEntries([...usual, ...rare].flatMap((name) => (name === 'email' ? [] : [[name, fields[name]]]))),
-    ...(machines !== undefined && { machines: Number(machines) }),
-    ...(quantities !== undefined && amounts.length > 0 && { [quantities]: Object.fromEntries(amounts) }),
-    ...fixed,
-    customer,
-    reference,
-    note,
-  };
-}
-
-/** The form of an order, with what the clerk has entered so far. */
-export async function orderForm({ call, fields, randomHex }: Visit, problem?: Content): Promise<View> {
-  const { title, help, quantities, usual, rare = [], fixed } = kindOf(fields);
-  const { kind, customer = '', formId = `page-${randomHex(4)}` } = fields;
-  const record = fixed?.sale ? undefined : (await call('customer', { customer })).record;
-  const offered = quantities === undefined || quantities === 'reduce' ? [] : (await call('catalog', {})).products;
-  const products = [...new Set([...(record?.products ?? []).map(({ product }) => product), ...offered])];
-  const input = (name: string, [label, hint, attributes]: readonly [string, string, Content?]): Content =>
-    html`<label>${label}<input name="${name}" value="${fields[name]}" autocomplete="off" ${attributes}><small>${hint}</small></label>`;
-  const group = (names: readonly Name[]): Content =>
-    html`<div class="fields">${names.map((name) => input(name, inputs[name]))}</div>`;
-  const amounts = products.map((name) => {
-    const held = record?.products.find(({ product }) => product === name);
-    return input(quantityPrefix + name, [name, held ? `Has ${held.quantity}` : '', html`type="number" min="0"`]);
-  });
-  const isForServers = record !== undefined && record.sale?.machines === undefined;
-  const body = html`${problem}<section><form method="post" action="order" class="stack">
-    <input type="hidden" name="kind" value="${kind}"><input type="hidden" name="formId" value="${formId}">
-    ${record && html`<input type="hidden" name="customer" value="${customer}"><h2>${customerLink(customer, record.licensee)}</h2>`}
+  const undone = record?.history.find(({ key }) => key !== undefined && key === undo);
+  const body = html`${refusal && notice('critical', refusal.message)}<section><form method="post" action="order" class="stack">
+    ${hiddenInputs({ kind, formId, undo, customer: record?.customer })}
+    ${record && html`<h2>${customerLink(customer, record.licensee)}</h2>`}
     <p>${help}</p>
-    ${group([...usual.filter((name) => name !== 'machines' || !isForServers), 'reference', 'note'])}
-    ${quantities && html`<fieldset class="fields"><legend>Quantities</legend>${amounts}</fieldset>`}
-    ${rare.length > 0 && html`<details ${rare.some((name) => name in fields) && 'open'}><summary>More options</summary>${group(rare)}</details>`}
+    ${undone && notice('neutral', html`<b>${undone.name}:</b> ${itemText(undone)}`)}
+    <div class="fields">${inputsFor(usual)}${desktopInput}${inputsFor(['reference', 'note'])}</div>
+    ${await quantityInputs(visit, record)}
+    ${rare.length > 0 && html`<details ${rare.some((name) => name in fields) && 'open'}><summary>More options</summary><div class="fields">${inputsFor(rare)}</div></details>`}
     <div class="row"><button class="primary" name="step" value="preview">Preview</button></div>
   </form></section>`;
-  return { title, body };
+  return { title, body, status: refusal?.status ?? 200 };
+}
+
+async function quantityInputs({ call, fields }: Visit, record: CustomerRecord | undefined): Promise<Content> {
+  const { quantities, desktops } = kindOf(fields);
+  if (quantities === undefined) return false;
+  const owned = record?.products ?? [];
+  const offered = quantities === 'reduce' ? [] : (await call('catalog', {})).products;
+  const amounts = [...new Set([...owned.map(({ product }) => product), ...offered])].map((product) => {
+    const held = owned.find((one) => one.product === product);
+    return input(quantityPrefix + product, product, {
+      hint: held === undefined ? '' : `Has ${held.quantity}`,
+      attributes: html`type="number" min="0"`,
+      value: fields[quantityPrefix + product],
+    });
+  });
+  const isPerDesktop = desktops !== undefined && record?.sale?.machines !== undefined;
+  return html`<fieldset class="fields"><legend>${fieldLabels[quantities]}${isPerDesktop && ' on each desktop'}</legend>${amounts}</fieldset>`;
+}
+
+function input(
+  name: string,
+  label: string,
+  { hint, attributes, value }: Input & { value: string | undefined },
+): Content {
+  return html`<label>${label}<input name="${name}" value="${value}" ${attributes}><small>${hint}</small></label>`;
 }

@@ -1,72 +1,88 @@
 import { isLicError } from '@lic/interfaces';
 import { html } from 'hono/html';
+import { inWords } from '../causes/cause.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { describePlan } from '../issuing/plan-text.ts';
-import { customerView } from './customer-view.ts';
-import { kindOf, orderForm, orderIn } from './order-form.ts';
-import { card, customerLink, form, notice, redirect, table, urlOf } from './parts.ts';
+import { orderForm } from './order-form.ts';
+import { kindOf, orderIn } from './order-kinds.ts';
+import { card, customerLink, day, form, notice, redirect, table, urlOf } from './parts.ts';
+import { concernText } from './refusals.ts';
 import type { Content, View, Visit } from './visit.ts';
 
 /** Takes an order from its form to its preview, and on to the journal. A refusal leads back to the form. */
-export async function orderStep(visit: Visit): Promise<View | Response> {
-  try {
-    if (visit.fields['step'] === 'confirm') return await confirm(visit);
-    return await (visit.fields['step'] === 'preview' ? preview(visit) : orderForm(visit));
-  } catch (error) {
-    const { status, message } = visit.refuse(error);
-    return { ...(await orderForm(visit, notice('critical', message))), status };
+export function orderStep(visit: Visit): Promise<View | Response> {
+  switch (visit.fields['step']) {
+    case 'confirm':
+      return confirm(visit);
+    case 'preview':
+      return preview(visit).catch((error: unknown) => orderForm({ ...visit, refusal: visit.refuse(error) }));
+    default:
+      return orderForm(visit);
   }
 }
 
-async function preview({ call, fields }: Visit, problem?: Content): Promise<View> {
-  const [order, { title }] = [orderIn(fields), kindOf(fields)];
+async function preview({ call, fields, refusal }: Visit): Promise<View> {
+  const order = orderIn(fields);
+  const { customer, licensee } = order;
+  const { title } = kindOf(fields);
   const { issued } = await call('find', order);
   if (issued !== undefined) {
-    const text = `This order was recorded at ${issued.entry.at}. Nothing new was recorded. `;
-    return { title, body: notice('info', [text, customerLink(order.customer, 'Show the customer.')]) };
+    const text = html`This order was recorded on ${day(issued.entry.at)}, and is not recorded again. `;
+    return { title, body: notice('info', [text, customerLink(customer, 'Show the customer.')]) };
   }
+
   const { plan, digest } = await call('plan', order);
-  const isRisky = plan.warnings.length > 0;
+  const isRenamed = fields['kind'] === 'rename' && typeof licensee === 'string';
+  const renaming = isRenamed && changeRow('Licensee', (await call('customer', { customer })).record.licensee, licensee);
+  const { concerns = [], causes } = plan;
+  const warnings = [...(causes?.cautions ?? []).map((cause) => inWords(cause, 'page')), ...concerns.map(concernText)];
+  const isRisky = concerns.length > 0;
   const buttons = html`<button class="${isRisky ? 'danger' : 'primary'}" name="step" value="confirm">Confirm${isRisky && ' despite the warnings'}</button>
     <button name="step" value="change">Change the order</button>`;
   const body = [
-    problem,
-    planCard(plan),
-    plan.notes.map((note) => notice('info', html`<b>Note:</b> ${note}`)),
-    [...(plan.cautions ?? []), ...plan.warnings].map((warning) => notice('warning', html`<b>Warning:</b> ${warning}`)),
+    refusal && notice('critical', `${refusal.message} This is the new plan.`),
+    planCard(plan, renaming === false ? [] : [renaming]),
+    causes?.notes.map((cause) => notice('info', html`<b>Note:</b> ${inWords(cause, 'page')}`)),
+    warnings.map((warning) => notice('warning', html`<b>Warning:</b> ${warning}`)),
     form('order', { ...fields, step: undefined, digest }, buttons),
   ];
-  return { title, detail: html`<small>Preview: nothing is recorded yet.</small>`, body };
+  const detail = html`<small>Preview: nothing is recorded yet.</small>`;
+  return { title, detail, body, status: refusal?.status ?? 200 };
 }
 
 async function confirm(visit: Visit): Promise<View | Response> {
-  const { digest = '', email } = visit.fields;
-  const order = { ...orderIn(visit.fields), confirmed: digest };
+  const { call, fields, show } = visit;
+  const order = { ...orderIn(fields), confirmed: fields['digest'] ?? '' };
+  const { customer } = order;
   try {
-    if (order.sale === true) return await customerView(visit, (await visit.call('sell', { ...order, email })).key);
-    const { entry } = await visit.call('issue', order);
-    const done = order.cancel ? 'cancel' : entry.sale ? 'order' : 'file';
-    return redirect(urlOf('customer', { customer: order.customer, done }));
+    if (order.sale === true) {
+      await call('sell', order);
+      return await show('/key', { fields: { customer, done: 'sale' } });
+    }
+    const { entry } = await call('issue', order);
+    if (entry.holdings.length === 0) return redirect(urlOf('customer', { customer, done: 'cancel' }));
+    return redirect(urlOf('customer', { customer, done: entry.sale === undefined ? 'file' : 'order' }));
   } catch (error) {
-    if (!isLicError(error, 'OFFICE_CHANGED')) throw error;
-    return { ...(await preview(visit, notice('critical', `${error.message} This is the new plan.`))), status: 409 };
+    const refusal = visit.refuse(error);
+    if (!isLicError(error, 'OFFICE_CHANGED')) return show('/order', { fields: { ...fields, step: 'change' }, refusal });
+    return show('/order', { fields: { ...fields, step: 'preview' }, refusal: { ...refusal, status: 409 } });
   }
 }
 
-function planCard(plan: IssuePlan): Content {
+function changeRow(name: string, before: string | undefined, after: string): Content[] {
+  return [name, before, before === after ? 'unchanged' : html`<b>${after}</b>`];
+}
+
+function planCard(plan: IssuePlan, firstRows: readonly Content[][]): Content {
   const text = describePlan(plan);
   if (text === undefined) return undefined;
   const [headings = [], ...servers] = text.servers;
-  const rows = text.blocks.map(({ features, before, after }) => [
-    features.join(', '),
-    before,
-    before === after ? 'unchanged' : html`<b>${after}</b>`,
-  ]);
+  const rows = text.blocks.map(({ subjects, before, after }) => changeRow(subjects.join(', '), before, after));
   return card(
     text.title,
     text.relations.map((line) => html`<small>${line}</small>`),
     text.place === undefined ? table(headings, servers) : html`<p>${text.place}</p>`,
-    table(['Features', 'Before', 'After'], rows),
+    table(['What', 'Before', 'After'], [...firstRows, ...rows]),
     text.rest && html`<p>${text.rest}</p>`,
   );
 }

@@ -1,4 +1,6 @@
 import { html } from 'hono/html';
+import type { Customer } from '../customers/customer-list.ts';
+import type { Problem } from '../lifecycle/problems.ts';
 import type { CallResult } from '../staff/calls.ts';
 import { badge, card, customerLink, day, notice, products, table } from './parts.ts';
 import type { Content, Html, View, Visit } from './visit.ts';
@@ -12,27 +14,39 @@ const months = new Intl.DateTimeFormat('en', { month: 'short', timeZone: 'UTC' }
 /** The chart's axis and its tallest bar, in pixels. Widths are percentages, so the labels keep their size. */
 const [axisY, barHeightMax] = [140, 120];
 
-/** The first view: the service's problems, the last weeks, and what expires. */
+/** The page's words for the problems whose messages name a command. */
+const problemTexts: Partial<Record<Problem['kind'], string>> = {
+  forked: 'Copies of the office have issued to this customer independently. An admin merges them under “Waiting”.',
+  restored: 'The office was restored. New machines of older sales need an approval under “Waiting”.',
+  secret: "The office's secret can't be read. The service's log tells an admin why.",
+};
+
+/** The first view: the service's problems, the last weeks, what expires, and who has not paid. */
 export async function overview({ call }: Visit): Promise<View> {
-  const { expiring, expiringCount, weeks, problems } = await call('overview', {});
-  const rows = expiring.map((one) => [
+  const { expiring, expiringCount, overdue, overdueCount, weeks, problems } = await call('overview', {});
+
+  const body = [
+    problems.length === 0 && notice('good', 'The service has no problems.'),
+    problems.map(({ kind, subject, message }) =>
+      notice('warning', [subject && `${subject}: `, problemTexts[kind] ?? message]),
+    ),
+    card('Sales and activations by week', chart(weeks)),
+    card('Expiring within 90 days', customers(expiring, expiringCount) || html`<p>Nothing expires.</p>`),
+    overdueCount > 0 && card('Subscribers whose payment is overdue', customers(overdue, overdueCount)),
+  ];
+  return { title: 'Overview', body };
+}
+
+/** The first customers of a list that has `count`, or nothing if it is empty. */
+function customers(listed: readonly Customer[], count: number): Content {
+  const rows = listed.map((one) => [
     customerLink(one.customer, one.licensee),
     [day(one.until), one.addOnUntil !== undefined && html`<small>an add-on until ${day(one.addOnUntil)}</small>`],
     badge(one.state),
     products(one),
   ]);
-  const body = [
-    problems.length === 0 && notice('good', 'The service has no problems.'),
-    problems.map(({ subject, message }) => notice('warning', [subject && `${subject}: `, message])),
-    card('Sales and activations by week', chart(weeks)),
-    card(
-      'Expiring within 90 days',
-      table(['Customer', 'Until', 'State', 'Products'], rows) || html`<p>Nothing expires.</p>`,
-      expiringCount > rows.length &&
-        html`<p>These are the first ${rows.length} of ${expiringCount}. <code>lic customers --ending 90d</code> lists all.</p>`,
-    ),
-  ];
-  return { title: 'Overview', body };
+  const rest = html`<p>These are the first ${rows.length} of ${count}. <a href="customers">See all customers.</a></p>`;
+  return count > 0 && [table(['Customer', 'Until', 'State', 'Products'], rows), count > rows.length && rest];
 }
 
 function chart(weeks: Weeks): Content {

@@ -1,5 +1,5 @@
 import { html } from 'hono/html';
-import { type Customer, describeProducts } from '../customers/customer-list.ts';
+import { type Customer, productLines } from '../customers/customer-list.ts';
 import type { Content, Fields, Html, View } from './visit.ts';
 
 // The parts that the views are made of.
@@ -29,7 +29,7 @@ export function badge(text: string, tone: Tone = stateTones[text] ?? 'neutral'):
 
 /** What a customer has, with a line for each product. */
 export function products(customer: Customer): string {
-  return describeProducts(customer).replaceAll('; ', '\n').replaceAll('=', ' × ') || 'none';
+  return productLines(customer, 'page').join('\n') || 'none';
 }
 
 /** The day of a date or an instant. */
@@ -47,12 +47,16 @@ export function table(headings: readonly string[], rows: readonly (readonly Cont
   return rows.length > 0 && html`<table><thead><tr>${head}</tr></thead><tbody>${body}</tbody></table>`;
 }
 
-/** A form that posts these fields, and those of its content. */
-export function form(action: string, fields: Fields, content: Content): Html {
-  const hidden = Object.entries(fields).map(
+/** The inputs that post these fields unseen. */
+export function hiddenInputs(fields: Fields): Content {
+  return Object.entries(fields).map(
     ([name, value]) => value !== undefined && html`<input type="hidden" name="${name}" value="${value}">`,
   );
-  return html`<form method="post" action="${action}" class="row">${hidden}${content}</form>`;
+}
+
+/** A form that posts these fields, and those of its content. */
+export function form(action: string, fields: Fields, content: Content): Html {
+  return html`<form method="post" action="${action}" class="row">${hiddenInputs(fields)}${content}</form>`;
 }
 
 /** A button that posts these fields. `subject` tells the buttons of a table's rows apart. */
@@ -60,7 +64,7 @@ export function button(label: string, action: string, { subject, ...fields }: Fi
   return form(action, fields, html`<button aria-label="${label}${subject && ` ${subject}`}">${label}</button>`);
 }
 
-/** A relative URL. It may name a customer, but never holds what a clerk has typed. */
+/** A relative URL. It may name a customer, but what a clerk has typed is only in an encrypted `state`. */
 export function urlOf(path: string, query: Readonly<Record<string, string>>): string {
   return `${path}?${new URLSearchParams(query).toString()}`;
 }

@@ -2,37 +2,44 @@ import type { HttpExchange } from '@lic/interfaces';
 import { html } from 'hono/html';
 import { assertMayCall, type CallName, type CallResult, staffCalls } from '../staff/calls.ts';
 import { type Clerk, hasRole } from '../staff/roles.ts';
-import { customerView, find } from './customer-view.ts';
+import { allCustomers, find } from './customer-lists.ts';
+import { customerView } from './customer-view.ts';
 import { render } from './frame.ts';
 import { orderForm } from './order-form.ts';
 import { orderStep } from './order-steps.ts';
 import { overview } from './overview.ts';
-import { notice, redirect } from './parts.ts';
+import { notice, redirect, urlOf } from './parts.ts';
+import { type PortRefusal, pageRefusal } from './refusals.ts';
 import type { Sessions } from './sessions.ts';
 import { supportForms } from './support.ts';
-import type { Fields, Handler, View, Visit } from './visit.ts';
+import type { ViewStates } from './view-states.ts';
+import type { Fields, Handler, PageRefusal, View, ViewState, Visit } from './visit.ts';
 import { waiting, waitingForms } from './waiting.ts';
 
 /** What the page needs of its port. */
 interface PageOptions extends Pick<Visit, 'randomHex'> {
   readonly sessions: Sessions;
+  readonly states: ViewStates;
   readonly call: <Name extends CallName>(name: Name, input: unknown, clerk: Clerk) => Promise<CallResult<Name>>;
   readonly readBody: (exchange: HttpExchange) => Promise<Uint8Array>;
 }
 
-interface PageRequest extends Pick<Visit, 'refuse'> {
+interface PageRequest {
   readonly exchange: HttpExchange;
+  readonly refuse: (error: unknown) => PortRefusal;
 }
 
 type Route = readonly [method: 'get' | 'post', path: string, respond: (request: PageRequest) => Promise<Response>];
 
 const views: Readonly<Record<string, Handler>> = {
   '/': overview,
+  '/customers': allCustomers,
   '/customer': customerView,
   '/waiting': waiting,
   '/order': (visit) => {
     assertMayCall(visit.clerk, 'plan');
-    return orderForm({ ...visit, fields: { kind: visit.fields['kind'], customer: visit.fields['customer'] } });
+    const { kind, customer, undo } = visit.fields;
+    return orderForm({ ...visit, fields: { kind, customer, undo } });
   },
 };
 
@@ -46,6 +53,19 @@ const forms: Readonly<Record<string, Handler>> = {
   ...waitingForms,
 };
 
+/** The forms that ask a question, and change something only once it is confirmed. */
+const questions = ['/release', '/replace-key', '/give-key', '/dismiss', '/approve-all'];
+
+/** Whether a form only shows something, so that a browser may request its view again and again. */
+function isRepeatable(path: string, { step, confirmed }: Fields): boolean {
+  if (path === '/order') return step !== 'confirm';
+  if (questions.includes(path)) return confirmed === undefined;
+  return path === '/find' || path === '/key';
+}
+
+/** The longest state in a URL. Proxies take 8 KiB, and a browser repeats a URL as the referrer of the next. */
+const stateCharsMax = 3_000;
+
 /** The office in a browser. All views are in one directory, so that relative URLs work below any path of a proxy. */
 export class StaffPage {
   readonly #options: PageOptions;
@@ -58,19 +78,36 @@ export class StaffPage {
     const { sessions } = this.#options;
     const signIn = async (exchange: HttpExchange): Promise<Response> =>
       sessions.signIn((await this.#readForm(exchange))['token'] ?? '', exchange);
-    const posts = { ...forms, '/sign-in': undefined, '/sign-out': undefined };
+    const paths = new Set([...Object.keys(views), ...Object.keys(forms)]);
     return [
-      ...Object.entries(views).map(([path, view]): Route => ['get', path, (one) => this.#visit(one, view)]),
-      ...Object.entries(forms).map(([path, form]): Route => ['post', path, (one) => this.#visit(one, form)]),
-      // The browser's history has the addresses of forms too.
-      ...Object.keys(posts).flatMap((path): Route[] =>
-        path in views ? [] : [['get', path, async () => redirect('./')]],
+      ...[...paths].map((path): Route => ['get', path, (one) => this.#visit(one, (visit) => this.#get(path, visit))]),
+      ...Object.keys(forms).map(
+        (path): Route => ['post', path, (one) => this.#visit(one, (visit) => post(path, visit))],
       ),
+      // The browser's history has the addresses of these forms too.
+      ['get', '/sign-in', async () => redirect('./')],
+      ['get', '/sign-out', async () => redirect('./')],
       ['post', '/sign-in', (one) => this.#admit(one, signIn)],
       ['post', '/sign-out', (one) => this.#admit(one, (exchange) => sessions.signOut(exchange))],
       ['get', '/sign-in/start', (one) => this.#admit(one, (exchange) => sessions.startSignIn(exchange), '../')],
       ['get', '/sign-in/done', (one) => this.#admit(one, (exchange) => sessions.finishSignIn(exchange), '../')],
     ];
+  }
+
+  /** Shows a view, or that of a form whose state is in the URL. */
+  async #get(path: string, visit: Visit): Promise<View | Response> {
+    const { state: text } = visit.fields;
+    if (text === undefined) return views[path]?.(visit) ?? redirect('./');
+    const state = await this.#options.states.decode(text, { clerk: visit.clerk, path });
+    if (state === undefined || !isRepeatable(path, state.fields)) return redirect('./');
+    return answerForm(path, { ...visit, ...state });
+  }
+
+  async #show(path: string, state: ViewState, visit: Visit): Promise<View | Response> {
+    const text = await this.#options.states.encode(state, { clerk: visit.clerk, path });
+    // An order that is too long for a URL still gets its view. Only going back to it then posts it again.
+    if (text.length > stateCharsMax) return answerForm(path, { ...visit, ...state });
+    return redirect(urlOf(`.${path}`, { state: text }));
   }
 
   #visit(request: PageRequest, handle: Handler): Promise<Response> {
@@ -86,13 +123,14 @@ export class StaffPage {
         fields,
         call: (name, input) => call(name, input, clerk),
         may: (name) => hasRole(clerk, staffCalls[name].role),
-        refuse: request.refuse,
+        refuse: (error) => pageRefusal(request.refuse(error)),
+        show: (path, state) => this.#show(path, state, visit),
         randomHex,
       };
       const answer = await Promise.resolve(visit)
         .then(handle)
         .catch((error: unknown): View => {
-          const { status, message } = request.refuse(error);
+          const { status, message } = visit.refuse(error);
           return { title: 'That did not work', body: notice('critical', message), status };
         });
       return answer instanceof Response ? answer : render(answer, visit);
@@ -108,11 +146,11 @@ export class StaffPage {
     try {
       return await respond(exchange);
     } catch (error) {
-      return this.#signInForm(refuse(error), root);
+      return this.#signInForm(pageRefusal(refuse(error)), root);
     }
   }
 
-  #signInForm({ status = 200, message }: Partial<ReturnType<Visit['refuse']>>, root = ''): Promise<Response> {
+  #signInForm({ status = 200, message }: Partial<PageRefusal>, root = ''): Promise<Response> {
     const body = html`${message && notice('critical', message)}<section>
       ${this.#options.sessions.hasProvider && html`<div class="row"><a class="button primary" href="${root}sign-in/start">Sign in with your company's account</a></div>`}
       <form method="post" action="${root}sign-in" class="stack">
@@ -127,6 +165,15 @@ export class StaffPage {
     this.#options.sessions.assertSameOrigin(exchange);
     return fieldsOf(new TextDecoder().decode(await this.#options.readBody(exchange)));
   }
+}
+
+function post(path: string, visit: Visit): Promise<View | Response> {
+  const { fields } = visit;
+  return isRepeatable(path, fields) ? visit.show(path, { fields }) : answerForm(path, visit);
+}
+
+async function answerForm(path: string, visit: Visit): Promise<View | Response> {
+  return (await forms[path]?.(visit)) ?? redirect('./');
 }
 
 function fieldsOf(encoded: string): Fields {

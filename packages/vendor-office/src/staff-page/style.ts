@@ -26,7 +26,7 @@ small, dt, th, summary { color: var(--muted); font-size: .75rem; font-weight: 40
 a { color: var(--accent); text-decoration: none }
 a:hover, p a, dd a { text-decoration: underline }
 code { font: .9em ui-monospace, Menlo, Consolas, monospace; user-select: all }
-time, .badge { white-space: nowrap }
+time, .badge, dt { white-space: nowrap }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 2px }
 button, input, .button { min-height: 2.25rem; max-width: 100%; padding: .4rem .8rem; border: 1px solid var(--edge); border-radius: .5rem; background: var(--surface); color: var(--text); font: inherit }
 button, .button, summary { flex: none; font-weight: 500; white-space: nowrap; cursor: pointer }
@@ -56,7 +56,7 @@ label { display: grid; align-content: start; gap: .25rem; font-weight: 500 }
 .badge { padding: .15rem .6rem; border-radius: 1rem; background: var(--soft); color: var(--tone); font-size: .75rem; font-weight: 600; letter-spacing: 0; vertical-align: middle }
 .notice { padding: .75rem 1.25rem; border-left: .25rem solid var(--tone); border-radius: .5rem; background: var(--soft) }
 .notice, td, dd { white-space: pre-line }
-dl { display: grid; grid-template-columns: auto 1fr; align-items: baseline; gap: .4rem 1.5rem }
+dl { display: grid; grid-template-columns: max-content 1fr; align-items: baseline; gap: .4rem 1.5rem }
 table { width: 100%; border-collapse: collapse }
 th, td { padding: .45rem 1rem .45rem 0; text-align: left; vertical-align: baseline }
 th { white-space: nowrap }
@@ -78,7 +78,8 @@ td small { display: block }
   tr { display: block; padding: .5rem 0; border-top: 1px solid var(--line) }
   td { display: block; position: relative; padding: .15rem 0 .15rem 6rem; border: 0 }
   td::before { content: attr(data-label); position: absolute; left: 0; color: var(--muted); font-size: .75rem; line-height: 1.75 }
-}`;
+}
+@media (width < 30rem) { nav .row { display: none } nav a { padding-inline: .5rem } }`;
 
 /** The page's Content-Security-Policy: it has no script, loads nothing, and can't be framed. */
 export const policy = `default-src 'none'; style-src 'sha256-${createHash('sha256').update(style).digest('base64')}'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'`;

@@ -13,8 +13,10 @@ export const supportForms: Readonly<Record<string, Handler>> = {
 
   async '/give-key'(visit) {
     const { customer = '', confirmed } = visit.fields;
-    if (confirmed !== undefined)
-      return customerView(visit, (await visit.call('key', { customer, confirmed: true })).key);
+    if (confirmed !== undefined) {
+      await visit.call('key', { customer, confirmed: true });
+      return visit.show('/key', { fields: { customer } });
+    }
     const text = `${customer} has a single seat. With a key, its product must activate to get renewals, and the office writes no more files.`;
     return question('Give a key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
   },

@@ -10,15 +10,29 @@ export type Content = Html | string | number | false | undefined | readonly Cont
 /** The fields of a form or a query, trimmed. An empty field is absent. */
 export type Fields = Readonly<Record<string, string | undefined>>;
 
-/** One request of a clerk who has signed in. It reaches the office only through the table of calls. */
-export interface Visit {
-  readonly clerk: Clerk;
+/** What a clerk may read of an error. */
+export interface PageRefusal {
+  readonly status: number;
+  readonly message: string;
+}
+
+/** What a view is made from. */
+export interface ViewState {
   readonly fields: Fields;
+  /** Why the step before this view has failed. */
+  readonly refusal?: PageRefusal | undefined;
+}
+
+/** One request of a clerk who has signed in. It reaches the office only through the table of calls. */
+export interface Visit extends ViewState {
+  readonly clerk: Clerk;
   readonly call: <Name extends CallName>(name: Name, input: CallInput<Name>) => Promise<CallResult<Name>>;
   /** Whether the clerk's role allows a call. */
   readonly may: (name: CallName) => boolean;
   /** Converts an error into what the clerk may read. */
-  readonly refuse: (error: unknown) => { readonly status: number; readonly message: string };
+  readonly refuse: (error: unknown) => PageRefusal;
+  /** Leads on to the view of a form that changes nothing, at a URL that the browser can go back to. */
+  readonly show: (path: string, state: ViewState) => Promise<View | Response>;
   readonly randomHex: (bytes: number) => string;
 }
 
@@ -30,6 +44,8 @@ export interface View {
   /** The buttons beside the heading. */
   readonly actions?: Content;
   readonly body: Content;
+  /** The text in the search field. */
+  readonly searched?: string;
   /** Default: 200. */
   readonly status?: number;
 }

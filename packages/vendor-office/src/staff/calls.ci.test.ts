@@ -23,7 +23,18 @@ async function served() {
 
 it('lets each role make its calls and no others, and reads no body before that', async () => {
   const added: Record<Role, CallName[]> = {
-    viewer: ['outdated', 'customers', 'customer', 'revoked', 'orders', 'catalog', 'search', 'waiting', 'overview'],
+    viewer: [
+      'outdated',
+      'customers',
+      'customer',
+      'revoked',
+      'orders',
+      'catalog',
+      'search',
+      'waiting',
+      'overview',
+      'customerPage',
+    ],
     support: ['lastFile', 'key', 'replaceKey', 'release', 'setEmail'],
     sales: ['planUpdates', 'update', 'plan', 'find', 'issue', 'sell', 'acceptOrder', 'dismissOrder', 'statement'],
     admin: names,

@@ -146,6 +146,44 @@ it('counts by week, and lists what expires as the days pass', async () => {
   expect((await ask('overview', {})).problems).toMatchObject([{ kind: 'catalog' }]);
 });
 
+it('shows subscribers on the overview only while a payment is overdue, and lists all customers in pages', async () => {
+  await using office = await served();
+  const { ask, sample, shop } = office;
+  await shop.newToken({ mayReduce: true });
+  const month = { type: 'subscription', products: { compare: 1 }, machines: 1 } as const;
+  const first = { ...month, reference: 'in_1', from: '2026-01-11', until: '2026-02-10' };
+  const second = { ...month, reference: 'in_2', from: '2026-02-11', until: '2026-03-10' };
+  for (const customer of ['late', 'left', 'paying']) await shop.post({ ...first, customer });
+  await shop.post({ ...first, customer: 'graceful', products: { graceful: 1 }, until: '2026-02-11' });
+  await ask('sell', { customer: 'Contract', ...desktop, for: '2026-03-01' });
+  const shownOn = async (today: string) => {
+    sample.today = today;
+    const { expiring, overdue } = await ask('overview', {});
+    return [expiring, overdue].map((list) => list.map(({ customer }) => customer));
+  };
+  expect(await shownOn('2026-02-10')).toEqual([['Contract'], []]);
+  for (const customer of ['left', 'paying']) await shop.post({ ...second, customer });
+  await shop.post({ type: 'refund', customer: 'left', reference: 're_1', of: 'in_2' });
+  expect(await shownOn('2026-02-12')).toEqual([['Contract'], ['late', 'graceful']]);
+  expect(await shownOn('2026-02-25')).toEqual([['Contract'], ['graceful']]);
+  expect(await shownOn('2026-02-26')).toEqual([['Contract'], []]);
+
+  for (let number = 10; number < 56; number++) await sample.issue({ customer: `b${number}`, trial: 7, ...year });
+  const namesOn = async (page: number) => (await ask('customerPage', { page })).customers.map((one) => one.customer);
+  expect((await namesOn(1)).slice(-5)).toEqual(['b55', 'Contract', 'graceful', 'late', 'left']);
+  expect(await namesOn(2)).toEqual(['paying']);
+  expect(await ask('customerPage', { page: 9 })).toMatchObject({ count: 51, page: 2, pages: 2 });
+});
+
+it('finds a customer by an address as a mail program copies it, or else by its name', async () => {
+  await using office = await served();
+  await office.ask('sell', { customer: 'solo', licensee: 'Ann Example', email: 'ann@example.com', ...desktop });
+  for (const text of ['Ann <Ann@example.com>', '"Other, A." <ann@example.com>;', '<mailto:ann@example.com>'])
+    expect(await office.found(text)).toEqual(['solo: e-mail address ann@example.com']);
+  expect(await office.found('Ann Example <private@example.org>')).toEqual(['solo: name']);
+  expect(await office.found('<private@example.org>')).toEqual([]);
+});
+
 it('keeps an address in one place outside git, and an erased one stays erased', async () => {
   await using office = await served();
   const { ask, shop, sample } = office;

@@ -1,6 +1,7 @@
 import * as z from 'zod';
+import { inWords } from '../causes/cause.ts';
 import type { Customer } from '../customers/customer-list.ts';
-import { dateOf } from '../input/calendar.ts';
+import { type Day, dateOf } from '../input/calendar.ts';
 import { machinesOf } from '../journal/machines.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { search } from '../lookup/search.ts';
@@ -16,10 +17,13 @@ import { orderCalls, waitingOrderSchema } from './order-calls.ts';
 /** The most items of a list. Its total is answered too. */
 const listedMax = 100;
 const expiringDays = 90;
+const customersPerPage = 50;
 
 const named = z.object({ customer: z.string(), licensee: z.string() });
 const sharedPlace = named.extend({ machine: z.string(), name: z.string(), usedBy: z.int() });
-const byName = (a: Known, b: Known): number => (a.customer < b.customer ? -1 : 1);
+const byName = (a: Pick<Known, 'customer'>, b: Pick<Known, 'customer'>): number => (a.customer < b.customer ? -1 : 1);
+/** A summary's text begins with the name in lower case. */
+const byFoldedName = (a: Known, b: Known): number => (a.text < b.text ? -1 : 1);
 
 /** The calls that look at all customers. They select by summaries, and read only the journals that they show. */
 export const lookupCalls = {
@@ -33,6 +37,19 @@ export const lookupCalls = {
     }),
     run: ({ text }, { office }) => search(office.store, text),
   }),
+  customerPage: call({
+    summary: `List all customers by name, ${customersPerPage} on a page`,
+    role: 'viewer',
+    input: z.strictObject({ page: z.int().min(1).default(1).describe('A page beyond the last gives the last.') }),
+    answer: z.object({ customers: z.array(objectOfType('Customer')), count: z.int(), page: z.int(), pages: z.int() }),
+    async run(input, { office: { store } }) {
+      const { summaries, today } = await snapshotOf(store);
+      const pages = Math.max(1, Math.ceil(summaries.length / customersPerPage));
+      const page = Math.min(input.page, pages);
+      const listed = summaries.toSorted(byFoldedName).slice((page - 1) * customersPerPage, page * customersPerPage);
+      return { customers: await customersOf(listed, store, today), count: summaries.length, page, pages };
+    },
+  }),
   waiting: call({
     summary: `List all that needs a clerk: the first ${listedMax} of each kind, and their totals`,
     role: 'viewer',
@@ -45,7 +62,7 @@ export const lookupCalls = {
       approvals: z.array(named),
       approvalsCount: z.int().describe('Beyond the list, it may count customers who were approved one by one.'),
       isRestorePending: z.boolean(),
-      forks: z.array(z.object({ customer: z.string(), fork: z.string() })),
+      forks: z.array(z.object({ customer: z.string(), fork: z.string(), cause: z.looseObject({ code: z.string() }) })),
       forksCount: z.int(),
       sharedPlaces: z.array(sharedPlace).describe('Active places that at least `usedBy` machines have used.'),
       sharedPlacesCount: z.int(),
@@ -56,7 +73,9 @@ export const lookupCalls = {
       const { store } = context.office;
       const { summaries, damaged: journals } = await snapshotOf(store);
       const { waiting, serverRequests = [], damaged: orders = [] } = await orderCalls.orders.run({}, context);
-      const forked = summaries.filter(({ fork }) => fork !== undefined).sort(byName);
+      const forked = summaries
+        .flatMap(({ customer, fork }) => (fork === undefined ? [] : { customer, cause: fork }))
+        .sort(byName);
       const known = (await store.damage()).map(({ message }) => message);
       const damaged = [...new Set([...known, ...journals, ...orders])];
       const shared = await sharedPlacesIn(store);
@@ -66,7 +85,7 @@ export const lookupCalls = {
         serverRequests: serverRequests.slice(0, listedMax),
         serverRequestsCount: serverRequests.length,
         ...(await approvalsAmong(summaries, store)),
-        forks: forked.slice(0, listedMax).map(({ customer, fork = '' }) => ({ customer, fork })),
+        forks: forked.slice(0, listedMax).map((one) => ({ ...one, fork: inWords(one.cause, 'command') })),
         forksCount: forked.length,
         sharedPlaces: shared.slice(0, listedMax),
         sharedPlacesCount: shared.length,
@@ -76,12 +95,14 @@ export const lookupCalls = {
     },
   }),
   overview: call({
-    summary: `Show what expires within ${expiringDays} days, sales and activations by week, and the service's problems`,
+    summary: `Show what expires within ${expiringDays} days, overdue subscribers, sales and activations by week, and the service's problems`,
     role: 'viewer',
     input: z.strictObject({}),
     answer: z.object({
       expiring: z.array(objectOfType('Customer')),
       expiringCount: z.int(),
+      overdue: z.array(objectOfType('Customer')).describe('Subscribers whose next period is not paid.'),
+      overdueCount: z.int(),
       weeks: z.array(z.object({ from: z.iso.date().describe('A Monday.'), sales: z.int(), activations: z.int() })),
       problems: z.array(objectOfType('Problem')),
     }),
@@ -89,19 +110,41 @@ export const lookupCalls = {
       const snapshot = await snapshotOf(store);
       const { summaries, today } = snapshot;
       const due = summaries.filter(({ endDay }) => endDay <= today + expiringDays);
-      const expiring: Customer[] = [];
-      for (const { customer } of due.sort((a, b) => a.endDay - b.endDay || byName(a, b)).slice(0, listedMax)) {
-        const sale = await saleIfReadable(store, customer);
-        if (sale !== undefined) expiring.push(customerIn(sale, today));
-      }
+      due.sort((a, b) => a.endDay - b.endDay || byName(a, b));
+      const unpaid = overdueAmong(summaries, today);
       // A signer's error may quote its PIN, so only the log has it.
       const shown = ((await problems?.()) ?? []).map((one) =>
         one.kind === 'signer' ? { ...one, message: "This signer does not sign. The service's log says why." } : one,
       );
-      return { expiring, expiringCount: due.length, weeks: weeksOf(snapshot), problems: shown };
+      return {
+        expiring: await customersOf(due.slice(0, listedMax), store, today),
+        expiringCount: due.length,
+        overdue: await customersOf(unpaid.slice(0, listedMax), store, today),
+        overdueCount: unpaid.length,
+        weeks: weeksOf(snapshot),
+        problems: shown,
+      };
     },
   }),
 };
+
+/** Reads what some customers have. One whose journal was damaged meanwhile is left out. */
+async function customersOf(summaries: readonly Known[], store: OfficeStore, today: Day): Promise<Customer[]> {
+  const customers: Customer[] = [];
+  for (const { customer } of summaries) {
+    const sale = await saleIfReadable(store, customer);
+    if (sale !== undefined) customers.push(customerIn(sale, today));
+  }
+  return customers;
+}
+
+/** The subscribers whose payment is overdue, the oldest debt first. */
+function overdueAmong(summaries: readonly Known[], today: Day): Known[] {
+  const lastPaidDay = ({ subscription }: Known): Day => subscription?.lastPaidDay ?? Infinity;
+  return summaries
+    .filter(({ subscription: days }) => days !== undefined && days.lastPaidDay < today && today <= days.lastOverdueDay)
+    .sort((a, b) => lastPaidDay(a) - lastPaidDay(b) || byName(a, b));
+}
 
 /** An approval changes no journal, so the summaries give only candidates, which are then checked. */
 async function approvalsAmong(summaries: readonly Known[], store: OfficeStore) {

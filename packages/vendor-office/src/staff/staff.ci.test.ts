@@ -27,6 +27,17 @@ it('keeps a token through the first sale, until it expires, is replaced or is re
   await expect(office.add('Shop', 'admin')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
 });
 
+it.each(['Ann@example.com', "o'neil/../x@example.com", 'zoë@bücher.example'])('names a member %s', async (name) => {
+  await using office = await staffOffice();
+  await office.add(name, 'sales');
+  await office.start();
+  expect(office.tokens.get(name)).toMatch(/^[\w-]+$/);
+  expect((await office.ask(name, 'sell', sale)).body.entry.by).toBe(name);
+  expect((await office.local('staff', {})).staff).toMatchObject([{ name }]);
+  await office.local('removeStaff', { name: name.toUpperCase() });
+  expect((await office.ask(name, 'customers')).status).toBe(401);
+});
+
 it.each(['with', 'without'])('lets no restore of an office %s a sale bring a removed token back', async (kind) => {
   await using office = await staffOffice();
   await using backup = await TemporaryDirectory.make();

@@ -1,6 +1,7 @@
 import { sha256Hex } from '@lic/core';
 import { LicError, plain } from '@lic/interfaces';
 import * as z from 'zod';
+import { emailSchema } from '../customers/emails.ts';
 import { customerIdSchema } from '../journal/entries.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { isNewOffice } from '../lifecycle/secret.ts';
@@ -9,11 +10,19 @@ import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { type Clerk, roles } from './roles.ts';
 
-/** The name of a member of the staff. Like a customer's, it names a file. */
-export const memberNameSchema = customerIdSchema.refine(
-  (name) => name.toLowerCase() !== shopAuthor,
-  `expected another name than ${shopAuthor}, which marks the shop's orders`,
-);
+const isPlainName = (name: string): boolean => customerIdSchema.safeParse(name).success;
+
+/** The name of a member of the staff: a name like a customer's, or an e-mail address. */
+export const memberNameSchema = z
+  .string()
+  .refine(
+    (name) => isPlainName(name) || emailSchema.safeParse(name).data === name,
+    'expected an e-mail address, or up to 64 letters and digits with dots, hyphens or underscores between them',
+  )
+  .refine(
+    (name) => name.toLowerCase() !== shopAuthor,
+    `expected another name than ${shopAuthor}, which marks the shop's orders`,
+  );
 
 const storedSchema = z.object({
   name: z.string(),
@@ -34,7 +43,12 @@ export const memberSchema = storedSchema
 
 type Member = z.infer<typeof memberSchema>;
 
-const documentOf = (name: string): string => `${folders.staff}/${name.toLowerCase()}.json`;
+/** What stands for a member in a token and a file's name. An e-mail address may have characters that neither can. */
+function idOf(name: string): string {
+  return isPlainName(name) ? name : `mail-${sha256Hex(name.toLowerCase()).slice(0, 24)}`;
+}
+
+const documentOf = (name: string): string => `${folders.staff}/${idOf(name).toLowerCase()}.json`;
 
 /** The members of an office's staff, each with one token. Nothing is cached, so a change counts in all processes. */
 export class Staff {
@@ -47,7 +61,7 @@ export class Staff {
   /** Generates a member's token, which replaces an earlier one. The caller holds the office's lock. */
   async add(member: Omit<Member, 'state'>): Promise<string> {
     const restore = await new Restores(this.#store).notice({ isNew: await isNewOffice(this.#store) });
-    const token = `lic-staff-${member.name}-${this.#store.randomHex(32)}`;
+    const token = `lic-staff-${idOf(member.name)}-${this.#store.randomHex(32)}`;
     // A backup with the earlier token must not pass for the present office.
     await this.#store.restoreWatch.advance();
     await writeJson(this.#store, documentOf(member.name), {
@@ -69,11 +83,11 @@ export class Staff {
   /** Lists the members by name. */
   async list(): Promise<Member[]> {
     const members: Member[] = [];
-    for (const name of (await this.#store.list(folders.staff)).sort()) {
+    for (const name of await this.#store.list(folders.staff)) {
       const stored = await readJson(this.#store, `${folders.staff}/${name}`, storedSchema);
       if (stored !== undefined) members.push(await this.#memberOf(stored));
     }
-    return members;
+    return members.sort((a, b) => (a.name.toLowerCase() < b.name.toLowerCase() ? -1 : 1));
   }
 
   /** Finds the owner of a token. Only hashes are compared, so timing reveals no token. Throws `UNAUTHORIZED`. */

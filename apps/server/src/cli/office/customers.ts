@@ -1,5 +1,5 @@
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
-import { type CallResult, describeMachines } from '@lic/vendor/internal';
+import { type CallResult, describeMachines, productLines } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type Desk, openDesk } from './desk.ts';
@@ -125,7 +125,7 @@ function printRecord(record: CustomerRecord, sale: Sale | undefined, email: stri
     'E-mail': email === undefined ? [] : [email],
     State: [state],
     Until: [until ?? '-'],
-    Products: describeProducts(record).split('; '),
+    Products: productLines(record, 'command'),
     'Runs on': servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`),
     'Last file': [`${file}, signed with key ${keyId}`],
     ...(record.sale && { 'Runs on': [describeMachines(record.sale)], 'Last file': [] }),

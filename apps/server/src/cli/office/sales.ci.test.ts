@@ -40,7 +40,9 @@ it('a clerk sells, renews, releases and refunds without the signing key', async 
   expect(await clerk('issue solo --machines 1')).toMatch(/2 machines are active.*exit 2/s);
   expect(await clerk('office release solo c')).toContain('no active machine "c"');
   expect(await clerk('office release solo a')).toContain('counts as an early move');
-  expect(await clerk('issue solo --machines 1')).toContain('Recorded solo-0003');
+  expect(await clerk('issue solo --machines 1')).toMatch(
+    /Desktops\n {2}before {2}2\n {2}after {3}1\n.*Recorded solo-0003.*Warning: The number of desktops falls from 2 to 1/s,
+  );
   expect(await clerk('customers solo')).toMatch(/ b .* active\n.* a .* released, held until/);
   for (const command of ['customers solo', 'issue solo --add studio=1'])
     expect(await clerk(`${command} -o ${directory.at('solo.lic')}`)).toContain('no file');

@@ -2,7 +2,7 @@ import type { IssuePlan } from '@lic/vendor';
 import { describePlan } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 
-/** Prints a plan: the servers, and the timelines before and after. Features with the same timelines share a block. */
+/** Prints a plan: the servers, and the desktops and timelines before and after. Equal timelines share a block. */
 export function showPlan(plan: IssuePlan): void {
   const text = describePlan(plan);
   if (text === undefined) return;
@@ -11,9 +11,9 @@ export function showPlan(plan: IssuePlan): void {
   const columns = headings.map((heading) => heading.toUpperCase());
   if (text.place === undefined) printTable(columns, rows);
   else print(text.place);
-  for (const { features, before, after } of text.blocks) {
+  for (const { subjects, before, after } of text.blocks) {
     const change = before === after ? `unchanged  ${after}` : `before  ${before}\n  after   ${after}`;
-    print(`\n${style('bold', features.join(', '))}\n  ${before === undefined ? after : change}`);
+    print(`\n${style('bold', subjects.join(', '))}\n  ${before === undefined ? after : change}`);
   }
   if (text.rest !== undefined) print(`\n${text.rest}`);
   print('');

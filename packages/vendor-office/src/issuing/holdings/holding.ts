@@ -83,11 +83,6 @@ export function quantitiesOf(holdings: readonly Holding[]): Map<string, number> 
   return quantities;
 }
 
-/** Holdings as an order names them: `studio=5 viewer=2`. */
-export function describeHoldings(holdings: readonly Holding[]): string {
-  return [...quantitiesOf(holdings)].map((pair) => pair.join('=')).join(' ');
-}
-
 /** The latest last day of maintenance of each permanent feature that has one: as it was sold, or as in the catalog. */
 export function maintenanceDates(holdings: readonly Holding[], editions: Editions): Record<string, string> {
   const ends = new Map<string, Day>();
