@@ -19,10 +19,12 @@ export function checkSeats({ pools, grants, issuedOn }: SentFile): void {
 }
 
 /** No seats begin on the evening before their first day if others still serve their feature then. */
-export function checkEarlyStarts({ grants }: SentFile): void {
+export function checkEarlyStarts({ grants, issuedOn }: SentFile): void {
   for (const { entry, feature, first } of grants) {
     if (entry.startsAt?.includes('T') !== true) continue;
     assert.equal(entry.startsAt, `${dateOf(first - 1)}T10:00:00Z`);
+    // A kept license may have such an evening in the past, which seats that were added since then have never seen.
+    if (first <= issuedOn) continue;
     const before = grants.find((one) => one.feature === feature && one.first < first && first - 1 <= one.last);
     assert(before === undefined, `${entry.name} adds to ${before?.key} from ${entry.startsAt}`);
   }
