@@ -26,11 +26,17 @@ export const inWords: z.core.ParseContext<z.core.$ZodIssue> = {
 export function schemaProblems({ issues }: z.ZodError): readonly string[] {
   const lines = issues.slice(0, problemsShownMax).map((issue) => {
     const path = formatPath(issue.path.map((step) => (typeof step === 'number' ? step : String(step))));
-    const got = 'input' in issue && issue.code !== 'unrecognized_keys' ? `, got ${show(issue.input)}` : '';
+    const got = 'input' in issue && issue.code !== 'unrecognized_keys' ? `, got ${show(faultyValue(issue))}` : '';
     return `${path === '' ? '' : `${path}: `}${issue.message}${got}`;
   });
   // A text that is too long often fails its pattern as well.
   return [...new Set(lines)];
+}
+
+/** The value that an issue's path leads to. For a wrong discriminator, zod reports the whole object as the input. */
+function faultyValue(issue: z.core.$ZodIssue): unknown {
+  if (issue.code !== 'invalid_union' || issue.discriminator === undefined) return issue.input;
+  return (issue.input as Readonly<Record<string, unknown>>)[issue.discriminator];
 }
 
 /** Like zod's `parse`, but the message of the error has the {@link schemaProblems}. */
