@@ -45,7 +45,8 @@ export {
 export type { Sale } from './sales/sale.ts';
 export { type RecordedSale, Sales } from './sales/sales.ts';
 export { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from './servers/messages.ts';
-export { type IssueOrder, Shop } from './shop/shop.ts';
+export type { IssueOrder } from './shop/recorder.ts';
+export { Shop } from './shop/shop.ts';
 export type { WaitingOrder } from './shop/shop-files.ts';
 export type { ShopAnswer, ShopOrder } from './shop/shop-order.ts';
 export type { CheckedStatement } from './statements/file-statement.ts';

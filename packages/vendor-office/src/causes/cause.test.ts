@@ -56,7 +56,7 @@ function samplesOf(code: string): Cause[] {
   inWords(full, 'page');
   // These facts are never absent, and their wordings need text.
   const optional = [...asked].filter(
-    (name) => !['customer', 'name', 'id', 'reference', 'sentence'].includes(String(name)),
+    (name) => !['customer', 'name', 'id', 'reference', 'sentence', 'message'].includes(String(name)),
   );
   return [full, ...optional.map((absent) => sample((name) => name !== absent))];
 }

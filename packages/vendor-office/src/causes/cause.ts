@@ -8,6 +8,7 @@ import { seatRefusals } from './seat-refusals.ts';
 import { seatWarnings } from './seat-warnings.ts';
 import { serverWordings } from './servers.ts';
 import { subscriptionWordings } from './subscriptions.ts';
+import { waitingOrderWordings } from './waiting-orders.ts';
 import { type CauseIn, quoted, type Reader, wordsIn } from './words.ts';
 
 /**
@@ -23,6 +24,7 @@ export const wordings = {
   ...seatWarnings,
   ...serverWordings,
   ...subscriptionWordings,
+  ...waitingOrderWordings,
   ...noteWordings,
   ...historyWordings,
 };

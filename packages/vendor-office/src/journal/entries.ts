@@ -56,6 +56,15 @@ const stockSchema = z.object({
   ofPeriods: z.int().min(0).optional(),
 });
 
+/** The instant from which a shop bills a period, or at which it has ended periods. */
+export const billedAtSchema = z.iso.datetime({
+  offset: true,
+  error: 'expected an instant such as 2027-12-31T12:00:00Z',
+});
+
+/** A part of a subscription that the shop changes by itself. Without the shop's `id`, its product identifies it. */
+const itemSchema = z.object({ id: z.string().optional(), product: z.string() });
+
 /** An event of a subscription. `of` is the reference of another event. */
 export const periodEventSchema = z.discriminatedUnion('type', [
   z.object({
@@ -64,12 +73,20 @@ export const periodEventSchema = z.discriminatedUnion('type', [
     machines: z.int().min(1).optional(),
     from: dateSchema,
     until: dateSchema,
+    at: billedAtSchema.optional(),
+    /**
+     * The items that the period decides. Without them, it decides all. A quantity counts desktops if the period has
+     * `machines`, and 0 removes the item.
+     */
+    items: z.array(itemSchema.extend({ quantity: z.int().min(0) })).optional(),
     /** Whether the period replaces those that began before it, even if it has less. */
     mayReduce: z.boolean().optional(),
     /** The products that get today's edition with this period. */
     updates: z.array(z.string()).optional(),
   }),
-  // A `reduction` gives a period `mayReduce`. A `refund` takes back a period, or another refund.
+  // An `end` cuts the periods that were billed before `at`, or only their `items`, after the day `until`.
+  z.object({ type: z.literal('end'), at: billedAtSchema, until: dateSchema, items: z.array(itemSchema).optional() }),
+  // A `reduction` gives a period `mayReduce`. A `refund` takes back a period, an end, or another refund.
   z.object({ type: z.enum(['reduction', 'refund']), of: z.string() }),
 ]);
 
@@ -255,7 +272,7 @@ export type JournalEntry = z.infer<typeof journalEntrySchema>;
 export type Holding = z.infer<typeof holdingSchema>;
 /** The units of a feature metered `once` that a customer has bought. */
 export type Stock = z.infer<typeof stockSchema>;
-/** A paid period, its refund, or the acceptance of its reduction. */
+/** A paid period, an early end, the refund of either, or the acceptance of a period's reduction. */
 export type PeriodEvent = z.infer<typeof periodEventSchema>;
 /** The journal's record of an issued license file. */
 export type LicenseEntry = z.infer<typeof licenseEntrySchema>;

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { keyIdOf, type License, type LicenseSigner, parseLicense, splitLicenses } from '@lic/core';
-import { decodeText, errorCode, errorMessage, LicError, plain, type Runtime } from '@lic/interfaces';
+import type { LicenseSigner } from '@lic/core';
+import { decodeText, errorCode, LicError, plain, type Runtime } from '@lic/interfaces';
 import { refusal } from '../causes/cause.ts';
 import { type Customer, type CustomerFilter, listCustomers } from '../customers/customer-list.ts';
 import { type CustomerRecord, customerRecord } from '../customers/customer-record.ts';
@@ -19,11 +19,11 @@ import { OfficeDirectory } from '../directory/office-directory.ts';
 import { checkedSecretPath } from '../directory/secret-file.ts';
 import { dayOf } from '../input/calendar.ts';
 import { type Catalog, catalogIn, exampleCatalog } from '../input/catalog.ts';
-import { checkOrder, type Order, orderInvalid, tidyName } from '../input/order.ts';
+import { checkOrder, type Order, tidyName } from '../input/order.ts';
 import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
-import { signerOf, signFile } from '../issuing/sign-file.ts';
-import { assertNoFork, baseFile } from '../issuing/starting-point.ts';
+import { signerOf } from '../issuing/sign-file.ts';
+import { assertNoFork } from '../issuing/starting-point.ts';
 import { type Author, type LicenseEntry, type RevocationEntry, withAuthor } from '../journal/entries.ts';
 import { hasTwin } from '../journal/forks.ts';
 import { type Journal, unknownCustomer } from '../journal/journal.ts';
@@ -32,6 +32,7 @@ import { readStatement } from '../statements/read-statement.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { catalogName } from '../store/documents.ts';
 import type { JournalScope, OfficeStore } from '../store/office-store.ts';
+import { type CustomerState, changeFor, notConfirmed, readCustomerState, readIssued } from './order-change.ts';
 
 /** Options of {@link Office}. */
 export interface OfficeOptions {
@@ -172,7 +173,7 @@ export class Office {
     const checked = checkOrder(order);
     const journal = await this.store.journal(scopeOf(checked));
     await this.#find(checked, journal);
-    const { plan, entry } = await this.#plan(checked, journal);
+    const { plan, entry } = planIssue(checked, await this.#stateFor(checked, journal));
     await options.review?.({ order: checked, plan, entry, journal });
     return plan;
   }
@@ -209,23 +210,9 @@ export class Office {
       options.check?.(journal);
       const repeated = await this.#find(checked, journal);
       if (repeated !== undefined) return { entries: [], result: repeated };
-      const { plan, lastKeyId, last, earlier, ...planned } = await this.#plan(checked, journal);
-      const unsigned = withAuthor(planned.entry, options);
-      const otherEntries = planned.otherEntries.map((one) => (one.type === 'edition' ? one : withAuthor(one, options)));
-      await options.review?.({ order: checked, plan, entry: unsigned, journal });
-      if (unsigned.sale !== undefined) {
-        checkConfirmed(plan, options.confirmed);
-        const entry = { ...unsigned, keyId: '', signed: [] };
-        return { entries: [...otherEntries, entry], result: { ...(await this.#fileOf(entry)), plan } };
-      }
-      if (signer === undefined) throw orderInvalid(`The next file of ${checked.customer} needs the vendor's key.`);
-      const keyId = keyIdOf(signer.publicKey);
-      checkKey(checked, keyId, lastKeyId);
-      checkConfirmed(plan, options.confirmed);
-      const { text, signed } = await signFile(plan.licenses, { signer, issuedAt: unsigned.at, last, earlier });
-      const entry = { ...unsigned, keyId, signed };
-      const result = { text, path: this.store.locate(entry.file), entry, plan };
-      return { entries: [...otherEntries, entry], files: { [entry.file]: text }, result };
+      const state = await this.#stateFor(checked, journal);
+      const planned = { ...planIssue(checked, state), order: checked };
+      return changeFor(planned, state, { ...options, store: this.store, signer });
     }, scopeOf(checked));
   }
 
@@ -300,7 +287,7 @@ export class Office {
       text,
       source === undefined ? 'The statement' : `The statement ${plain(source)}`,
     );
-    const licensesOf = async (entry: LicenseEntry) => [...(await this.#read(entry)).licenses.keys()];
+    const licensesOf = async (entry: LicenseEntry) => [...(await readIssued(this.store, entry)).licenses.keys()];
     return fileStatement(statement, this.store, { licensesOf, by });
   }
 
@@ -308,20 +295,9 @@ export class Office {
     return this.store.journal({ customers: [customer] });
   }
 
-  async #plan(order: Order, journal: Journal) {
-    if (order.sale === true) this.store.assertMigrated();
-    const at = await reachedNow(this.store);
-    const catalog = await this.catalog();
-    const files = journal.customers.get(order.customer)?.licenses ?? [];
-    const base = baseFile(files);
-    const last = base === undefined ? new Map<License, string>() : (await this.#read(base)).licenses;
-    // 0.3.0 recorded only the end of a whole file.
-    const older: License[] = [];
-    for (const entry of files.filter(({ signed, ids }) => signed === undefined && ids.length > 1))
-      if (dayOf(entry.lastDay) >= dayOf(at) && !hasTwin(entry, files))
-        older.push(...(await this.#read(entry)).licenses.keys());
-    const state = { catalog, journal, issued: [...last.keys()], older, at, mayBeClone: this.store.mayBeClone() };
-    return { ...planIssue(order, state), last, earlier: files };
+  #stateFor({ customer, sale }: Order, journal: Journal): Promise<CustomerState> {
+    if (sale === true) this.store.assertMigrated();
+    return readCustomerState(this, journal, customer);
   }
 
   /** Reads today's catalog. Throws `CATALOG_INVALID`. */
@@ -333,21 +309,9 @@ export class Office {
     return this.#parsed.catalog;
   }
 
-  /** An issued file, and the text of each license in it. */
-  async #read({ file, sale }: LicenseEntry): Promise<{ text: string; licenses: ReadonlyMap<License, string> }> {
-    if (sale !== undefined) return { text: '', licenses: new Map() };
-    try {
-      const text = await this.store.readFile(file);
-      return { text, licenses: new Map(splitLicenses(text).map((one) => [parseLicense(one), one])) };
-    } catch (cause) {
-      const problem = `The journal names ${file}, which can't be read. Restore it from version control`;
-      throw new LicError('JOURNAL_INVALID', `${problem}: ${errorMessage(cause)}`, { cause });
-    }
-  }
-
   async #fileOf(entry: LicenseEntry): Promise<IssuedFile> {
     const path = entry.sale === undefined ? this.store.locate(entry.file) : '';
-    return { text: (await this.#read(entry)).text, path, entry };
+    return { text: (await readIssued(this.store, entry)).text, path, entry };
   }
 
   async #find(order: Order, journal: Journal): Promise<IssuedFile | undefined> {
@@ -364,35 +328,4 @@ export class Office {
 function scopeOf({ customer, requests = [], rehost, undo, merge }: Order): JournalScope {
   const keys = [...requests, rehost].flatMap((request) => request?.servers ?? []).map(({ key }) => key);
   return { customers: [customer], mentioning: keys, withSharers: undo !== undefined || merge === true };
-}
-
-/** Refuses a change of the vendor key without `rekey`, since servers and products reject keys that they don't list. */
-function checkKey({ customer, rekey = false }: Order, keyId: string, lastKeyId: string | undefined): void {
-  if (lastKeyId === undefined || rekey === (keyId !== lastKeyId)) return;
-  throw refusal(
-    rekey ? { code: 'sameVendorKey', customer, keyId } : { code: 'otherVendorKey', customer, keyId, lastKeyId },
-  );
-}
-
-function checkConfirmed(plan: IssuePlan, confirmed: IssueOptions['confirmed'] = false): void {
-  if (confirmed === false && plan.warnings.length > 0) throw notConfirmed(plan.warnings, plan.concerns);
-  if (typeof confirmed === 'boolean') return;
-  if (essenceOf(confirmed) !== essenceOf(plan)) throw planChanged();
-}
-
-/** The part of a plan that a confirmation is for. */
-export function essenceOf({ licenses, sale, warnings }: IssuePlan): string {
-  return JSON.stringify([licenses, sale?.machines, warnings]);
-}
-
-/** The error for a confirmation whose plan is out of date. */
-export function planChanged(): LicError {
-  return new LicError('OFFICE_CHANGED', 'The office has changed since the plan was confirmed. Nothing was issued.');
-}
-
-function notConfirmed(warnings: readonly string[], concerns?: IssuePlan['concerns']): LicError {
-  const lines = warnings.map((warning) => `\n  ${warning}`).join('');
-  return new LicError('NOT_CONFIRMED', `Nothing was recorded, because this needs confirmation:${lines}`, {
-    details: { warnings, ...(concerns !== undefined && { concerns }) },
-  });
 }

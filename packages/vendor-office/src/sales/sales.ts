@@ -15,7 +15,7 @@ import { Secret } from '../lifecycle/secret.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
 import { sharedNow } from '../store/clocks.ts';
 import { skipDamaged } from '../store/faults.ts';
-import type { OfficeStore } from '../store/office-store.ts';
+import type { OfficeChange, OfficeStore } from '../store/office-store.ts';
 import { rulesOf } from './decisions.ts';
 import { Places } from './places.ts';
 import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } from './sale.ts';
@@ -97,21 +97,10 @@ export class Sales {
     if (head.trialDays !== undefined) throw refusal({ code: 'trialHasNoKey', customer });
     if (kind === undefined) return (await this.sell({ customer, machines: 1 }, options)).key;
     const secret = await Secret.load(this.#office);
-    return this.#store.change(
-      async (journal) => {
-        const sale = saleIn(journal, customer);
-        const { key: old, start } = sale;
-        const nonce = (replace ? undefined : (old?.nonce ?? repeatableNonce(sale))) ?? this.#store.randomHex(16);
-        const key = secret.licenseKey(nonce);
-        const hash = hashOfKey(key);
-        if (hash === old?.hash) return { entries: [], result: key };
-        if (nonce === old?.nonce) throw refusal({ code: 'keyOfLostSecret', customer });
-        const [at, number] = [this.#store.now(), (old?.number ?? 0) + 1];
-        const entry: KeyEntry = { type: 'key', at, customer, sale: keyOf(start), number, nonce, hash };
-        return { entries: [withAuthor(entry, options)], result: key };
-      },
-      { customers: [customer] },
-    );
+    const keyOptions = { store: this.#store, secret, replace, by: options.by };
+    return this.#store.change(async (journal) => keyChange(saleIn(journal, customer), keyOptions), {
+      customers: [customer],
+    });
   }
 
   /** Reads a customer's sale. Throws `UNKNOWN_CUSTOMER`, or `ORDER_INVALID` if the customer has no license key. */
@@ -174,6 +163,26 @@ export class Sales {
     for (const one of journal.customers.keys())
       if (await this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
   }
+}
+
+interface KeyOptions extends Author {
+  readonly store: OfficeStore;
+  readonly secret: Secret;
+  readonly replace?: boolean;
+}
+
+/** A sale's license key, with the entry that records it if it is new. Throws `ORDER_INVALID` if its secret is lost. */
+export function keyChange(sale: SaleState, { store, secret, replace, by }: KeyOptions): OfficeChange<string> {
+  const { customer, key: old, start } = sale;
+  const known = replace === true ? undefined : (old?.nonce ?? repeatableNonce(sale));
+  const nonce = known ?? store.randomHex(16);
+  const key = secret.licenseKey(nonce);
+  const hash = hashOfKey(key);
+  if (hash === old?.hash) return { entries: [], result: key };
+  if (nonce === old?.nonce) throw refusal({ code: 'keyOfLostSecret', customer });
+  const number = (old?.number ?? 0) + 1;
+  const entry: KeyEntry = { type: 'key', at: store.now(), customer, sale: keyOf(start), number, nonce, hash };
+  return { entries: [withAuthor(entry, { by })], result: key };
 }
 
 /**

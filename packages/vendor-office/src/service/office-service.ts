@@ -62,7 +62,7 @@ export class OfficeService implements AsyncDisposable {
     this.#logger = options.logger ?? silentLogger;
     this.#metrics = new RequestMetrics(office.store.runtime);
     const desk = new ServerDesk(activations);
-    const shop = new Shop(office, (order, confirmation) => activations.order(order, confirmation));
+    const shop = new Shop(office, { signers: activations.signers });
     const routes = [
       ...desktopRoutes(activations),
       ...serverRoutes(desk),

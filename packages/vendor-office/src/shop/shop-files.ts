@@ -1,6 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { parseBySchema, sha256Hex } from '@lic/core';
 import { errorMessage, LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { type Cause, inWords, wordings } from '../causes/cause.ts';
 import { folders, writeJson } from '../store/documents.ts';
 import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -9,10 +11,35 @@ import { type ShopOrder, shopOrderSchema } from './shop-order.ts';
 /** The most orders that may wait for a clerk. The shop has to repeat further ones later. */
 export const waitingOrdersMax = 1_000;
 
-export const waitingSchema = z.object({ at: z.iso.datetime(), order: shopOrderSchema, reasons: z.array(z.string()) });
+/** A cause whose code this release can put into words. The office has written its facts itself. */
+export const causeSchema = z
+  .looseObject({ code: z.string().refine((code) => Object.hasOwn(wordings, code)) })
+  .transform((cause) => cause as Cause);
+
+export const waitingSchema = z.object({
+  at: z.iso.datetime(),
+  order: shopOrderSchema,
+  /** Why the order waits, in the command's words. */
+  reasons: z.array(z.string()),
+  /** The same reasons as values, each with a `code`. Absent if another release has stored only their words. */
+  causes: z.array(causeSchema).optional().catch(undefined),
+});
 
 /** A shop's order that is not recorded yet, with the time of its arrival and the reasons why it waits. */
 export type WaitingOrder = z.infer<typeof waitingSchema>;
+
+/** A value as it is after it was stored, which drops undefined fields. */
+export function asStored(value: object): unknown {
+  return JSON.parse(JSON.stringify(value));
+}
+
+/** Whether a cause is among the reasons that a clerk sees for a waiting order. */
+export function isListed(cause: Cause, { causes, reasons }: WaitingOrder): boolean {
+  // 0.6.0 has stored only sentences. The order gets its values when it is next decided.
+  if (causes === undefined) return reasons.includes(inWords(cause, 'command'));
+  const value = asStored(cause);
+  return causes.some((listed) => isDeepStrictEqual(listed, value));
+}
 
 /** Identifies a waiting order with its reasons, as a clerk has seen them. */
 export function digestOfWaiting({ order, reasons }: WaitingOrder): string {
@@ -47,7 +74,7 @@ export class ShopFiles {
     await this.#store.write(mayReduceFile, mayReduce ? `${hash}\n` : undefined);
   }
 
-  /** Whether the shop's token may reduce and refund periods without a clerk. */
+  /** Whether the shop's token may reduce, end and refund periods without a clerk. */
   async mayReduce(): Promise<boolean> {
     const hash = (await this.#store.read(mayReduceFile))?.toString().trim();
     return hash !== undefined && hash === (await this.tokenHash());
@@ -75,16 +102,22 @@ export class ShopFiles {
   }
 
   /** Stores an order that did not wait before. Throws `BUSY` if too many do. */
-  add(waiting: WaitingOrder): Promise<void> {
+  add(order: ShopOrder, causes: readonly Cause[]): Promise<void> {
     return this.#store.exclusively(async () => {
       if ((await this.count()) >= waitingOrdersMax)
         throw new LicError('BUSY', `${waitingOrdersMax} orders wait for a clerk already.`, { retryable: true });
-      await this.save(waiting);
+      await this.#save({ at: new Date(this.#store.runtime.now()).toISOString(), order }, causes);
     });
   }
 
-  save(waiting: WaitingOrder): Promise<void> {
-    return writeJson(this.#store, waitingFile(waiting.order), waiting);
+  /** Replaces the reasons of a waiting order, if they have changed. */
+  async update(waiting: WaitingOrder, causes: readonly Cause[]): Promise<void> {
+    if (!isDeepStrictEqual(waiting.causes, asStored(causes))) await this.#save(waiting, causes);
+  }
+
+  #save({ at, order }: Pick<WaitingOrder, 'at' | 'order'>, causes: readonly Cause[]): Promise<void> {
+    const reasons = causes.map((cause) => inWords(cause, 'command'));
+    return writeJson(this.#store, waitingFile(order), { at, order, reasons, causes });
   }
 
   remove(order: ShopOrder): Promise<void> {

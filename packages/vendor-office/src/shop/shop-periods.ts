@@ -1,173 +1,182 @@
-import { LicError } from '@lic/interfaces';
+import type { Cause } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
-import type { Catalog } from '../input/catalog.ts';
 import { type Order, orderHash } from '../input/order.ts';
-import type { Editions } from '../issuing/editions.ts';
-import { describeHoldings } from '../issuing/holdings/holding.ts';
-import { eventsIn, isRefunded, paidPeriods, soldBefore } from '../issuing/subscription/paid-periods.ts';
-import { timelineOf } from '../issuing/subscription/timeline.ts';
-import type { LicenseEntry, PeriodEvent } from '../journal/entries.ts';
+import { Editions } from '../issuing/editions.ts';
+import { quantitiesOf } from '../issuing/holdings/holding.ts';
+import { covers, type FeaturesOf, isUneven, sumOf } from '../issuing/subscription/items.ts';
+import {
+  eventsIn,
+  type Payment,
+  paidPeriods,
+  type Recorded,
+  soldBefore,
+} from '../issuing/subscription/paid-periods.ts';
+import { type Span, timelineOf } from '../issuing/subscription/timeline.ts';
+import type { LicenseEntry } from '../journal/entries.ts';
 import { standingOrders } from '../journal/forks.ts';
 import { shopPrefix } from '../sales/sale.ts';
-import { entryOf, officeOrder, type ShopOrder } from './shop-order.ts';
+import type { Proposal, ShopCustomer } from './proposal.ts';
+import { assertRepeats, endOf } from './shop-ends.ts';
+import { entryOf, namesOf, type ShopOrderOf } from './shop-order.ts';
 
-type Payment = Extract<ShopOrder, { type: 'subscription' }>;
-type Refund = Extract<ShopOrder, { type: 'refund' }>;
+type PeriodOrder = ShopOrderOf<'subscription'>;
 
-/** What decides about an event of a customer's subscription. */
-export interface PeriodContext {
-  readonly files: readonly LicenseEntry[];
-  /** The customer's waiting orders. */
-  readonly waiting: readonly ShopOrder[];
-  readonly catalog: Catalog;
-  readonly editions: Editions;
-  readonly today: string;
-  /** Whether the vendor has let the shop's token reduce. */
-  readonly mayReduce: boolean;
-  readonly isDismissed: boolean;
+/** The parts of a customer's state from which the subscription's timeline follows. */
+type Subscriber = Pick<ShopCustomer, 'files' | 'journal' | 'catalog' | 'at'>;
+
+interface PaymentOptions extends Pick<Payment, 'mayReduce' | 'updates'> {
+  readonly isSale: boolean;
 }
 
-/** What an event needs. Without `order` and `isIgnored`, the journal has all of it already. */
-export interface PeriodPlan {
-  readonly isIgnored?: boolean;
-  /** What a clerk must accept before `order` is recorded. */
-  readonly reasons: readonly string[];
-  readonly order?: Order;
-  /** The same order with today's editions, which is preferred unless it needs a confirmation. */
-  readonly updating?: Order;
-  /** Whether the event has made the sale that is in force, so that its answer has the key. */
-  readonly hasKey?: boolean;
-}
+/** Proposes a paid period, or its reduction if the period is recorded. Pure. Throws `REFERENCE_USED`. */
+export function proposePeriod(order: PeriodOrder, customer: ShopCustomer, isDismissed: boolean): Proposal {
+  const { files, mayReduce } = customer;
+  const own = entryOf(order.reference, files);
+  if (own !== undefined) return proposeRepeat(order, own, { customer, isDismissed });
+  if (isDismissed) return { kind: 'ignore' };
+  const unevenness = unevennessWith(order, customer);
+  if (unevenness !== undefined) return { kind: 'block', cause: unevenness };
 
-const ignored: PeriodPlan = { isIgnored: true, reasons: [] };
-
-/** Plans a paid period, or a refund that leads to one. Undefined for any other order. Pure. Throws `REFERENCE_USED`. */
-export function planPeriod(order: ShopOrder, context: PeriodContext): PeriodPlan | undefined {
-  if (order.type === 'refund') return planRefund(order, context);
-  if (order.type !== 'subscription') return undefined;
-  const own = entryOf(order.reference, context.files);
-  if (own !== undefined) return planRepeat(order, own, context);
-  const { files, catalog, editions, mayReduce, isDismissed } = context;
-  if (isDismissed) return ignored;
   const last = files.at(-1);
   const isSale = last === undefined || last.trialDays !== undefined;
-  const plan = { reasons: firstPeriodWarnings(order, files), order: paymentOf(order, { isSale, mayReduce }) };
-  const updates = Object.entries(last?.subscribed ?? {})
-    .filter(([name, sold]) => catalog.products[name]?.subscribersFollow === true && editions.current(name) !== sold)
-    .map(([name]) => name);
-  return updates.length === 0 ? plan : { ...plan, updating: paymentOf(order, { isSale, mayReduce, updates }) };
+  const causes = firstPeriodRisks(order, files);
+  if (!mayReduce && leavesLess(order, customer)) causes.push({ code: 'periodLeavesLess' });
+  const updates = productsToUpdate(customer);
+  return {
+    kind: 'order',
+    order: paymentOf(order, { isSale, mayReduce }),
+    updating: updates.length === 0 ? undefined : paymentOf(order, { isSale, mayReduce, updates }),
+    causes,
+    hasKey: isSale,
+  };
 }
 
-function paymentOf(
-  order: Payment,
-  { isSale, mayReduce, updates }: { isSale: boolean; mayReduce?: boolean | undefined; updates?: string[] | undefined },
-): Order {
-  const { products, machines, from, until } = order;
-  const period: PeriodEvent = {
+function paymentOf(order: PeriodOrder, { isSale, mayReduce, updates }: PaymentOptions): Order {
+  const { products, machines, from, until, at, items, licensee } = order;
+  const period: Payment = {
     ...{ type: 'paid', products, from, until },
     ...(machines !== undefined && { machines }),
+    ...(at !== undefined && { at }),
+    ...(items !== undefined && { items }),
     ...(mayReduce === true && { mayReduce }),
     ...(updates !== undefined && { updates }),
   };
-  const { licensee, ...named } = officeOrder(order, []);
   // A later period leaves the name alone, which would otherwise depend on the sequence of arrival.
-  return { ...named, period, ...(isSale && { sale: true, machines, licensee }) };
+  return { ...namesOf(order), period, ...(isSale && { sale: true, machines, licensee }) };
+}
+
+/** The products whose subscribers follow the catalog, and that it has changed. */
+function productsToUpdate({ files, catalog, journal }: Subscriber): string[] {
+  const editions = new Editions(catalog, journal);
+  return Object.entries(files.at(-1)?.subscribed ?? {})
+    .filter(([name, sold]) => catalog.products[name]?.subscribersFollow === true && editions.current(name) !== sold)
+    .map(([name]) => name);
 }
 
 /** A recorded period needs nothing more, unless its reduction is undecided. */
-function planRepeat(order: Payment, own: LicenseEntry, context: PeriodContext): PeriodPlan {
-  const { files, isDismissed } = context;
+function proposeRepeat(
+  order: PeriodOrder,
+  own: LicenseEntry,
+  { customer, isDismissed }: { readonly customer: ShopCustomer; readonly isDismissed: boolean },
+): Proposal {
+  const { files } = customer;
   const recorded = own.period?.type === 'paid' ? own.period : {};
   const repeat = paymentOf(order, { ...recorded, isSale: own.reasons.includes('sale') });
   // The default name may be spelled out.
   const isSame = repeat.licensee === own.licensee && orderHash({ ...repeat, licensee: undefined }) === own.order;
   if (!isSame) assertRepeats(repeat, own);
-  if (!standingOrders(files).includes(own)) return ignored;
-  const hasKey = files.findLast(({ reasons }) => reasons.includes('sale')) === own;
-  const isUndecided = !isDismissed && undecidedReductions(context).some((one) => one.reference === order.reference);
-  if (!isUndecided) return { reasons: [], hasKey };
-  const of = shopPrefix + order.reference;
-  return {
-    hasKey,
-    reasons: [
-      'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
-    ],
-    // No reference of a shop has a space.
-    order: { customer: order.customer, reference: `${of} reduces`, period: { type: 'reduction', of } },
-  };
-}
+  if (!standingOrders(files).includes(own)) return { kind: 'ignore' };
 
-function assertRepeats(order: Order, own: LicenseEntry): void {
-  if (orderHash(order) === own.order) return;
-  throw new LicError('REFERENCE_USED', `The reference "${own.reference}" belongs to a different order.`);
+  const hasKey = files.findLast(({ reasons }) => reasons.includes('sale')) === own;
+  const isUndecided = !isDismissed && undecidedReductions(customer).some((one) => one.reference === order.reference);
+  if (!isUndecided) return { kind: 'repeat', hasKey };
+  const of = shopPrefix + order.reference;
+  // No reference of a shop has a space.
+  const reduction: Order = { customer: order.customer, reference: `${of} reduces`, period: { type: 'reduction', of } };
+  return { kind: 'order', order: reduction, causes: [{ code: 'periodReduces' }], hasKey };
 }
 
 /** The risks of beginning a subscription for a customer who has had other orders. */
-function firstPeriodWarnings({ customer, from }: Payment, files: readonly LicenseEntry[]): string[] {
+function firstPeriodRisks({ customer, from }: PeriodOrder, files: readonly LicenseEntry[]): Cause[] {
   const last = files.at(-1);
-  const standing = standingOrders(files);
   if (last === undefined) return [];
+  const standing = standingOrders(files);
   const events = eventsIn(standing);
-  const overlapped = (first: string) =>
-    soldBefore(standing)?.holdings.filter(({ until }) => dayOf(until) >= dayOf(first)) ?? [];
+  const risks: Cause[] = [];
+  if (events.length === 0) {
+    const isShops = files[0]?.reference?.startsWith(shopPrefix) === true;
+    if (!isShops) risks.push({ code: 'periodOfClerksCustomer', customer });
+    const isCancelled = last.holdings.length === 0 && standing.some(({ reasons }) => reasons.includes('cancel'));
+    if (isCancelled) risks.push({ code: 'periodAfterCancellation' });
+  }
+
+  const sold = soldBefore(standing)?.holdings ?? [];
+  const overlapped = (first: string) => sold.filter(({ until }) => dayOf(until) >= dayOf(first));
   // A clerk accepts the first period that overlaps what was sold, whichever has arrived before it.
   const isAccepted = events.some(({ period }) => period?.type === 'paid' && overlapped(period.from).length > 0);
-  const kept = isAccepted ? [] : overlapped(from);
-  const isCancelled = last.holdings.length === 0 && standing.some(({ reasons }) => reasons.includes('cancel'));
-  return [
-    events.length === 0 &&
-      files[0]?.reference?.startsWith(shopPrefix) !== true &&
-      `A clerk has recorded the customer ${customer}, whose license the shop would decide.`,
-    events.length === 0 && isCancelled && 'The sale is cancelled, and this order may be older than the cancellation.',
-    kept.length > 0 && `The period adds to the ${describeHoldings(kept)} that the customer has from other orders.`,
-  ].filter((reason) => reason !== false);
+  if (!isAccepted && overlapped(from).length > 0)
+    risks.push({ code: 'periodOverlapsSale', quantities: [...quantitiesOf(overlapped(from))] });
+  return risks;
 }
 
-/** A refund waits for a clerk. The refund of a refund gives the period back, and needs nobody. */
-function planRefund(order: Refund, { files, waiting, mayReduce, isDismissed }: PeriodContext): PeriodPlan | undefined {
-  const parents = new Map([
-    ...waiting.flatMap((one) =>
-      one.type === 'refund' ? [[shopPrefix + one.reference, shopPrefix + one.of] as const] : [],
-    ),
-    ...files.flatMap(({ reference = '', period }) =>
-      period?.type === 'refund' ? [[reference, period.of] as const] : [],
-    ),
-  ]);
-  const [reference, of] = [shopPrefix + order.reference, shopPrefix + order.of];
-  // A set visits what is added to it, and ends a cycle.
-  const chain = new Set([of]);
-  for (const one of chain) chain.add(parents.get(one) ?? one);
-  const root = files.findLast((one) => one.reference === [...chain].at(-1));
-  if (root?.period?.type !== 'paid') return undefined;
-  const refund: Order = { customer: order.customer, reference, period: { type: 'refund', of } };
-  const own = entryOf(order.reference, files);
-  const events = eventsIn(standingOrders(files));
-  if (own !== undefined) assertRepeats(refund, own);
-  if (isDismissed || !events.includes(own ?? root)) return ignored;
-  if (own !== undefined) return { reasons: [] };
-  const takesAway = chain.size % 2 === 1 && !isRefunded(reference, events);
-  const reason = `This takes back the period from ${root.period.from} until ${root.period.until}. A file that was already sent works until it ends.`;
-  return { reasons: takesAway && !mayReduce ? [reason] : [], order: refund };
+/** Says so if a period's items would leave some products on fewer desktops than others. */
+function unevennessWith(order: PeriodOrder, customer: ShopCustomer): Cause | undefined {
+  if (order.items === undefined || order.machines === undefined) return undefined;
+  // The first day may still have an item that was given up on that day.
+  const unevenSpan = (events: readonly Recorded[]): Span | undefined =>
+    spansAhead(events, customer).find(
+      ({ first, last, ordered }) => first <= dayOf(order.until) && last > dayOf(order.from) && isUneven(ordered),
+    );
+  const events = [...eventsIn(standingOrders(customer.files)), paymentOf(order, { isSale: false })];
+  const span = unevenSpan(events);
+  if (span === undefined) return undefined;
+
+  // A shop may change two items one after the other. Each order is uneven alone, and they must not wait for each other.
+  const unrecorded = customer.waiting.flatMap(({ order: other }) => {
+    if (other.reference === order.reference || entryOf(other.reference, customer.files) !== undefined) return [];
+    if (other.type === 'subscription') return paymentOf(other, { isSale: false });
+    return other.type === 'end' ? endOf(other) : [];
+  });
+  if (unevenSpan([...events, ...unrecorded]) === undefined) return undefined;
+  return { code: 'desktopsDiffer', quantities: sumOf(span.ordered).map((item) => [item.product, item.machines]) };
+}
+
+/**
+ * Whether recording a period would take something away although no reduction is accepted. That needs items: a period
+ * that is dated back can merge two of them into one, which a later period then replaces.
+ */
+function leavesLess(order: PeriodOrder, customer: ShopCustomer): boolean {
+  const events = eventsIn(standingOrders(customer.files));
+  if (!events.some(({ period }) => period?.type === 'paid' && period.items !== undefined)) return false;
+  const featuresOf = featuresIn(customer);
+  const after = spansAhead([...events, paymentOf(order, { isSale: false })], customer);
+  return spansAhead(events, customer).some((old) =>
+    after.some((next) => next.first <= old.last && old.first <= next.last && !covers(next, old, featuresOf)),
+  );
 }
 
 /** The recorded periods whose reductions would take something away from today on, as the shop's orders. */
-export function undecidedReductions({
-  files,
-  editions,
-  today,
-}: Pick<PeriodContext, 'files' | 'editions' | 'today'>): Payment[] {
-  const { customer = '', subscribed } = files.at(-1) ?? {};
-  if (subscribed === undefined) return [];
-  const periods = paidPeriods(eventsIn(standingOrders(files)));
-  // In a fork, the last entry may lack a product of the other side.
-  const featuresOf = (name: string) => (subscribed[name] ? editions.definition(subscribed[name]).features : []);
-  const ahead = timelineOf(periods, featuresOf).filter(({ last }) => last >= dayOf(today));
-  const undecided = new Set(ahead.flatMap(({ reductions }) => reductions));
-  return periods
-    .filter(({ reference }) => undecided.has(reference) && reference.startsWith(shopPrefix))
-    .map(({ reference, products, machines, from, until }) => ({
-      ...{ type: 'subscription', customer, reference: reference.slice(shopPrefix.length) },
-      ...{ products, ...(machines !== undefined && { machines }), from, until },
-      licensee: files.findLast((one) => one.reference === reference)?.licensee,
-    }));
+export function undecidedReductions(customer: Subscriber): PeriodOrder[] {
+  const events = eventsIn(standingOrders(customer.files));
+  const undecided = new Set(spansAhead(events, customer).flatMap(({ reductions }) => reductions));
+  return events.flatMap(({ customer: name, reference = '', period, licensee }) => {
+    if (period?.type !== 'paid' || !undecided.has(reference) || !reference.startsWith(shopPrefix)) return [];
+    const { type: _type, mayReduce: _mayReduce, updates: _updates, ...terms } = period;
+    return { type: 'subscription', customer: name, reference: reference.slice(shopPrefix.length), ...terms, licensee };
+  });
+}
+
+/** The timeline of these events from today on. */
+function spansAhead(events: readonly Recorded[], customer: Subscriber): Span[] {
+  return timelineOf(paidPeriods(events), featuresIn(customer)).filter(({ last }) => last >= dayOf(customer.at));
+}
+
+function featuresIn({ files, catalog, journal }: Subscriber): FeaturesOf {
+  const editions = new Editions(catalog, journal);
+  const subscribed = new Map(Object.entries(files.at(-1)?.subscribed ?? {}));
+  return (product) => {
+    // The last entry lacks a new product, and in a fork it may lack one of the other side.
+    const edition = subscribed.get(product) ?? editions.current(product);
+    return edition === undefined ? [] : editions.definition(edition).features;
+  };
 }

@@ -1,51 +1,39 @@
-import { isDeepStrictEqual } from 'node:util';
 import { sha256Hex } from '@lic/core';
-import { isLicError, LicError, plain } from '@lic/interfaces';
+import { LicError } from '@lic/interfaces';
+import { type Cause, inWords, refusal } from '../causes/cause.ts';
 import { Emails } from '../customers/emails.ts';
 import { checkInput } from '../input/check-input.ts';
-import { type Order, orderInvalid } from '../input/order.ts';
-import { Editions } from '../issuing/editions.ts';
-import type { LicenseEntry } from '../journal/entries.ts';
-import type { IssueOptions, Office } from '../office/office.ts';
-import { shopPrefix } from '../sales/sale.ts';
-import { Sales } from '../sales/sales.ts';
-import { reachedNow } from '../store/clocks.ts';
-import { doubtsAbout, whyNotIgnored } from './renewal-doubts.ts';
-import { digestOfWaiting, ShopFiles, type WaitingOrder } from './shop-files.ts';
-import {
-  entryOf,
-  isLate,
-  officeOrder,
-  type ShopAnswer,
-  type ShopOrder,
-  saleIsMissing,
-  shopAuthor,
-  shopOrderSchema,
-} from './shop-order.ts';
-import { type PeriodContext, type PeriodPlan, planPeriod, undecidedReductions } from './shop-periods.ts';
+import type { Office } from '../office/office.ts';
+import { readCustomerState } from '../office/order-change.ts';
+import type { OfficeChange } from '../store/office-store.ts';
+import { type Arrival, admitOrder } from './arrival.ts';
+import { type Decision, decideOrder, waitAfter } from './decide-order.ts';
+import type { ShopCustomer } from './proposal.ts';
+import { type Decider, type IssueOrder, type Lines, Recorder, type ShopSigners } from './recorder.ts';
+import { digestOfWaiting, isListed, ShopFiles, type WaitingOrder } from './shop-files.ts';
+import { type ShopAnswer, type ShopOrder, shopAuthor, shopOrderSchema } from './shop-order.ts';
+import { undecidedReductions } from './shop-periods.ts';
 
-/**
- * The function with which a {@link Shop} records an order, as {@link Office.issue} does.
- *
- * It must supply a signer for customers who have servers.
- */
-export type IssueOrder = (order: Order, options: Decider & { readonly confirmed: boolean }) => Promise<unknown>;
-
-/** Who decides an order: the shop, or the clerk who accepts it. */
-type Decider = Pick<IssueOptions, 'by' | 'review'>;
-
-type Outcome = ShopAnswer & { readonly reasons?: string[] };
-
-/** Why an order would wait, which of these reasons a clerk has accepted, and whether its customer is new. */
-interface Terms {
-  readonly reasons: string[];
-  readonly accepted: readonly string[];
-  readonly decider: Decider;
-  readonly isNew: boolean;
+/** An order that is to be decided. */
+interface Task extends Arrival {
+  /** The clerk who accepts the stored order. */
+  readonly clerk?: Decider;
+  readonly email?: string | undefined;
 }
 
-/** The error codes after which an order waits, because it may succeed after another order or with a clerk's help. */
-const obstacles = ['ORDER_INVALID', 'UNKNOWN_CUSTOMER', 'OFFICE_FORKED', 'NEEDS_CLERK', 'NO_COMMON_VENDOR_KEY'];
+/** What has become of an order. */
+interface Outcome {
+  readonly answer: ShopAnswer;
+  /** Why the order waits. Only clerks may learn that, since it may describe a customer whom the shop does not know. */
+  readonly causes: readonly Cause[];
+  /** Whether the journal has got the order with this decision. */
+  readonly isNew: boolean;
+  /** Whether other orders of the customer wait, or other periods have become reductions. */
+  readonly hasOthers: boolean;
+}
+
+/** The causes for which one key can't hold a period's items beside the subscription's others. */
+const itemConflicts: readonly Cause['code'][] = ['desktopsDiffer', 'periodNeedsMachines', 'periodTakesNoMachines'];
 
 /**
  * Takes a web shop's orders, which may arrive twice or out of order.
@@ -54,24 +42,24 @@ const obstacles = ['ORDER_INVALID', 'UNKNOWN_CUSTOMER', 'OFFICE_FORKED', 'NEEDS_
  */
 export class Shop {
   readonly #office: Office;
-  readonly #issue: IssueOrder;
+  readonly #recorder: Recorder;
   readonly #files: ShopFiles;
   readonly #emails: Emails;
 
   /**
-   * Gives access to an office's shop orders. The default `issue` has no signer, so pass your own to record orders for
-   * customers who have servers.
+   * Gives access to an office's shop orders. Orders for customers who have servers must be signed, so pass the vendor's
+   * keys as `{ signers }`, or your own function that issues an order. Without either, those orders wait.
    */
-  constructor(office: Office, issue: IssueOrder = (order, options) => office.issue(order, options)) {
+  constructor(office: Office, issue: IssueOrder | ShopSigners = { signers: [] }) {
     this.#office = office;
-    this.#issue = issue;
+    this.#recorder = new Recorder(office, issue);
     this.#files = new ShopFiles(office.store);
     this.#emails = new Emails(office.store);
   }
 
   /**
    * Generates the shop's token, which replaces the last one at once. The office keeps only its hash. With `mayReduce`,
-   * reductions and refunds of a subscription's periods need no clerk.
+   * reductions, ends and refunds of a subscription's periods need no clerk.
    */
   async newToken({ mayReduce = false }: { readonly mayReduce?: boolean | undefined } = {}): Promise<string> {
     const token = `lic-shop-${this.#office.store.randomHex(32)}`;
@@ -93,26 +81,11 @@ export class Shop {
     const checked = checkInput(shopOrderSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
     // Git has the waiting orders, so the address is kept apart from the start.
     const { email, ...order }: ShopOrder & { readonly email?: string | undefined } = checked;
-    const { store } = this.#office;
-    // The reasons may describe a customer whom the shop does not know.
-    const { reasons: _reasons, ...answer } = await store.exclusively(async () => {
-      const stored = await this.#stored(order);
-      if (stored === undefined) await this.#checkProducts(order);
-      else if (!isDeepStrictEqual(stored.order, JSON.parse(JSON.stringify(order))) && !(await this.#isPaid(order)))
-        throw new LicError('REFERENCE_USED', `A different order with the reference "${order.reference}" is waiting.`);
-      const outcome = await this.#process({
-        at: new Date(store.runtime.now()).toISOString(),
-        reasons: [],
-        ...stored,
-        order,
-      });
-      if (outcome.state !== 'ignored')
-        await this.#emails.offer(order.customer, email, outcome.state === 'waiting' ? order.reference : undefined);
-      return outcome;
-    }, order.customer);
-    // A period is recorded although its reduction waits, and a refund may find its reversal waiting.
-    if (answer.state === 'recorded' || order.type === 'subscription' || order.type === 'refund')
-      await this.#retryWaiting(order.customer);
+    const { answer, hasOthers } = await this.#change(order.customer, (customer) =>
+      this.#settle({ ...admitOrder(order, customer), email }, customer),
+    );
+    // An order that waits can help others too: an end or a refund may find its reversal waiting.
+    if (hasOthers) await this.#retryWaiting(order.customer);
     return answer;
   }
 
@@ -135,201 +108,133 @@ export class Shop {
   async accept(
     customer: string,
     reference: string,
-    { shown, ...decider }: Decider & { readonly shown?: string | undefined } = {},
+    { shown, ...clerk }: Decider & { readonly shown?: string | undefined } = {},
   ): Promise<ShopAnswer> {
-    const [waiting, { reasons, ...answer }] = await this.#office.store.exclusively(async () => {
-      const named = await this.#named(customer, reference);
+    const { answer, causes, hasOthers, stored } = await this.#change(customer, async (state) => {
+      const named = waitingNamed(state.waiting, customer, reference);
       if (shown !== undefined && shown !== digestOfWaiting(named))
         throw new LicError('OFFICE_CHANGED', "The order's reasons have changed since they were shown. It still waits.");
-      return [named, await this.#process(named, named.reasons, decider)] as const;
-    }, customer);
-    if (reasons !== undefined) {
-      const why = isDeepStrictEqual(reasons, waiting.reasons) ? "it can't be recorded" : 'its reasons have changed';
-      throw orderInvalid(`The order still waits, because ${why}:${reasons.map((one) => `\n  ${one}`).join('')}`);
-    }
-    await this.#retryWaiting(customer);
-    return answer;
+      const change = await this.#settle({ order: named.order, stored: named, clerk }, state);
+      return { ...change, result: { ...change.result, stored: named } };
+    });
+    if (hasOthers) await this.#retryWaiting(customer);
+    if (answer.state !== 'waiting') return answer;
+    // The error comes after the change, which would otherwise lose the order's new reasons.
+    const isChanged = !causes.every((cause) => isListed(cause, stored));
+    throw refusal({ code: 'orderStillWaits', isChanged, sentences: causes.map((cause) => inWords(cause, 'command')) });
   }
 
   /** Ignores a waiting order, also if the shop repeats it. Throws `ORDER_INVALID` if no such order waits. */
   async dismiss(customer: string, reference: string): Promise<ShopAnswer> {
     await this.#office.store.exclusively(async () => {
-      const waiting = await this.#named(customer, reference);
+      const waiting = waitingNamed(await this.#files.waiting(customer), customer, reference);
       await this.#emails.settle(waiting.order, { isRecorded: false });
       await this.#files.dismiss(waiting);
     }, customer);
     return { state: 'ignored' };
   }
 
-  async #stored({ customer, reference }: Pick<ShopOrder, 'customer' | 'reference'>) {
-    return (await this.#files.waiting(customer)).find(({ order }) => order.reference === reference);
+  /** Reads a customer under the lock, and writes what `work` returns. */
+  #change<Result>(name: string, work: (customer: ShopCustomer) => Promise<OfficeChange<Result>>): Promise<Result> {
+    return this.#office.store.change(
+      async (journal) => {
+        const state = await readCustomerState(this.#office, journal, name);
+        return work({ ...state, waiting: await this.#files.waiting(name), mayReduce: await this.#files.mayReduce() });
+      },
+      { customers: [name] },
+    );
   }
 
-  async #named(customer: string, reference: string): Promise<WaitingOrder> {
-    const waiting = await this.#stored({ customer, reference });
-    if (waiting !== undefined) return waiting;
-    throw orderInvalid(plain(`No order "${reference}" of ${customer} waits. lic office orders lists those that do.`));
+  /** Decides an order, and returns the change that carries the decision out. */
+  async #settle(task: Task, customer: ShopCustomer): Promise<OfficeChange<Outcome>> {
+    const { order, stored, clerk } = task;
+    const verdicts = { isDismissed: await this.#files.isDismissed(order), accepted: clerk && stored };
+    const decision = decideOrder(order, customer, verdicts);
+    try {
+      return await this.#carryOut(decision, task, customer);
+    } catch (error) {
+      // Only signing shows that the vendor's key is missing, or is the wrong one.
+      if (decision.kind !== 'record') throw error;
+      return this.#carryOut(waitAfter(error, customer, verdicts), task, customer);
+    }
   }
 
-  async #filesOf(customer: string): Promise<readonly LicenseEntry[]> {
-    return (await this.#office.store.journal({ customers: [customer] })).customers.get(customer)?.licenses ?? [];
+  /** Signs what a decision records. The store then writes the journal's lines, and afterwards the order's documents. */
+  async #carryOut(decision: Decision, task: Task, customer: ShopCustomer): Promise<OfficeChange<Outcome>> {
+    const { order, clerk: decider = { by: shopAuthor } } = task;
+    const lines: Lines =
+      decision.kind === 'record' ? await this.#recorder.linesOf(decision.planned, customer, decider) : { entries: [] };
+    const hasKey = decision.kind !== 'ignore' && decision.hasKey;
+    const key = hasKey
+      ? await this.#recorder.keyAfter(lines, { ...decider, name: order.customer, customer })
+      : undefined;
+    const outcome = outcomeOf(decision, order, customer);
+    return {
+      ...lines,
+      entries: [...lines.entries, ...(key?.entries ?? [])],
+      result: key?.result === undefined ? outcome : { ...outcome, answer: { ...outcome.answer, key: key.result } },
+      afterwards: async () => {
+        await lines.afterwards?.();
+        await this.#updateDocuments(task, outcome);
+      },
+    };
   }
 
-  /** Whether the journal has this period. It then tells a repeat better than the file of a waiting reduction does. */
-  async #isPaid({ type, customer, reference }: ShopOrder): Promise<boolean> {
-    return type === 'subscription' && entryOf(reference, await this.#filesOf(customer)) !== undefined;
-  }
-
-  async #checkProducts(order: ShopOrder): Promise<void> {
-    if (order.type === 'refund') return;
-    const sold = (await this.#filesOf(order.customer)).flatMap(({ holdings }) => holdings.map((one) => one.product));
-    const known = new Set([...Object.keys((await this.#office.catalog()).products), ...sold]);
-    const unknown = Object.keys(order.products ?? {}).find((name) => !known.has(name));
-    if (unknown !== undefined) throw new LicError('REQUEST_INVALID', `The catalog has no product ${unknown}.`);
+  /** Brings an order's file and its e-mail address up to date. */
+  async #updateDocuments({ order, stored, email }: Task, { answer: { state }, causes }: Outcome): Promise<void> {
+    if (state === 'waiting') {
+      await (stored === undefined ? this.#files.add(order, causes) : this.#files.update(stored, causes));
+      await this.#emails.offer(order.customer, email, order.reference);
+      return;
+    }
+    if (stored !== undefined) {
+      await this.#emails.settle(order, { isRecorded: state === 'recorded' });
+      await this.#files.remove(order);
+    }
+    if (state === 'recorded') await this.#emails.offer(order.customer, email);
   }
 
   /** Retries a customer's waiting orders, since one may have arrived before the order that it builds on. */
-  async #retryWaiting(customer: string): Promise<void> {
-    if ((await this.#undecided(customer)).length === 0) return;
-    const hasRecorded = await this.#office.store.exclusively(async () => {
-      const { length } = await this.#filesOf(customer);
-      for (const waiting of await this.#undecided(customer)) await this.#process(waiting);
-      return (await this.#filesOf(customer)).length > length;
-    }, customer);
-    if (hasRecorded) await this.#retryWaiting(customer);
+  async #retryWaiting(name: string): Promise<void> {
+    let hasRecorded = true;
+    while (hasRecorded) hasRecorded = await this.#change(name, (customer) => this.#retryUntilRecorded(customer));
   }
 
-  /** The waiting orders, and the recorded periods that a later arrival has turned into reductions. */
-  async #undecided(customer: string): Promise<WaitingOrder[]> {
-    const waiting = await this.#files.waiting(customer);
-    const at = new Date(this.#office.store.runtime.now()).toISOString();
-    const reductions = undecidedReductions(await this.#subscriptionOf(customer))
+  /** Decides the waiting orders again, and stops at the first that changes the journal. Returns whether one did. */
+  async #retryUntilRecorded(customer: ShopCustomer): Promise<OfficeChange<boolean>> {
+    const waiting = customer.waiting.map((stored): Task => ({ order: stored.order, stored }));
+    // A later arrival may have turned a recorded period into a reduction, which has no file yet.
+    const reductions = undecidedReductions(customer)
       .filter(({ reference }) => !waiting.some(({ order }) => order.reference === reference))
-      .map((order) => ({ at, order, reasons: [] }));
-    return [...waiting, ...reductions];
-  }
-
-  async #subscriptionOf(customer: string): Promise<Omit<PeriodContext, 'waiting' | 'mayReduce' | 'isDismissed'>> {
-    const { store } = this.#office;
-    const [journal, catalog] = [await store.journal({ customers: [customer] }), await this.#office.catalog()];
-    const files = journal.customers.get(customer)?.licenses ?? [];
-    return { files, catalog, editions: new Editions(catalog, journal), today: (await reachedNow(store)).slice(0, 10) };
-  }
-
-  async #planPeriod(order: ShopOrder): Promise<PeriodPlan | undefined> {
-    if (order.type !== 'subscription' && order.type !== 'refund') return undefined;
-    return planPeriod(order, {
-      ...(await this.#subscriptionOf(order.customer)),
-      waiting: (await this.#files.waiting(order.customer)).map((one) => one.order),
-      mayReduce: await this.#files.mayReduce(),
-      isDismissed: await this.#files.isDismissed(order),
-    });
-  }
-
-  /** Records what a subscription's event needs, and then plans it again, since a period's reduction may remain. */
-  async #attemptPeriod(order: ShopOrder, plan: PeriodPlan, terms: Omit<Terms, 'reasons' | 'isNew'>): Promise<Outcome> {
-    const { isIgnored = false, hasKey = false, order: ordered, updating } = plan;
-    if (isIgnored) return { state: 'ignored' };
-    const key = hasKey && { key: await new Sales(this.#office).key(order.customer, { by: terms.decider.by }) };
-    if (ordered === undefined) return { state: 'recorded', ...key };
-    const isNew = (await this.#filesOf(order.customer)).length === 0;
-    const outcome = await this.#decide({ ...terms, reasons: [...plan.reasons], isNew }, async (options) => {
-      if (ordered.sale === true) await new Sales(this.#office).sell(ordered, options);
-      else if (!(await this.#hasUpdated(updating, options))) await this.#issue(ordered, options);
-      return { state: 'recorded' };
-    });
-    if (outcome.state !== 'recorded') return { ...outcome, ...key };
-    const rest = await this.#planPeriod(order);
-    if (rest?.order?.reference === ordered.reference) throw orderInvalid('The order was issued, but is not recorded.');
-    return rest === undefined ? outcome : this.#attemptPeriod(order, rest, terms);
-  }
-
-  /** Records a period with today's editions, unless those need a confirmation or are refused. */
-  async #hasUpdated(updating: Order | undefined, options: Decider): Promise<boolean> {
-    if (updating === undefined) return false;
-    try {
-      await this.#issue(updating, { ...options, confirmed: false });
-      return true;
-    } catch (error) {
-      if (isLicError(error, 'NOT_CONFIRMED') || isLicError(error, 'ORDER_INVALID')) return false;
-      throw error;
+      .map((order): Task => ({ order }));
+    for (const task of [...waiting, ...reductions]) {
+      const change = await this.#settle(task, customer);
+      if (change.result.isNew || change.entries.length > 0) return { ...change, result: true };
+      await change.afterwards?.();
     }
-  }
-
-  /** Tries an order, and brings its file up to date. An order without reasons has no file yet. Needs the lock. */
-  async #process(
-    waiting: WaitingOrder,
-    accepted: readonly string[] = [],
-    decider: Decider = { by: shopAuthor },
-  ): Promise<Outcome> {
-    const outcome = await this.#attempt(waiting.order, accepted, decider);
-    const { reasons } = outcome;
-    if (reasons === undefined && waiting.reasons.length > 0)
-      await this.#emails.settle(waiting.order, { isRecorded: outcome.state === 'recorded' });
-    if (reasons === undefined) await this.#files.remove(waiting.order);
-    else if (waiting.reasons.length === 0) await this.#files.add({ ...waiting, reasons });
-    else if (!isDeepStrictEqual(reasons, waiting.reasons)) await this.#files.save({ ...waiting, reasons });
-    return outcome;
-  }
-
-  async #attempt(order: ShopOrder, accepted: readonly string[], decider: Decider): Promise<Outcome> {
-    const plan = await this.#planPeriod(order);
-    if (plan !== undefined) return this.#attemptPeriod(order, plan, { accepted, decider });
-    const files = await this.#filesOf(order.customer);
-    const today = (await reachedNow(this.#office.store)).slice(0, 10);
-    if (await this.#files.isDismissed(order)) return { state: 'ignored' };
-    if (isLate(order, files, today)) {
-      const reason = whyNotIgnored(order, files, today);
-      return reason === undefined ? { state: 'ignored' } : { state: 'waiting', reasons: [reason] };
-    }
-    if (files.length === 0 && order.type !== 'sale') return { state: 'waiting', reasons: [saleIsMissing] };
-    const reasons = shopWarnings(order, files);
-    reasons.push(...doubtsAbout(order, files));
-    const terms = { reasons, accepted, decider, isNew: files.length === 0 };
-    return this.#decide(terms, (options) => this.#record(order, files, options));
-  }
-
-  /** Records an order, unless it has reasons or warnings that are not accepted, or meets an obstacle. */
-  async #decide(
-    { reasons, accepted, decider, isNew }: Terms,
-    record: (options: Parameters<IssueOrder>[1]) => Promise<ShopAnswer>,
-  ): Promise<Outcome> {
-    const areAccepted = (): boolean => reasons.every((one) => accepted.includes(one));
-    if (!areAccepted()) return { state: 'waiting', reasons };
-    try {
-      return await record({ ...decider, confirmed: false });
-    } catch (error) {
-      if (isLicError(error, 'NOT_CONFIRMED')) {
-        reasons.push(...(error.details['warnings'] as readonly string[]));
-        if (!areAccepted()) return { state: 'waiting', reasons };
-        return record({ ...decider, confirmed: true });
-      }
-      // A clerk's mistake, such as a missing key, must not replace the order's reasons.
-      if (accepted.length > 0 || !isLicError(error) || !obstacles.includes(error.code)) throw error;
-      if (isNew) throw new LicError('REQUEST_INVALID', error.message);
-      return { state: 'waiting', reasons: [...reasons, error.message] };
-    }
-  }
-
-  async #record(
-    order: ShopOrder,
-    files: readonly LicenseEntry[],
-    options: Parameters<IssueOrder>[1],
-  ): Promise<ShopAnswer> {
-    const ordered = officeOrder(order, files);
-    if (order.type === 'sale')
-      return { state: 'recorded', key: (await new Sales(this.#office).sell(ordered, options)).key };
-    await this.#issue(ordered, options);
-    return { state: 'recorded' };
+    return { entries: [], result: false };
   }
 }
 
-/** The risks that an order has only because it comes from a shop. */
-function shopWarnings({ type, customer, reference }: ShopOrder, files: readonly LicenseEntry[]): string[] {
-  if (files.length === 0 || entryOf(reference, files) !== undefined) return [];
-  if (type === 'sale' && files[0]?.reference?.startsWith(shopPrefix) !== true)
-    return [`A clerk has recorded the customer ${customer}, whose key the shop would get.`];
-  if (files.at(-1)?.holdings.length === 0)
-    return ['The sale is cancelled, and this order may be older than its refund.'];
-  return [];
+function waitingNamed(waiting: readonly WaitingOrder[], customer: string, reference: string): WaitingOrder {
+  const named = waiting.find(({ order }) => order.reference === reference);
+  if (named !== undefined) return named;
+  throw refusal({ code: 'noSuchWaitingOrder', customer, reference });
+}
+
+function outcomeOf(decision: Decision, order: ShopOrder, customer: ShopCustomer): Outcome {
+  const isNew = decision.kind === 'record';
+  const reductions = isNew ? decision.reductions : undecidedReductions(customer).map(({ reference }) => reference);
+  const undecided = [...customer.waiting.map((one) => one.order.reference), ...reductions];
+  const hasOthers = undecided.some((reference) => reference !== order.reference);
+  if (decision.kind === 'wait') {
+    const { causes } = decision;
+    const hasItems = order.type === 'subscription' && order.items !== undefined;
+    const itemsDiffer = hasItems && causes.some(({ code }) => itemConflicts.includes(code));
+    return { answer: { state: 'waiting', ...(itemsDiffer && { problem: 'itemsDiffer' }) }, causes, isNew, hasOthers };
+  }
+  // A period is recorded although its reduction waits.
+  if (isNew && reductions.includes(order.reference))
+    return { answer: { state: 'waiting' }, causes: [{ code: 'periodReduces' }], isNew, hasOthers };
+  return { answer: { state: decision.kind === 'ignore' ? 'ignored' : 'recorded' }, causes: [], isNew, hasOthers };
 }

@@ -7,6 +7,7 @@ import type { CallResult } from '../staff/calls.ts';
 import { history } from './history.ts';
 import { badge, button, card, day, form, notice, products, table, urlOf } from './parts.ts';
 import type { Content, View, Visit } from './visit.ts';
+import { waitingCard } from './waiting.ts';
 
 /** What the view says after a change. Its URL has only the name, so a link can't put words on the page. */
 const outcomes = new Map([
@@ -37,6 +38,7 @@ export async function customerView(visit: Visit, key?: string): Promise<View> {
       key !== undefined && notice('good', html`The license key is <b><code>${key}</code></b>`),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
+      await waitingCard(visit),
       html`<div class="columns">${holdings(record)}${support(shown, visit)}</div>`,
       sale?.kind === 'desktops' && machines(sale, visit),
       servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),

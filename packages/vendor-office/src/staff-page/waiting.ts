@@ -1,9 +1,11 @@
 import { html } from 'hono/html';
-import type { ShopOrder } from '../shop/shop-order.ts';
-import { saleIsMissing } from '../shop/shop-order.ts';
+import { inWords } from '../causes/cause.ts';
+import type { ServerRequest } from '../servers/server-requests.ts';
+import type { ReviewedOrder } from '../shop/review-waiting.ts';
 import { hasRole } from '../staff/roles.ts';
 import { badge, button, card, customerLink, day, notice, question, redirect, table, urlOf } from './parts.ts';
-import type { Content, Handler, View, Visit } from './visit.ts';
+import type { Content, Fields, Handler, View, Visit } from './visit.ts';
+import { waitingOrderText } from './waiting-order.ts';
 
 const outcomes = new Map([
   ['recorded', "The order is recorded. If it is a sale, the customer's view has the key."],
@@ -26,38 +28,21 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     all.sharedPlacesCount +
     all.damagedCount;
   const rows: Content[][] = [
-    ...serverRequests.map(({ at, customer, reference, summary, servers, reasons }) => {
-      const fields = { customer, reference, subject: `the servers of ${customer}` };
-      const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
-      return [
-        customerLink(customer),
-        [badge('servers', 'warning'), html`<small>since ${day(at)}</small>`],
-        [html`<b>${summary}</b>`, '\n', machines, reasons.join('\n')],
-        may('acceptServers') &&
-          html`<div class="row">${button('Accept', 'accept-servers', fields)}${button('Decline', 'decline-servers', fields)}</div>`,
-      ];
-    }),
-    ...orders.map(({ at, order, reasons, digest }) => {
-      const fields = { customer: order.customer, reference: order.reference, subject: order.reference };
-      return [
-        // The customer may not exist yet.
-        order.type === 'sale' || reasons.includes(saleIsMissing) ? order.customer : customerLink(order.customer),
-        [badge("shop's order", 'info'), html`<small>since ${day(at)}</small>`],
-        [html`<b>${describe(order)}</b>`, '\n', reasons.join('\n')],
-        may('acceptOrder') &&
-          html`<div class="row">${button('Accept', 'accept', { ...fields, digest })}${button('Dismiss', 'dismiss', fields)}</div>`,
-      ];
-    }),
+    ...serverRequests.map((request) => [customerLink(request.customer), ...requestCells(request, may)]),
+    ...orders.map((one) => [
+      one.isNewCustomer === true ? one.order.customer : customerLink(one.order.customer),
+      ...orderCells(one, may),
+    ]),
     ...approvals.map(({ customer, licensee }) => [
       customerLink(customer, licensee),
       badge('approval', 'warning'),
       'The office was restored, and may have lost some of these machines. New ones wait.',
       may('approve') && button('Approve', 'approve', { customer, subject: customer }),
     ]),
-    ...forks.map(({ customer, fork }) => [
+    ...forks.map(({ customer, cause }) => [
       customerLink(customer),
       badge('fork', 'critical'),
-      fork,
+      inWords(cause, 'page'),
       // No call's role says it, but this order needs an admin.
       hasRole(clerk, 'admin') &&
         html`<a class="button" href="${urlOf('order', { kind: 'merge', customer })}">Merge</a>`,
@@ -84,29 +69,78 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
   };
 }
 
+/** What waits for one customer, and the outcome of a decision that was made in that customer's view. */
+export async function waitingCard({ call, may, fields: { customer = '', decided = '' } }: Visit): Promise<Content> {
+  const { waiting: orders, serverRequests = [], damaged = [] } = await call('orders', { customer });
+  const origin = { origin: 'customer' };
+  const rows = [
+    ...serverRequests.map((request) => requestCells(request, may, origin)),
+    ...orders.map((order) => orderCells(order, may, origin)),
+  ];
+  return [
+    outcomes.has(decided) && notice('good', outcomes.get(decided)),
+    damaged.map((message) => notice('critical', message)),
+    rows.length > 0 && card('Waiting', table(['Kind', 'Why', 'Action'], rows)),
+  ];
+}
+
+function requestCells(request: ServerRequest, may: Visit['may'], origin: Fields = {}): Content[] {
+  const { at, customer, reference, summary, servers, reasons, causes } = request;
+  const why = causes?.map((cause) => inWords(cause, 'page')) ?? reasons;
+  const fields = { customer, reference, subject: `the servers of ${customer}`, ...origin };
+  const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
+  return [
+    [badge('servers', 'warning'), html`<small>since ${day(at)}</small>`],
+    [html`<b>${summary}</b>`, '\n', machines, why.join('\n')],
+    may('acceptServers') &&
+      html`<div class="row">${button('Accept', 'accept-servers', fields)}${button('Decline', 'decline-servers', fields)}</div>`,
+  ];
+}
+
+function orderCells(reviewed: ReviewedOrder, may: Visit['may'], origin: Fields = {}): Content[] {
+  const { at, order, digest, isBlocked = false } = reviewed;
+  const fields = { customer: order.customer, reference: order.reference, subject: order.reference, ...origin };
+  return [
+    [badge("shop's order", 'info'), html`<small>since ${day(at)}</small>`],
+    waitingOrderText(reviewed),
+    may('acceptOrder') &&
+      html`<div class="row">${!isBlocked && button('Accept', 'accept', { ...fields, digest })}${button('Dismiss', 'dismiss', fields)}</div>`,
+  ];
+}
+
+/** The view from which a form was posted, with the outcome of its decision if there is one. */
+function originOf({ origin, customer = '' }: Fields, outcome?: string): string {
+  if (origin === 'customer') return urlOf('customer', { customer, ...(outcome !== undefined && { decided: outcome }) });
+  return outcome === undefined ? 'waiting' : urlOf('waiting', { done: outcome });
+}
+
 /** The decisions about what waits, by their paths. */
 export const waitingForms: Readonly<Record<string, Handler>> = {
-  async '/accept'({ call, fields: { customer = '', reference = '', digest = '' } }) {
+  async '/accept'({ call, fields }) {
+    const { customer = '', reference = '', digest = '' } = fields;
     const { state } = await call('acceptOrder', { customer, reference, digest });
-    return redirect(urlOf('waiting', { done: state }));
+    return redirect(originOf(fields, state));
   },
 
-  async '/dismiss'({ call, fields: { customer = '', reference = '', confirmed } }) {
+  async '/dismiss'({ call, fields }) {
+    const { customer = '', reference = '', origin, confirmed } = fields;
     const text = `The office will ignore the order ${reference} of ${customer}, also if the shop repeats it.`;
     if (confirmed === undefined)
-      return question('Dismiss the order', text, { fields: { customer, reference }, back: 'waiting' });
+      return question('Dismiss the order', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     const { state } = await call('dismissOrder', { customer, reference });
-    return redirect(urlOf('waiting', { done: state }));
+    return redirect(originOf(fields, state));
   },
 
-  async '/accept-servers'({ call, fields: { customer = '', reference = '' } }) {
+  async '/accept-servers'({ call, fields }) {
+    const { customer = '', reference = '' } = fields;
     await call('acceptServers', { customer, reference });
-    return redirect('waiting?done=issued');
+    return redirect(originOf(fields, 'issued'));
   },
 
-  async '/decline-servers'({ call, fields: { customer = '', reference = '' } }) {
+  async '/decline-servers'({ call, fields }) {
+    const { customer = '', reference = '' } = fields;
     await call('declineServers', { customer, reference });
-    return redirect('waiting?done=declined');
+    return redirect(originOf(fields, 'declined'));
   },
 
   async '/approve'({ call, fields: { customer = '' } }) {
@@ -121,15 +155,3 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
     return redirect('waiting?done=approved');
   },
 };
-
-/** Names each field of an order, such as `addOn: products studio × 3, for 1y (in_7)`. */
-function describe({ type, customer: _customer, reference, ...terms }: ShopOrder): string {
-  const textOf = (value: string | number | Record<string, number> | undefined): string =>
-    typeof value === 'object'
-      ? Object.entries(value)
-          .map((pair) => pair.join(' × '))
-          .join(' and ')
-      : String(value);
-  const parts = Object.entries(terms).map(([name, value]) => `${name} ${textOf(value)}`);
-  return `${type}: ${parts.join(', ')} (${reference})`;
-}

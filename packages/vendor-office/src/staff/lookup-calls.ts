@@ -9,10 +9,12 @@ import { type Known, type Snapshot, saleIfReadable, snapshotOf } from '../lookup
 import { customerIn, weeksShown } from '../lookup/summary.ts';
 import { whyEnded } from '../sales/sale.ts';
 import { customersWithSharedPlaces, sharedPlaces } from '../sales/seen-hosts.ts';
-import { serverRequestSchema } from '../servers/server-requests.ts';
+import { ServerRequests, serverRequestSchema } from '../servers/server-requests.ts';
+import { reviewWaiting } from '../shop/review-waiting.ts';
+import { Shop } from '../shop/shop.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { call, objectOfType } from './declare-call.ts';
-import { orderCalls, waitingOrderSchema } from './order-calls.ts';
+import { waitingOrderSchema } from './order-calls.ts';
 
 /** The most items of a list. Its total is answered too. */
 const listedMax = 100;
@@ -72,7 +74,9 @@ export const lookupCalls = {
     async run(_, context) {
       const { store } = context.office;
       const { summaries, damaged: journals } = await snapshotOf(store);
-      const { waiting, serverRequests = [], damaged: orders = [] } = await orderCalls.orders.run({}, context);
+      const orders: string[] = [];
+      const waiting = await new Shop(context.office).waiting(undefined, ({ message }) => orders.push(message));
+      const serverRequests = await new ServerRequests(context.office).list();
       const forked = summaries
         .flatMap(({ customer, fork }) => (fork === undefined ? [] : { customer, cause: fork }))
         .sort(byName);
@@ -80,7 +84,7 @@ export const lookupCalls = {
       const damaged = [...new Set([...known, ...journals, ...orders])];
       const shared = await sharedPlacesIn(store);
       return {
-        orders: waiting.slice(0, listedMax),
+        orders: await reviewWaiting(context.office, waiting.slice(0, listedMax), waiting),
         ordersCount: waiting.length,
         serverRequests: serverRequests.slice(0, listedMax),
         serverRequestsCount: serverRequests.length,

@@ -57,7 +57,7 @@ export const officeCalls = {
     role: 'admin',
     isChange: true,
     input: z.strictObject({
-      mayReduce: z.boolean().optional().describe('Whether reductions and refunds of periods need no clerk.'),
+      mayReduce: z.boolean().optional().describe('Whether reductions, ends and refunds of periods need no clerk.'),
     }),
     answer: z.object({ token: z.string(), warnings: z.array(z.string()) }),
     run: ({ mayReduce = false }, context) =>

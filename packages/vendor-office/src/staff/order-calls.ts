@@ -4,11 +4,12 @@ import { emailSchema } from '../customers/emails.ts';
 import { orderSchema } from '../input/order.ts';
 import { requestBytesMax } from '../input/request.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
-import { essenceOf, type IssueOptions, planChanged } from '../office/office.ts';
+import type { IssueOptions } from '../office/office.ts';
+import { essenceOf, planChanged } from '../office/order-change.ts';
 import { Sales } from '../sales/sales.ts';
 import { ServerRequests, serverRequestSchema } from '../servers/server-requests.ts';
+import { reviewedOrderSchema, reviewWaiting } from '../shop/review-waiting.ts';
 import { Shop } from '../shop/shop.ts';
-import { digestOfWaiting, waitingSchema } from '../shop/shop-files.ts';
 import { shopAnswerSchema } from '../shop/shop-order.ts';
 import { adminPartOf } from './admin-orders.ts';
 import { logChange } from './change-log.ts';
@@ -34,7 +35,7 @@ const ordering = {
 /** The field that a sale has besides its order. A preview only validates it. */
 const withEmail = { email: emailSchema.optional().describe("A sale's e-mail address. It is not in the journal.") };
 
-export const waitingOrderSchema = waitingSchema.extend({ digest: digestSchema });
+export const waitingOrderSchema = reviewedOrderSchema.extend({ digest: digestSchema });
 
 const waitingName = { customer: z.string(), reference: z.string() };
 
@@ -87,7 +88,7 @@ export const orderCalls = {
       const waiting = await new Shop(office).waiting(customer, ({ message }) => damaged.push(message));
       const serverRequests = await new ServerRequests(office).list(customer);
       return {
-        waiting: waiting.map((one) => ({ ...one, digest: digestOfWaiting(one) })),
+        waiting: await reviewWaiting(office, waiting),
         ...(serverRequests.length > 0 && { serverRequests }),
         ...(damaged.length > 0 && { damaged }),
       };

@@ -269,7 +269,7 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
   const shop = () => import('../office/shop.ts');
   withOfficeOption(commands.command('shop-token'))
     .description('print a new token with which a shop posts orders; it replaces the last one')
-    .option('--may-reduce', "let it reduce and refund a subscription's periods without a clerk")
+    .option('--may-reduce', "let it reduce, end and refund a subscription's periods without a clerk")
     .action(runs(shop, 'shopToken'));
   withOfficeOption(commands.command('orders [customer]'))
     .description("list the shop's orders and the requests for servers that wait for a clerk, or decide one")

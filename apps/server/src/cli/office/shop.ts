@@ -1,5 +1,4 @@
-import type { WaitingOrder } from '@lic/vendor';
-import type { CallResult } from '@lic/vendor/internal';
+import { type CallResult, causeInWords } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -70,7 +69,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
 }
 
 function describe(
-  waiting: readonly (WaitingOrder & { readonly digest: string })[],
+  waiting: CallResult<'orders'>['waiting'],
   requests: CallResult<'orders'>['serverRequests'] = [],
   keyOption = '',
 ): string {
@@ -83,10 +82,17 @@ function describe(
     ])
     .map((line) => plain(line));
   if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';
-  const lines = waiting.flatMap(({ at, order: { customer, reference, type, ...terms }, reasons, digest }) => [
+  const lines = waiting.flatMap(({ at, order: { customer, reference, type, ...terms }, reasons, digest, losses }) => [
     `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
     ...reasons.map((reason) => `  ${reason}`),
+    ...lossLines(losses),
   ]);
   const advice = 'To decide: lic office orders CUSTOMER --accept REFERENCE --digest DIGEST, or --dismiss REFERENCE';
   return [...ofServers, ...lines.map((line) => plain(line)), '', advice].join('\n');
+}
+
+function lossLines(losses: CallResult<'orders'>['waiting'][number]['losses']): string[] {
+  if (losses === undefined) return [];
+  if (losses.length === 0) return ['  Accepting takes nothing away.'];
+  return ['  Accepting takes away:', ...losses.map((loss) => `    ${causeInWords(loss, 'command')}`)];
 }

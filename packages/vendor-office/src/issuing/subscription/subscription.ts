@@ -1,5 +1,6 @@
+import { refusal } from '../../causes/cause.ts';
 import { type Day, dateOf, dayOf } from '../../input/calendar.ts';
-import { type Order, orderInvalid } from '../../input/order.ts';
+import type { Order } from '../../input/order.ts';
 import type { Holding, LicenseEntry } from '../../journal/entries.ts';
 import { keyOf, standingOrders } from '../../journal/forks.ts';
 import { type Concern, concernsOf } from '../concern.ts';
@@ -56,15 +57,13 @@ export function nextSubscription(
 function checkSubscriber(holdings: readonly Holding[], { order, steps }: OrderContext): void {
   const own = holdings.filter(({ isPeriod }) => isPeriod !== true);
   const reduced = Object.keys(findStep(steps, 'reduce')?.products ?? {});
-  const refuse = (what: string, advice: string) =>
-    orderInvalid(`The shop's paid periods decide ${what} of ${order.customer}. ${advice}`);
+  const { customer } = order;
   const product = reduced.find((name) => !own.some((one) => one.product === name));
-  if (product !== undefined)
-    throw refuse(`the ${product}`, 'Change the subscription in the shop, or take a period back with --undo.');
+  if (product !== undefined) throw refusal({ code: 'periodsDecideProduct', customer, product });
   if (hasStep(steps, 'renew') && !own.some((one) => one.renews || isPermanent(one)))
-    throw refuse('the term', 'To give more time, use --add with --start and --for.');
+    throw refusal({ code: 'periodsDecideTerm', customer });
   if (order.machines !== undefined && !hasStep(steps, 'sale'))
-    throw refuse('the machines', 'Change the subscription in the shop.');
+    throw refusal({ code: 'periodsDecideMachines', customer });
 }
 
 /** Replaces the holdings and units that come from periods. Those holdings come first, since an add-on is the last. */
@@ -119,9 +118,7 @@ export function withDatedMachines(
   { order: { customer, period }, today, subscription }: OrderContext,
 ): LicenseEntry['sale'] {
   if (period?.type === 'paid' && (period.machines === undefined) !== (sale?.machines === undefined))
-    throw orderInvalid(
-      `${customer} has ${period.machines === undefined ? 'a key for desktops, so a period needs' : 'no key for desktops, so a period takes no'} machines.`,
-    );
+    throw refusal({ code: period.machines === undefined ? 'periodNeedsMachines' : 'periodTakesNoMachines', customer });
   const spans = subscription?.spans.filter(({ machines }) => machines > 0) ?? [];
   const [firstSpan] = spans;
   if (sale?.machines === undefined || firstSpan === undefined) return sale;

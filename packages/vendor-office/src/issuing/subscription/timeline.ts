@@ -1,18 +1,23 @@
-import { compareVersions } from '@lic/core';
 import { type Day, dayOf } from '../../input/calendar.ts';
-import type { ProductFeature } from '../../input/catalog.ts';
+import {
+  covers,
+  type FeaturesOf,
+  type Grant,
+  grantOf,
+  type Item,
+  isSameItem,
+  itemsOf,
+  mostOf,
+  sumOf,
+} from './items.ts';
 import type { PaidPeriod } from './paid-periods.ts';
-
-/** The quantity of each product, and the number of desktops, which is 0 for servers. */
-interface Grant {
-  readonly products: ReadonlyMap<string, number>;
-  readonly machines: number;
-}
 
 /** What a subscription grants from `first` to `last`, both included. */
 export interface Span extends Grant {
   readonly first: Day;
   readonly last: Day;
+  /** The items as the shop has last ordered them. The span grants more while a reduction is undecided. */
+  readonly ordered: readonly Item[];
   /** The references of the periods that would grant less on these days, if their reductions were accepted. */
   readonly reductions: readonly string[];
 }
@@ -27,69 +32,133 @@ export interface Subscription {
   readonly earlierSale?: { readonly machines: number; readonly last: Day } | undefined;
 }
 
-type FeaturesOf = (product: string) => readonly ProductFeature[];
+/** A period on one day, with the items that it states for that day. */
+interface Covering {
+  readonly period: PaidPeriod;
+  readonly items: readonly Item[];
+}
 
 /**
- * Computes what a set of periods grants, in order of time. Days that no period covers are left out. Pure, and the
- * sequence of the periods does not matter.
+ * Items that are decided together. Usually a share has one item. An undecided reduction keeps all items that it names
+ * in one share, because the customer has the most of each product among them.
+ */
+interface Share {
+  readonly ordered: readonly Item[];
+  readonly granted: readonly Item[];
+  /** The periods that have ordered these items last, unless they may reduce. */
+  readonly undecided: readonly Covering[];
+}
+
+/**
+ * Computes what a set of periods grants, in order of time. Days that grant nothing are left out. Pure, and the sequence
+ * of the periods does not matter.
  */
 export function timelineOf(periods: readonly PaidPeriod[], featuresOf: FeaturesOf): Span[] {
-  const dated = periods.map((period) => ({ period, first: dayOf(period.from), last: dayOf(period.until) }));
-  const days = [...new Set(dated.flatMap(({ first, last }) => [first, last + 1]))].sort((a, b) => a - b);
+  const dated = periods
+    .toSorted(byRank)
+    .map((period) => ({ period, first: dayOf(period.from), last: lastDayOf(period) }));
+  const changes = dated.flatMap(({ period, first, last }) => [
+    first,
+    last + 1,
+    ...period.ends.map(({ until }) => dayOf(until) + 1),
+  ]);
+  const days = [...new Set(changes)].sort((a, b) => a - b);
   return days.flatMap((first, at) => {
-    const covering = dated.filter((one) => one.first <= first && first <= one.last).map(({ period }) => period);
-    const last = (days[at + 1] ?? first) - 1;
-    return covering.length === 0 ? [] : { first, last, ...decide(covering, featuresOf) };
+    const covering = dated
+      .filter((one) => one.first <= first && first <= one.last)
+      .map(({ period }) => ({ period, items: itemsOn(first, period) }));
+    const span = { first, last: (days[at + 1] ?? first) - 1, ...decide(covering, featuresOf) };
+    return span.products.size === 0 ? [] : span;
   });
 }
 
 /**
- * Decides between overlapping periods, in the order of their first days. A later one replaces the earlier ones if it
- * takes nothing away, or may reduce. Otherwise, and among those with the same first day, the most of each counts.
+ * Sorts periods so that the one that decides comes last. Among periods with items and one instant, a change follows the
+ * period that it credits, and otherwise the larger one decides.
  */
-function decide(periods: readonly PaidPeriod[], featuresOf: FeaturesOf): Omit<Span, 'first' | 'last'> {
-  let grant = mostOf([]);
-  let undecided: readonly PaidPeriod[] = [];
-  for (const from of [...new Set(periods.map((one) => one.from))].sort()) {
-    const tied = periods.filter((one) => one.from === from);
-    const reducing = tied.filter(({ mayReduce }) => mayReduce === true);
-    const kept = tied.filter((one) => one.mayReduce || reducing.every(({ unseen }) => unseen?.includes(one.reference)));
-    const next = mostOf(kept.map(grantOf));
-    grant = reducing.length > 0 || covers(next, grant, featuresOf) ? next : mostOf([grant, next]);
-    undecided = reducing.length > 0 ? [] : tied;
-  }
-  const isLess = ({ products, machines }: Grant): boolean =>
-    machines < grant.machines || [...grant.products].some(([name, most]) => (products.get(name) ?? 0) < most);
-  return { ...grant, reductions: undecided.filter((one) => isLess(grantOf(one))).map(({ reference }) => reference) };
+function byRank(a: PaidPeriod, b: PaidPeriod): number {
+  const hasItems = ({ items }: PaidPeriod): number => Number(items !== undefined);
+  const isChange = ({ items = [] }: PaidPeriod): number => Number(items.some(({ quantity }) => quantity === 0));
+  const sizeOf = ({ items = [] }: PaidPeriod): number => items.reduce((sum, { quantity }) => sum + quantity, 0);
+  return (
+    a.rankMs - b.rankMs ||
+    hasItems(a) - hasItems(b) ||
+    isChange(a) - isChange(b) ||
+    sizeOf(a) - sizeOf(b) ||
+    (a.reference < b.reference ? -1 : 1)
+  );
 }
 
-function grantOf({ products, machines = 0 }: PaidPeriod): Grant {
-  return { products: new Map(Object.entries(products)), machines };
+/** A period's last day, after the ends that cut all of it. */
+function lastDayOf({ until, ends }: PaidPeriod): Day {
+  return Math.min(dayOf(until), ...ends.filter(({ items }) => items === undefined).map((end) => dayOf(end.until)));
 }
 
-function mostOf(grants: readonly Grant[]): Grant {
-  const products = new Map<string, number>();
-  for (const [name, quantity] of grants.flatMap((one) => [...one.products]))
-    products.set(name, Math.max(quantity, products.get(name) ?? 0));
-  return { products, machines: Math.max(0, ...grants.map(({ machines }) => machines)) };
+/** A period's items on a day. An item that has ended stays as a removed one, so that its predecessor does not return. */
+function itemsOn(day: Day, period: PaidPeriod): Item[] {
+  const ended = period.ends.filter(({ until }) => dayOf(until) < day).flatMap(({ items = [] }) => items);
+  return itemsOf(period).map((item) =>
+    ended.some((name) => isSameItem(name, item)) ? { ...item, quantity: 0, machines: 0 } : item,
+  );
 }
 
-/** Whether `next` has all the machines of `old`, and all its seats of each feature, in that version or a later one. */
-function covers(next: Grant, old: Grant, featuresOf: FeaturesOf): boolean {
-  const seatsIn = ({ products }: Grant) =>
-    [...products].flatMap(([product, quantity]) =>
-      featuresOf(product).flatMap((feature) => {
-        const seats = feature.count === 'uncounted' ? Infinity : feature.count * quantity;
-        return [feature, ...(feature.suite ?? [])].map(({ name, version }) => ({ name, version, seats }));
-      }),
-    );
-  const [offered, needed] = [seatsIn(next), seatsIn(old)];
-  const hasEnough = ({ name, version }: (typeof needed)[number]): boolean => {
-    const sumOf = (all: typeof needed): number =>
-      all
-        .filter((one) => one.name === name && compareVersions(one.version, version) >= 0)
-        .reduce((sum, { seats }) => sum + seats, 0);
-    return sumOf(offered) >= sumOf(needed);
+/** Decides between the periods that cover a day. They are sorted by rank. */
+function decide(covering: readonly Covering[], featuresOf: FeaturesOf): Omit<Span, 'first' | 'last'> {
+  let shares: readonly Share[] = [];
+  for (const tied of tiesAmong(covering)) shares = applyPeriods(tied, shares, featuresOf);
+  return {
+    ...grantOf(shares.flatMap(({ granted }) => granted)),
+    ordered: shares.flatMap(({ ordered }) => ordered),
+    reductions: shares.flatMap(reductionsIn),
   };
-  return next.machines >= old.machines && needed.every(hasEnough);
+}
+
+/** Groups the periods that have one rank. A period with items stays alone, since it may concern other items. */
+function tiesAmong(covering: readonly Covering[]): Covering[][] {
+  const ties: Covering[][] = [];
+  for (const one of covering) {
+    const last = ties.at(-1);
+    if (one.period.items === undefined && last?.[0]?.period.rankMs === one.period.rankMs) last.push(one);
+    else ties.push([one]);
+  }
+  return ties;
+}
+
+/**
+ * Applies the periods of one rank to the items that they name. They replace those items if they take nothing away, or
+ * may reduce. Otherwise the most of each product counts.
+ */
+function applyPeriods(tied: readonly Covering[], shares: readonly Share[], featuresOf: FeaturesOf): Share[] {
+  const isNamed = (item: Item): boolean =>
+    tied.some(({ period }) => period.items?.some((name) => isSameItem(name, item)) ?? true);
+  const touched = shares.filter((share) => share.ordered.some(isNamed));
+  const untouched = shares.filter((share) => !touched.includes(share));
+  const unnamed = touched.flatMap((share) => share.ordered).filter((item) => !isNamed(item));
+  const ordered = [...unnamed, ...statedBy(tied)];
+  const had = sumOf(touched.flatMap(({ granted }) => granted));
+
+  const mayReduce = tied.some(({ period }) => period.mayReduce === true);
+  const replaces = mayReduce || covers(grantOf(ordered), grantOf(had), featuresOf);
+  if (!replaces) return [...untouched, { ordered, granted: mostOf([had, sumOf(ordered)]), undecided: tied }];
+  // The smaller periods of a tie remain reductions.
+  if (!mayReduce && tied.length > 1) return [...untouched, { ordered, granted: ordered, undecided: tied }];
+  return [...untouched, ...ordered.map((item) => ({ ordered: [item], granted: [item], undecided: [] }))];
+}
+
+/** The items that periods of one rank state. In a tie the most of each counts, unless a period may reduce. */
+function statedBy(tied: readonly Covering[]): readonly Item[] {
+  const [first, second] = tied;
+  if (first !== undefined && second === undefined) return first.items;
+  const reducing = tied.map(({ period }) => period).filter(({ mayReduce }) => mayReduce === true);
+  const kept = tied.filter(
+    ({ period }) => period.mayReduce === true || reducing.every(({ unseen }) => unseen?.includes(period.reference)),
+  );
+  return mostOf(kept.map(({ items }) => items));
+}
+
+function reductionsIn({ granted, undecided }: Share): string[] {
+  const most = grantOf(granted);
+  const isLess = ({ products, machines }: Grant): boolean =>
+    machines < most.machines || [...most.products].some(([name, quantity]) => (products.get(name) ?? 0) < quantity);
+  return undecided.filter(({ items }) => isLess(grantOf(items))).map(({ period }) => period.reference);
 }

@@ -1,0 +1,17 @@
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { Office, Shop } from '@lic/vendor';
+import { expect, it } from 'vitest';
+import { lic } from '../../testing/printed.ts';
+
+it('lic office orders says what accepting an order would take away', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const shop = new Shop(await Office.create(directory.path, { vendor: 'acme' }));
+  const names = { customer: 'web', reference: 'in_1' };
+  const period = { products: { studio: 5 }, from: '2099-01-01', until: '2099-12-31', at: '2020-01-01T00:00:00Z' };
+  await shop.post({ type: 'subscription', ...names, ...period });
+  await shop.post({ type: 'end', ...names, reference: 'end', at: '2020-01-02T00:00:00Z', until: '2099-03-31' });
+  const { stdout } = await lic('office', 'orders', '--office', directory.path);
+  expect(stdout).toContain(
+    '  Accepting takes away:\n    studio: none instead of 5, from 2099-04-01 until 2099-12-31\n',
+  );
+});

@@ -1,0 +1,90 @@
+import { plain } from '@lic/interfaces';
+import { type Quantities, quantitiesText, type Reader, untilText, type Wordings } from './words.ts';
+
+type Named = {
+  customer: string;
+};
+
+/** A number that falls on some days. `until` is absent if it falls for good. */
+type Fall = {
+  before: number;
+  after: number;
+  from: string;
+  until?: string | undefined;
+};
+
+function fallText({ before, after, from, until }: Fall): string {
+  return `${after === 0 ? 'none' : after} instead of ${before}, from ${from} ${untilText(until)}`;
+}
+
+const sentFiles = 'A file that was already sent works until it ends.';
+
+/** Why a shop's order waits, and what accepting it would take away. */
+export const waitingOrderWordings = {
+  saleIsMissing: 'Its sale has not arrived.',
+  keyOfClerksCustomer: ({ customer }: Named) =>
+    `A clerk has recorded the customer ${customer}, whose key the shop would get.`,
+  orderAfterRefund: 'The sale is cancelled, and this order may be older than its refund.',
+  /** `quantities` has the differences, which are negative where the renewal has less. */
+  lateRenewalDiffers: (facts: Named & { quantities: Quantities; machines?: number | undefined }) => {
+    const { customer, quantities, machines } = facts;
+    const options = quantities.map(([name, more]) => `--${more > 0 ? 'add' : 'reduce'} ${name}=${Math.abs(more)}`);
+    const changes = quantities.map(([name, more]) => `${Math.abs(more)} ${more > 0 ? 'more' : 'fewer'} of ${name}`);
+    if (machines !== undefined) {
+      options.push(`--machines ${machines}`);
+      changes.push(`${machines} desktops in all`);
+    }
+    return {
+      text: 'This renewal adds no day, but has other quantities than the customer.',
+      command: `To change them from today, run lic issue ${customer} ${options.join(' ')}. Then dismiss this order.`,
+      page: `It has ${changes.join(', and ')}. To change them from today, use “Add” or “Reduce”. Then dismiss this order.`,
+    };
+  },
+  lowersDesktops: ({ before, after }: { before: number; after: number }) =>
+    `This lowers the desktops from ${before} to ${after} at once. Accept it once that is due.`,
+  /** `names` are the products that the renewal omits, and `quantities` would end them. */
+  renewsOmitted: (
+    facts: Named & { until: string; names: readonly string[]; added: readonly string[]; quantities: Quantities },
+  ) => ({
+    text: `This renews ${facts.names.join(', ')} too, beside the new ${facts.added.join(', ')}. Accept it if both are paid for.`,
+    command: `Otherwise run lic issue ${facts.customer} --renew ${facts.until} --product ${quantitiesText(facts.quantities, 'command')}, and dismiss it.`,
+    page: `Otherwise use “Renew” until ${facts.until} with ${quantitiesText(facts.quantities, 'page')}, and dismiss it.`,
+  }),
+
+  periodOfClerksCustomer: ({ customer }: Named) =>
+    `A clerk has recorded the customer ${customer}, whose license the shop would decide.`,
+  periodAfterCancellation: 'The sale is cancelled, and this order may be older than the cancellation.',
+  periodOverlapsSale: ({ quantities }: { quantities: Quantities }, reader: Reader) =>
+    `The period adds to the ${quantitiesText(quantities, reader)} that the customer has from other orders.`,
+  periodReduces:
+    'The period is recorded, but has less than another one for the same days. The customer has the most of each, unless you accept this reduction.',
+  periodLeavesLess: 'Together with the other periods, this one leaves the customer with less.',
+  /** `quantities` has the number of desktops for each product. */
+  desktopsDiffer: ({ quantities }: { quantities: Quantities }) =>
+    `The subscription would have ${quantities.map(([name, count]) => `${name} on ${count}`).join(' and ')} desktops, but a key gives all its desktops the same products. Move the item to a subscription of its own in the shop, and dismiss this order.`,
+  takesPeriodBack: ({ from, until }: { from: string; until: string }) =>
+    `This takes back the period from ${from} until ${until}. ${sentFiles}`,
+  endsPeriods: ({ until }: { until: string }) => `This ends days that were paid for, after ${until}. ${sentFiles}`,
+  endWithoutPeriods: ({ customer }: Named) => `${customer} has no paid period that this order could end.`,
+  /** An obstacle whose error has no cause, because its message suits every reader. */
+  orderRefused: ({ message }: { message: string }) => message,
+
+  takesSeats: (facts: Fall & { product: string }) => `${facts.product}: ${fallText(facts)}`,
+  takesDesktops: (fall: Fall) => `desktops: ${fallText(fall)}`,
+  takesMaintenance: ({ feature, before, after }: { feature: string; before: string; after: string }) =>
+    `maintenance of "${feature}": until ${after} instead of ${before}`,
+
+  noSuchWaitingOrder: ({ customer, reference }: Named & { reference: string }) => ({
+    text: plain(`No order "${reference}" of ${customer} waits.`),
+    command: 'lic office orders lists those that do.',
+    page: 'Somebody may have decided it meanwhile.',
+  }),
+  /** `sentences` are the order's new reasons in the command's words. */
+  orderStillWaits: ({ isChanged, sentences }: { isChanged: boolean; sentences: readonly string[] }) => {
+    const text = `The order still waits, because ${isChanged ? 'its reasons have changed' : "it can't be recorded"}`;
+    return {
+      command: `${text}:${sentences.map((one) => `\n  ${one}`).join('')}`,
+      page: `${text}. Look at it again under “Waiting”.`,
+    };
+  },
+} satisfies Wordings;
