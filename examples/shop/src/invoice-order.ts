@@ -1,8 +1,16 @@
 import type Stripe from 'stripe';
+import { dateOf, type EndOrder, type Item, instantOf, justAfter, type SubscriptionOrder } from './orders.ts';
 
-/** What each of your prices sells. A price's quantity counts either desktops, or floating seats on servers. */
-const prices: Readonly<Record<string, { readonly product: string; readonly counts: 'desktops' | 'seats' }>> = {
+/** What a price sells. Its quantity counts either desktops, or floating seats on servers. */
+interface Price {
+  readonly product: string;
+  readonly counts: 'desktops' | 'seats';
+}
+
+/** Your prices. Keep those that you no longer offer, since a credit names them. */
+const prices: Readonly<Record<string, Price>> = {
   price_compare_desktop: { product: 'compare', counts: 'desktops' },
+  price_compare_floating: { product: 'compare', counts: 'seats' },
   price_studio_desktop: { product: 'studio', counts: 'desktops' },
   price_studio_floating: { product: 'studio', counts: 'seats' },
 };
@@ -12,80 +20,152 @@ export type Line = Pick<Stripe.InvoiceLineItem, 'amount' | 'parent' | 'period' |
 
 /** The fields of an invoice that the webhook reads. */
 export interface Invoice
-  extends Pick<Stripe.Invoice, 'id' | 'status' | 'parent' | 'billing_reason' | 'customer_name' | 'customer_email'> {
+  extends Pick<Stripe.Invoice, 'id' | 'status' | 'created' | 'total' | 'parent' | 'billing_reason'>,
+    Pick<Stripe.Invoice, 'customer_name' | 'customer_email'> {
   readonly lines: Pick<Stripe.ApiList<Line>, 'data' | 'has_more'>;
 }
 
-/** The office's order that says that a period is paid for. */
-export interface SubscriptionOrder {
-  readonly type: 'subscription';
-  readonly customer: string;
-  readonly reference: string;
-  readonly products: Readonly<Record<string, number>>;
-  readonly machines: number | undefined;
-  readonly from: string;
-  readonly until: string;
-  readonly licensee: string | null;
-  readonly email: string | undefined;
+/** The lines of a subscription's paid invoice that concern time. */
+interface Bill {
+  readonly subscription: string;
+  /** The lines that pay for the items as they are now. */
+  readonly charges: readonly Line[];
+  /** The period that all charges cover. Undefined if the invoice only credits. */
+  readonly period: Line['period'] | undefined;
+  /** The lines that give back unused time, from that period's start on. */
+  readonly credits: readonly Line[];
 }
 
 const daySeconds = 86_400;
-const dateOf = (seconds: number): string => new Date(seconds * 1000).toISOString().slice(0, 10);
-export const idOf = (object: string | { readonly id: string }): string =>
-  typeof object === 'string' ? object : object.id;
 
-/** The order for an invoice, or undefined unless it pays for a subscription. The same invoice gives the same order. */
+export function idOf(object: string | { readonly id: string }): string {
+  return typeof object === 'string' ? object : object.id;
+}
+
+/**
+ * The period that an invoice pays for, or undefined unless it pays for a subscription. The same invoice gives the same
+ * order. Throws if one license key can't express the invoice.
+ */
 export function orderOf(invoice: Invoice): SubscriptionOrder | undefined {
-  const subscription = invoice.parent?.subscription_details?.subscription;
-  if (invoice.status !== 'paid' || subscription === undefined) return undefined;
-  if (invoice.lines.has_more) throw new Error(`The event lacks some lines of ${invoice.id}.`);
-  const charged = invoice.lines.data.filter(paysForTime);
-  // A renewal may also bill the upgrades of the period that has just ended.
-  const start = Math.max(...charged.map(({ period }) => period.start));
-  const lines = charged.filter(({ period }) => period.start === start);
-  const end = lines[0]?.period.end;
-  if (end === undefined) return undefined;
-  if (lines.some(({ period }) => period.end !== end)) throw new Error(`${invoice.id} mixes billing intervals.`);
+  const bill = billOf(invoice);
+  if (bill?.period === undefined) return undefined;
+  const { start, end } = bill.period;
+  // Stripe renews in the middle of a day. That day belongs to the old period, so that no paid hour is unlicensed.
+  const isRenewal = invoice.billing_reason === 'subscription_cycle';
   return {
     type: 'subscription',
-    customer: idOf(subscription),
+    customer: bill.subscription,
     reference: invoice.id,
-    ...quantitiesOf(lines),
-    // Stripe renews in the middle of a day. That day belongs to the old period, so that no paid hour is unlicensed.
-    from: dateOf(isRenewalDay(invoice, start, end) ? Math.min(start + daySeconds, end) - 1 : start),
+    ...quantitiesOf(invoice, bill.charges),
+    from: dateOf(isRenewal ? Math.min(start + daySeconds, end) - 1 : start),
     until: dateOf(end - 1),
+    // An invoice that is paid late must not outrank the changes that were made meanwhile.
+    at: instantOf(Math.min(start, invoice.created)),
+    // The invoice of a change omits the unchanged items, and the office keeps those that an order does not name.
+    items: [
+      ...bill.credits.map((line) => ({ ...itemOf(line), quantity: 0 })),
+      ...bill.charges.map((line) => ({ ...itemOf(line), quantity: line.quantity ?? 1 })),
+    ],
     licensee: invoice.customer_name,
     email: invoice.customer_email ?? undefined,
   };
 }
 
-/** An upgrade on the day of a renewal begins with it. Otherwise the smaller renewal would begin last, and decide. */
-function isRenewalDay({ billing_reason: reason }: Invoice, start: number, end: number): boolean {
-  if (reason !== 'subscription_update') return reason === 'subscription_cycle';
-  const dayOfMonth = (seconds: number): number => new Date(seconds * 1000).getUTCDate();
-  const isMonthEnd = (seconds: number): boolean => dayOfMonth(seconds + daySeconds) === 1;
-  const isSameDay = dayOfMonth(start) === dayOfMonth(end) || (isMonthEnd(start) && isMonthEnd(end));
-  // An upgrade that restarts the cycle has the same time of day at both ends, and follows no renewal.
-  return isSameDay && end - start > daySeconds && start % daySeconds > end % daySeconds && end % daySeconds > 0;
+/** The end of the time that an invoice credits and does not bill anew. Undefined if there is none, as in an upgrade. */
+export function creditedEndOf(invoice: Invoice): EndOrder | undefined {
+  const bill = billOf(invoice);
+  if (bill === undefined) return undefined;
+  const { subscription, period } = bill;
+  const credits = bill.credits.filter((line) => period === undefined || line.period.end > period.end);
+  if (credits.length === 0) return undefined;
+  const end = {
+    type: 'end',
+    customer: subscription,
+    reference: `${invoice.id}-credit`,
+    items: credits.map(itemOf),
+  } as const;
+  // The new period replaces the credited items on its own days, so only the time after it has to end.
+  if (period !== undefined)
+    return { ...end, at: justAfter(Math.min(period.start, invoice.created)), until: dateOf(period.end - 1) };
+  return { ...end, at: justAfter(invoice.created), until: dateOf(latestStart(credits)) };
 }
 
-/** Excludes one-time fees, and the credit for an old plan's unused time. */
-function paysForTime({ parent, amount, quantity }: Line): boolean {
-  const details = parent?.subscription_item_details ?? parent?.invoice_item_details;
-  const isRecurring = parent?.type === 'subscription_item_details' || details?.proration === true;
-  return isRecurring && amount >= 0 && quantity !== 0 && !details?.proration_details?.credited_items;
+function billOf(invoice: Invoice): Bill | undefined {
+  const details = invoice.parent?.subscription_details;
+  if (invoice.status !== 'paid' || !details) return undefined;
+  if (invoice.lines.has_more) throw new Error(`The event lacks some lines of ${invoice.id}.`);
+  const subscription = idOf(details.subscription);
+  const lines = invoice.lines.data.filter(isForTime);
+  const credits = lines.filter(isCredit);
+
+  // An invoice may collect several changes of an item, and the last one counts.
+  const isOutdated = (line: Line): boolean =>
+    lines.some((other) => other.period.start > line.period.start && keyOf(other) === keyOf(line));
+  const current = lines.filter((line) => !isCredit(line) && line.quantity !== 0 && !isOutdated(line));
+  const start = latestStart(current);
+  // A renewal may also bill the changes of the period that has just ended.
+  const charges = current.filter(({ period }) => period.start === start || period.end > start);
+  const end = charges[0]?.period.end;
+  if (end === undefined) return { subscription, charges, period: undefined, credits };
+  if (charges.some(({ period }) => period.end !== end))
+    throw new Error(`${invoice.id} mixes billing intervals, but an order has one period. Use a subscription for each.`);
+  return { subscription, charges, period: { start, end }, credits: credits.filter(({ period }) => period.end > start) };
 }
 
-function quantitiesOf(lines: readonly Line[]): Pick<SubscriptionOrder, 'products' | 'machines'> {
-  const products: Record<string, number> = {};
-  let machines: number | undefined;
-  for (const { pricing, quantity } of lines) {
-    const id = idOf(pricing?.price_details?.price ?? '');
-    const price = prices[id];
-    if (price === undefined) throw new Error(`The table of prices lacks "${id}".`);
-    // Each desktop gets all products.
-    if (price.counts === 'desktops') machines = Math.max(machines ?? 0, quantity ?? 1);
-    products[price.product] = price.counts === 'desktops' ? 1 : (products[price.product] ?? 0) + (quantity ?? 1);
+function latestStart(lines: readonly Line[]): number {
+  return Math.max(...lines.map(({ period }) => period.start));
+}
+
+function detailsOf({ parent }: Line) {
+  return parent?.subscription_item_details ?? parent?.invoice_item_details;
+}
+
+/** Excludes one-time fees. */
+function isForTime(line: Line): boolean {
+  return line.parent?.type === 'subscription_item_details' || detailsOf(line)?.proration === true;
+}
+
+function isCredit(line: Line): boolean {
+  return line.amount < 0 || Boolean(detailsOf(line)?.proration_details?.credited_items);
+}
+
+function priceIdOf({ pricing }: Line): string {
+  const price = pricing?.price_details?.price;
+  return price === undefined ? 'no price' : idOf(price);
+}
+
+/** Tells the items of an invoice apart. A proration that Stripe lists as an invoice item names only its price. */
+function keyOf(line: Line): string {
+  return line.parent?.subscription_item_details?.subscription_item ?? priceIdOf(line);
+}
+
+function priceOf(line: Line): Price {
+  const price = prices[priceIdOf(line)];
+  if (price === undefined) throw new Error(`The table of prices lacks "${priceIdOf(line)}".`);
+  return price;
+}
+
+function itemOf(line: Line): Item {
+  return { id: line.parent?.subscription_item_details?.subscription_item, product: priceOf(line).product };
+}
+
+function quantitiesOf({ id }: Invoice, charges: readonly Line[]): Pick<SubscriptionOrder, 'products' | 'machines'> {
+  const totals = new Map<string, number>();
+  for (const line of charges) {
+    const { product } = priceOf(line);
+    totals.set(product, (totals.get(product) ?? 0) + (line.quantity ?? 1));
   }
-  return { products, machines };
+  const kinds = new Set(charges.map((line) => priceOf(line).counts));
+  if (kinds.size > 1)
+    throw new Error(`${id} has desktops and floating seats, but a key is for one kind. Use a subscription for each.`);
+  if (kinds.has('seats')) return { products: Object.fromEntries(totals), machines: undefined };
+
+  const [machines, other] = new Set(totals.values());
+  if (other !== undefined) {
+    const counts = Array.from(totals, ([product, count]) => `${product} on ${count}`).join(' and ');
+    throw new Error(
+      `${id} has ${counts} desktops, but a key gives all its desktops the same products. Use a subscription for each.`,
+    );
+  }
+  return { products: Object.fromEntries(Array.from(totals.keys(), (product) => [product, 1])), machines };
 }

@@ -1,46 +1,15 @@
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { ed25519Scheme } from '@lic/core';
-import { silentLogger } from '@lic/interfaces';
-import { ws } from '@lic/transport-ws';
-import { Office, Shop as OfficeShop, Sales } from '@lic/vendor';
-import { OfficeService } from '@lic/vendor/service';
 import Stripe from 'stripe';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { type Line, orderOf } from './invoice-order.ts';
 import { invoice, line, send } from './samples.ts';
-import { answer, type Shop } from './webhook.ts';
+import { serveShop } from './testing/served-shop.ts';
+import { answer } from './webhook.ts';
 
 const now = Math.floor(Date.now() / 1000);
 const days = (first: number, last: number) => ({ start: now + first * 86_400, end: now + last * 86_400 });
 const between = (start: string, end: string) => ({ start: Date.parse(start) / 1000, end: Date.parse(end) / 1000 });
 const credit = (paid: Line): Line => ({ ...paid, amount: -paid.amount });
 const purchase = invoice('in_1', 'subscription_create', line('price_compare_desktop', 1, days(-10, 20)));
-
-async function openShop() {
-  const directory = await mkdtemp(join(tmpdir(), 'shop-'));
-  const office = await Office.create(directory, { vendor: 'acme' });
-  const { privateKeyPem } = await ed25519Scheme.generate();
-  const service = await OfficeService.open(office, { signers: [privateKeyPem], version: '1' });
-  const listener = await ws()({ runtime: office.store.runtime, logger: silentLogger }).listen('ws://127.0.0.1:0', {
-    onRequest: service.handle,
-    onConnection: (connection) => connection.abort(),
-  });
-  onTestFinished(async () => {
-    await service.close();
-    await listener.close();
-    await rm(directory, { recursive: true });
-  });
-  const mails: string[] = [];
-  const shop: Shop = {
-    secret: 'whsec_test',
-    office: { url: listener.address.replace(/^ws/, 'http'), token: await new OfficeShop(office).newToken() },
-    links: new Map<string, string>(),
-    deliverKey: (key, { email }) => void mails.push(`${email} ${key}`),
-  };
-  return { office, service, shop, mails, sales: new Sales(office) };
-}
 
 it.each([
   ['15:30', '2040-02-15', '2040-02-16'],
@@ -53,11 +22,19 @@ it.each([
 });
 
 it.each([
-  ['2040-03-01T15:00Z', '2040-03-02'],
-  ['2040-03-09T15:00Z', '2040-03-09'],
-])('begins an upgrade of %s no earlier than the renewal that it follows', (start, from) => {
-  const upgrade = line('price_studio_floating', 8, between(start, '2040-04-01T10:00Z'));
-  expect(orderOf(invoice('in_3', 'subscription_update', upgrade))).toMatchObject({ from });
+  ['2040-03-01T16:00Z', '2040-03-01T15:00:00.000Z'],
+  ['2040-02-20T09:00Z', '2040-02-20T09:00:00.000Z'],
+])('bills the period of an invoice that was created at %s from %s', (created, at) => {
+  const upgrade = line('price_studio_floating', 8, between('2040-03-01T15:00Z', '2040-04-01T10:00Z'));
+  const order = orderOf({ ...invoice('in_3', 'subscription_update', upgrade), created: Date.parse(created) / 1000 });
+  expect(order).toMatchObject({ from: '2040-03-01', at });
+});
+
+it('takes the last change of each item from an invoice that collects several', () => {
+  const studio = (seats: number, first: number) => line('price_studio_floating', seats, days(first, 20));
+  const second = line('price_compare_floating', 2, days(-5, 20), 'si_2');
+  const lines = [credit(studio(5, -5)), studio(8, -5), second, credit(studio(8, -1)), studio(9, -1)];
+  expect(orderOf(invoice('in_2', 'subscription_update', ...lines))?.products).toEqual({ studio: 9, compare: 2 });
 });
 
 it("leaves out of a renewal the last period's prorations, and one-time fees", () => {
@@ -68,7 +45,8 @@ it("leaves out of a renewal the last period's prorations, and one-time fees", ()
 });
 
 it('sells, upgrades in mid-period, and delivers one key', { tags: 'slow' }, async () => {
-  const { office, shop, mails, sales } = await openShop();
+  await using served = await serveShop();
+  const { office, shop, mails, sales } = served;
   expect(await send('invoice.paid', { ...purchase, customer_name: 'Example\nLtd ' }, shop)).toMatchObject({
     text: 'in_1 is recorded.',
   });
@@ -81,7 +59,8 @@ it('sells, upgrades in mid-period, and delivers one key', { tags: 'slow' }, asyn
 });
 
 it('posts nothing that is unsigned or unpaid', { tags: 'slow' }, async () => {
-  const { office, shop } = await openShop();
+  await using served = await serveShop();
+  const { office, shop } = served;
   const payload = JSON.stringify({ type: 'invoice.paid', data: { object: purchase } });
   const signed = (options: object) =>
     Stripe.webhooks.generateTestHeaderString({ payload, secret: shop.secret, ...options });
@@ -97,7 +76,8 @@ it('posts nothing that is unsigned or unpaid', { tags: 'slow' }, async () => {
 });
 
 it('lets Stripe repeat an event until the buyer has the key', { tags: 'slow' }, async () => {
-  const { service, shop, mails } = await openShop();
+  await using served = await serveShop();
+  const { service, shop, mails } = served;
   const unknown = invoice('in_0', 'subscription_create', line('price_new', 1, days(0, 30)));
   const failures = [
     await send('invoice.paid', unknown, shop),
@@ -112,7 +92,8 @@ it('lets Stripe repeat an event until the buyer has the key', { tags: 'slow' }, 
 });
 
 it('passes a full refund on, once its invoice is known', { tags: 'slow' }, async () => {
-  const { office, shop } = await openShop();
+  await using served = await serveShop();
+  const { clerk, shop } = served;
   const charge = { id: 'ch_1', payment_intent: 'pi_1', refunded: true, created: now } satisfies Partial<Stripe.Charge>;
   const payment = { invoice: 'in_1', payment: { type: 'payment_intent', payment_intent: 'pi_1' } } as const;
   expect((await send('charge.refunded', charge, shop)).status).toBe(503);
@@ -120,7 +101,7 @@ it('passes a full refund on, once its invoice is known', { tags: 'slow' }, async
   await send('invoice_payment.paid', payment satisfies Partial<Stripe.InvoicePayment>, shop);
   await send('invoice.paid', purchase, shop);
   await send('charge.refunded', { ...charge, refunded: false }, shop);
-  expect(await new OfficeShop(office).waiting()).toEqual([]);
+  expect(await clerk.waiting()).toEqual([]);
   expect((await send('charge.refunded', charge, shop)).text).toBe('The refund of in_1 is waiting.');
-  expect(await new OfficeShop(office).waiting()).toMatchObject([{ order: { customer: 'sub_1', of: 'in_1' } }]);
+  expect(await clerk.waiting()).toMatchObject([{ order: { customer: 'sub_1', of: 'in_1' } }]);
 });

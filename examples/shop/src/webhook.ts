@@ -1,20 +1,19 @@
 import Stripe from 'stripe';
-import { idOf, orderOf, type SubscriptionOrder } from './invoice-order.ts';
+import { creditedEndOf, type Invoice, idOf, orderOf } from './invoice-order.ts';
+import { type Links, note } from './notes.ts';
+import { type OfficeAccess, post, type SubscriptionOrder } from './orders.ts';
+import { onCancellation, onCreditNote, onDispute, onRefund } from './refunds.ts';
 
 /** What the webhook needs. */
 export interface Shop {
   /** The endpoint's signing secret, from Stripe. */
   readonly secret: string;
-  /** The URL of `lic office serve`, and the token of `lic office shop-token`. */
-  readonly office: { readonly url: string; readonly token: string };
-  /** A durable map from payments to invoices, and from invoices to subscriptions. A refund names only its payment. */
-  readonly links: { get(id: string): string | undefined; set(id: string, target: string): unknown };
+  readonly office: OfficeAccess;
+  /** Links payments to invoices and invoices to subscriptions, since a refund names only its payment. It also has notes. */
+  readonly links: Links;
   /** Sends the buyer the license key. It runs again if Stripe repeats the event. */
   readonly deliverKey: (key: string, order: SubscriptionOrder) => void | Promise<void>;
 }
-
-/** For how long Stripe repeats an event. */
-const retrySeconds = 3 * 86_400;
 
 /** Answers one request of Stripe, which repeats the event unless the status is 200. `body` must be unparsed. */
 export async function answer(
@@ -32,41 +31,40 @@ export async function answer(
 }
 
 async function handle(event: Stripe.Event, shop: Shop): Promise<string> {
-  if (event.type === 'invoice.paid') {
-    const order = orderOf(event.data.object);
-    shop.links.set(event.data.object.id, order?.customer ?? '');
-    if (order === undefined) return 'The invoice pays for no subscription.';
-    const { state, key } = await post(order, shop);
-    if (key !== undefined) await shop.deliverKey(key, order);
-    return `${order.reference} is ${state}.`;
-  }
-  if (event.type === 'invoice_payment.paid') {
-    const { payment, invoice } = event.data.object;
-    shop.links.set(idOf(payment.payment_intent ?? payment.charge ?? event.data.object), idOf(invoice));
-    return 'The payment is noted.';
-  }
-  return event.type === 'charge.refunded' ? await refund(event.data.object, shop) : 'The event is not needed.';
+  if (event.type === 'invoice.paid') return await onInvoice(event.data.object, shop);
+  if (event.type === 'charge.refunded') return await onRefund(event.data.object, event.created, shop);
+  if (event.type === 'credit_note.created') return await onCreditNote(event.data.object, shop);
+  if (event.type === 'charge.dispute.closed') return await onDispute(event.data.object, shop);
+  if (event.type === 'customer.subscription.deleted') return await onCancellation(event.data.object, shop);
+  if (event.type !== 'invoice_payment.paid') return 'The event is not needed.';
+  const { payment, invoice } = event.data.object;
+  shop.links.set(idOf(payment.payment_intent ?? payment.charge ?? event.data.object), idOf(invoice));
+  return 'The payment is noted.';
 }
 
-async function refund(charge: Stripe.Charge, shop: Shop): Promise<string> {
-  if (!charge.refunded) return 'A partial refund takes nothing back.';
-  const of = shop.links.get(idOf(charge.payment_intent ?? charge));
-  const customer = of === undefined ? undefined : shop.links.get(of);
-  if (customer === undefined && Date.now() / 1000 < charge.created + retrySeconds)
-    throw new Error(`The invoice of ${charge.id} has not arrived yet.`);
-  if (!customer) return `${charge.id} has paid for no known subscription.`;
-  const { state } = await post({ type: 'refund', customer, reference: `${of}-refund`, of }, shop);
-  return `The refund of ${of} is ${state}.`;
+async function onInvoice(invoice: Invoice, shop: Shop): Promise<string> {
+  const order = orderOf(invoice);
+  const end = creditedEndOf(invoice);
+  const periodEnd = Math.max(
+    0,
+    ...invoice.lines.data.filter(({ amount }) => amount >= 0).map(({ period }) => period.end),
+  );
+  note(shop.links, 'terms', invoice.id, { total: invoice.total, end: periodEnd });
+  shop.links.set(invoice.id, order?.customer ?? '');
+
+  const outcomes: string[] = [];
+  if (order !== undefined) outcomes.push(await payPeriod(order, shop));
+  if (end !== undefined) outcomes.push(`The end of the credited time is ${(await post(end, shop.office)).state}.`);
+  return outcomes.length === 0 ? 'The invoice pays for no subscription.' : outcomes.join(' ');
 }
 
-async function post(order: object, { office }: Shop): Promise<{ state: string; key?: string }> {
-  const response = await fetch(`${office.url}/v1/orders`, {
-    method: 'POST',
-    headers: { authorization: `Bearer ${office.token}`, 'content-type': 'application/json' },
-    body: JSON.stringify(order),
-    signal: AbortSignal.timeout(15_000),
-  });
-  // A refusal is repeated too: it may succeed once the token or the catalog is corrected.
-  if (!response.ok) throw new Error(`The office answers ${response.status}: ${await response.text()}`);
-  return (await response.json()) as { state: string; key?: string };
+async function payPeriod(order: SubscriptionOrder, shop: Shop): Promise<string> {
+  const { state, key, problem } = await post(order, shop.office);
+  // Only the office knows the items that the invoice omits. It keeps the order for a clerk.
+  if (problem === 'itemsDiffer')
+    throw new Error(
+      `${order.reference} does not fit the other items of ${order.customer}: a key is either for floating seats, or for desktops that all get the same products. Use a subscription for each, and dismiss the waiting order.`,
+    );
+  if (key !== undefined) await shop.deliverKey(key, order);
+  return `${order.reference} is ${state}.`;
 }

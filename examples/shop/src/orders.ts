@@ -1,0 +1,80 @@
+// The office's orders that the webhook posts. docs/reference/office-service.md describes their fields.
+
+/** An item of a subscription. */
+export interface Item {
+  readonly id: string | undefined;
+  readonly product: string;
+}
+
+interface Names {
+  /** The subscription's id. */
+  readonly customer: string;
+  readonly reference: string;
+}
+
+/** Says that a period is paid for. */
+export interface SubscriptionOrder extends Names {
+  readonly type: 'subscription';
+  readonly products: Readonly<Record<string, number>>;
+  readonly machines: number | undefined;
+  readonly from: string;
+  readonly until: string;
+  readonly at: string;
+  readonly items: readonly (Item & { readonly quantity: number })[];
+  readonly licensee: string | null;
+  readonly email: string | undefined;
+}
+
+/** Cuts what was billed before `at`, or only these items, after the day `until`. */
+export interface EndOrder extends Names {
+  readonly type: 'end';
+  readonly at: string;
+  readonly until: string;
+  readonly items?: readonly Item[];
+}
+
+/** Takes back another order. */
+interface RefundOrder extends Names {
+  readonly type: 'refund';
+  readonly of: string;
+}
+
+/** The URL of `lic office serve`, and the token of `lic office shop-token`. */
+export interface OfficeAccess {
+  readonly url: string;
+  readonly token: string;
+}
+
+interface Answer {
+  readonly state: 'recorded' | 'waiting' | 'ignored';
+  readonly key?: string;
+  readonly problem?: 'itemsDiffer';
+}
+
+/** One of Stripe's times as an instant in UTC. */
+export function instantOf(seconds: number): string {
+  return new Date(seconds * 1000).toISOString();
+}
+
+/** The `at` of an end that happens at this time. It also cuts what was billed in the same second. */
+export function justAfter(seconds: number): string {
+  return instantOf(seconds + 1);
+}
+
+/** The day in UTC of one of Stripe's times. */
+export function dateOf(seconds: number): string {
+  return instantOf(seconds).slice(0, 10);
+}
+
+/** Posts an order. Throws unless the office has taken it. */
+export async function post(order: SubscriptionOrder | EndOrder | RefundOrder, office: OfficeAccess): Promise<Answer> {
+  const response = await fetch(`${office.url}/v1/orders`, {
+    method: 'POST',
+    headers: { authorization: `Bearer ${office.token}`, 'content-type': 'application/json' },
+    body: JSON.stringify(order),
+    signal: AbortSignal.timeout(15_000),
+  });
+  // A refusal is repeated too: it may succeed once the token or the catalog is corrected.
+  if (!response.ok) throw new Error(`The office answers ${response.status}: ${await response.text()}`);
+  return (await response.json()) as Answer;
+}

@@ -1,0 +1,113 @@
+import type Stripe from 'stripe';
+import { idOf } from './invoice-order.ts';
+import { type Links, note, noted } from './notes.ts';
+import { dateOf, justAfter, type OfficeAccess, post } from './orders.ts';
+
+// Money that goes back to a buyer. All of an invoice takes its period back. A part of it ends the paid days only if the
+// subscription is cancelled too.
+
+/** The fields of Stripe's objects that the webhook reads. */
+export type Charge = Pick<Stripe.Charge, 'id' | 'created' | 'payment_intent' | 'refunded'>;
+export type CreditNote = Pick<Stripe.CreditNote, 'id' | 'created' | 'invoice' | 'total' | 'type'>;
+export type Dispute = Pick<Stripe.Dispute, 'id' | 'created' | 'charge' | 'payment_intent' | 'status'>;
+export type Subscription = Pick<Stripe.Subscription, 'id' | 'ended_at'>;
+
+interface Context {
+  readonly office: OfficeAccess;
+  readonly links: Links;
+}
+
+/** A paid invoice, and its subscription. */
+interface Paid {
+  readonly invoice: string;
+  readonly customer: string;
+}
+
+const daySeconds = 86_400;
+/** For how long Stripe repeats an event. */
+const retrySeconds = 3 * daySeconds;
+/** A partial refund that is older than this at a cancellation was goodwill, and did not pay for the unused time. */
+const refundLeadSecondsMax = 3 * daySeconds;
+
+/** Handles `charge.refunded`, which happened at `refundedAt`. */
+export async function onRefund(charge: Charge, refundedAt: number, context: Context): Promise<string> {
+  const paid = paidBy(context.links.get(idOf(charge.payment_intent ?? charge)), charge, context);
+  if (paid === undefined) return `${charge.id} has paid for no known subscription.`;
+  return await (charge.refunded ? refundAll(paid, context) : refundPart(paid, refundedAt, context));
+}
+
+/** Handles `credit_note.created`. A credit to the buyer's balance has no other event. */
+export async function onCreditNote(creditNote: CreditNote, context: Context): Promise<string> {
+  if (creditNote.type === 'pre_payment') return 'The credit note only lowers an open invoice.';
+  const { links } = context;
+  const paid = paidBy(idOf(creditNote.invoice), creditNote, context);
+  if (paid === undefined) return `${creditNote.id} credits no known subscription.`;
+  const credits = { ...noted(links, 'credits', paid.invoice), [creditNote.id]: creditNote.total };
+  note(links, 'credits', paid.invoice, credits);
+  const credited = Object.values(credits).reduce((sum, total) => sum + total, 0);
+  const isWhole = credited >= (noted(links, 'terms', paid.invoice)?.total ?? Infinity);
+  return await (isWhole ? refundAll(paid, context) : refundPart(paid, creditNote.created, context));
+}
+
+/** Handles `charge.dispute.closed`. A dispute that you have lost is a refund, until the bank changes its mind. */
+export async function onDispute(dispute: Dispute, context: Context): Promise<string> {
+  const { links, office } = context;
+  const outcomes = [...new Set([...(noted(links, 'outcomes', dispute.id) ?? []), dispute.status])];
+  note(links, 'outcomes', dispute.id, outcomes);
+  if (!outcomes.includes('lost')) return 'The dispute takes nothing back.';
+  const paid = paidBy(links.get(idOf(dispute.payment_intent ?? dispute.charge)), dispute, context);
+  if (paid === undefined) return `${dispute.id} concerns no known subscription.`;
+
+  const { invoice, customer } = paid;
+  const reference = `${invoice}-chargeback`;
+  const { state } = await post({ type: 'refund', customer, reference, of: invoice }, office);
+  if (!outcomes.includes('won')) return `The chargeback of ${invoice} is ${state}.`;
+  const reversal = await post({ type: 'refund', customer, reference: `${reference}-won`, of: reference }, office);
+  return `The reversal of the chargeback of ${invoice} is ${reversal.state}.`;
+}
+
+/** Handles `customer.subscription.deleted`. */
+export async function onCancellation({ id, ended_at: endedAt }: Subscription, context: Context): Promise<string> {
+  if (endedAt !== null) note(context.links, 'ended', id, endedAt);
+  return (await endIfRefunded(id, context)) ?? 'The subscription keeps its paid days.';
+}
+
+/** Finds an invoice's subscription. Throws while the invoice's own events may still arrive. */
+function paidBy(
+  invoice: string | undefined,
+  source: Pick<Charge, 'id' | 'created'>,
+  { links }: Context,
+): Paid | undefined {
+  const customer = invoice === undefined ? undefined : links.get(invoice);
+  if (invoice !== undefined && customer) return { invoice, customer };
+  if (customer === undefined && Date.now() / 1000 < source.created + retrySeconds)
+    throw new Error(`The invoice of ${source.id} has not arrived yet.`);
+  return undefined;
+}
+
+async function refundAll({ invoice, customer }: Paid, { office }: Context): Promise<string> {
+  const { state } = await post({ type: 'refund', customer, reference: `${invoice}-refund`, of: invoice }, office);
+  return `The refund of ${invoice} is ${state}.`;
+}
+
+async function refundPart({ invoice, customer }: Paid, refundedAt: number, context: Context): Promise<string> {
+  const refunds = noted(context.links, 'refunds', customer) ?? {};
+  note(context.links, 'refunds', customer, { ...refunds, [invoice]: Math.max(refunds[invoice] ?? 0, refundedAt) });
+  return (await endIfRefunded(customer, context)) ?? 'A partial refund takes nothing back.';
+}
+
+/** Ends a cancelled subscription on its last day, if time after that was refunded. Either event may come first. */
+async function endIfRefunded(customer: string, { links, office }: Context): Promise<string | undefined> {
+  const endedAt = noted(links, 'ended', customer);
+  if (endedAt === undefined) return undefined;
+  const isRefunded = Object.entries(noted(links, 'refunds', customer) ?? {}).some(([invoice, refundedAt]) => {
+    const isGoodwill = refundedAt < endedAt - refundLeadSecondsMax;
+    // An earlier version of this webhook has noted no terms.
+    const paidUntil = noted(links, 'terms', invoice)?.end ?? Infinity;
+    return !isGoodwill && paidUntil > endedAt;
+  });
+  if (!isRefunded) return undefined;
+  const end = { customer, reference: `${customer}-end`, at: justAfter(endedAt), until: dateOf(endedAt) };
+  const { state } = await post({ type: 'end', ...end }, office);
+  return `The end of ${customer} is ${state}.`;
+}
