@@ -2,7 +2,6 @@ import { existsSync } from 'node:fs';
 import { appendFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import type { LicenseSigner } from '@lic/core';
 import { decodeText, errorCode, LicError, plain, type Runtime } from '@lic/interfaces';
 import { refusal } from '../causes/cause.ts';
 import { type Customer, type CustomerFilter, listCustomers } from '../customers/customer-list.ts';
@@ -32,6 +31,7 @@ import { readStatement } from '../statements/read-statement.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { catalogName } from '../store/documents.ts';
 import type { JournalScope, OfficeStore } from '../store/office-store.ts';
+import type { IssuedFile, IssueOptions } from './issue-options.ts';
 import { type CustomerState, changeFor, notConfirmed, readCustomerState, readIssued } from './order-change.ts';
 
 /** Options of {@link Office}. */
@@ -42,44 +42,7 @@ export interface OfficeOptions {
   readonly secret?: string | undefined;
 }
 
-/** Options of {@link Office.issue}. */
-export interface IssueOptions extends Author {
-  /**
-   * The vendor's private key as unencrypted PKCS#8 PEM, or `{ publicKey, sign }` for a key that is kept elsewhere, such
-   * as in an HSM. The office never stores it.
-   */
-  readonly signer: string | LicenseSigner;
-  /**
-   * The confirmation of the order's warnings. Show the result of {@link Office.plan} to a person, and pass it here: the
-   * order is then issued only if its plan is still the same. `true` accepts any warnings. Default: false.
-   */
-  readonly confirmed?: boolean | IssuePlan | undefined;
-  /** A callback that gets the customer's journal under the office's lock, and may throw to refuse the order. */
-  readonly check?: (journal: Journal) => void;
-  /** Like `check`, but it runs once the order is planned, and also gets the plan and the entry to be recorded. */
-  readonly review?: (draft: {
-    /** The validated order. */
-    readonly order: Order;
-    /** What the order would do. */
-    readonly plan: IssuePlan;
-    /** What the journal would record. */
-    readonly entry: Omit<LicenseEntry, 'keyId'>;
-    /** The customer's journal before the order. */
-    readonly journal: Journal;
-  }) => void | Promise<void>;
-}
-
-/** A license file that the journal records. */
-export interface IssuedFile {
-  /** The text of the license file to send to the customer. Empty if the entry has `sale`. */
-  readonly text: string;
-  /** The path of the office's copy of the file. Empty if the entry has `sale`. */
-  readonly path: string;
-  /** The journal's record of the order. */
-  readonly entry: LicenseEntry;
-  /** The plan that was carried out. Absent if the file was issued earlier, as for a repeated `reference`. */
-  readonly plan?: IssuePlan;
-}
+export type { IssuedFile, IssueOptions };
 
 /**
  * A vendor's office: the catalog of products, the journal of orders, and the issued license files.

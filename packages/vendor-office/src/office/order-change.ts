@@ -2,6 +2,7 @@ import { keyIdOf, type License, type LicenseSigner, parseLicense, splitLicenses 
 import { errorMessage, LicError } from '@lic/interfaces';
 import { refusal } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
+import type { Catalog } from '../input/catalog.ts';
 import { type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan, OfficeState, PlannedIssue } from '../issuing/plan-issue.ts';
 import { signFile } from '../issuing/sign-file.ts';
@@ -11,7 +12,7 @@ import { hasTwin } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
 import { reachedNow } from '../store/clocks.ts';
 import type { OfficeChange, OfficeStore } from '../store/office-store.ts';
-import type { IssuedFile, IssueOptions, Office } from './office.ts';
+import type { IssuedFile, IssueOptions } from './issue-options.ts';
 
 // The two steps around the pure `planIssue`: reading what it needs, and turning its result into a change of the store.
 
@@ -28,13 +29,23 @@ export interface PlannedOrder extends PlannedIssue {
   readonly order: Order;
 }
 
+/** The parts of an `Office` that are read here. */
+interface OfficeParts {
+  readonly store: OfficeStore;
+  catalog(): Promise<Catalog>;
+}
+
 interface ChangeOptions extends Pick<IssueOptions, 'by' | 'confirmed' | 'review'> {
   readonly store: OfficeStore;
   readonly signer: LicenseSigner | undefined;
 }
 
 /** Reads the rest of a customer's state, beside the journal. Throws `CATALOG_INVALID` or `JOURNAL_INVALID`. */
-export async function readCustomerState(office: Office, journal: Journal, customer: string): Promise<CustomerState> {
+export async function readCustomerState(
+  office: OfficeParts,
+  journal: Journal,
+  customer: string,
+): Promise<CustomerState> {
   const { store } = office;
   const at = await reachedNow(store);
   const catalog = await office.catalog();
@@ -64,7 +75,7 @@ export async function readIssued(
   }
 }
 
-/** Reviews and signs a planned order, and returns what the store must record. Throws as {@link Office.issue} does. */
+/** Reviews and signs a planned order, and returns what the store must record. Throws as `Office.issue` does. */
 export async function changeFor(
   { order, plan, lastKeyId, ...planned }: PlannedOrder,
   { journal, files, texts }: CustomerState,
