@@ -235,7 +235,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     for (const text of ['Dana Example <dana@example.com>', key]) {
       await tab.openCustomer(text);
       expect(await tab.back()).toContain('Dana Example');
-      expect(await tab.page.getByRole('searchbox').inputValue()).toBe(text);
+      expect(await tab.page.getByRole('searchbox').inputValue()).toBe(text === key ? '' : text);
     }
     await press('Dana Example');
     await press('Release pc21');

@@ -32,7 +32,7 @@ export function optionOf(name: string): string {
   return `--${name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
 }
 
-/** The advice to decide between the values of a field that the page has under "More options", or for `for`, above it. */
+/** The advice to decide between some values of a field. */
 export function choice(name: Field, values: readonly string[]): { command: string; page: string } {
   return {
     command: `Say which is meant: ${values.map((value) => `${optionOf(name)} ${value}`).join(' or ')}.`,

@@ -46,6 +46,24 @@ const shapes = [
  * @throws `LICENSE_KEY_INVALID`, whose message does not contain the key.
  */
 export function parseLicenseKey(text: string): string {
+  const { whole, candidates } = readTyped(text);
+  const [key, other] = new Set(candidates.filter(isKey));
+  if (other !== undefined) throw invalid('The text has more than one license key. Enter only one.');
+  if (key !== undefined) return grouped(digitsOf(key));
+  const [foreign] = /\W/u.exec(candidates[0] ?? whole) ?? [];
+  if (foreign !== undefined)
+    throw invalid(`A license key has only Latin letters and the digits 0 to 9, but this one has "${foreign}".`);
+  if (candidates.length > 0) throw invalid('The license key has a typing error. Check each character.');
+  throw invalid(`A license key has ${randomChars + 1} letters and digits, but this one has ${whole.length}.`);
+}
+
+/** Whether a text has a license key in any form that {@link parseLicenseKey} reads, or several keys. */
+export function hasLicenseKey(text: string): boolean {
+  return readTyped(text).candidates.some(isKey);
+}
+
+/** All letters and digits of a text, and those of each part that has the shape of a key. */
+function readTyped(text: string): { readonly whole: string; readonly candidates: readonly string[] } {
   const typed = text
     .replace(/[\p{Cf}\p{M}\p{DI}]/gu, '')
     .replace(/[\p{Dash}\p{Lm}\p{So}_]/gu, '-')
@@ -56,14 +74,7 @@ export function parseLicenseKey(text: string): string {
   const whole = charsIn(typed).replace(/^(.{25})\1+$/u, '$1');
   const found = shapes.map((shape) => Array.from(typed.matchAll(shape), ([, one = '']) => charsIn(one)));
   const candidates = whole.length === randomChars + 1 ? [whole] : (found.find(({ length }) => length > 0) ?? []);
-  const [key, other] = new Set(candidates.filter(isKey));
-  if (other !== undefined) throw invalid('The text has more than one license key. Enter only one.');
-  if (key !== undefined) return grouped(digitsOf(key));
-  const [foreign] = /\W/u.exec(candidates[0] ?? whole) ?? [];
-  if (foreign !== undefined)
-    throw invalid(`A license key has only Latin letters and the digits 0 to 9, but this one has "${foreign}".`);
-  if (candidates.length > 0) throw invalid('The license key has a typing error. Check each character.');
-  throw invalid(`A license key has ${randomChars + 1} letters and digits, but this one has ${whole.length}.`);
+  return { whole, candidates };
 }
 
 const charsIn = (text: string): string => text.replace(/[^\p{L}\p{N}]/gu, '');

@@ -63,7 +63,6 @@ export function nextLicenses(entries: readonly LicenseFeature[], context: Licens
     const end = next.holdings.some(({ until }) => until === undefined)
       ? 'permanent'
       : next.holdings.find(({ renews }) => renews)?.until;
-
     throw refusal({ code: 'addOnHasTooManyDates', customer, term: end });
   }
   return [

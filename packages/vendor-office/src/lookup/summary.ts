@@ -66,7 +66,6 @@ export function summaryOf(sale: SaleState, today: Day): Summary {
   const shown = customerIn(sale, today);
   const { customer, licensee, until, addOnUntil } = shown;
   const due = dueDay(shown, today);
-
   const recent = (days: Day[]): readonly Day[] => {
     const kept = days.filter((day) => day > today - 7 * weeksShown);
     // A filtered array has spare capacity, which its copy lacks.

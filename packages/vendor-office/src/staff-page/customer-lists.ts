@@ -1,15 +1,43 @@
 import { html } from 'hono/html';
 import type { Customer } from '../customers/customer-list.ts';
+import { hasLicenseKey } from '../input/license-key.ts';
+import type { Found, Match } from '../lookup/search.ts';
 import { badge, card, customerLink, day, notice, products, table, urlOf } from './parts.ts';
-import type { Content, View, Visit } from './visit.ts';
+import type { Content, View, ViewState, Visit } from './visit.ts';
 
-/** Lists the customers who match a text. */
-export async function find({ call, fields: { text = '' } }: Visit): Promise<View> {
-  const { matches, isCut } = await call('search', { text });
+/** A shorter part of a license key leaves too much to guess. */
+const keyPartCharsMin = 15;
+
+/** What the URL of a search may hold: its text, or only its result if that text may be a license key. */
+export async function searchState({ call, fields: { text = '' } }: Visit): Promise<ViewState> {
+  const isKey = hasLicenseKey(text);
+  const mayBeMistypedKey = text.length >= keyPartCharsMin && /\d/.test(text);
+  if (!isKey && !mayBeMistypedKey) return { fields: { text } };
+
+  const { matches } = await call('search', { text });
+  // A mistyped key finds nobody, so this text is a name, an address or a reference.
+  if (!isKey && matches.length > 0) return { fields: { text } };
+  return { fields: {}, found: matches.map(({ customer, matched }) => ({ customer, matched })) };
+}
+
+/** Lists the customers who match a text, or who were found by one that the URL does not hold. */
+export async function find(visit: Visit): Promise<View> {
+  const { text = '' } = visit.fields;
+  const { matches, isCut } = await resultOf(text, visit);
   const rows = matches.map((one) => [named(one), badge(one.state), day(one.until), one.matched]);
   const found = table(['Customer', 'State', 'Until', 'Found by'], rows) || html`<p>No customer matches this text.</p>`;
   const more = isCut && notice('info', 'More customers match. Type more of the text.');
   return { title: 'Find', searched: text, body: [more, card('Customers', found)] };
+}
+
+async function resultOf(text: string, { call, found }: Visit): Promise<Found> {
+  if (found === undefined) return call('search', { text });
+  const matches: Match[] = [];
+  for (const { customer, matched } of found) {
+    const { licensee, state, until } = (await call('customer', { customer })).record;
+    matches.push({ customer, licensee, state, until, matched });
+  }
+  return { matches, isCut: false };
 }
 
 /** Lists all customers by name, a page at a time. */

@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { Shop } from '../shop/shop.ts';
 import type { Role } from '../staff/roles.ts';
 import { PageBrowser, type Shown } from '../testing/page-browser.ts';
-
 import { staffOffice } from '../testing/staff-office.ts';
+import { ViewStates } from './view-states.ts';
 
 const year = { products: { compare: 1 }, for: '1y' };
 
@@ -72,15 +72,37 @@ it('points out that a total is lower, and asks for no confirmation', async () =>
 it("keeps a search in a URL that hides it, outlasts the process, and is only its clerk's", async () => {
   await using office = await served();
   const ann = await office.signIn('ann');
-  const { target } = await ann.open('/find', { text: office.key });
+  const { target } = await ann.open('/find', { text: 'Solo <solo@example.com>' });
   const state = target.replace('/find?state=', '');
-  expect(target + Buffer.from(state, 'base64url').toString('latin1')).not.toContain(office.key.slice(0, 9));
+  expect(target + Buffer.from(state, 'base64url').toString('latin1')).not.toContain('example.com');
   await office.start();
-  expect((await ann.open(target)).text).toMatch(/solo.*license key/);
+  expect((await ann.open(target)).text).toMatch(/solo.*name/);
   const bob = await office.signIn('bob');
   const refused = [await bob.open(target), await ann.open(`/key?state=${state}`), await ann.open(`${target}AA`)];
   expect(refused.map((one) => one.target)).toEqual(['/', '/', '/']);
   expect((await ann.open('/key?customer=solo')).text).not.toContain(office.key);
+});
+
+it('puts no license key into a URL, not even encrypted or with a typing error', async () => {
+  await using office = await served();
+  const { key } = office;
+  const ann = await office.signIn('ann');
+  const states = new ViewStates(office.sample.office);
+  const searches = [
+    { text: key, shown: /solo.*license key/ },
+    { text: `Key: ${key.toLowerCase().replaceAll('-', ' ')}, thanks`, shown: /solo.*license key/ },
+    { text: key.slice(0, -1), shown: /No customer matches/ },
+  ];
+  for (const { text, shown } of searches) {
+    const { target } = await ann.open('/find', { text });
+    const viewer = { clerk: { name: 'ann', role: 'sales' }, path: '/find' } as const;
+    const state = await states.decode(target.replace('/find?state=', ''), viewer);
+    expect(state?.fields).toEqual({});
+    expect((await ann.open(target)).text).toMatch(shown);
+  }
+
+  const noted = await preview(ann, { kind: 'cancel', formId: 'page-a', note: `Refund of ${key}` });
+  expect(noted).toMatchObject({ target: '/order', text: expect.stringContaining('Preview') as string });
 });
 
 it('shows the form of an order that is too long for a URL', async () => {

@@ -1,8 +1,9 @@
 import type { HttpExchange } from '@lic/interfaces';
 import { html } from 'hono/html';
+import { hasLicenseKey } from '../input/license-key.ts';
 import { assertMayCall, type CallName, type CallResult, staffCalls } from '../staff/calls.ts';
 import { type Clerk, hasRole } from '../staff/roles.ts';
-import { allCustomers, find } from './customer-lists.ts';
+import { allCustomers, find, searchState } from './customer-lists.ts';
 import { customerView } from './customer-view.ts';
 import { render } from './frame.ts';
 import { orderForm } from './order-form.ts';
@@ -105,8 +106,9 @@ export class StaffPage {
 
   async #show(path: string, state: ViewState, visit: Visit): Promise<View | Response> {
     const text = await this.#options.states.encode(state, { clerk: visit.clerk, path });
-    // An order that is too long for a URL still gets its view. Only going back to it then posts it again.
-    if (text.length > stateCharsMax) return answerForm(path, { ...visit, ...state });
+    const fitsUrl = text.length <= stateCharsMax && !Object.values(state.fields).some((one = '') => hasLicenseKey(one));
+    // An order that is too long, or has a key in a field, still gets its view. Only going back to it posts it again.
+    if (!fitsUrl) return answerForm(path, { ...visit, ...state });
     return redirect(urlOf(`.${path}`, { state: text }));
   }
 
@@ -167,9 +169,10 @@ export class StaffPage {
   }
 }
 
-function post(path: string, visit: Visit): Promise<View | Response> {
+async function post(path: string, visit: Visit): Promise<View | Response> {
   const { fields } = visit;
-  return isRepeatable(path, fields) ? visit.show(path, { fields }) : answerForm(path, visit);
+  if (!isRepeatable(path, fields)) return answerForm(path, visit);
+  return visit.show(path, path === '/find' ? await searchState(visit) : { fields });
 }
 
 async function answerForm(path: string, visit: Visit): Promise<View | Response> {

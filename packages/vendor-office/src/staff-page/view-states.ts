@@ -6,6 +6,7 @@ import type { ViewState } from './visit.ts';
 
 const stateSchema = z.object({
   fields: z.record(z.string(), z.string().optional()),
+  found: z.array(z.object({ customer: z.string(), matched: z.string() })).optional(),
   refusal: z.object({ status: z.int(), message: z.string() }).optional(),
 });
 
@@ -19,7 +20,7 @@ interface Viewer {
  * Puts what a clerk has typed into the URL of the view that follows, encrypted with the office's secret.
  *
  * A browser can't go back to the answer to a post, so each view must have a URL, and any process may get it. But a
- * search text may be a license key or an e-mail address, which no history or proxy's log may have.
+ * clerk types names and e-mail addresses, which no history or proxy's log may have. License keys never get here.
  */
 export class ViewStates {
   readonly #office: Office;

@@ -19,6 +19,8 @@ export interface PageRefusal {
 /** What a view is made from. */
 export interface ViewState {
   readonly fields: Fields;
+  /** The result of a search whose text must not enter a URL. `matched` says by what each customer was found. */
+  readonly found?: readonly { readonly customer: string; readonly matched: string }[] | undefined;
   /** Why the step before this view has failed. */
   readonly refusal?: PageRefusal | undefined;
 }

@@ -16,7 +16,7 @@ export function hasRole({ role }: Clerk, needed: Role): boolean {
   return roles.indexOf(role) >= roles.indexOf(needed);
 }
 
-/** Throws `FORBIDDEN` unless the clerk has the role.  */
+/** Throws `FORBIDDEN` unless the clerk has the role. */
 export function assertRole(clerk: Clerk, needed: Role, what: Restricted): void {
   if (hasRole(clerk, needed)) return;
   const { name, role } = clerk;
