@@ -14,7 +14,9 @@ const catalog = {
   plot: [{ name: 'plot', version: '1' }],
   newer: [{ ...compare, version: '13' }],
   bundle: [{ name: 'bundle', version: '1', suite: [{ name: 'compare', version: '12.0' }] }],
+  daily: [{ name: 'scan', version: '1', count: 50, metered: 'day' }],
   monthly: [{ name: 'scan', version: '1', count: 50, metered: 'month' }],
+  yearly: [{ name: 'scan', version: '1', count: 50, metered: 'year' }],
   stock: [{ name: 'scan', version: '1', count: 50, metered: 'once' }],
 } as const;
 
@@ -45,7 +47,7 @@ describe('seats begin when their first day begins in UTC+14', () => {
     ['compare', 4],
     ['named', 4],
     ['bundle', 4],
-    ['monthly', 200],
+    ['daily', 200],
   ])('in a first sale of %s', async (product, total) => {
     await using sample = await office();
     const file = await sample.first({ [product]: 4 }, { start: '2026-03-01' });
@@ -118,6 +120,16 @@ describe('what follows another period begins at midnight in UTC', () => {
     const file = await sample.issue({ add: { graceful: 5 }, start: '2026-03-01', for: '1y' }, { confirmed: true });
     expect(totalsAt(file, earliest, lastSecond, midnight)).toEqual([2, 2, 5]);
   });
+});
+
+it.each([
+  ['monthly', '2026-03-01', '2026-03-01'],
+  ['monthly', '2026-03-02', '2026-03-01T10:00:00Z'],
+  ['yearly', '2027-01-01', '2027-01-01'],
+  ['yearly', '2026-03-01', earliest],
+])('%s units from %s get no units of the period before', async (product, start, startsAt) => {
+  await using sample = await office();
+  expect(entriesOf(await sample.first({ [product]: 1 }, { start }))).toMatchObject([{ startsAt }]);
 });
 
 it('an order that fills a gap is not warned of the hours that nobody had paid for', async () => {

@@ -21,7 +21,7 @@ export function withEarlyStarts(entries: readonly LicenseFeature[], holdings: re
     // The start of a stock identifies its counter, so it must be the same in every file.
     if (entry.startsAt === undefined || entry.metered === 'once') return entry;
     const first = dayOf(entry.startsAt);
-    if (isRenewalDay(first, holdings)) return entry;
+    if (isRenewalDay(first, holdings) || beginsMeterPeriod(first, entry)) return entry;
     // Seats of the day before, also those in their grace period, would add to the early ones.
     if (entries.some((other) => grantsOn(first - 1, other) && shareFeature(entry, other))) return entry;
     const startsAt = new Date(first * dayMs - firstZoneAheadMs).toISOString().replace('.000', '');
@@ -41,6 +41,12 @@ function isRenewalDay(day: Day, holdings: readonly Holding[]): boolean {
   const periods = holdings.filter(({ isPeriod }) => isPeriod === true);
   const isRunning = periods.some(({ from, until }) => dayOf(from) < day && day <= dayOf(until));
   return isRunning && periods.some(({ from }) => dayOf(from) === day);
+}
+
+/** Whether units are reset on this day. The evening before would bring all units of a month or year that nobody bought. */
+function beginsMeterPeriod(day: Day, { metered }: LicenseFeature): boolean {
+  const date = dateOf(day);
+  return (metered === 'month' && date.endsWith('-01')) || (metered === 'year' && date.endsWith('-01-01'));
 }
 
 function grantsOn(day: Day, { startsAt, expiresAt, graceDays = 0 }: LicenseFeature): boolean {
