@@ -91,6 +91,13 @@ describe('the time at which a file is due', () => {
     expect(dueMs(inForce, pulled, '02-20T10:00')).toBeLessThan(at('02-20T10:00'));
   });
 
+  it('has come if only the hours before a first paid day are lost', async () => {
+    const { issue } = await subscriber({ graceful: 20 }, await Cluster.make());
+    const inForce = await issue('01-12', { add: { other: 10 }, start: '2026-02-01', for: '1y' });
+    const pulled = await issue('01-13', { add: { other: 2 }, for: '2026-01-31' });
+    expect(dueMs(inForce, pulled, '01-13T10:00')).toBe(at('01-13T10:00'));
+  });
+
   it('never comes for a loss of permanent seats, or for a file with nothing to confirm', async () => {
     const { first, issue } = await subscriber({ graceful: 20 }, await Cluster.make());
     const inForce = await issue('01-12', { add: { other: 10 }, for: 'permanent' });

@@ -2,8 +2,9 @@ import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { dayMs } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { callVendor } from '@lic/server/src/site/by-key/vendor-calls.ts';
 import { freeBasePort } from '@lic/support/free-ports';
-import { LicProcess } from '@lic/support/lic-process';
+import { LicProcess, licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office, type Order, parseRequest, Sales } from '@lic/vendor';
@@ -97,6 +98,22 @@ it('gives a running triad the license of a new key, once its old one has expired
   await vendor.run('issue', 'new', '--add', 'studio=5');
   expect(await runLic(['license', 'pull', '--dir', site.at('lic3')])).toMatchObject({ code: 0 });
   expect(await status()).toMatchObject({ pools: [{ count: 30 }] });
+});
+
+it('gives a server without a network the license of a new key', async () => {
+  const [setup = []] = await subscribeOn(-60, [1]);
+  await using server = new LicProcess(...setup);
+  await server.line(ready);
+
+  const again = line(await vendor.sell('new'), 1, [1]);
+  // The command writes its request into the current directory.
+  const inSite = ['-c', 'cd "$0" && exec "$@"', site.path, ...licCommand];
+  await using asking = new RunningProcess('sh', ...inSite, ...again, '--offline');
+  await asking.line('lic-request-1.json');
+  const request = JSON.parse(await readFile(site.at('lic-request-1.json'), 'utf8'));
+  await writeFile(site.at('new.json'), JSON.stringify(await callVendor({ url: vendor.url }, 'register', request)));
+  expect(await runLic([...again, '--answer', site.at('new.json')])).toMatchObject({ code: 0 });
+  expect(await status()).toMatchObject({ pools: [{ count: 25 }] });
 });
 
 it('waits for a clerk while the old license is valid, and then grants under both', async () => {

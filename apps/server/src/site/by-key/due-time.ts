@@ -9,6 +9,7 @@ import {
   timelineLosses,
 } from '@lic/core';
 import { hourMs } from '@lic/interfaces';
+import { withPaidStart } from '@lic/vendor/internal';
 
 /** How long before an expiry a file is loaded at the latest. It leaves time for an election, a restart and retries. */
 const expiryMarginMs = hourMs;
@@ -31,12 +32,12 @@ export function dueTimeMs(change: LicenseChange, nowMs: number): number {
   return Math.min(graceOnlyMs(change, nowMs), expiryMs - expiryMarginMs);
 }
 
-/** The time from which the file takes away only days of grace. `Infinity` if it takes no seats at all. */
+/** The time from which the file takes away only unpaid time. `Infinity` if it takes no seats at all. */
 function graceOnlyMs({ before, after }: LicenseChange, nowMs: number): number {
   const pulled = seatTimelines(after, nowMs);
   if (timelineLosses(seatTimelines(before, nowMs), pulled).length === 0) return Infinity;
 
-  const paid = seatTimelines(before.map(withoutGrace), nowMs);
+  const paid = seatTimelines(before.map(paidPart), nowMs);
   const losesNothingFrom = (fromMs: number): boolean => {
     const restOf = (timelines: readonly SeatTimeline[]) => timelines.map((one) => timelineFrom(one, fromMs));
     return timelineLosses(restOf(paid), restOf(pulled)).length === 0;
@@ -68,8 +69,9 @@ function serverExpiryMs({ before, after }: LicenseChange): number {
   return after.some((license) => licenseEndMs(license) > endMs) ? endMs : Infinity;
 }
 
-function withoutGrace(license: License): License {
-  return { ...license, features: license.features.map((feature) => ({ ...feature, graceDays: 0 })) };
+/** A license without its days of grace, and without the evening before a first day, which a later order may end. */
+function paidPart(license: License): License {
+  return { ...license, features: license.features.map((feature) => ({ ...withPaidStart(feature), graceDays: 0 })) };
 }
 
 /** The times at which any of these timelines begins or changes, in order. */

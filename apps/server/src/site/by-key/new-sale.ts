@@ -3,15 +3,16 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { joinLicenses, type License, parseLicense, splitLicenses } from '@lic/core';
+import { joinLicenses, type License, licenseEndMs, parseLicense, splitLicenses } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import { pullFailuresPath } from '../../config/data-paths.ts';
+import { readServerConfig } from '../../config/server-config.ts';
 import { changeBy } from '../../daemon/pulled-license.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { isRefusal, refusalText } from './load-unattended.ts';
-import type { SetupRecord } from './local-site.ts';
+import type { LocalServer, SetupRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
 
 /** The file stays until it is loaded, so that a repeated command finishes the work without the vendor. */
@@ -30,6 +31,12 @@ export async function isNewSale(
   const continued = new Set(licensesIn(issued.license).flatMap(({ id, supersedes = [] }) => [id, ...supersedes]));
   const own = licensesIn(await readLicenses(server.config.license));
   return !own.some(({ id }) => continued.has(id));
+}
+
+/** Whether all licenses of a configured server have ended. */
+export async function hasExpired({ path }: LocalServer): Promise<boolean> {
+  const config = await readServerConfig(path);
+  return licensesIn(await readLicenses(config.license)).every((license) => licenseEndMs(license) <= runtime.now());
 }
 
 /** Saves a new sale's file for {@link loadNewSale}. */

@@ -9,7 +9,8 @@ import { type IdentityFile, identityName, loadOrMakeIdentity, readIdentity } fro
 import { usageError } from '../../system/usage-error.ts';
 import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
-import { checkedRank, type OwnRank } from './own-rank.ts';
+import { hasExpired } from './new-sale.ts';
+import { checkedRank, type OwnRank, serverWithList } from './own-rank.ts';
 import { type Applicant, obtainIssued } from './request-replacement.ts';
 import type { Succession } from './take-over.ts';
 import { callVendor, reportingOutages, type VendorRoute } from './vendor-calls.ts';
@@ -70,6 +71,13 @@ export async function obtainLicense(task: SetupTask): Promise<Issued> {
 
 /** Makes the checks that need no vendor, and returns the registration for the vendor's page. */
 export async function offlineRequest(task: SetupTask): Promise<ServerBody<'register'>> {
+  // Only the vendor knows whose key this is. The addresses of an expired server mean a customer who comes back, while
+  // those of a valid one are likely a mistake in a further vendor's list.
+  const existing = task.servers === undefined ? undefined : serverWithList(task.servers, task.site);
+  if (existing !== undefined && (await hasExpired(existing))) {
+    const identity = await identityFor(task, existing.vendor);
+    return registration(task.key, rankIn(existing, identity), identity);
+  }
   return registration(task.key, await checkedRank({ ...task, others: task.site }), await identityFor(task));
 }
 

@@ -67,6 +67,14 @@ export function addressed(list: string, port = firstPort) {
   }));
 }
 
+/** The server of this machine that has exactly the addresses of a list. Entries without a port are a further vendor's. */
+export function serverWithList<Member extends SiteMember>(list: string, site: readonly Member[]): Member | undefined {
+  const endpointsOf = (servers: readonly { readonly addresses: readonly string[] }[]): string =>
+    servers.flatMap(({ addresses }) => addresses.slice(0, 1).map(endpointOf)).join();
+  const wanted = endpointsOf(addressed(list, defaultPort(site)));
+  return site.find(({ servers }) => endpointsOf(servers) === wanted);
+}
+
 /** Only the configurations decide, and no probe, so that machines which choose at the same time agree. */
 function defaultPort(others: readonly SiteMember[]): number {
   const used = new Set(others.flatMap(({ servers }) => servers).flatMap(({ addresses }) => addresses.map(portIn)));
