@@ -1,18 +1,12 @@
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
-import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
+import { linksIn } from './link-files.ts';
 import { required, settings } from './settings.ts';
-import { answer, type Shop } from './webhook.ts';
+import { answer } from './webhook.ts';
 
 const bodyBytesMax = 1024 * 1024;
-const [secret, directory] = [required('STRIPE_WEBHOOK_SECRET'), required('SHOP_DATA')];
-mkdirSync(directory, { recursive: true });
-const pathOf = (id: string): string => join(directory, encodeURIComponent(id));
-const links: Shop['links'] = {
-  get: (id) => (existsSync(pathOf(id)) ? readFileSync(pathOf(id), 'utf8') : undefined),
-  set: (id, target) => writeFileSync(pathOf(id), target, { flush: true }),
-};
+const secret = required('STRIPE_WEBHOOK_SECRET');
+const links = linksIn(required('SHOP_DATA'));
 
 async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
   const { 'content-length': bytes = Infinity, 'stripe-signature': signature = '' } = request.headers;
