@@ -1,5 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
 import type { Invoice, Line } from './invoice-order.ts';
+import type { SubscriptionOrder } from './orders.ts';
 import type { Charge, CreditNote, Dispute, Subscription } from './refunds.ts';
 import { invoice, line, send } from './samples.ts';
 import { grantedBy } from './testing/granted.ts';
@@ -37,6 +38,13 @@ async function openShop(options: { mayReduce?: boolean } = {}) {
     closeDispute(id: string, status: Dispute['status']) {
       const dispute = { id: `du_${id}`, created: now(), charge: `ch_${id}`, payment_intent: `pi_${id}`, status };
       return send('charge.dispute.closed', dispute satisfies Dispute, shop);
+    },
+    /** Posts a period as the webhook of 0.6.0 did. */
+    postUndated(
+      reference: string,
+      terms: Pick<SubscriptionOrder, 'products' | 'from' | 'until'> & { machines?: number },
+    ) {
+      return clerk.post({ type: 'subscription', customer: 'sub_1', reference, licensee: 'Example Ltd', ...terms });
     },
     cancel: () => send('customer.subscription.deleted', { id: 'sub_1', ended_at: now() } satisfies Subscription, shop),
     waiting: async () => (await clerk.waiting()).map(({ order }) => order.reference).sort(),
@@ -189,4 +197,74 @@ it('takes the repeats of invoices that 0.6.0 has recorded or left waiting for th
   ];
   expect(answers.map(({ text }) => text)).toEqual(['in_1 is recorded.', 'in_2 is waiting.']);
   expect(await stateNow()).toEqual(before);
+});
+
+it('takes the repeat of an invoice for the same order, although 0.6.0 has read only some of its items', async () => {
+  await using shop = await openShop();
+  const desktop = 'price_studio_desktop';
+  await shop.postUndated('in_1', { products: { studio: 1 }, machines: 3, from: '2031-01-15', until: '2032-01-15' });
+  const repeat = await shop.pay('in_1', 'subscription_create', line(desktop, 3, year), line(desktop, 2, year, 'si_2'));
+  expect([repeat.text, shop.mails.length]).toEqual(['in_1 is recorded.', 1]);
+  expect(await shop.on('2031-01-15')).toMatchObject([{ desktops: 3 }]);
+});
+
+it.each([
+  ['price_compare_floating', 10, { compare: 11, studio: 3 }],
+  [floating, 3, { compare: 10, studio: 4 }],
+])('adds one seat of %s, after 0.6.0 has taken a second item for a reduction', async (price, seats, expected) => {
+  await using shop = await openShop();
+  await shop.postUndated('in_1', { products: { compare: 10 }, from: '2031-01-15', until: '2032-01-15' });
+  await shop.postUndated('in_2', { products: { studio: 3 }, from: '2031-02-01', until: '2032-01-15' });
+  await shop.clerk.dismiss('sub_1', 'in_2');
+  vi.setSystemTime('2031-03-01');
+  const rest = between('2031-03-01', yearEnd);
+  await shop.pay('in_3', 'subscription_update', credit(line(price, seats, rest)), line(price, seats + 1, rest));
+  expect([await shop.on('2031-03-01'), await shop.waiting()]).toMatchObject([[expected], []]);
+});
+
+it.each([
+  ['floating', true, { compare: 2, studio: 0 }],
+  ['desktop', true, { compare: 1, studio: 0, desktops: 2 }],
+  ['desktop', false, { compare: 1, studio: 0, desktops: 2 }],
+])('renews a small %s month that has replaced a large year under 0.6.0 (%s)', async (counts, mayReduce, expected) => {
+  await using shop = await openShop({ mayReduce });
+  const goods = (product: string, quantity: number) =>
+    counts === 'desktop' ? { products: { [product]: 1 }, machines: quantity } : { products: { [product]: quantity } };
+  await shop.postUndated('in_1', { ...goods('studio', 20), from: '2031-01-15', until: '2032-01-15' });
+  await shop.postUndated('in_2', { ...goods('compare', 2), from: '2031-03-01', until: '2031-04-01' });
+  await shop.acceptAll();
+  for (const month of [4, 5]) {
+    const period = between(`2031-0${month}-01T12:00Z`, `2031-0${month + 1}-01T12:00Z`);
+    vi.setSystemTime(period.start * 1000);
+    const { text } = await shop.pay(`in_${month}`, 'subscription_cycle', line(`price_compare_${counts}`, 2, period));
+    expect(text).toBe(`in_${month} is ${mayReduce ? 'recorded' : 'waiting'}.`);
+    await shop.acceptAll();
+    expect(await shop.on(`2031-0${month}-15`)).toMatchObject([expected]);
+  }
+});
+
+it('does not bring the plan before an upgrade back with an end, if the prorations name no item', async () => {
+  await using shop = await openShop();
+  const proration = (price: string, start: string): Line => ({
+    ...line(price, 5, between(start, yearEnd)),
+    parent: {
+      type: 'invoice_item_details',
+      invoice_item_details: { invoice_item: 'ii_1', proration: true, proration_details: null, subscription: 'sub_1' },
+      subscription_item_details: null,
+    },
+  });
+  const small = 'price_compare_floating';
+  await shop.pay('in_1', 'subscription_create', line(small, 5, year));
+  vi.setSystemTime('2031-02-01');
+  await shop.pay(
+    'in_2',
+    'subscription_update',
+    credit(proration(small, '2031-02-01')),
+    proration(floating, '2031-02-01'),
+  );
+  vi.setSystemTime('2031-03-01');
+  await shop.pay('in_3', 'subscription_update', credit(proration(floating, '2031-03-01')));
+  await shop.acceptAll();
+  expect(await shop.on('2031-03-01', '2031-03-02')).toMatchObject([{ studio: 5 }, { compare: 0, studio: 0 }]);
+  expect(await shop.waiting()).toEqual([]);
 });

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { LicError } from '@lic/interfaces';
 import { dayOf } from '../input/calendar.ts';
+import { itemsOf } from '../issuing/subscription/items.ts';
+import type { Payment } from '../issuing/subscription/paid-periods.ts';
 import type { ShopCustomer } from './proposal.ts';
 import { asStored, type WaitingOrder } from './shop-files.ts';
 import { entryOf, type ShopOrder } from './shop-order.ts';
@@ -46,7 +48,18 @@ function asFirstPosted(order: ShopOrder, stored: WaitingOrder | undefined, { fil
   if ((first?.type !== 'paid' && first?.type !== 'subscription') || first.at !== undefined) return order;
   const { at: _at, items: _items, ...undated } = order;
   // Without `at`, an upgrade on the day of a renewal had to begin with that renewal, on the next day.
-  return dayOf(first.from) === dayOf(order.from) + 1 ? { ...undated, from: first.from } : undated;
+  const from = dayOf(first.from) === dayOf(order.from) + 1 ? first.from : order.from;
+  // Without `items`, a shop may have posted only an invoice's last change, or the largest of its items.
+  const { products, machines } = order.items !== undefined && hasItemsOf(first, order) ? first : order;
+  return { ...undated, from, products, machines };
+}
+
+type Goods = Pick<Payment, 'products' | 'machines' | 'items'>;
+
+/** Whether each item of `part` is also one of `whole`, apart from its id. */
+function hasItemsOf(part: Goods, whole: Goods): boolean {
+  const items = itemsOf(whole).map(({ id: _id, ...item }) => item);
+  return itemsOf(part).every((item) => items.some((other) => isDeepStrictEqual(item, other)));
 }
 
 function checkProducts(order: ShopOrder, { files, catalog }: ShopCustomer): void {

@@ -147,6 +147,23 @@ it('lets no period that is dated back take seats away without a clerk', async ()
   expect(await office.seats('01-11')).toEqual([19]);
 });
 
+it('lets no period take seats away without a clerk by turning an undated one into a renewal', async () => {
+  await using office = await openShop();
+  await office.post(billed('a', '08:00', 5), billed('b', '08:10', 2));
+  await office.shop.accept(customer, 'b');
+  await office.post(undated('c', 9, { from: '2026-01-12' }));
+  expect(await office.post(undated('d', 1, { until: '2026-01-11' }))).toBe('waiting');
+  expect(await office.seats('01-12')).toEqual([9]);
+});
+
+it('lets no period take seats away without a clerk by replacing them with an item that has ended', async () => {
+  await using office = await openShop();
+  await office.post(undated('a', 5, { from: '2026-01-01' }), { ...end('08:30'), items: [{ product: 'studio' }] });
+  await office.shop.accept(customer, 'end');
+  expect(await office.post(undated('b', 0, { products: { studio: 9 } }))).toBe('waiting');
+  expect(await office.seats('04-01')).toEqual([5]);
+});
+
 it('takes the repeat with `at` of an order that waits without it for the same order', async () => {
   await using office = await openShop();
   await new Sales(office.office).sell({ customer, products: { compare: 5 }, for: '1y' });

@@ -142,17 +142,27 @@ function unevennessWith(order: PeriodOrder, customer: ShopCustomer): Cause | und
 }
 
 /**
- * Whether recording a period would take something away although no reduction is accepted. That needs items: a period
- * that is dated back can merge two of them into one, which a later period then replaces.
+ * Whether recording a period would take something away although no reduction is accepted. A period that is dated back
+ * can merge two items into one, or replace them with an item that has ended. It can also make a period without `at` a
+ * renewal, which then ranks below a reduction with `at`.
  */
 function leavesLess(order: PeriodOrder, customer: ShopCustomer): boolean {
   const events = eventsIn(standingOrders(customer.files));
-  if (!events.some(({ period }) => period?.type === 'paid' && period.items !== undefined)) return false;
+  const withOrder = [...events, paymentOf(order, { isSale: false })];
+  const periods = paidPeriods(withOrder);
+  const hasItems = periods.flatMap((period) => [period, ...period.ends]).some(({ items }) => items !== undefined);
+  const isMixed = periods.some(({ at }) => at === undefined) && periods.some(({ at }) => at !== undefined);
+  if (!hasItems && !isMixed) return false;
   const featuresOf = featuresIn(customer);
-  const after = spansAhead([...events, paymentOf(order, { isSale: false })], customer);
-  return spansAhead(events, customer).some((old) =>
-    after.some((next) => next.first <= old.last && old.first <= next.last && !covers(next, old, featuresOf)),
-  );
+  const after = spansAhead(withOrder, customer);
+  return spansAhead(events, customer).some((old) => {
+    const first = Math.max(old.first, dayOf(customer.at));
+    // A day that grants nothing has no span, so the days that keep all are counted.
+    const keptDays = after
+      .filter((next) => next.first <= old.last && first <= next.last && covers(next, old, featuresOf))
+      .reduce((sum, next) => sum + Math.min(next.last, old.last) - Math.max(next.first, first) + 1, 0);
+    return keptDays < old.last - first + 1;
+  });
 }
 
 /** The recorded periods whose reductions would take something away from today on, as the shop's orders. */

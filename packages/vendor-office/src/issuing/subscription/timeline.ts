@@ -32,6 +32,13 @@ export interface Subscription {
   readonly earlierSale?: { readonly machines: number; readonly last: Day } | undefined;
 }
 
+/** A period with its first day, and its last one after the ends that cut all of it. */
+interface Dated {
+  readonly period: PaidPeriod;
+  readonly first: Day;
+  readonly last: Day;
+}
+
 /** A period on one day, with the items that it states for that day. */
 interface Covering {
   readonly period: PaidPeriod;
@@ -39,8 +46,8 @@ interface Covering {
 }
 
 /**
- * Items that are decided together. Usually a share has one item. An undecided reduction keeps all items that it names
- * in one share, because the customer has the most of each product among them.
+ * Items that are decided together. Usually a share has one item. An undecided reduction with `items` keeps all that it
+ * names in one share, because the customer has the most of each product among them.
  */
 interface Share {
   readonly ordered: readonly Item[];
@@ -56,7 +63,7 @@ interface Share {
 export function timelineOf(periods: readonly PaidPeriod[], featuresOf: FeaturesOf): Span[] {
   const dated = periods
     .toSorted(byRank)
-    .map((period) => ({ period, first: dayOf(period.from), last: lastDayOf(period) }));
+    .map((period): Dated => ({ period, first: dayOf(period.from), last: lastDayOf(period) }));
   const changes = dated.flatMap(({ period, first, last }) => [
     first,
     last + 1,
@@ -64,10 +71,7 @@ export function timelineOf(periods: readonly PaidPeriod[], featuresOf: FeaturesO
   ]);
   const days = [...new Set(changes)].sort((a, b) => a - b);
   return days.flatMap((first, at) => {
-    const covering = dated
-      .filter((one) => one.first <= first && first <= one.last)
-      .map(({ period }) => ({ period, items: itemsOn(first, period) }));
-    const span = { first, last: (days[at + 1] ?? first) - 1, ...decide(covering, featuresOf) };
+    const span = { first, last: (days[at + 1] ?? first) - 1, ...decide(coveringOn(first, dated), featuresOf) };
     return span.products.size === 0 ? [] : span;
   });
 }
@@ -94,12 +98,37 @@ function lastDayOf({ until, ends }: PaidPeriod): Day {
   return Math.min(dayOf(until), ...ends.filter(({ items }) => items === undefined).map((end) => dayOf(end.until)));
 }
 
+/**
+ * The periods that cover a day, by rank.
+ *
+ * A shop that sent no `at` could not end a year that a month of another product had replaced. Each further month had to
+ * replace the year again. A period with items does that too, although it does not name the year's product.
+ */
+function coveringOn(day: Day, dated: readonly Dated[]): Covering[] {
+  const covering: Covering[] = [];
+  let givenUp: Item[] = [];
+  for (const { period, first, last } of dated) {
+    if (first > day) continue;
+    if (day <= last) {
+      const items = itemsOn(day, period);
+      covering.push({ period, items: period.items === undefined ? items : [...givenUp, ...items] });
+      givenUp = [];
+    } else if (period.at === undefined) {
+      const undated = covering.filter((one) => one.period.at === undefined).flatMap(({ items }) => items);
+      givenUp = undated.filter(({ product }) => !Object.hasOwn(period.products, product)).map(removed);
+    }
+  }
+  return covering;
+}
+
+function removed(item: Item): Item {
+  return { ...item, quantity: 0, machines: 0 };
+}
+
 /** A period's items on a day. An item that has ended stays as a removed one, so that its predecessor does not return. */
 function itemsOn(day: Day, period: PaidPeriod): Item[] {
   const ended = period.ends.filter(({ until }) => dayOf(until) < day).flatMap(({ items = [] }) => items);
-  return itemsOf(period).map((item) =>
-    ended.some((name) => isSameItem(name, item)) ? { ...item, quantity: 0, machines: 0 } : item,
-  );
+  return itemsOf(period).map((item) => (ended.some((name) => isSameItem(name, item)) ? removed(item) : item));
 }
 
 /** Decides between the periods that cover a day. They are sorted by rank. */
@@ -129,8 +158,9 @@ function tiesAmong(covering: readonly Covering[]): Covering[][] {
  * may reduce. Otherwise the most of each product counts.
  */
 function applyPeriods(tied: readonly Covering[], shares: readonly Share[], featuresOf: FeaturesOf): Share[] {
-  const isNamed = (item: Item): boolean =>
-    tied.some(({ period }) => period.items?.some((name) => isSameItem(name, item)) ?? true);
+  const statesAll = tied.some(({ period }) => period.items === undefined);
+  const names = tied.flatMap(({ items }) => items);
+  const isNamed = (item: Item): boolean => statesAll || names.some((name) => isSameItem(name, item));
   const touched = shares.filter((share) => share.ordered.some(isNamed));
   const untouched = shares.filter((share) => !touched.includes(share));
   const unnamed = touched.flatMap((share) => share.ordered).filter((item) => !isNamed(item));
@@ -138,11 +168,28 @@ function applyPeriods(tied: readonly Covering[], shares: readonly Share[], featu
   const had = sumOf(touched.flatMap(({ granted }) => granted));
 
   const mayReduce = tied.some(({ period }) => period.mayReduce === true);
-  const replaces = mayReduce || covers(grantOf(ordered), grantOf(had), featuresOf);
-  if (!replaces) return [...untouched, { ordered, granted: mostOf([had, sumOf(ordered)]), undecided: tied }];
+  // What an end takes away is decided already, so it does not turn an upgrade into a reduction.
+  const withoutEnds = statedBy(tied.map(({ period }) => ({ period, items: itemsOf(period) })));
+  const replaces = mayReduce || covers(grantOf([...unnamed, ...withoutEnds]), grantOf(had), featuresOf);
+  if (!replaces) {
+    const share = { ordered, granted: mostOf([had, sumOf(ordered)]), undecided: tied };
+    return [...untouched, ...(statesAll ? splitByProduct(share) : [share])];
+  }
   // The smaller periods of a tie remain reductions.
   if (!mayReduce && tied.length > 1) return [...untouched, { ordered, granted: ordered, undecided: tied }];
   return [...untouched, ...ordered.map((item) => ({ ordered: [item], granted: [item], undecided: [] }))];
+}
+
+/**
+ * Gives each product of a reduction without `items` a share of its own. Such a period may only have omitted an
+ * unchanged item, which a later period must be able to change, or to leave alone.
+ */
+function splitByProduct({ ordered, granted, undecided }: Share): Share[] {
+  return granted.map((item) => ({
+    ordered: [ordered.find(({ product }) => product === item.product) ?? removed(item)],
+    granted: [item],
+    undecided,
+  }));
 }
 
 /** The items that periods of one rank state. In a tie the most of each counts, unless a period may reduce. */
