@@ -18,11 +18,19 @@ const registrationSchema = z
     servers: addresses.refine((all) => new Set(all.map(endpointOf)).size === all.length, 'expected each server once'),
     rank: z.int().min(1),
     hostId: hostIdSchema.optional(),
+    /**
+     * The other ranks at which this machine finds no server of the license, so that their machines may ask too. A service
+     * takes this field only if its answer to `sale` has `identities`.
+     */
+    silentRanks: z.array(z.int().min(1)).max(licenseLimits.serversMax).optional(),
     /** A random id of this run of `lic setup`, which tells a command that is still waiting from a restarted one. */
     run: z.string().regex(/^[\w-]{16,64}$/, 'expected a random id in base64url'),
     ...proved,
   })
   .refine(({ servers, rank }) => rank <= servers.length, 'expected the rank of one of the servers');
+
+/** The servers of one license file, by rank. */
+const serverListSchema = z.array(z.object({ address: z.string(), key: z.string() }));
 
 const issuedSchema = z.object({
   customer: customerIdSchema,
@@ -42,6 +50,7 @@ export const serverCalls = {
       nowMs: z.number().describe("the service's clock"),
       isIssued: z.boolean(),
       servers: addresses.describe('the servers of the license, or else of the latest registration'),
+      identities: z.array(z.string()).optional().describe("the identity keys of the license's servers, by rank"),
     }),
   },
   register: {
@@ -57,17 +66,52 @@ export const serverCalls = {
     answer: z.object({
       message: z.string(),
       issued: issuedSchema.optional(),
-      former: z
-        .array(z.object({ address: z.string(), key: z.string() }))
+      former: serverListSchema
         .optional()
         .describe('with the license: its servers before the last change of their keys'),
+      history: z
+        .array(serverListSchema)
+        .optional()
+        .describe(
+          "with the license: each set of servers that the customer's files have had, oldest first, ending with its own",
+        ),
+      awaited: z
+        .array(z.string())
+        .optional()
+        .describe('the addresses of the other machines that have asked, or are expected to, and are not accepted yet'),
     }),
   },
   pull: {
     path: '/v1/servers/pull',
     summary: "Get the last file of a server's customer",
-    body: z.strictObject({ vendor: z.string().max(200), customer: customerIdSchema, atMs: z.int(), ...proved }),
-    answer: z.object({ license: z.string() }),
+    body: z.strictObject({
+      vendor: z.string().max(200),
+      customer: customerIdSchema,
+      atMs: z.int(),
+      /**
+       * The identity keys of the license that is in force at the server. With them, a server that the vendor has replaced
+       * gets an answer instead of `NEEDS_CLERK`. A service up to 0.6.0 refuses this field with `REQUEST_INVALID`.
+       */
+      inForce: z.array(licenseServerSchema.shape.key).max(licenseLimits.serversMax).optional(),
+      ...proved,
+    }),
+    answer: z.object({
+      license: z.string().describe('the last file that names the server'),
+      next: z
+        .string()
+        .optional()
+        .describe(
+          'with inForce, if the vendor has changed the servers since: the file that replaces the next one of them',
+        ),
+      replaced: z
+        .object({
+          at: z.string().describe('when the vendor has issued the first file without this server'),
+          isSecondPool: z.boolean().describe('whether the last file has none of the servers in force'),
+          servers: serverListSchema.describe('the servers of the last file'),
+        })
+        .optional()
+        .describe('with inForce, if the last file no longer names the server'),
+    }),
   },
 } as const;
 
