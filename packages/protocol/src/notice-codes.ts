@@ -72,10 +72,17 @@ export const noticeCodes = {
     advice:
       'Correct `listen` in its configuration, or its addresses in `servers` on all servers, and restart them. If both are right, check the firewalls.',
   },
+  ADDRESS_OUTDATED: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: "A server's configuration still has the address of a machine that was replaced, and gives it to clients.",
+    advice: 'Put the new address into `servers` as the notice says, and restart the servers one at a time.',
+  },
   LINK_REFUSED: {
     severity: 'warning',
     isPublic: true,
-    meaning: 'Two servers reach each other, and one refuses the other.',
+    meaning:
+      'Two servers reach each other, and one refuses the other. The severity is `info` if a server with all of its links refuses an unknown key.',
     advice: 'Check that both have the same license, and data directories of the same triad.',
   },
   CLIENTS_RELAYED: {
@@ -132,6 +139,21 @@ export const noticeCodes = {
     isPublic: true,
     meaning: 'Servers of one license run as separate instances, as after a restore or `lic recover` on more than one.',
     advice: 'Keep one instance: stop the servers of the others, empty their data directories, and start them.',
+  },
+  SERVER_REPLACED: {
+    severity: 'critical',
+    isPublic: true,
+    meaning:
+      'A pull has shown that the vendor has replaced a running server. It keeps granting seats, but gets no renewals. The usage record has it as an incident.',
+    advice:
+      'If that is planned, stop the server once its successor serves. Otherwise ask the vendor to undo it, and then run `lic license pull` there.',
+  },
+  SERVER_NOT_ADMITTED: {
+    severity: 'warning',
+    isPublic: true,
+    meaning: 'A pull has shown that the vendor has accepted a new server, which the triad has not admitted yet.',
+    advice:
+      'If you expect that machine, run `lic license admit KEY` on one of the remaining servers. Otherwise tell the vendor.',
   },
   DISK_LOW: {
     severity: 'warning',

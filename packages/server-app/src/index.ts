@@ -24,6 +24,8 @@ export type {
   CommonServerOptions,
   DiskServerOptions,
   HostLocks,
+  Incident,
+  IncidentSource,
   ServerAddresses,
   ServerOptions,
   SharedServerOptions,

@@ -9,5 +9,8 @@ export const usageDirectory = (dataDirectory: string): string => join(dataDirect
 /** The file that counts a server's failed pulls since the last success. */
 export const pullFailuresPath = (dataDirectory: string): string => join(dataDirectory, 'pull-failures');
 
+/** The file that says which replacement of this server the usage record has as an incident. */
+export const recordedReplacementPath = (dataDirectory: string): string => join(dataDirectory, 'recorded-replacement');
+
 /** The first segment of the log, which is written in full at the first start. */
 export const firstStartMiB = 16;

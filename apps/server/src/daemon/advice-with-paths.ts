@@ -5,6 +5,8 @@ import { quoted } from '../system/shell-words.ts';
 import type { PullMode } from './pull-loop.ts';
 
 const pull = 'lic license pull';
+/** The commands that read the files of `lic setup`, and so need their directory or root. */
+const byKeyCommand = /lic license (?:pull|admit [^`]+)/;
 
 /** The advice for a license that has to be replaced, if the server knows the way to its vendor. */
 function renewalAdvice(code: string, pulls: PullMode, dueText: string | undefined): string | undefined {
@@ -44,9 +46,9 @@ export function adviceWithPaths(
   const needsLicense = /^(FEATURE_|LICENSE_SUPERSEDED$)/.test(code) && given.includes('lic license add');
   const advice = (needsLicense ? renewalAdvice(code, pulls, dueText) : undefined) ?? given;
   const { config, firstConfig, license, certificate } = paths;
-  if (firstConfig !== undefined && advice.includes(pull))
-    return advice.replace(pull, () =>
-      firstConfig === debianFirstConfig ? `sudo ${pull}` : `${pull} --dir ${quoted(dirname(firstConfig))}`,
+  if (firstConfig !== undefined && byKeyCommand.test(advice))
+    return advice.replace(byKeyCommand, (command) =>
+      firstConfig === debianFirstConfig ? `sudo ${command}` : `${command} --dir ${quoted(dirname(firstConfig))}`,
     );
   if (code === 'PROXY_REFUSES_CERTIFICATE') return advice.replace('DATA/tls.pem', () => quoted(certificate));
   const [file, ...others] = license;

@@ -1,5 +1,6 @@
 import { readdir, rm, stat } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname } from 'node:path';
+import { type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import { readOwnFile } from '../files/read-own-file.ts';
 import { replaceFile } from '../files/replace-file.ts';
@@ -17,13 +18,34 @@ export async function replaceLicenseFile(path: string, text: string): Promise<vo
   await replaceFile(path, text);
 }
 
-async function keep(path: string, text: string): Promise<void> {
+/** The servers that a license file and its earlier versions name. Files that can't be read are left out. */
+export async function serversEverNamed(path: string): Promise<LicenseServer[]> {
+  const numbers = await copyNumbers(path).catch(() => []);
+  const servers: LicenseServer[] = [];
+  for (const file of [path, ...numbers.map((number) => copyPath(path, number))]) {
+    try {
+      servers.push(...parseLicense(splitLicenses(await readOwnFile(file))[0]).servers);
+    } catch {
+      // The license file has its own notice, and a copy is only a convenience.
+    }
+  }
+  return servers;
+}
+
+const copyPath = (path: string, number: number): string => `${path}.replaced-${number}`;
+
+/** The numbers of a file's copies, the newest first. */
+async function copyNumbers(path: string): Promise<number[]> {
   const prefix = `${basename(path)}.replaced-`;
-  const pathOf = (number: number): string => join(dirname(path), `${prefix}${number}`);
-  const numbers = (await readdir(dirname(path)))
+  return (await readdir(dirname(path)))
     .filter((name) => name.startsWith(prefix) && /^[1-9]\d{0,14}$/.test(name.slice(prefix.length)))
     .map((name) => Number(name.slice(prefix.length)))
     .sort((a, b) => b - a);
+}
+
+async function keep(path: string, text: string): Promise<void> {
+  const pathOf = (number: number): string => copyPath(path, number);
+  const numbers = await copyNumbers(path);
   const [newest = 0] = numbers;
   // A write that is retried must not push older copies out.
   if (newest > 0 && (await readIfPresent(pathOf(newest))) === text) return;

@@ -2,21 +2,23 @@ import { nodeFileSystem } from '@lic/consensus';
 import { ed25519Scheme } from '@lic/core';
 import { type HttpApiOptions, httpApi } from '@lic/http-api';
 import { type ConsensusTiming, errorMessage, type Logger } from '@lic/interfaces';
-import type { StatusReport } from '@lic/protocol';
+import type { Notice, StatusReport } from '@lic/protocol';
 import type { Site } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { type ClientLimits, createServer, type Server, type UsageReader } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
-import { usageDirectory } from '../config/data-paths.ts';
+import { recordedReplacementPath, usageDirectory } from '../config/data-paths.ts';
 import { ledgerSettingsOf } from '../config/ledger-settings.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { firstConfigPath } from '../config/site-members.ts';
 import { readOwnFile } from '../files/read-own-file.ts';
+import { replaceFile } from '../files/replace-file.ts';
 import { certificatePath } from '../keys/certificate.ts';
 import { readIdentity, readVendorKey } from '../keys/key-files.ts';
 import { productVersion } from '../system/product-version.ts';
 import { adviceWithPaths } from './advice-with-paths.ts';
 import { certificateProblems } from './certificate-notices.ts';
+import { DecisionWatch } from './decision-watch.ts';
 import { probeDisk } from './disk-probe.ts';
 import { DiskSpace } from './disk-space.ts';
 import { SystemHostLocks } from './host-lock.ts';
@@ -26,9 +28,12 @@ import { LiveSettings } from './live-settings.ts';
 import { logOptions } from './log-options.ts';
 import { droppedLineNotices } from './logging/server-log.ts';
 import { ServerMetrics } from './metrics/server-metrics.ts';
+import { outdatedAddressNotices } from './outdated-addresses.ts';
 import { type Puller, PullLoop } from './pull-loop.ts';
 import { PulledLicense, type PulledLicenseParts, pulledPath } from './pulled-license.ts';
+import { serversEverNamed } from './replaced-licenses.ts';
 import { UsageDisk } from './usage-disk.ts';
+import { vendorDecisionPath } from './vendor-decision.ts';
 
 /** Composes the server for a configuration. The plug-ins are chosen only here. */
 export async function composeServer(
@@ -85,6 +90,37 @@ export async function composeServer(
     return { license: ledger.license(), timeMs: ledger.summary().licenseTimeMs };
   };
   const pulls: PullLoop | undefined = puller && new PullLoop({ runtime, logger: options.logger, puller, inForce });
+  const identityFile = await asConfigError(
+    'identity',
+    identity,
+    'a key file made by lic identity',
+    readIdentity(identity),
+  );
+  const decisions: DecisionWatch = new DecisionWatch({
+    runtime,
+    logger: options.logger,
+    identity: identityFile.publicKey,
+    serversInForce: () => inForce().license?.servers,
+    readDecision: () => readOwnFile(vendorDecisionPath(data)),
+    readMark: () => readOwnFile(recordedReplacementPath(data)),
+    writeMark: (mark) => replaceFile(recordedReplacementPath(data), mark),
+  });
+  const { servers: configured = [] } = config;
+  const earlier = configured.length === 0 ? [] : (await Promise.all(license.map(serversEverNamed))).flat();
+  const licenseNotices = (): readonly Notice[] => {
+    const decided = decisions.notices();
+    return [
+      // A file with other servers is held back too, but the decision says more about it.
+      ...(decided.length > 0 ? decided : pulled.notices),
+      ...(pulls?.notices() ?? []),
+      ...outdatedAddressNotices({
+        configured,
+        inForce: inForce().license?.servers ?? [],
+        earlier,
+        path: options.configPath,
+      }),
+    ];
+  };
   // The license file may be missing: only a first start needs it.
   const server: Server = createServer({
     runtime,
@@ -94,7 +130,7 @@ export async function composeServer(
     http: httpApi({ version: productVersion, metrics: () => metrics.text(), assets: options.assets }),
     ...(await logOptions(config)),
     scheme: ed25519Scheme,
-    identity: await asConfigError('identity', identity, 'a key file made by lic identity', readIdentity(identity)),
+    identity: identityFile,
     hostLocks: new SystemHostLocks(options.logger),
     vendorKey: vendorKeys,
     ...files,
@@ -114,9 +150,9 @@ export async function composeServer(
       ...disk.notices(live.diskFreeMiB),
       ...usageDisk.notices(),
       ...logNotices(),
-      ...pulled.notices,
-      ...(pulls?.notices() ?? []),
+      ...licenseNotices(),
     ],
+    incidents: decisions,
     adviceFor: (notice) =>
       adviceWithPaths(
         notice,
@@ -151,6 +187,7 @@ export async function composeServer(
     version: productVersion,
   });
   notices.logTo(options.logger);
+  await decisions.start();
   void pulls?.watch();
   void pulled.watch();
   return server;

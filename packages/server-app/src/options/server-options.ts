@@ -51,6 +51,22 @@ export interface HostLocks {
   close(): Promise<void>;
 }
 
+/** Something that a vendor's audit must see. */
+export interface Incident {
+  /** The code of the notice about it. */
+  readonly code: string;
+  /** The usage record keeps the first 1 000 characters. */
+  readonly text: string;
+}
+
+/** Incidents that are noticed outside the server. */
+export interface IncidentSource {
+  /** The next incident that is not in the usage record yet. Called every few seconds. */
+  pending(): Incident | undefined;
+  /** Called once the log has the incident. From then on, `pending` must not return it. */
+  onRecorded(incident: Incident): Promise<void>;
+}
+
 /** Options of a server. All plug-ins are given as contracts. */
 export type ServerOptions = DiskServerOptions | SharedServerOptions;
 
@@ -107,6 +123,8 @@ export interface CommonServerOptions extends LimitedOptions {
   /** Further notices of this server, and the free space of its disk. Called for each report. */
   notices?(): readonly Notice[];
   diskFreeBytes?(): number | undefined;
+  /** Further incidents for the usage record. Default: none. */
+  readonly incidents?: IncidentSource;
   /**
    * Makes a small write durable on the disk of the log. It is timed while the log is idle. Default: a slow disk is
    * noticed with the log's next write.

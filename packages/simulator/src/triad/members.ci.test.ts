@@ -1,3 +1,4 @@
+import { noticesOf } from '@lic/protocol';
 import { describe, expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { keyPair, type NamedServer, signFor } from '../cluster/cluster-license.ts';
@@ -311,6 +312,24 @@ describe('a server that is replaced', () => {
       code: 'LICENSE_REFUSED',
       details: { reason: 'ONLY_SERVER' },
     });
+  });
+});
+
+describe('a triad that has replaced a server', () => {
+  const refusalsIn = async (cluster: Cluster) =>
+    noticesOf(await cluster.status(await cluster.leader())).filter(({ code }) => code === 'LINK_REFUSED');
+
+  it('does not warn of the replaced server, although that still dials', async () => {
+    const cluster = await Cluster.start();
+    const old = cluster.server(3);
+    const { server } = await replace(cluster, cluster.named, await successorOf(3));
+    await cluster.during(server.start());
+    await untilWhole(
+      cluster,
+      cluster.servers.filter((each) => each !== old),
+    );
+    await cluster.run(5_000);
+    expect(await refusalsIn(cluster)).toEqual([]);
   });
 });
 

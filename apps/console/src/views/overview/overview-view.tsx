@@ -58,7 +58,7 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
           >
             <PoolTable pools={busiest} />
           </Card>
-          <UserSetting servers={servers} />
+          <UserSetting servers={servers} noticeDetails={status.noticeDetails} />
           {license?.tone === 'info' && licenseBanner}
           <ControlChanges changes={controlChanges} />
         </>

@@ -32,7 +32,7 @@ export function ServersView({ status }: { readonly status: StatusEvent }) {
           </ServerCard>
         ))}
       </div>
-      <UserSetting servers={servers} />
+      <UserSetting servers={servers} noticeDetails={status.noticeDetails} />
     </>
   );
 }

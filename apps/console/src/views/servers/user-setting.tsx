@@ -1,4 +1,4 @@
-import { serversVariable } from '@lic/protocol';
+import { type Notice, serversVariable } from '@lic/protocol';
 import { useRef } from 'preact/hooks';
 import { useLicenses } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
@@ -6,12 +6,23 @@ import { Card } from '../../parts/blocks.tsx';
 import { Name } from '../../parts/texts.tsx';
 import type { Server } from './server-card.tsx';
 
+interface UserSettingProps {
+  readonly servers: readonly Server[];
+  readonly noticeDetails: readonly Notice[] | undefined;
+}
+
 /** The environment variable with which the vendor's products find these servers. */
-export function UserSetting({ servers }: { readonly servers: readonly Server[] }) {
+export function UserSetting({ servers, noticeDetails = [] }: UserSettingProps) {
   const vendor = useLicenses().value?.licenses[0]?.vendor;
   const code = useRef<HTMLElement>(null);
   const task = useTask<string>();
   if (vendor === undefined) return null;
+  if (noticeDetails.some(({ code }) => code === 'ADDRESS_OUTDATED'))
+    return (
+      <Card title="Setting for users">
+        <p>It is not shown while a configuration has the address of a replaced machine.</p>
+      </Card>
+    );
   const setting = `${serversVariable(vendor)}=${servers.flatMap(({ addresses }) => addresses.slice(0, 1)).join()}`;
   const copy = async () => {
     // A page without TLS has no access to the clipboard, but its user can copy a selection.

@@ -18,6 +18,7 @@ import {
   warnOfDamage,
 } from '../../site/backup/read-backup.ts';
 import { checkRestoreRoom } from '../../site/backup/restore-room.ts';
+import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -40,7 +41,10 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
     throw usageError('Name the configuration of the server with -c FILE, or only read the backup with --check.');
   const config = await readServerConfig(options.config);
   const backup = await readBackup(file);
-  const plan = await planRestore(backup, config);
+  const path = options.config;
+  const plan = await planRestore(backup, config).catch(async (error: unknown) => {
+    throw await withOtherMachineAdvice(error, path, config);
+  });
   const facts = backupFacts(backup);
   const consequences = consequencesOf(backup, plan.license, runtime.now());
   const { setAside } = yes ? await fill(config.data, { file, backup, plan }) : { setAside: [] };

@@ -1,10 +1,7 @@
 import { existsSync } from 'node:fs';
-import { readFile, rm } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { errorCode, errorMessage, isLicError } from '@lic/interfaces';
-import { runtime } from '@lic/runtime';
-import { withProof } from '@lic/vendor/internal';
-import { pullFailuresPath } from '../../config/data-paths.ts';
 import { pulledPath } from '../../daemon/pulled-license.ts';
 import { withPriority } from '../../output/journal.ts';
 import { plain, print, printError } from '../../output/print.ts';
@@ -17,7 +14,8 @@ import {
   type SetupRecord,
 } from '../../site/by-key/local-site.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
-import { callVendor, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
+import { pullLicense } from '../../site/by-key/pull-license.ts';
+import { laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 
@@ -65,14 +63,5 @@ async function loadSaved({ path }: LocalServer): Promise<Loaded> {
 
 async function pull({ path, vendor }: LocalServer, record: SetupRecord): Promise<Loaded> {
   using _account = await actAsOwnerOf(dirname(path));
-  const server = await OwnServer.of(path);
-  const body = await withProof('pull', { vendor, customer: record.customer, atMs: runtime.now() }, server.identity);
-  const { license } = await callVendor(record, 'pull', body);
-  const endFailures = () => rm(pullFailuresPath(server.config.data), { force: true });
-  const outcome = await loadUnattended(server, license).catch(async (error: unknown) => {
-    if (isLicError(error, 'NOT_CONFIRMED')) await endFailures();
-    throw error;
-  });
-  await endFailures();
-  return outcome;
+  return await pullLicense(await OwnServer.of(path), vendor, record);
 }

@@ -20,6 +20,7 @@ import { processReader } from '../../daemon/usage-process.ts';
 import { warmUpAsStandby } from '../../daemon/warm-up.ts';
 import { fileRefusals } from '../../files/read-file.ts';
 import { writeOnce } from '../../output/background-output.ts';
+import { otherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { processPuller } from '../../site/by-key/process-puller.ts';
 import { siteView } from '../../site/vendors/site-view.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
@@ -92,8 +93,11 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
     // Only the first start needs the license file. After that, the license is in the log.
     if (code === 'ENOENT' || (fileRefusals as readonly string[]).includes(code))
       await asConfigError('license', config.license.join(', '), 'the signed license file', started);
-    logger.error('this server could not start', { code, reason: errorMessage(error) });
-    return await exitSoon(code === 'ADDRESS_INVALID' ? 2 : 1, runtime);
+    const advice = code === 'HOST_ID_MISMATCH' ? await otherMachineAdvice(options.config, config) : undefined;
+    logger.error('this server could not start', { code, reason: errorMessage(error), advice });
+    // systemd does not restart the service after exit code 2.
+    const needsAdministrator = code === 'ADDRESS_INVALID' || advice !== undefined;
+    return await exitSoon(needsAdministrator ? 2 : 1, runtime);
   }
   // Node's own listener writes synchronously. There is none with `--no-warnings`.
   if (process.listenerCount('warning') > 0)

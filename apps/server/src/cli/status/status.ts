@@ -275,6 +275,7 @@ const doubleGrantTexts = [
   ['TWO_HISTORIES', 'Two histories'],
   ['NOT_FOLLOWING', 'Two histories'],
   ['ROLLED_BACK', 'Rolled back'],
+  ['SERVER_REPLACED', 'Replaced by the vendor'],
 ] as const;
 
 function doubleGrantText({ noticeDetails = [] }: StatusReport): string | undefined {

@@ -21,7 +21,8 @@ export function processPuller(config: string, data: string): Puller & { loadSave
   return {
     async mode() {
       const record = await readRecord(config);
-      return record === undefined ? 'none' : record.pulls === true ? 'on' : 'manual';
+      if (record === undefined) return 'none';
+      return record.pulls === true ? 'on' : 'manual';
     },
     async pull() {
       const { changed, message } = await pullInChild(config);
@@ -51,10 +52,10 @@ interface PullLine {
   readonly changed?: boolean;
   readonly code: string;
   readonly message: string;
-  readonly details?: { readonly dueAt?: string };
+  readonly details?: { readonly dueAt?: string; readonly replacedAt?: string };
 }
 
-/** Throws the command's error, unless it has only held a file back. */
+/** Throws the command's error, unless the vendor has answered and the answer needs an administrator. */
 async function pullInChild(config: string, ...flags: readonly string[]): Promise<PullLine> {
   const options = { timeout: pullMsMax, killSignal: 'SIGKILL', windowsHide: true } as const;
   const line = await new Promise<string>((resolve, reject) => {
@@ -71,7 +72,8 @@ async function pullInChild(config: string, ...flags: readonly string[]): Promise
   });
   // The line is not validated, since this program wrote it.
   const outcome = JSON.parse(line) as PullLine;
-  // A file that is held back has arrived, and has its own notice.
-  if (!outcome.ok && outcome.code !== 'NOT_CONFIRMED') throw new LicError(outcome.code, outcome.message);
+  // A file that is held back and a replacement have their own notices.
+  const hasNotice = outcome.code === 'NOT_CONFIRMED' || outcome.details?.replacedAt !== undefined;
+  if (!outcome.ok && !hasNotice) throw new LicError(outcome.code, outcome.message);
   return outcome;
 }

@@ -2,6 +2,7 @@ import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-sweeper.ts';
 import { DiskWatch } from '../../observe/watchers/disk-watch.ts';
+import { IncidentRecorder } from '../../observe/watchers/incident-recorder.ts';
 import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
 import { Readiness } from '../../observe/watchers/readiness.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
@@ -50,7 +51,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const { activeClock, localActions, rollbacks, usage, reports, demand } = server;
   const { consensus, gate, propose } = composeConsensus(server, joined);
   const context: MemberContext = { ...server, consensus, propose, isHalted: () => states.isHalted || rivals.isHalted };
-  const { options, runtime, logger, timing, logRules, ledger, license, peers, clock, status } = context;
+  const { options, runtime, logger, timing, logRules, self, ledger, license, peers, calls, clock, status } = context;
   const cluster = composeMemberCluster(context, parts);
   const { failback, states, versions, rivals, duplicates, members } = cluster;
   const borrows = new BorrowService({ options, logRules, ledger, peers, propose });
@@ -80,6 +81,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
     disk,
     readiness,
     new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand }),
+    new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
     rollbacks,
     ...detectors,
   ];

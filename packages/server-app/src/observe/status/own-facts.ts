@@ -65,5 +65,5 @@ async function ownNotices(parts: OwnFactsParts): Promise<readonly Notice[]> {
   const leapMs = clock.pendingLeapMs();
   if (leapMs !== null)
     notices.push(notice('TIME_LEAP', `The clocks are ${Math.round(leapMs / 60_000)} min ahead of license time.`));
-  return [...notices, ...refusalNotices(peers.refusals(), roster)];
+  return [...notices, ...refusalNotices(peers.refusals(), roster, peers)];
 }

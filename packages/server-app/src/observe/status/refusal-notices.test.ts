@@ -1,7 +1,13 @@
 import { expect, it } from 'vitest';
 import { refusalNotices } from './refusal-notices.ts';
 
-const roster = { isServer: (peer: string) => peer === 'key3', nameOf: () => 'lic3' };
+const roster = {
+  isServer: (peer: string) => peer === 'key3',
+  nameOf: () => 'lic3',
+  find: (id: string) => (['key3', 'replaced'].includes(id) ? { id, name: 'lic3', rank: 3, addresses: [] } : undefined),
+};
+const linkDown = { peers: () => ['key3'], isUp: () => false };
+const linkUp = { ...linkDown, isUp: () => true };
 const own = { peer: 'key3', address: 'ws://10.0.0.3:47738', code: 'OTHER_INSTANCE', message: 'Another triad.' };
 const remote = { peer: 'key3', address: 'tcp://10.0.0.3:7411', code: 'PEER_SAYS_OTHER_INSTANCE', message: 'No.' };
 
@@ -10,7 +16,7 @@ it('names a server that is refused once, however the link was tried, and says ho
     [own, remote],
     [remote, own],
   ])
-    expect(refusalNotices(refusals, roster)).toMatchObject([
+    expect(refusalNotices(refusals, roster, linkDown)).toMatchObject([
       {
         text: 'A link with lic3 at 10.0.0.3 was refused: Another triad. (OTHER_INSTANCE)',
         advice: expect.stringContaining('empty their data directories'),
@@ -19,7 +25,21 @@ it('names a server that is refused once, however the link was tried, and says ho
 });
 
 it('names an unknown server by its host', () => {
-  expect(refusalNotices([{ ...own, peer: 'other', code: 'UNKNOWN_KEY' }], roster)).toMatchObject([
-    { id: 'LINK_REFUSED/UNKNOWN_KEY/10.0.0.3' },
+  expect(refusalNotices([{ ...own, peer: 'other', code: 'UNKNOWN_KEY' }], roster, linkDown)).toMatchObject([
+    { id: 'LINK_REFUSED/UNKNOWN_KEY/10.0.0.3', severity: 'warning' },
   ]);
 });
+
+it('says nothing of a replaced server, and only informs of an unknown one while all links are up', () => {
+  const unknownKey = { ...own, code: 'UNKNOWN_KEY' };
+  expect(refusalNotices([{ ...unknownKey, peer: 'replaced' }], roster, linkDown)).toEqual([]);
+  expect(refusalNotices([{ ...unknownKey, peer: 'other' }], roster, linkUp)).toMatchObject([{ severity: 'info' }]);
+});
+
+it.each(['WRONG_RECEIVER', 'PEER_SAYS_WRONG_KEY', 'SELF_CONNECTION'])(
+  'reports %s only while a link is down',
+  (code) => {
+    expect(refusalNotices([{ ...own, code }], roster, linkDown)).toHaveLength(1);
+    expect(refusalNotices([{ ...own, code }], roster, linkUp)).toEqual([]);
+  },
+);

@@ -1,5 +1,6 @@
 import { type Notice, notice } from '@lic/protocol';
 import type { Refusal } from '../../cluster/peers/refusals.ts';
+import type { TriadPeers } from '../../cluster/peers/triad-peers.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
 
 const otherInstance = {
@@ -7,22 +8,39 @@ const otherInstance = {
     'Keep the data of one triad only: stop the servers of the other, empty their data directories, and start them.',
 };
 
+const stranger = {
+  severity: 'info',
+  advice: 'If that is a server that was replaced, stop it. Otherwise correct the addresses in its configuration.',
+} as const;
+
+/** The causes with which a dial has reached another server than the one it was meant for. */
+const misdirected: ReadonlySet<string> = new Set(['WRONG_KEY', 'WRONG_RECEIVER', 'SELF_CONNECTION']);
+
 /** One notice for each remote side and cause, whichever side has dialled or refused, and over whichever transport. */
 export function refusalNotices(
   refusals: readonly Refusal[],
-  roster: Pick<PeerRoster, 'isServer' | 'nameOf'>,
+  roster: Pick<PeerRoster, 'isServer' | 'nameOf' | 'find'>,
+  links: Pick<TriadPeers, 'peers' | 'isUp'>,
 ): readonly Notice[] {
   const notices = new Map<string, Notice>();
+  const hasAllLinks = links.peers().every((peer) => links.isUp(peer));
   for (const { peer, address, code, message } of refusals) {
+    const cause = code.replace('PEER_SAYS_', '');
+    // A replaced server dials until it is stopped, and the refusal is how it learns of its removal.
+    const isReplaced = peer !== null && !roster.isServer(peer) && roster.find(peer) !== undefined;
+    // A dial for a replaced key reaches the successor at its address. Its refusal may outlast the new link by a minute.
+    if (isReplaced || (hasAllLinks && misdirected.has(cause))) continue;
     // The port of a server that dials differs for each connection.
     const host = address.replace(/^\w+:\/\//, '').replace(/:\d+$/, '');
     const who = peer !== null && roster.isServer(peer) ? `${roster.nameOf(peer)} at ${host}` : host;
-    const cause = code.replace('PEER_SAYS_', '');
     const about = `${cause}/${who}`;
     // This server's own refusal says more than the other side's refusal.
     if (cause !== code && notices.has(about)) continue;
     const text = `A link with ${who} was refused: ${message} (${code})`;
-    notices.set(about, notice('LINK_REFUSED', text, { about, ...(cause === 'OTHER_INSTANCE' && otherInstance) }));
+    // A server that restarts from a snapshot no longer knows the replaced keys. With all its links, it lacks nobody.
+    const isStranger = hasAllLinks && code === 'UNKNOWN_KEY';
+    const options = { about, ...(cause === 'OTHER_INSTANCE' && otherInstance), ...(isStranger && stranger) };
+    notices.set(about, notice('LINK_REFUSED', text, options));
   }
   return [...notices.values()];
 }

@@ -1,0 +1,122 @@
+import { rm } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import type { ServerAnswer } from '@lic/vendor';
+import { withProof } from '@lic/vendor/internal';
+import { pullFailuresPath } from '../../config/data-paths.ts';
+import { debianFirstConfig } from '../../config/debian-service.ts';
+import { firstConfigPath } from '../../config/site-members.ts';
+import {
+  acceptanceText,
+  plannedAdvice,
+  type Replacement,
+  replacementText,
+  type VendorDecision,
+  vendorDecisionPath,
+} from '../../daemon/vendor-decision.ts';
+import { replaceFile } from '../../files/replace-file.ts';
+import { readLicenses } from '../../keys/license-input.ts';
+import { typedCommand } from '../../system/own-command.ts';
+import { quoted } from '../../system/shell-words.ts';
+import { type Loaded, loadUnattended } from './load-unattended.ts';
+import type { SetupRecord } from './local-site.ts';
+import type { OwnServer } from './own-server.ts';
+import { callVendor } from './vendor-calls.ts';
+
+/**
+ * Fetches a server's last file, saves what the vendor has decided about its triad, and loads the file if nobody has to
+ * confirm it.
+ *
+ * @throws `NOT_CONFIRMED` if the file is held back; `NEEDS_CLERK` with `details.replacedAt` if the vendor has replaced
+ * this server.
+ */
+export async function pullLicense(server: OwnServer, vendor: string, record: SetupRecord): Promise<Loaded> {
+  const { data } = server.config;
+  const inForce = await keysInForce(server);
+  const answer = await askVendor(server, { vendor, record, inForce });
+  const decision = await decisionIn(answer, server, inForce);
+  // This comes first, because a server without a quorum loads nothing, and must still raise the notice.
+  if (decision === undefined) await rm(vendorDecisionPath(data), { force: true });
+  else await replaceFile(vendorDecisionPath(data), `${JSON.stringify(decision, null, 2)}\n`);
+
+  const endFailures = () => rm(pullFailuresPath(data), { force: true });
+  if (decision?.kind === 'replaced') {
+    // The file may have a renewal from before the replacement. If it is not loaded, the replacement matters more.
+    await loadUnattended(server, answer.license).catch(() => undefined);
+    await endFailures();
+    throw replacedError(decision);
+  }
+  const outcome = await loadUnattended(server, answer.license).catch(async (error: unknown) => {
+    if (!isLicError(error, 'NOT_CONFIRMED')) throw error;
+    await endFailures();
+    throw decision === undefined ? error : notAdmittedError(server, decision.joining, error);
+  });
+  await endFailures();
+  return outcome;
+}
+
+/** A server without a quorum can't say what is in force, but it has written that into its license file. */
+async function keysInForce(server: OwnServer): Promise<string[]> {
+  const text = await server.ask({ verb: 'licenseFiles' }).then(
+    ({ result }) => joinLicenses(result.files.map((file) => file.text)),
+    () => readLicenses(server.config.license),
+  );
+  return parseLicense(splitLicenses(text)[0]).servers.map(({ key }) => key);
+}
+
+async function askVendor(
+  { identity }: OwnServer,
+  { vendor, record, inForce }: { readonly vendor: string; readonly record: SetupRecord; readonly inForce: string[] },
+): Promise<ServerAnswer<'pull'>> {
+  const fields = { vendor, customer: record.customer, atMs: runtime.now() };
+  try {
+    return await callVendor(record, 'pull', await withProof('pull', { ...fields, inForce }, identity));
+  } catch (error) {
+    // A service up to 0.6.0 refuses `inForce`. Any other fault of the request is refused again.
+    if (!isLicError(error, 'REQUEST_INVALID')) throw error;
+    return await callVendor(record, 'pull', await withProof('pull', fields, identity));
+  }
+}
+
+async function decisionIn(
+  { license, next, replaced }: ServerAnswer<'pull'>,
+  server: OwnServer,
+  inForce: readonly string[],
+): Promise<VendorDecision | undefined> {
+  const identity = server.identity.publicKey;
+  if (replaced !== undefined) {
+    const { at, isSecondPool, servers } = replaced;
+    return { kind: 'replaced', identity, atMs: Date.parse(at), isSecondPool, servers };
+  }
+  // A single server admits nobody: it grows into a new triad.
+  if (inForce.length === 1) return undefined;
+  const newServersIn = async (text: string): Promise<LicenseServer[]> =>
+    (await verifyLicenses(text, server.vendorKeys)).license.servers.filter(({ key }) => !inForce.includes(key));
+  const joinsNext = await newServersIn(next ?? license);
+  const isNext = ({ key }: LicenseServer): boolean => joinsNext.some((one) => one.key === key);
+  const joining = (await newServersIn(license))
+    .sort((a, b) => Number(isNext(b)) - Number(isNext(a)))
+    .map(({ address, key }) => ({ address, key }));
+  return joining.length === 0 ? undefined : { kind: 'accepted', identity, inForce: [...inForce], joining };
+}
+
+function replacedError(replacement: Replacement): LicError {
+  const message = `${replacementText(replacement)} ${plannedAdvice(replacement)} Otherwise ask the vendor to undo it.`;
+  return new LicError('NEEDS_CLERK', message, { details: { replacedAt: new Date(replacement.atMs).toISOString() } });
+}
+
+function notAdmittedError(
+  { path, config }: OwnServer,
+  joining: readonly { readonly address: string; readonly key: string }[],
+  { details }: LicError,
+): LicError {
+  const first = firstConfigPath(path, config);
+  const commands = joining.map(({ key }) => {
+    const admit = `${typedCommand()} license admit ${key}`;
+    return first === debianFirstConfig ? `sudo ${admit}` : `${admit} --dir ${quoted(dirname(first))}`;
+  });
+  const message = `${acceptanceText(joining)} Confirm that with: ${commands.join(' and then: ')}`;
+  return new LicError('NOT_CONFIRMED', message, { details });
+}
