@@ -133,7 +133,7 @@ export class Billing implements Account {
     const object = { ...invoice(`in_${this.bills.length + 1}`, reason, ...lines), created: this.now };
     const { id, total } = object;
     const period = { start: this.now, end: this.periodEnd, isRenewal: reason === 'subscription_cycle' };
-    const bill = { id, total, charged, credited, ...period, isPaid: false, isReturned: false };
+    const bill = { id, total, charged, credited, creditedUntil, ...period, isPaid: false, isReturned: false };
     this.bills.push(bill);
     // A subscription begins with its first payment.
     const delay = total <= 0 || reason === 'subscription_create' ? 0 : this.#terms.delayOfPayment();

@@ -25,6 +25,7 @@ export interface Bill {
   readonly charged: readonly Subscribed[];
   /** The items whose unused time the bill gives back. */
   readonly credited: readonly Subscribed[];
+  readonly creditedUntil: number;
   readonly total: number;
   isPaid: boolean;
   /** Whether all of the money has gone back, by a refund or a chargeback. */
@@ -62,7 +63,9 @@ function applyBill(bill: Bill, day: number, items: Map<string, Subscribed>): voi
   // A change counts at once, and a renewal from the first day that begins in it.
   const first = bill.isRenewal ? Math.ceil(start / daySeconds) : dayOf(start);
   const last = dayOf(end - 1);
-  if (day > last) giveBack();
+  // A credit that ends with the charge gives back no later day. An earlier bill may have paid for such a day, if the bill
+  // that shortened its period is still unpaid.
+  if (day > last && bill.creditedUntil > end) giveBack();
   // Whoever gets the price of a change back has still paid for the old items on its days.
   if (day < first || day > last || bill.isReturned) return;
   giveBack();
