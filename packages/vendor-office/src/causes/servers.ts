@@ -19,14 +19,35 @@ export const serverWordings = {
   serverKeyTwice: 'The requests name the same server key twice. Each machine needs a request of its own.',
   wrongServerCount: ({ count, counts }: { count: number; counts: readonly number[] }) =>
     `The requests name ${count} servers, but a license has ${counts.join(' or ')} (serverCounts in the catalog).`,
-  severalNewServers: ({ count }: { count: number }) =>
-    `The request has ${count} new servers, but a running triad exchanges one at a time. Rehost each with its own request.`,
+  severalNewServers: ({ count }: { count: number }) => ({
+    text: `The request has ${count} new servers, but a running triad exchanges one at a time. Rehost each with its own request.`,
+    command: 'If no old server remains, name the new triad with --request instead.',
+    page: '',
+  }),
+  requestedServersLicensed: ({ customer, file }: { customer: string; file: string }) => ({
+    text: `Nothing needs to be issued: ${file}, the last file of ${customer}, names these machines already.`,
+    command: `With a license key, they fetch it when the customer repeats lic setup on each. To send it instead: lic customers ${customer} -o FILE`,
+    page: 'With a license key, they fetch it when the customer repeats the set-up on each. Otherwise send the latest file.',
+  }),
+  requestedServersUnlicensed: (facts: { customer: string; names: readonly string[]; isTriad: boolean }) => ({
+    text: `The license of ${facts.customer} does not name ${facts.names.join(' and ')} as requested.`,
+    command: [
+      'Replace one server at a time with --rehost FILE.',
+      ...(facts.isTriad ? ['If no old server remains, name all machines of the new triad with --request.'] : []),
+      `The requests of lic setup need no file: lic office orders ${facts.customer}`,
+    ].join(' '),
+    page: 'An admin must replace the servers. Machines that have asked with the license key are under “Waiting”.',
+  }),
   noNewServer: {
     text: 'The request has no new server key, so it replaces no server.',
     command: 'Leave out --replaces.',
     page: '',
   },
-  sameServers: 'The license has the servers of this request already.',
+  sameServers: {
+    text: 'The license has the servers of this request already.',
+    command: 'They fetch the last file with lic setup, or you send it: lic customers NAME -o FILE',
+    page: '',
+  },
   addedServer: 'The request adds a server, but a rehost can only replace one.',
   unclearReplacedServer: ({ servers }: { servers: readonly Addressed[] }) => {
     const list = servers.map(({ name, address }) => `${name} (${address})`).join(', ');
@@ -68,6 +89,8 @@ export const serverWordings = {
     'units that are metered once start anew. What was used under the superseded license is not deducted.',
   singleServerStays: ({ file, until }: { file: string; until: string | undefined }) =>
     `The single server's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop that server first.`,
+  oldTriadStays: ({ file, until }: { file: string; until: string | undefined }) =>
+    `The old triad's file ${file} still serves its seats ${untilText(until)}, and can't be recalled. The customer must stop the old servers.`,
   borrowsLostInGrowth:
     "The servers form a new triad, so the single server's borrows are lost: their seats are granted again, and used units start anew.",
   secondTriad: ({ names, file, until }: { names: readonly string[]; file: string; until: string | undefined }) =>
@@ -78,6 +101,18 @@ export const serverWordings = {
   formerFileServes: ({ customer, until }: { customer: string; until: string | undefined }) =>
     `A file of ${customer} still serves ${until === undefined ? 'without a known end' : `until ${until}`}, and can't be recalled. Its seats add to the new ones, and the servers no longer pull its renewals.`,
   requestRefused: "It can't be issued:",
+  machinesMissing: ({ names }: { names: readonly string[] }) =>
+    `A new triad needs all of its machines, and these have not asked yet: ${names.join(', ')}.`,
+  machinesExpected: ({ names }: { names: readonly string[] }) =>
+    `Expected too, but not asking yet: ${names.join(', ')}. Wait to decide once for all, or accept now, and decide on the rest when they ask.`,
+  replacedServerPulls: (facts: {
+    name: string;
+    address: string;
+    replacedOn: string;
+    pulledOn: string;
+    until?: string | undefined;
+  }) =>
+    `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled on ${facts.pulledOn}. Its file serves ${untilText(facts.until)}. Ask the customer to stop it.`,
 
   oldSeatRevoked: ({ from }: { from: string }) =>
     `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${from} on.`,

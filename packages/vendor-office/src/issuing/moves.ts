@@ -57,6 +57,23 @@ function secondTriad({ earlier, entry }: Draft): Concern[] {
   return [concern('inUse', { code: 'secondTriad', names, file: old.file, until: old.lastDay })];
 }
 
+/** Notes that a file still serves on machines of which the new file has none. A growth has a warning instead. */
+export function moveNotes({ steps, earlier, entry }: Draft): Cause[] {
+  const last = earlier.at(-1);
+  if (last === undefined || entry.servers.length === 0 || hasStep(steps, 'grow')) return [];
+  const isLeft = (old: LicenseEntry, by: Pick<LicenseEntry, 'servers'>): boolean =>
+    replacedIn(old, by).length === old.servers.length;
+  // A reduction recalls no file, so an earlier one may last longer than the last one.
+  const old = earlier
+    .filter((one) => isLeft(one, entry) && !isLeft(one, last) && dayOf(one.lastDay) >= dayOf(entry.at))
+    .sort((a, b) => dayOf(a.lastDay) - dayOf(b.lastDay) || 0)
+    .at(-1);
+  if (old === undefined) return [];
+  return [
+    { code: old.servers.length === 1 ? 'singleServerStays' : 'oldTriadStays', file: old.file, until: old.lastDay },
+  ];
+}
+
 function replacedIn(old: LicenseEntry, { servers }: Pick<LicenseEntry, 'servers'>): LicenseServer[] {
   const isSame = (a: LicenseServer, b: LicenseServer): boolean =>
     a.key === b.key && (a.hostId ?? b.hostId) === (b.hostId ?? a.hostId);

@@ -30,7 +30,7 @@ export function nextMachines(
   const before = last?.servers.length === 0 ? undefined : last?.servers;
   const wasBound = before?.some(({ hostId }) => hostId !== undefined) ?? last?.sale?.bindHosts;
   const bindHosts = order.bindHosts ?? wasBound ?? catalog.bindHosts;
-  const kept = hasStep(steps, 'newServers', 'grow') ? undefined : before;
+  const kept = hasStep(steps, 'newServers', 'grow', 'moveTriad') ? undefined : before;
   return { servers: nextServers(kept, context, { ...catalog, bindHosts }) };
 }
 

@@ -27,7 +27,7 @@ import type { OrderContext } from './holdings/account.ts';
 import { maintenanceDates } from './holdings/holding.ts';
 import { expanded, recorded } from './holdings/recorded.ts';
 import { idleSeatConcerns } from './idle-seats.ts';
-import { moveConcerns } from './moves.ts';
+import { moveConcerns, moveNotes } from './moves.ts';
 import { type Holdings, nextHoldings } from './next-holdings.ts';
 import { type LicenseContext, nextLicenses, type PlannedLicense } from './next-licenses.ts';
 import { nextSale, placeConcerns, saleFeatures } from './next-sale.ts';
@@ -265,7 +265,14 @@ function remarksOn(draft: Compared): { concerns: Concern[]; cautions: Cause[]; n
   return {
     concerns,
     cautions: [...(desktops === undefined ? [] : fallOf(desktops, dateOf(today))), ...cautionsOn(draft)],
-    notes: [...start.notes, ...draft.featureNotes, ...notesOn(draft), ...distinct(refusals), ...clone.notes],
+    notes: [
+      ...start.notes,
+      ...draft.featureNotes,
+      ...notesOn(draft),
+      ...moveNotes(draft),
+      ...distinct(refusals),
+      ...clone.notes,
+    ],
   };
 }
 

@@ -1,4 +1,4 @@
-import { refusal } from '../causes/cause.ts';
+import { type Cause, refusal } from '../causes/cause.ts';
 import type { Order } from '../input/order.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { unknownCustomer } from '../journal/journal.ts';
@@ -13,6 +13,7 @@ const reasonByKind: Partial<Record<Step['kind'], string | []>> = {
   newServers: [],
   renewMaintenance: 'maintenance',
   grow: 'rehost',
+  moveTriad: 'rehost',
   moveSeat: 'rehost',
   rename: 'amend',
   bindHosts: 'amend',
@@ -80,7 +81,19 @@ function checkLater(steps: readonly Step[], order: Order, last: LicenseEntry): v
   if (hasStep(steps, 'cancel') && steps.some(({ kind }) => !['cancel', 'merge', 'rekey'].includes(kind)))
     throw refusal({ code: 'cancelNotAlone' });
   if (steps.length > 0) return;
-  throw refusal({ code: 'noChange', customer, ...(last.sale === undefined && { file: last.file }) });
+  throw refusal(whyNoChange(order, last));
+}
+
+/** The cause for an order without steps. Whoever gives only requests has meant to change the servers. */
+function whyNoChange({ customer, requests = [] }: Order, { servers, sale, file }: LicenseEntry): Cause {
+  const requested = requests.flatMap((request) => request.servers);
+  if (requested.length === 0 || servers.length === 0)
+    return { code: 'noChange', customer, ...(sale === undefined && { file }) };
+  const isLicensed = ({ key, address, hostId }: (typeof requested)[number]): boolean =>
+    servers.some((one) => one.key === key && one.address === address && (one.hostId ?? hostId) === hostId);
+  const names = requested.filter((one) => !isLicensed(one)).map(({ address }) => address);
+  if (names.length === 0) return { code: 'requestedServersLicensed', customer, file };
+  return { code: 'requestedServersUnlicensed', customer, names, isTriad: servers.length > 1 };
 }
 
 /** Refuses the options of a first license in an order that changes an existing one. */

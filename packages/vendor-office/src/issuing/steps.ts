@@ -15,8 +15,8 @@ export type Step =
   | { readonly kind: 'maintenance'; readonly term: string; readonly isForAddOn: boolean }
   | { readonly kind: 'period'; readonly event: PeriodEvent }
   // `newServers` names the servers of a license that starts anew, and `activate` those of a sale. `grow` names
-  // the triad that follows a single server.
-  | { readonly kind: 'newServers' | 'activate' | 'grow' | 'moveSeat' }
+  // the triad that follows a single server, and `moveTriad` the one that follows a triad of other machines.
+  | { readonly kind: 'newServers' | 'activate' | 'grow' | 'moveTriad' | 'moveSeat' }
   | { readonly kind: 'rehost'; readonly request: LicenseRequest; readonly replaces: string | undefined }
   // `sale` opens a sale, and `machines` changes its number of desktops.
   | { readonly kind: 'sale' | 'machines'; readonly machines: number | undefined };
@@ -42,7 +42,15 @@ export function stepsOf(order: Order, last: LicenseEntry | undefined): Step[] {
     order.reissue === true && { kind: 'reissue' },
     ...saleSteps(order, last),
   ];
-  return steps.filter((step) => step !== false);
+  const taken = steps.filter((step) => step !== false);
+  // Beside another step, requests only report what the customer has, and an outdated one must not move the license.
+  return taken.length === 0 && namesNewTriad(order, last) ? [{ kind: 'moveTriad' }] : taken;
+}
+
+function namesNewTriad({ requests = [] }: Order, last: LicenseEntry | undefined): boolean {
+  const keys = requests.flatMap(({ servers }) => servers).map(({ key }) => key);
+  const before = last?.servers ?? [];
+  return before.length > 1 && keys.length === before.length && !before.some(({ key }) => keys.includes(key));
 }
 
 /** Nothing of a trial carries over to what is bought after it. */

@@ -16,6 +16,11 @@ export interface IssueOptions extends Author {
    * order is then issued only if its plan is still the same. `true` accepts any warnings. Default: false.
    */
   readonly confirmed?: boolean | IssuePlan | undefined;
+  /**
+   * Further orders of the same customer, without references. Each gets its own file, and the result is the last one.
+   * Either all files are recorded, or none. `confirmed` must be `true` if one of these orders has warnings.
+   */
+  readonly followedBy?: readonly Order[] | undefined;
   /** A callback that gets the customer's journal under the office's lock, and may throw to refuse the order. */
   readonly check?: (journal: Journal) => void;
   /** Like `check`, but it runs once the order is planned, and also gets the plan and the entry to be recorded. */

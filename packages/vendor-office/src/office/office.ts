@@ -18,7 +18,7 @@ import { OfficeDirectory } from '../directory/office-directory.ts';
 import { checkedSecretPath } from '../directory/secret-file.ts';
 import { dayOf } from '../input/calendar.ts';
 import { type Catalog, catalogIn, exampleCatalog } from '../input/catalog.ts';
-import { checkOrder, type Order, tidyName } from '../input/order.ts';
+import { checkOrder, type Order, orderInvalid, tidyName } from '../input/order.ts';
 import { type IssuePlan, planIssue } from '../issuing/plan-issue.ts';
 import { repeatedEntry } from '../issuing/references.ts';
 import { signerOf } from '../issuing/sign-file.ts';
@@ -32,7 +32,8 @@ import { reachedNow } from '../store/clocks.ts';
 import { catalogName } from '../store/documents.ts';
 import type { JournalScope, OfficeStore } from '../store/office-store.ts';
 import type { IssuedFile, IssueOptions } from './issue-options.ts';
-import { type CustomerState, changeFor, notConfirmed, readCustomerState, readIssued } from './order-change.ts';
+import { type CustomerState, notConfirmed, readCustomerState, readIssued } from './order-change.ts';
+import { changeForSeries } from './order-series.ts';
 
 /** Options of {@link Office}. */
 export interface OfficeOptions {
@@ -168,15 +169,20 @@ export class Office {
    */
   async issue(order: Order, options: Partial<IssueOptions> = {}): Promise<IssuedFile> {
     const checked = checkOrder(order);
+    const following = (options.followedBy ?? []).map((one) => checkOrder(one));
+    if (following.some(({ customer, reference }) => customer !== checked.customer || reference !== undefined))
+      throw orderInvalid('The orders of followedBy must be for the same customer, and have no reference.');
     const signer = options.signer === undefined ? undefined : await signerOf(options.signer);
-    return this.store.change(async (journal) => {
-      options.check?.(journal);
-      const repeated = await this.#find(checked, journal);
-      if (repeated !== undefined) return { entries: [], result: repeated };
-      const state = await this.#stateFor(checked, journal);
-      const planned = { ...planIssue(checked, state), order: checked };
-      return changeFor(planned, state, { ...options, store: this.store, signer });
-    }, scopeOf(checked));
+    return this.store.change(
+      async (journal) => {
+        options.check?.(journal);
+        const repeated = await this.#find(checked, journal);
+        if (repeated !== undefined) return { entries: [], result: repeated };
+        const state = await this.#stateFor(checked, journal);
+        return changeForSeries([checked, ...following], state, { ...options, store: this.store, signer });
+      },
+      scopeOf(checked, ...following),
+    );
   }
 
   /**
@@ -288,7 +294,9 @@ export class Office {
 }
 
 /** The customer, and all who have had a server that the order may bring in. An undo or a merge may bring one back. */
-function scopeOf({ customer, requests = [], rehost, undo, merge }: Order): JournalScope {
-  const keys = [...requests, rehost].flatMap((request) => request?.servers ?? []).map(({ key }) => key);
-  return { customers: [customer], mentioning: keys, withSharers: undo !== undefined || merge === true };
+export function scopeOf(...orders: readonly [Order, ...Order[]]): JournalScope {
+  const requests = orders.flatMap((order) => [...(order.requests ?? []), order.rehost]);
+  const keys = requests.flatMap((request) => request?.servers ?? []).map(({ key }) => key);
+  const withSharers = orders.some(({ undo, merge }) => undo !== undefined || merge === true);
+  return { customers: [orders[0].customer], mentioning: keys, withSharers };
 }

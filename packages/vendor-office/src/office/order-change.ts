@@ -35,7 +35,8 @@ interface OfficeParts {
   catalog(): Promise<Catalog>;
 }
 
-interface ChangeOptions extends Pick<IssueOptions, 'by' | 'confirmed' | 'review'> {
+/** Who signs and records an order. */
+export interface ChangeOptions extends Pick<IssueOptions, 'by' | 'confirmed' | 'review'> {
   readonly store: OfficeStore;
   readonly signer: LicenseSigner | undefined;
 }

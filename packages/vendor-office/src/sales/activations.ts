@@ -168,7 +168,10 @@ export class Activations implements AsyncDisposable {
    * Issues an order as {@link Office.issue} does, with the signer of the customer's last file. If there is none, or the
    * order has `rekey`, the first one signs.
    */
-  async order(order: Order, options: Pick<IssueOptions, 'confirmed' | 'by' | 'review'> = {}): Promise<IssuedFile> {
+  async order(
+    order: Order,
+    options: Pick<IssueOptions, 'confirmed' | 'by' | 'review' | 'followedBy'> = {},
+  ): Promise<IssuedFile> {
     const { customers } = await this.office.store.journal({ customers: [order.customer] });
     const keyId = order.rekey === true ? undefined : customers.get(order.customer)?.licenses.at(-1)?.keyId;
     const signer = this.signers.find(({ publicKey }) => keyIdOf(publicKey) === keyId) ?? this.#context.signerFor();

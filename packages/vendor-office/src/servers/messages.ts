@@ -93,6 +93,8 @@ export const serverCalls = {
        * gets an answer instead of `NEEDS_CLERK`. A service up to 0.6.0 refuses this field with `REQUEST_INVALID`.
        */
       inForce: z.array(licenseServerSchema.shape.key).max(licenseLimits.serversMax).optional(),
+      /** With `inForce`: the key that `next` should bring in, if the last file has several new ones. */
+      joining: licenseServerSchema.shape.key.optional(),
       ...proved,
     }),
     answer: z.object({

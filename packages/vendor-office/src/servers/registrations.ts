@@ -47,8 +47,9 @@ export function withRegistration<One extends Registration>(all: readonly One[], 
 }
 
 /** The machines of a registration's list by rank, and a text for each that is missing. */
-export function rollCall(all: readonly Registration[], own: Registration) {
-  const [present, missing]: [Registration[], string[]] = [[], []];
+export function rollCall<One extends Registration>(all: readonly One[], own: Registration) {
+  const present: One[] = [];
+  const missing: string[] = [];
   for (const endpoint of own.servers.map(endpointOf)) {
     const found = all.find((one) => one.replacedBy === undefined && ownEndpoint(one) === endpoint);
     if (found === undefined) missing.push(endpoint);

@@ -1,7 +1,9 @@
-import { keyIdOf, sha256Hex } from '@lic/core';
+import { keyIdOf, type LicenseSigner, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { dayOf } from '../input/calendar.ts';
 import { parseLicenseKey } from '../input/license-key.ts';
+import type { LicenseEntry } from '../journal/entries.ts';
+import { readIssued } from '../office/order-change.ts';
 import type { Activations } from '../sales/activations.ts';
 import { needsConfirmation } from '../sales/first-file.ts';
 import { formerSales, hasTakenOver, lapsesOf } from '../sales/former-sales.ts';
@@ -11,7 +13,9 @@ import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { checkProof, type ServerAnswer, type ServerBody } from './messages.ts';
+import { type Asker, names, nextFile, serverSets, signDetour } from './next-file.ts';
 import { addressOf, type Registration, RegistrationFile, rollCall, withRegistration } from './registrations.ts';
+import { departureOf, ReplacedServers } from './replaced-servers.ts';
 import { ServerRequests } from './server-requests.ts';
 
 /** How far the time of a pull may be from the service's clock. It limits how long a recorded request works. */
@@ -21,6 +25,11 @@ export const pullAgeMsMax = 3_600_000;
 const firstFileMark = (customer: string): string => `${folders.firstFiles}/${customer.toLowerCase()}`;
 
 const saleEnded = () => new LicError('SALE_ENDED', 'This sale has expired, or was cancelled. Ask the vendor.');
+
+const notNamed = () =>
+  new LicError('NEEDS_CLERK', "The vendor's latest license does not name this server. Ask the vendor.");
+
+const listOf = ({ servers }: LicenseEntry) => servers.map(({ address, key }) => ({ address, key }));
 
 const waitingFor = (missing: readonly string[]): string =>
   `This server is registered. Waiting for ${missing.join(', ')}.`;
@@ -41,9 +50,10 @@ export class ServerDesk {
   /** Tells a machine what it needs for its checks. Throws as `Activations.find` does, or `SALE_ENDED`. */
   async sale({ key }: ServerBody<'sale'>): Promise<ServerAnswer<'sale'>> {
     const { vendor, servers } = await this.#find(key);
+    const identities = servers.map((server) => server.key);
     const isIssued = servers.length > 0;
     const list = isIssued ? servers.map(({ address }) => address) : (await this.#fileOf(key).read()).at(-1)?.servers;
-    return { vendor, nowMs: this.#store.runtime.now(), isIssued, servers: list ?? [] };
+    return { vendor, nowMs: this.#store.runtime.now(), isIssued, servers: list ?? [], identities };
   }
 
   /**
@@ -74,11 +84,10 @@ export class ServerDesk {
       const current = saleOfKey(journal, body.key, 'servers');
       return { sale: current, message: await this.#ask(current, body) };
     }, customer);
-    if (message !== undefined) return { message };
-    const keysOf = ({ servers }: SaleState['head']): string => servers.map(({ key }) => key).join();
-    const former = sale.history.licenses.findLast((one) => one.servers.length > 0 && keysOf(one) !== keysOf(sale.head));
-    const answer = await this.#issued(customer, body.identity);
-    return { ...answer, former: former?.servers.map(({ address, key }) => ({ address, key })) };
+    const awaited = await new ServerRequests(this.#activations.office).awaited(sale, body);
+    if (message !== undefined) return { message, awaited };
+    const history = serverSets(sale.history.licenses).map(listOf);
+    return { ...(await this.#issued(customer, body.identity)), former: history.at(-2), history, awaited };
   }
 
   /** Stores a request, and says what it waits for. Undefined if the license has what the machine wants. */
@@ -100,7 +109,7 @@ export class ServerDesk {
         "This key's license was issued for other machines, and a key never moves a license. To replace a server, ask the vendor, and send this machine's request: lic request --identity DIRECTORY --address tls://HOST:7411",
       );
     await this.#assertNotTakenOver(await readSale(this.#store, customer), identity);
-    const signer = this.#activations.signers.find(({ publicKey }) => keyIdOf(publicKey) === entry.keyId);
+    const signer = this.#signerOf(entry);
     if (signer === undefined)
       throw new LicError('NEEDS_CLERK', 'The service lacks the vendor key of this license. Ask the vendor for both.');
     // The lock waits for the change that has issued the file, which writes the mark last.
@@ -110,7 +119,12 @@ export class ServerDesk {
     return { message: `The license for ${entry.licensee} is issued.`, issued };
   }
 
-  /** Returns the last file to a server that it names. Throws `REQUEST_INVALID`, `NEEDS_CLERK` or `SALE_ENDED`. */
+  /**
+   * Returns the last file that names a server. If the server says which keys are in force, it also gets the file that
+   * replaces the next server, and learns whether it was replaced itself.
+   *
+   * @throws `REQUEST_INVALID`, `NEEDS_CLERK` or `SALE_ENDED`.
+   */
   async pull(body: ServerBody<'pull'>): Promise<ServerAnswer<'pull'>> {
     const { office, sales, problems } = this.#activations;
     await checkProof('pull', body);
@@ -121,11 +135,42 @@ export class ServerDesk {
       if (!isLicError(error, 'UNKNOWN_CUSTOMER') && !isLicError(error, 'ORDER_INVALID')) throw error;
     });
     // One answer for all cases, so that nobody learns who is a customer.
-    if (sale?.vendor !== body.vendor || !sale.servers.some(({ key }) => key === body.identity))
-      throw new LicError('NEEDS_CLERK', "The vendor's latest license does not name this server. Ask the vendor.");
+    if (sale?.vendor !== body.vendor || sale.servers.length === 0) throw notNamed();
+    const { identity, inForce, joining } = body;
+    const state = await readSale(this.#store, body.customer);
+    const isNamed = sale.servers.some(({ key }) => key === identity);
+    const departure = isNamed ? undefined : departureOf(state.history.licenses, identity);
+    // A full disk must not keep a server from learning that it was replaced. Its next pull is recorded instead.
+    if (departure !== undefined) await new ReplacedServers(this.#store).notePull(departure).catch(() => undefined);
+    // A server up to 0.6.0 would take any answer for the latest file.
+    if (!isNamed && (departure === undefined || inForce === undefined)) throw notNamed();
     if (sale.hasEnded) throw saleEnded();
-    await this.#assertNotTakenOver(await readSale(this.#store, body.customer), body.identity);
-    return { license: (await office.lastFile(body.customer)).text };
+    await this.#assertNotTakenOver(state, identity);
+
+    const last = await office.lastFile(body.customer);
+    if (inForce === undefined) return { license: last.text };
+    const next = await this.#nextText(state, { identity, inForce, joining });
+    if (departure === undefined) return { license: last.text, ...(next !== undefined && { next }) };
+    const isSecondPool = !inForce.some((key) => names(last.entry, key));
+    return {
+      license: (await readIssued(this.#store, departure.own)).text,
+      ...(next !== undefined && { next }),
+      replaced: { at: departure.successor.at, isSecondPool, servers: listOf(last.entry) },
+    };
+  }
+
+  async #nextText({ history }: SaleState, asker: Asker): Promise<string | undefined> {
+    if (history.revocations.some(({ keys }) => keys.includes(asker.identity))) return undefined;
+    const next = nextFile(history.licenses, asker);
+    if (next === undefined) return undefined;
+    const { text, licenses } = await readIssued(this.#store, next.entry);
+    if (next.kind === 'issued') return text;
+    const signer = this.#signerOf(next.entry);
+    return signer && signDetour([...licenses.keys()], next.servers, signer);
+  }
+
+  #signerOf({ keyId }: LicenseEntry): LicenseSigner | undefined {
+    return this.#activations.signers.find(({ publicKey }) => keyIdOf(publicKey) === keyId);
   }
 
   /** A late payment can revive a sale whose server has got a new sale meanwhile. That server must not get both pools. */

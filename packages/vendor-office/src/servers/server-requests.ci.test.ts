@@ -98,16 +98,19 @@ it('reports a declined request once, also to a repeated command', async () => {
 it('bounds the requests of a key, and refuses a list that does not fit the license', async () => {
   await using office = await licensed(1, 2, 3);
   for (let n = 4; n < 6 + askingMachinesMax; n++) await office.post('replace', n, [1, 2, n]);
-  expect(await office.listed()).toHaveLength(askingMachinesMax);
+  expect(await office.listed()).toMatchObject([{ servers: [{ address: address(5 + askingMachinesMax) }] }]);
+  const stored = await office.sample.office.store.readFile('.lic/server-requests/acme.json');
+  expect(JSON.parse(stored).machines).toHaveLength(askingMachinesMax);
   expect((await office.post('replace', 4, [4])).error.code).toBe('REQUEST_INVALID');
 });
 
 it.each([[[1, 2, 3]], [[2, 3, 4]]])('grows the single server 1 into %j once all have asked', async (list) => {
   await using office = await licensed(1);
-  for (const n of list) {
-    expect(await office.listed()).toEqual([]);
-    expect((await office.post('replace', n, list)).issued).toBeUndefined();
-  }
+  for (const n of list.slice(0, 2)) expect((await office.post('replace', n, list)).issued).toBeUndefined();
+  const [early] = await office.listed();
+  expect(early).toMatchObject({ isBlocked: true, missing: [`lic${list[2]}.example.com:7411`] });
+  expect((await office.decide('acceptServers', early)).error).toMatchObject(refusal('ORDER_INVALID', 'not asked yet'));
+  await office.post('replace', list[2]!, list);
   const [request, ...more] = await office.listed();
   expect(more).toEqual([]);
   expect(request.reasons.join()).toMatch(/still serves.*borrows are lost/);

@@ -25,7 +25,7 @@ const outcomes = new Map([
 export async function customerView(visit: Visit, key?: string): Promise<View> {
   const { customer = '', done = '' } = visit.fields;
   const shown = await visit.call('customer', { customer });
-  const { record, sale } = shown;
+  const { record, sale, replacedServers = [] } = shown;
 
   const waits = html`<a href="waiting">See what waits.</a>`;
   const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
@@ -38,6 +38,7 @@ export async function customerView(visit: Visit, key?: string): Promise<View> {
       key !== undefined && notice('good', html`The license key is <b><code>${key}</code></b>`),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
+      replacedServers.map((server) => notice('warning', inWords({ code: 'replacedServerPulls', ...server }, 'page'))),
       await waitingCard(visit),
       html`<div class="columns">${holdings(record)}${support(shown, visit)}</div>`,
       sale?.kind === 'desktops' && machines(sale, visit),

@@ -85,7 +85,7 @@ export async function waitingCard({ call, may, fields: { customer = '', decided 
 }
 
 function requestCells(request: ServerRequest, may: Visit['may'], origin: Fields = {}): Content[] {
-  const { at, customer, reference, summary, servers, reasons, causes } = request;
+  const { at, customer, reference, summary, servers, reasons, causes, isBlocked = false } = request;
   const why = causes?.map((cause) => inWords(cause, 'page')) ?? reasons;
   const fields = { customer, reference, subject: `the servers of ${customer}`, ...origin };
   const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
@@ -93,7 +93,7 @@ function requestCells(request: ServerRequest, may: Visit['may'], origin: Fields 
     [badge('servers', 'warning'), html`<small>since ${day(at)}</small>`],
     [html`<b>${summary}</b>`, '\n', machines, why.join('\n')],
     may('acceptServers') &&
-      html`<div class="row">${button('Accept', 'accept-servers', fields)}${button('Decline', 'decline-servers', fields)}</div>`,
+      html`<div class="row">${!isBlocked && button('Accept', 'accept-servers', fields)}${button('Decline', 'decline-servers', fields)}</div>`,
   ];
 }
 

@@ -8,6 +8,7 @@ import { unknownCustomer } from '../journal/journal.ts';
 import { wholeTermFile } from '../sales/machine-file.ts';
 import { saleSchema } from '../sales/messages.ts';
 import { Sales } from '../sales/sales.ts';
+import { pullingServerSchema, ReplacedServers } from '../servers/replaced-servers.ts';
 import { logChange } from './change-log.ts';
 import { type CallContext, call, fieldsBytesMax, nothingSchema, objectOfType } from './declare-call.ts';
 import { optionsFor } from './order-calls.ts';
@@ -46,12 +47,19 @@ export const customerCalls = {
       record: objectOfType('CustomerRecord'),
       sale: saleSchema.optional(),
       email: z.string().optional(),
+      replacedServers: z.array(pullingServerSchema).optional().describe('The replaced servers that still pull.'),
     }),
     async run({ customer }, { office }) {
       const record = await office.customer(customer);
       const email = await new Emails(office.store).get(customer);
       const sale = record.sale && (await new Sales(office).sale(customer));
-      return { record, sale, ...(email !== undefined && { email }) };
+      const replacedServers = await new ReplacedServers(office.store).pulling(record);
+      return {
+        record,
+        sale,
+        ...(email !== undefined && { email }),
+        ...(replacedServers.length > 0 && { replacedServers }),
+      };
     },
   }),
   setEmail: call({

@@ -117,15 +117,20 @@ export const orderCalls = {
       }, customer),
   }),
   acceptServers: call({
-    summary: 'Issue the file for a request for servers, if it is still as it was listed',
+    summary: 'Issue the files for a request for servers, if it is still as it was listed',
     role: 'admin',
     isChange: true,
     input: z.strictObject(waitingName),
-    answer: z.object({ file: z.string() }),
-    run: ({ customer, reference }, context) =>
-      new ServerRequests(context.office).accept(customer, reference, async (order) => ({
-        file: (await context.order(order, optionsFor(context, true))).entry.file,
-      })),
+    answer: z.object({
+      file: z.string().describe('The last file.'),
+      files: z.array(z.string()).optional().describe('All files in order, if there are several.'),
+    }),
+    async run({ customer, reference }, context) {
+      const files = await new ServerRequests(context.office).accept(customer, reference, ([first, ...followedBy]) =>
+        context.order(first, { ...optionsFor(context, true), followedBy }),
+      );
+      return { file: files.reduce((_, later) => later), ...(files.length > 1 && { files }) };
+    },
   }),
   declineServers: call({
     summary: 'Decline a request for servers, which its machines then report',

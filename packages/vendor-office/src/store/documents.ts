@@ -17,6 +17,7 @@ export const folders = {
   health: '.lic/health',
   registrations: '.lic/registrations',
   serverRequests: '.lic/server-requests',
+  replacedServers: '.lic/replaced-servers',
   staff: '.lic/staff',
   changes: '.lic/changes',
   emails: '.lic/emails',

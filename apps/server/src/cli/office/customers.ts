@@ -1,5 +1,5 @@
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
-import { type CallResult, describeMachines, productLines } from '@lic/vendor/internal';
+import { type CallResult, causeInWords, describeMachines, productLines } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type Desk, openDesk } from './desk.ts';
@@ -91,7 +91,8 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
   const { ending, csv, revoked, json, out, yes } = options;
   if ((ending ?? revoked) !== undefined)
     throw usageError('--ending and --revoked are for all customers. Leave out the name.');
-  const { record, sale, email } = await desk.call('customer', { customer: name });
+  const shown = await desk.call('customer', { customer: name });
+  const { record, sale, email, replacedServers } = shown;
   if (out !== undefined) {
     if (record.state === 'cancelled') throw usageError(`${name} is cancelled, so there is no file to send.`);
     const { text } = await desk.call('lastFile', { customer: name });
@@ -99,9 +100,17 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
     await writeOutput(out, text);
   }
   if (json === true)
-    print(JSON.stringify({ ...record, email, machines: sale?.machines, needsApproval: sale?.needsApproval }));
+    print(
+      JSON.stringify({
+        ...record,
+        email,
+        machines: sale?.machines,
+        needsApproval: sale?.needsApproval,
+        replacedServers,
+      }),
+    );
   else if (csv === true) writeOut(customersCsv([record]));
-  else if (out === undefined) printRecord(record, sale, email);
+  else if (out === undefined) printRecord(shown);
   else print(`Wrote ${out}, a copy of ${record.file}. Nothing new was issued.`);
   return record;
 }
@@ -118,7 +127,7 @@ function printMachines(machines: Sale['machines']): void {
   print('');
 }
 
-function printRecord(record: CustomerRecord, sale: Sale | undefined, email: string | undefined): void {
+function printRecord({ record, sale, email, replacedServers = [] }: CallResult<'customer'>): void {
   const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId } = record;
   const facts = {
     Customer: [licensee === customer ? customer : `${customer} (${licensee})`],
@@ -129,6 +138,7 @@ function printRecord(record: CustomerRecord, sale: Sale | undefined, email: stri
     'Runs on': servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`),
     'Last file': [`${file}, signed with key ${keyId}`],
     ...(record.sale && { 'Runs on': [describeMachines(record.sale)], 'Last file': [] }),
+    Replaced: replacedServers.map((server) => causeInWords({ code: 'replacedServerPulls', ...server }, 'command')),
     Restored: sale?.needsApproval ? [`this copy serves new machines only after: lic office approve ${customer}`] : [],
   };
   for (const [label, lines] of Object.entries(facts))

@@ -50,14 +50,15 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const isShops = async () =>
     (await desk.call('orders', { customer })).waiting.some((one) => one.order.reference === reference);
   if (/^servers-[\da-f]{16}$/.test(reference) && !(await isShops())) {
-    const { file }: { file?: string } = await desk.call(
+    const { file, files }: Partial<CallResult<'acceptServers'>> = await desk.call(
       accept === undefined ? 'declineServers' : 'acceptServers',
       { customer, reference },
       signer,
     );
-    if (json) print(JSON.stringify({ ok: true, file }));
-    else
-      print(file === undefined ? 'The request is declined.' : `Issued ${file}. Send nothing: the machines fetch it.`);
+    if (json) print(JSON.stringify({ ok: true, file, files }));
+    else if (file === undefined) print('The request is declined.');
+    else if (files === undefined) print(`Issued ${file}. Send nothing: the machines fetch it.`);
+    else print(`Issued ${files.join(' and ')}, one for each server. Send nothing: the machines fetch them in order.`);
     return 0;
   }
   const answer = await (accept === undefined
@@ -74,11 +75,13 @@ function describe(
   keyOption = '',
 ): string {
   const ofServers = requests
-    .flatMap(({ at, customer, reference, summary, servers, reasons }) => [
+    .flatMap(({ at, customer, reference, summary, servers, reasons, isBlocked }) => [
       `${customer} ${reference}: ${summary}, since ${at.slice(0, 10)}`,
       ...servers.map(({ address, key }) => `  ${address} has the identity key ${key}`),
       ...reasons.map((reason) => `  ${reason}`),
-      `  An admin decides: lic office orders ${customer} --accept ${reference}${keyOption}, or --dismiss ${reference}`,
+      isBlocked === true
+        ? `  An admin may decline it: lic office orders ${customer} --dismiss ${reference}`
+        : `  An admin decides: lic office orders ${customer} --accept ${reference}${keyOption}, or --dismiss ${reference}`,
     ])
     .map((line) => plain(line));
   if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';

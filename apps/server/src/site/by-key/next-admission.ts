@@ -1,0 +1,97 @@
+import { type LicenseServer, parseLicense, splitLicenses } from '@lic/core';
+import type { ServerAnswer } from '@lic/vendor';
+
+/** What a running triad has in force. */
+export interface InForce {
+  readonly servers: readonly LicenseServer[];
+  /** The identity keys of those servers that have a vote. Default: all. */
+  readonly voters?: readonly string[] | undefined;
+  /** The identity keys of those servers that don't answer. Default: none. */
+  readonly unreachable?: readonly string[] | undefined;
+}
+
+/** A server of the vendor's last file. */
+export type Newcomer = Pick<LicenseServer, 'address' | 'key'>;
+
+/**
+ * Why a key can't be admitted:
+ *
+ * - `unknownKey`: the vendor's last file does not name it.
+ * - `singleServer`: a single server is in force or in that file, and no single server admits another.
+ * - `newTriad`: that file has none of the servers in force, and no file leads there.
+ * - `severalAtOnce`: that file has several new servers, and the service offers none in between, as up to 0.6.0.
+ */
+export type AdmissionRefusal = 'unknownKey' | 'singleServer' | 'newTriad' | 'severalAtOnce';
+
+/** What `lic license admit` does next. `remaining` has the servers that must be admitted afterwards. */
+export type Admission =
+  | {
+      readonly kind: 'load';
+      /** The text of the file. Its signatures are not verified yet. */
+      readonly license: string;
+      readonly leaves: LicenseServer;
+      readonly joins: LicenseServer;
+      readonly remaining: readonly Newcomer[];
+    }
+  | { readonly kind: 'alreadyIn'; readonly server: LicenseServer; readonly remaining: readonly Newcomer[] }
+  | { readonly kind: 'admitFirst'; readonly server: Newcomer }
+  // The previous change of members is unfinished, or a voter that the change needs is down.
+  | { readonly kind: 'wait'; readonly until: 'joined' | 'reachable'; readonly server: LicenseServer }
+  | { readonly kind: 'refused'; readonly reason: AdmissionRefusal };
+
+/**
+ * Decides how a triad admits the server with this identity key. Pure.
+ *
+ * @param answer The answer to a pull with `inForce`, and with `joining: key`. Without `joining`, the vendor offers its
+ * files only in the order of their issue, which fails if an earlier newcomer can't join.
+ */
+export function nextAdmission(inForce: InForce, answer: ServerAnswer<'pull'>, key: string): Admission {
+  const { servers } = inForce;
+  const last = answer.replaced?.servers ?? serversIn(answer.license);
+  const newcomers = without(last, servers);
+  const remaining = newcomers.filter((one) => one.key !== key);
+
+  const present = servers.find((one) => one.key === key);
+  if (!last.some((one) => one.key === key) && present === undefined) return { kind: 'refused', reason: 'unknownKey' };
+  if (servers.length === 1 && newcomers.length > 0) return { kind: 'refused', reason: 'singleServer' };
+  if (present !== undefined) return { kind: 'alreadyIn', server: present, remaining };
+  if (last.length === 1) return { kind: 'refused', reason: 'singleServer' };
+
+  // A service up to 0.6.0 has no `next`, but its last file will do if only one server changes.
+  const license = answer.next ?? answer.license;
+  const offered = serversIn(license);
+  const [joins, ...more] = without(offered, servers);
+  const [leaves] = without(servers, offered);
+  const isOneStep = joins !== undefined && leaves !== undefined && more.length === 0;
+  if (!isOneStep || (answer.replaced !== undefined && answer.next === undefined))
+    return { kind: 'refused', reason: newcomers.length === last.length ? 'newTriad' : 'severalAtOnce' };
+  if (joins.key !== key) return { kind: 'admitFirst', server: joins };
+
+  const obstacle = obstacleTo(leaves, inForce);
+  if (obstacle === undefined) return { kind: 'load', license, leaves, joins, remaining };
+  // A server that the vendor has replaced is not worth waiting for.
+  const successor = remaining.find((one) => one === last[obstacle.server.rank - 1]);
+  return successor === undefined ? obstacle : { kind: 'admitFirst', server: successor };
+}
+
+/** What keeps a server from leaving now (guarantee M4 Members). One without a vote may always leave. */
+function obstacleTo(leaves: LicenseServer, inForce: InForce): Extract<Admission, { kind: 'wait' }> | undefined {
+  const { servers, voters = servers.map(({ key }) => key), unreachable = [] } = inForce;
+  if (!voters.includes(leaves.key)) return undefined;
+  const unjoined = servers.find(({ key }) => !voters.includes(key));
+  if (unjoined !== undefined) return { kind: 'wait', until: 'joined', server: unjoined };
+  // The servers would load the file, but could neither finish this change nor begin another until that voter is back.
+  const down = servers.find(({ key }) => key !== leaves.key && unreachable.includes(key));
+  return down && { kind: 'wait', until: 'reachable', server: down };
+}
+
+function serversIn(file: string): readonly LicenseServer[] {
+  // All licenses of a file have the same servers.
+  return splitLicenses(file)
+    .slice(0, 1)
+    .flatMap((text) => parseLicense(text).servers);
+}
+
+function without<Server extends Newcomer>(servers: readonly Server[], others: readonly Newcomer[]): Server[] {
+  return servers.filter(({ key }) => !others.some((other) => other.key === key));
+}

@@ -1,0 +1,101 @@
+// A triad exchanges one server at a time (guarantee M4 Members). These functions lead it to the last file's servers.
+import {
+  joinLicenses,
+  type License,
+  type LicenseServer,
+  type LicenseSigner,
+  licenseFileText,
+  signLicenseWith,
+} from '@lic/core';
+import type { LicenseEntry } from '../journal/entries.ts';
+
+/** Who asks for the next file. */
+export interface Asker {
+  readonly identity: string;
+  /** The identity keys of the license that is in force at the asking server. */
+  readonly inForce: readonly string[];
+  /** The key that the next file should bring in. Default: the first in the order of the files. */
+  readonly joining?: string | undefined;
+}
+
+/**
+ * The file that replaces one more server. It is `issued` if the journal has one with the right servers and seats. A
+ * `detour` is an issued file with other servers, for a triad that takes the servers in another order, skips a machine
+ * that has never joined, or whose seats have changed since the decision.
+ */
+export type NextFile =
+  | { readonly kind: 'issued'; readonly entry: LicenseEntry }
+  | { readonly kind: 'detour'; readonly entry: LicenseEntry; readonly servers: readonly LicenseServer[] };
+
+type Servers = Pick<LicenseEntry, 'servers'> | { readonly servers: readonly LicenseServer[] };
+
+/** Whether a file names the server with this identity key. */
+export const names = ({ servers }: Servers, key: string): boolean => servers.some((one) => one.key === key);
+
+const keysOf = ({ servers }: Servers): string => servers.map(({ key }) => key).join();
+
+/** The last file of each run of files that have the same identity keys, oldest first. */
+export function serverSets(files: readonly LicenseEntry[]): LicenseEntry[] {
+  const served = files.filter(({ servers }) => servers.length > 0);
+  return served.filter((file, at) => {
+    const following = served[at + 1];
+    return following === undefined || keysOf(following) !== keysOf(file);
+  });
+}
+
+/** Chooses a triad's next file. Undefined if it has the last file's servers, or if these are a new triad. Pure. */
+export function nextFile(files: readonly LicenseEntry[], { identity, inForce, joining }: Asker): NextFile | undefined {
+  const line = filesOfLastTriad(files);
+  const last = line.at(-1);
+  if (last === undefined || last.servers.length === 1 || !inForce.includes(identity)) return undefined;
+  const known = line.flatMap(({ servers }) => servers);
+  const current = last.servers.flatMap(
+    ({ rank }) => known.findLast((one) => one.rank === rank && inForce.includes(one.key)) ?? [],
+  );
+  if (current.length !== last.servers.length || current.length !== inForce.length) return undefined;
+
+  const leftAt = ({ rank }: LicenseServer): number =>
+    line.findLastIndex((file) => current.some((one) => one.rank === rank && names(file, one.key)));
+  const newcomers = last.servers.filter(({ key }) => !inForce.includes(key)).sort((a, b) => leftAt(a) - leftAt(b));
+  const newcomer = newcomers.find(({ key }) => key === joining) ?? newcomers[0];
+  if (newcomer === undefined) return undefined;
+  if (newcomers.length === 1) return { kind: 'issued', entry: last };
+
+  // A replaced server gets the seats as they were at the last decision, so that it can't collect renewals.
+  const decided = line[line.findLastIndex((file) => keysOf(file) !== keysOf(last)) + 1] ?? last;
+  const source = names(last, identity) ? last : decided;
+  const servers = current.map((one) => (one.rank === newcomer.rank ? newcomer : one));
+  // A file from before the one in force is superseded there. A triad on a detour may have the latest licenses.
+  const inForceAt = line.findLastIndex((file) => keysOf(file) === keysOf({ servers: current }));
+  const later = inForceAt === -1 ? [] : line.slice(inForceAt + 1);
+  const issued = later.findLast((file) => keysOf(file) === keysOf({ servers }) && hasSameSeats(file, source));
+  return issued === undefined ? { kind: 'detour', entry: source, servers } : { kind: 'issued', entry: issued };
+}
+
+/** Signs a file's licenses again with other servers. They keep their ids, so any later file replaces them. */
+export async function signDetour(
+  licenses: readonly License[],
+  servers: readonly LicenseServer[],
+  signer: LicenseSigner,
+): Promise<string> {
+  const texts: string[] = [];
+  for (const { id, issuedAt, lic: _lic, signature: _signature, ...terms } of licenses)
+    texts.push(await signLicenseWith(signer, { id, issuedAt, terms: { ...terms, servers: [...servers] } }));
+  return licenseFileText(joinLicenses(texts));
+}
+
+/** The files since the last one that no running triad could load. */
+function filesOfLastTriad(files: readonly LicenseEntry[]): readonly LicenseEntry[] {
+  const first = files.findLastIndex((file, at) => {
+    const before = files[at - 1];
+    if (before?.servers.length !== file.servers.length) return true;
+    return file.servers.filter(({ key }) => !names(before, key)).length > 1;
+  });
+  return files.slice(first);
+}
+
+function hasSameSeats(a: LicenseEntry, b: LicenseEntry): boolean {
+  const seatsOf = ({ holdings, stocks, maintenance, keyId }: LicenseEntry): string =>
+    JSON.stringify([holdings, stocks, maintenance, keyId]);
+  return seatsOf(a) === seatsOf(b);
+}
