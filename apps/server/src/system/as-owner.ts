@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 
 /**
  * If this process is root's, it acts as the owner of the file at `path` until the result is disposed of. What it writes
@@ -56,4 +57,10 @@ export async function becomeOwnerOf(path: string): Promise<void> {
 function groupsOf(uid: number): readonly number[] {
   const { stdout, status } = spawnSync('id', ['-G', String(uid)], { encoding: 'utf8' });
   return status === 0 ? stdout.trim().split(' ').map(Number) : [];
+}
+
+/** Root works as the owner of the file's directory, so that checks, files and the host id are those of that account. */
+export async function asOwner<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
+  using _account = await actAsOwnerOf(dirname(file));
+  return await work();
 }

@@ -8,7 +8,7 @@ import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
 import { firstConfigIn, localServers } from '../../site/by-key/local-site.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
-import { addressChange } from '../../site/by-key/take-over.ts';
+import { addressChange } from '../../site/by-key/take-over/advice-text.ts';
 import { callVendor, laterProxy } from '../../site/by-key/vendor-calls.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';

@@ -1,23 +1,11 @@
-import { encodeConfiguration, fileLogStore, nodeFileSystem } from '@lic/consensus';
-import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { type Restored, restoreDataFolder } from '@lic/server-app';
-import { logDirectory, usageDirectory } from '../../config/data-paths.ts';
+import { usageDirectory } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
-import { makeDirectory } from '../../files/make-directory.ts';
 import { plain, print, printError } from '../../output/print.ts';
-import { usageLinesIn } from '../../site/backup/backup-file.ts';
 import { consequencesOf } from '../../site/backup/consequences.ts';
-import { planRestore, type RestorePlan } from '../../site/backup/plan-restore.ts';
-import {
-  type Backup,
-  backupFacts,
-  outcomeOf,
-  printBackup,
-  readBackup,
-  warnOfDamage,
-} from '../../site/backup/read-backup.ts';
-import { checkRestoreRoom } from '../../site/backup/restore-room.ts';
+import { fillDataDirectory } from '../../site/backup/fill-data-directory.ts';
+import { planRestore } from '../../site/backup/plan-restore.ts';
+import { backupFacts, outcomeOf, printBackup, readBackup, warnOfDamage } from '../../site/backup/read-backup.ts';
 import { withOtherMachineAdvice } from '../../site/by-key/other-machine.ts';
 import { startCommand } from '../../site/setup/start-command.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -47,7 +35,7 @@ export async function restore(file: string, options: RestoreOptions): Promise<nu
   });
   const facts = backupFacts(backup);
   const consequences = consequencesOf(backup, plan.license, runtime.now());
-  const { setAside } = yes ? await fill(config.data, { file, backup, plan }) : { setAside: [] };
+  const { setAside } = yes ? await fillDataDirectory(config.data, { file, backup, plan }) : { setAside: [] };
 
   const next = startCommand(options.config);
   if (json) {
@@ -82,28 +70,4 @@ async function checkBackup(file: string, json: boolean): Promise<number> {
   }
   warnOfDamage(facts);
   return facts.usageDamage === null ? 0 : 1;
-}
-
-async function fill(
-  data: string,
-  { file, backup, plan }: { readonly file: string; readonly backup: Backup; readonly plan: RestorePlan },
-): Promise<Restored> {
-  await makeDirectory(data);
-  await checkRestoreRoom(data, backup);
-  return restoreDataFolder({
-    runtime,
-    store: fileLogStore({ directory: logDirectory(data), runtime }),
-    encodeConfiguration,
-    usage: { fileSystem: nodeFileSystem(runtime), folder: usageDirectory(data) },
-    self: plan.key,
-    license: plan.license,
-    ledger: backup.ledger,
-    usageLines: usageLinesIn(file),
-  }).catch((error: unknown) => {
-    if (!isLicError(error, 'FOLDER_NOT_EMPTY')) throw error;
-    throw new LicError(
-      error.code,
-      `${error.message} Continue from that data with lic recover, or move ${logDirectory(data)} away.`,
-    );
-  });
 }

@@ -15,6 +15,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--as <address>', 'the entry that is this machine (default: the one with an address of this machine)')
     .option('--replaces <address>', 'the server that this machine replaces (default: as the addresses tell, or ask)')
+    .option('--backup <file>', 'a backup to begin with, if none of the old servers remains')
     .option('--dir <dir>', 'keep all files in this directory, and serve in the foreground')
     .option('--name <name>', "the name of a further vendor's directory and service (default: the vendor's)")
     .option(

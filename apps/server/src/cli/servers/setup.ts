@@ -1,12 +1,9 @@
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { checkedVendorUrl } from '@lic/client/internal';
-import { sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { parseLicenseKey, type ServerBody } from '@lic/vendor';
-import { usageDirectory } from '../../config/data-paths.ts';
-import { declareFirstStart, takeFirstStart } from '../../daemon/first-start.ts';
 import { enlargeThreadPool } from '../../daemon/thread-pool.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
@@ -16,34 +13,49 @@ import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
 import { configureServer } from '../../site/by-key/configure-server.ts';
 import { finishSetup } from '../../site/by-key/finish-setup.ts';
-import { firstConfigIn, localServers, type SetupRecord, writeRecord } from '../../site/by-key/local-site.ts';
-import { isNewSale, saveNewSale } from '../../site/by-key/new-sale.ts';
-import { type Issued, obtainLicense, offlineRequest, type SetupTask } from '../../site/by-key/obtain-license.ts';
-import { OwnServer } from '../../site/by-key/own-server.ts';
+import { firstConfigIn, isTakingOver, type LocalServer, localServers } from '../../site/by-key/local-site.ts';
+import {
+  askForSale,
+  type Issued,
+  obtainLicense,
+  offlineRequest,
+  type SetupTask,
+  type TimedSale,
+} from '../../site/by-key/obtain-license.ts';
+import { type Configured, SetupRecorder } from '../../site/by-key/setup-recorder.ts';
 import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
-import { needsOtherLicense, type TakeOver, takeOver } from '../../site/by-key/take-over.ts';
+import { adviceByMail } from '../../site/by-key/take-over/advice-text.ts';
+import { GivenBackup } from '../../site/by-key/take-over/given-backup.ts';
+import { LocalMachine } from '../../site/by-key/take-over/local-machine.ts';
+import { needsVendor } from '../../site/by-key/take-over/server-files.ts';
+import { TakeOver } from '../../site/by-key/take-over/take-over.ts';
 import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
-import { startService, unitOf } from '../../site/setup/start-command.ts';
-import { actAsOwnerOf, becomeOwnerOf } from '../../system/as-owner.ts';
+import { unitOf } from '../../site/setup/start-command.ts';
+import { asOwner } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { ServerStarter } from './server-starter.ts';
 
 /** Options of `lic setup`. */
 export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replaces' | 'name' | 'proxy'> {
   readonly dir?: string;
+  /** The backup from which a new triad begins. */
+  readonly backup?: string;
   readonly offline?: boolean;
   readonly pull?: boolean;
   /** The file that the vendor's page has returned. */
   readonly answer?: string;
 }
 
-/** What a set-up has learned from the vendor. A repeated one has only its record, and so no `license`. */
-type Facts = Pick<Issued, 'customer' | 'isFirst'> & Partial<Pick<Issued, 'license'> & TakeOver>;
+/** A clerk may take days, and each request takes the customer's lock. */
+const takeOverPollMs = 2_000;
 
-interface Configured {
-  readonly server: OwnServer;
-  readonly record: SetupRecord;
-  /** No client can hold a seat. */
-  readonly isNew: boolean;
+/** One run of the command. */
+interface Run {
+  readonly task: SetupTask & SetupOptions;
+  readonly recorder: SetupRecorder;
+  readonly starter: ServerStarter;
+  readonly answer: Issued | undefined;
+  readonly backup: GivenBackup | undefined;
 }
 
 /** `lic setup URL KEY`: leads from a license key to a running server. Exit code 1 also means a written request, or a warning. */
@@ -57,83 +69,95 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   if (isService && process.geteuid?.() !== 0)
     throw usageError('Only root can set up the service. Use sudo, or serve in the foreground with --dir DIR.');
   const answer = options.answer === undefined ? undefined : await readAnswer(options.answer);
+  await using backup = options.backup === undefined ? undefined : await GivenBackup.open(options.backup);
   await makeDirectory(dirname(first));
   const task = { ...options, url, key, first, site: await localServers(first) };
-  const outcome = await asOwner(first, () => configure(task, answer));
-  if ('licSetup' in outcome) return writeRequest(outcome, url);
+  const starter = new ServerStarter(isService);
+  const run = { task, recorder: new SetupRecorder(task), starter, answer, backup };
+  return await starter.exitCodeAfter(() => setUpServer(run));
+}
+
+async function setUpServer(run: Run): Promise<number> {
+  const { task, starter } = run;
+  const outcome = await configure(run);
+  if ('licSetup' in outcome) return writeRequest(outcome, task.url);
 
   const { server, record } = outcome;
+  if (run.backup !== undefined && !isTakingOver(record))
+    print('The backup is not used, because this server is configured already. lic restore returns to a backup.');
   const isRepeated = task.site.some(({ path }) => path === server.path);
   // The line of a server that replaces another may still list that one.
-  const isJoinLine = record.joinSteps !== undefined || (record.joinedBy ?? null) === options.servers;
-  const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, options));
-  if ((await server.status()) === undefined) {
-    if (!isService) return serveInForeground(outcome);
-    await startAsService(outcome);
-  }
-  const isComplete = await asOwner(first, () => finishSetup(server, record));
+  const isJoinLine = isTakingOver(record) || (record.joinedBy ?? null) === task.servers;
+  const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, task));
+  if (!starter.isServing && (await server.status()) === undefined) await starter.start(server.path, outcome);
+  const isComplete = await asOwner(task.first, () => finishSetup(server, record));
   return isApplied && isComplete ? 0 : 1;
 }
 
-/** Root works as the owner of the file's directory, so that checks, files and the host id are those of that account. */
-async function asOwner<Result>(file: string, work: () => Promise<Result>): Promise<Result> {
-  using _account = await actAsOwnerOf(dirname(file));
-  return await work();
-}
-
 /** Returns the registration instead if there is no way to the vendor. */
-async function configure(
-  task: SetupTask & SetupOptions,
-  answer?: Issued,
-): Promise<Configured | ServerBody<'register'>> {
-  const keyHash = sha256Hex(task.key);
-  // Later pulls run under systemd, without this environment.
-  let usedProxy: string | undefined;
-  const onProxy = (url: string | undefined): void => {
-    usedProxy = url;
-  };
-  const remember = async (path: string, facts: Facts) => {
-    const { customer, license, isFirst, joinSteps, isRebuilt = false } = facts;
-    const server = await OwnServer.of(path);
-    const before = task.site.find((one) => one.path === path);
-    if (before !== undefined && !isRebuilt) {
-      const isReturn = license !== undefined && (await isNewSale(server, before.record, { customer, license }));
-      // The file is saved before the record, because a command that finds the record no longer asks the vendor.
-      if (isReturn) await saveNewSale(server, license);
-      const next = isReturn
-        ? "Its server gets this key's license."
-        : "lic license pull loads the vendor's latest file.";
-      print(plain(`${path} exists, and stays as it is. ${next}`));
-    }
-    const isEmpty = !existsSync(usageDirectory(server.config.data));
-    const needsAdministrator = isEmpty || before?.record?.needsAdministrator === true;
-    const way = usedProxy === undefined ? laterProxy(task, before?.record) : { proxy: usedProxy, isSiteProxy: true };
-    if (usedProxy !== undefined)
-      print('The proxy of HTTPS_PROXY is saved in setup.json for renewals, with any password.');
-    const pulls = task.pull ?? before?.record?.pulls ?? (task.offline !== true && answer === undefined);
-    const joinedBy = joinSteps === undefined ? before?.record?.joinedBy : task.servers;
-    const record = { url: task.url, ...way, customer, keyHash, needsAdministrator, joinSteps, joinedBy, pulls };
-    await writeRecord(path, record);
-    return { server, record, isNew: isFirst && isEmpty && before === undefined };
-  };
-  const known = task.site.find(({ record }) => record?.keyHash === keyHash);
-  if (known?.record !== undefined && !(await needsOtherLicense(known, task.servers)))
-    return remember(known.path, { ...known.record, isFirst: false });
+async function configure(run: Run): Promise<Configured | ServerBody<'register'>> {
+  const { task, recorder, answer, backup } = run;
+  const known = task.site.find(({ record }) => record?.keyHash === recorder.keyHash);
+  if (known !== undefined && !(await asOwner(task.first, () => needsVendor(known, task.servers))))
+    return recorder.repeat(known);
   // It might be this vendor's server, which must not get a second one beside it.
   const broken = task.site.find(({ servers }) => servers.length === 0)?.path;
   if (broken !== undefined)
     throw usageError(`${broken} or its license can't be used, and lic serve --check says why. Repair or remove it.`);
-  const issued =
-    answer ??
-    (task.offline === true
-      ? undefined
-      : await obtainLicense({ ...task, ...laterProxy(task), onProxy }).catch(reportOutage));
-  if (issued === undefined && known !== undefined)
-    throw usageError("A change of servers needs the vendor's service, or else the files of lic request --identity.");
-  if (issued === undefined) return offlineRequest(task);
-  const taken = await takeOver(task, issued);
-  const site = taken.isRebuilt === true ? await localServers(task.first) : task.site;
-  return remember(await configureServer({ ...task, site, servers: taken.servers }, issued), { ...issued, ...taken });
+
+  const online = { ...task, ...laterProxy(task), onProxy: recorder.onProxy };
+  const isOffline = answer !== undefined || task.offline === true;
+  const sale = isOffline ? undefined : await askForSale(online).catch(reportOutage);
+  if (sale?.isIssued === true) return takeOver({ ...run, task: online }, sale);
+  if (backup !== undefined)
+    throw usageError("--backup needs the vendor's service, and a key that has servers. Otherwise use lic restore.");
+  if (answer !== undefined) return configureAsUsual(run, answer);
+  if (sale === undefined) return withoutVendor(run, known);
+  return configureAsUsual(run, await asOwner(task.first, () => obtainLicense(online, sale)));
+}
+
+async function configureAsUsual({ task, recorder }: Run, issued: Issued): Promise<Configured> {
+  return recorder.save(await asOwner(task.first, () => configureServer(task, issued)), issued);
+}
+
+async function withoutVendor({ task, recorder }: Run, known: LocalServer | undefined) {
+  if (known === undefined) return asOwner(task.first, () => offlineRequest(task));
+  // A server that has the vendor's file can join without the vendor.
+  const isReady = await asOwner(
+    task.first,
+    async () => !(await needsVendor({ ...known, record: undefined }, undefined)),
+  );
+  if (isTakingOver(known.record) && isReady) return recorder.repeat(known);
+  throw usageError("A change of servers needs the vendor's service, or else the files of lic request --identity.");
+}
+
+/** Plans and acts in rounds, until this machine's server has a vote or turns out to replace none. */
+async function takeOver(run: Run, sale: TimedSale): Promise<Configured> {
+  const { task, recorder, starter, backup } = run;
+  backup?.checkVendor(sale.vendor);
+  const machine = new LocalMachine({
+    task,
+    vendor: sale.vendor,
+    clockOffsetMs: sale.clockOffsetMs,
+    isService: starter.isService,
+    backup,
+    remember: (path, customer) => recorder.beginTakeOver(path, customer),
+    start: (path) => starter.start(path, { isNew: false }),
+  });
+  const rounds = new TakeOver(machine);
+  for (;;) {
+    const outcome = await rounds.advance();
+    if (outcome?.kind === 'finish') return recorder.endTakeOver(outcome.path);
+    if (outcome?.kind === 'setUpAsUsual') {
+      const { customer, licenseText, vendorKey } = outcome.acceptance;
+      return configureAsUsual(run, { customer, license: licenseText, vendorKey, isFirst: false });
+    }
+    if (outcome?.kind === 'serviceTooOld') {
+      const applicant = { licensed: sale.servers, identity: await machine.identity() };
+      throw new LicError('NEEDS_CLERK', adviceByMail(outcome.wanted, applicant, machine.layout));
+    }
+    await new Promise<void>((resolve) => runtime.setTimer(takeOverPollMs, resolve));
+  }
 }
 
 function reportOutage(error: unknown): undefined {
@@ -155,23 +179,4 @@ async function writeRequest(request: ServerBody<'register'>, url: string): Promi
   print(plain(`Wrote ${path}, which contains your key. Enter the request of each server at ${url}`));
   print('The last one returns lic-answer.json. Then repeat this command on each server with --answer lic-answer.json');
   return 1;
-}
-
-async function startAsService({ server: { path, config }, isNew }: Configured): Promise<void> {
-  const withdraw = () => asOwner(path, () => takeFirstStart(config.data, runtime.now()));
-  await (isNew ? asOwner(path, () => declareFirstStart(config.data, runtime.now())) : withdraw());
-  if (startService(path) === true) return;
-  await withdraw();
-  throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not start. Correct that, and repeat the command.`);
-}
-
-async function serveInForeground({ server, record, isNew }: Configured): Promise<number> {
-  const { becomeServer } = await import('./serve.ts');
-  await becomeOwnerOf(dirname(server.path));
-  const finish = (): void =>
-    void finishSetup(server, record).then(
-      () => print('This command is the server: Ctrl-C stops it, and the same command starts it again.'),
-      (error: unknown) => printError(plain(`The set-up is not complete: ${describeFailure(error)}`)),
-    );
-  return becomeServer({ config: server.path, new: isNew }, finish);
 }

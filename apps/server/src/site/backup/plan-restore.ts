@@ -61,7 +61,7 @@ function newerOf(inBackup: PromiseSettledResult<RestorePlan>, inFile: PromiseSet
 async function checkOwner(data: string): Promise<void> {
   const directory = nearestExisting(data);
   const { uid } = await stat(directory);
-  if (process.getuid?.() === 0 && uid !== 0)
+  if (process.geteuid?.() === 0 && uid !== 0)
     throw notPossible(
       `${directory} belongs to the user with id ${uid}. Run this as that user, such as by sudo -u lic.`,
     );

@@ -15,7 +15,10 @@ import type { Issued, SetupTask } from './obtain-license.ts';
 import { addressed } from './own-rank.ts';
 
 /** Writes the server's files, unless this machine serves the vendor already. Returns the configuration's path. */
-export async function configureServer(task: SetupTask, { license: licenseText, vendorKey }: Issued): Promise<string> {
+export async function configureServer(
+  task: SetupTask,
+  { license: licenseText, vendorKey }: Pick<Issued, 'license' | 'vendorKey'>,
+): Promise<string> {
   const { license } = await verifyLicenses(licenseText, vendorKey);
   let path = task.site.find((server) => isTriadOf(license, server))?.path;
   if (path === undefined) {

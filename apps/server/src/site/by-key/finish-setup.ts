@@ -18,7 +18,7 @@ import { userName } from '../../system/own-user.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { openingDelayNote } from '../setup/start-command.ts';
-import { type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
+import { isTakingOver, type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
 import { loadNewSale } from './new-sale.ts';
 import type { OwnServer } from './own-server.ts';
 import { checkReachable } from './setup-warnings.ts';
@@ -35,21 +35,22 @@ const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL'
  * what users need. False if that license was refused, or if users may not reach every server.
  */
 export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<boolean> {
-  for (const line of record.joinSteps ?? []) print(plain(line));
-  const report = await formedTriad(server, record.joinSteps !== undefined);
+  const report = await formedTriad(server);
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
   // The server writes a loaded license into its file a moment later.
   const text = newSale.kind === 'loaded' ? newSale.license : await readLicenses(server.config.license);
   const license = parseLicense(splitLicenses(text)[0]);
   const servers = configuredServers(server.config, license);
   const secret = join(dirname(server.path), 'admin.secret');
-  // A running triad has its administrators.
-  if (record.joinSteps !== undefined)
-    await writeRecord(server.path, { ...record, needsAdministrator: false, joinSteps: undefined });
-  else if (record.needsAdministrator) {
-    if (servers[0]?.key === server.identity.publicKey) await waitFor(pollMs, () => addAdministrator(server, secret));
-    await writeRecord(server.path, { ...record, needsAdministrator: false });
-  }
+  if (record.needsAdministrator && servers[0]?.key === server.identity.publicKey)
+    await waitFor(pollMs, () => addAdministrator(server, secret));
+  if (record.needsAdministrator || isTakingOver(record))
+    await writeRecord(server.path, {
+      ...record,
+      needsAdministrator: false,
+      isTakingOver: undefined,
+      joinSteps: undefined,
+    });
   const list = servers.map(({ addresses }) => addresses[0]).join();
   const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
   const ownName = servers.find(({ key }) => key === server.identity.publicKey)?.name;
@@ -71,10 +72,11 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
     `  ${typedCommand()} console --servers ${quoted(list)} --vendor-key ${quoted(vendorKeyPath(server.path))} --token-file ${hasSecret ? quoted(secret) : 'admin.secret'}`,
   ];
   for (const line of lines) print(plain(line));
-  // After the first start, a server may be stopped on purpose.
+  // After the first start, a server may be stopped on purpose, or wait for its own replacement.
+  const isFirstStart = record.needsAdministrator && !isTakingOver(record);
   const isLost = (name: string) => report.servers.some((one) => one.name === name && one.state === 'unreachable');
   const others = servers.filter(
-    ({ key, name }) => key !== server.identity.publicKey && (record.needsAdministrator || !isLost(name)),
+    ({ key, name }) => key !== server.identity.publicKey && (isFirstStart || !isLost(name)),
   );
   const isReachable = await checkReachable(
     report,
@@ -84,7 +86,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
 }
 
 /** Waits for the other servers without a limit, since somebody may still be on the way to them. */
-function formedTriad(server: OwnServer, isJoining: boolean): Promise<StatusReport> {
+function formedTriad(server: OwnServer): Promise<StatusReport> {
   let answeredAtMs = runtime.monotonic();
   return waitFor(pollMs, async () => {
     const report = await server.status();
@@ -93,8 +95,6 @@ function formedTriad(server: OwnServer, isJoining: boolean): Promise<StatusRepor
       throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
     }
     answeredAtMs = runtime.monotonic();
-    if (isJoining && !report.servers.every(({ member }) => member === 'voter'))
-      return 'Waiting to join the triad. If this lasts after the confirmation, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');

@@ -23,7 +23,9 @@ const recordSchema = z.object({
   needsAdministrator: z.boolean(),
   /** The `--servers` with which this server has replaced another. */
   joinedBy: z.string().optional(),
-  /** What `lic setup` prints until this server has joined a running triad. */
+  /** This server was configured in place of another, and `lic setup` has not seen it get a vote. */
+  isTakingOver: z.boolean().optional(),
+  /** Only 0.6.0 writes this, while a server waits to join. */
   joinSteps: z.array(z.string()).optional(),
   /** The server pulls by itself. Absent up to 0.5.0, which ignores it. */
   pulls: z.boolean().optional(),
@@ -31,6 +33,10 @@ const recordSchema = z.object({
 
 /** What `lic setup` remembers beside a server's configuration. */
 export type SetupRecord = z.infer<typeof recordSchema>;
+
+/** Whether the set-up of a server that replaces another is unfinished. */
+export const isTakingOver = (record: SetupRecord | undefined): boolean =>
+  record?.isTakingOver === true || record?.joinSteps !== undefined;
 
 /** A server that is configured on this machine. */
 export interface LocalServer extends SiteMember {

@@ -11,8 +11,6 @@ import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
 import { hasExpired } from './new-sale.ts';
 import { checkedRank, type OwnRank, serverWithList } from './own-rank.ts';
-import { type Applicant, obtainIssued } from './request-replacement.ts';
-import type { Succession } from './take-over.ts';
 import { callVendor, reportingOutages, type VendorRoute } from './vendor-calls.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -20,7 +18,7 @@ const pollMs = 1_000;
 const runBytes = 16;
 
 /** A license with the vendor's public key. */
-export type Issued = NonNullable<ServerAnswer<'register'>['issued']> & Succession;
+export type Issued = NonNullable<ServerAnswer<'register'>['issued']>;
 
 /** A license key, and the machine that is set up with it. */
 export interface SetupTask extends VendorRoute {
@@ -35,22 +33,21 @@ export interface SetupTask extends VendorRoute {
   readonly name?: string;
 }
 
-/**
- * Registers this machine, and waits for the license. `isFirst` is true only if it was issued during this call.
- *
- * @throws `ACTIVATION_UNAVAILABLE` if the first request fails. Later outages are waited out.
- */
-export async function obtainLicense(task: SetupTask): Promise<Issued> {
+/** The vendor's description of a sale, and how far this machine's clock is from the vendor's, at least. */
+export type TimedSale = ServerAnswer<'sale'> & { readonly clockOffsetMs: number };
+
+/** The first request to the vendor. Throws `ACTIVATION_UNAVAILABLE` if it fails, while later outages are waited out. */
+export async function askForSale(task: SetupTask): Promise<TimedSale> {
   const askedAtMs = runtime.now();
   const sale = await callVendor(task, 'sale', { key: task.key });
-  const clockOffsetMs = Math.max(askedAtMs - sale.nowMs, sale.nowMs - runtime.now());
+  return { ...sale, clockOffsetMs: Math.max(askedAtMs - sale.nowMs, sale.nowMs - runtime.now()) };
+}
+
+/** Registers this machine for a sale's first license, and waits for that. */
+export async function obtainLicense(task: SetupTask, sale: TimedSale): Promise<Issued> {
+  const { clockOffsetMs } = sale;
   const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
   const identity = await identityFor(task, sale.vendor);
-  if (sale.isIssued) {
-    const others = task.site.filter((one) => one !== existing);
-    const sign: Applicant['sign'] = (call, rank) => registration(task.key, rank, identity, call);
-    return obtainIssued(task, { licensed: sale.servers, identity, others, clockOffsetMs, sign });
-  }
   if (task.replaces !== undefined) throw usageError('This key has no servers yet. Leave out --replaces.');
   let ownRank: OwnRank;
   if (existing !== undefined) ownRank = rankIn(existing, identity);
@@ -81,18 +78,21 @@ export async function offlineRequest(task: SetupTask): Promise<ServerBody<'regis
   return registration(task.key, await checkedRank({ ...task, others: task.site }), await identityFor(task));
 }
 
-function registration(
+/** The random id of one run of `lic setup`. */
+export const newRunId = (): string => Buffer.from(runtime.random(runBytes)).toString('base64url');
+
+/** The signed body of a request for a place among a license's servers. */
+export function registration(
   key: string,
   ownRank: OwnRank,
   identity: IdentityFile,
-  call: 'register' | 'replace' = 'register',
+  { call = 'register', run = newRunId() }: { readonly call?: 'register' | 'replace'; readonly run?: string } = {},
 ) {
-  const run = Buffer.from(runtime.random(runBytes)).toString('base64url');
   return withProof(call, { licSetup: 1, key, ...ownRank, hostId: identity.hostId, run }, identity);
 }
 
 /** A further vendor gets the machine's key, unless its directory has one, as in `lic site add`. */
-async function identityFor({ first, site, name }: SetupTask, vendor?: string): Promise<IdentityFile> {
+export async function identityFor({ first, site, name }: SetupTask, vendor?: string): Promise<IdentityFile> {
   if (site.length === 0) return loadOrMakeIdentity(dirname(first));
   const existing = site.find((server) => server.vendor === vendor);
   if (existing === undefined && vendor !== undefined) {

@@ -22,7 +22,8 @@ it.each([
   ['the old list', { servers: list(1, 2, 3), as: list(4) }, [1, 4, 3], 2, true],
   ['no list', { as: list(4) }, [1, 4, 3], 2, true],
   ['--replaces', { as: list(4), replaces: list(1) }, [4, 2, 3], 1, false],
-  ['other names for the survivors', { servers: list(8, 4, 9), as: list(4) }, [8, 4, 9], 2, true],
+  ['other names for the survivors', { servers: list(8, 4, 9), as: list(4) }, [8, 4, 9], 2, false],
+  ['two new addresses', { servers: list(2, 4, 5), as: list(5) }, [4, 2, 5], 3, false],
 ])('finds the replaced server with %s', async (_, options, servers, rank, isAsked) => {
   expect(await outcome(options)).toEqual({ servers: servers.map(address), rank, isAsked });
 });

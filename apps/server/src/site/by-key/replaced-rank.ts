@@ -22,7 +22,7 @@ export function typedList(list: string | undefined, licensed: readonly string[])
   return list === undefined ? [] : addressed(list, portIn(licensed[0] ?? '')).map(({ address }) => address);
 }
 
-/** The license's servers with this machine in place of one. It asks which, unless an address or `--replaces` tells. */
+/** The license's servers with this machine, and any other new one of the list, in place. It may ask which it replaces. */
 export async function replacedRank(
   options: ReplacementOptions,
   licensed: readonly string[],
@@ -31,8 +31,11 @@ export async function replacedRank(
   const typed = typedList(options.servers, licensed);
   const own = await ownAddress(typed.length > 0 ? typed : licensed, options.as);
   const unlisted = licensed.filter((one) => !has(typed, one));
-  const isSwapped = licensed.length === 1 || (unlisted.length === 1 && has(typed, own));
-  const told = has(licensed, own) ? own : isSwapped ? (unlisted[0] ?? licensed[0]) : undefined;
+  // The new entries of a list take the places of the servers that it leaves out, in order.
+  const added = typed.filter((one) => !has(licensed, one));
+  const successors = new Map(added.length === unlisted.length ? unlisted.map((one, at) => [one, added[at]]) : []);
+  const predecessor = licensed.length === 1 ? licensed[0] : unlisted.find((one) => successors.get(one) === own);
+  const told = has(licensed, own) ? own : predecessor;
   const names = licensed.map(endpointOf).join(', ');
   const at = await questions.ask({
     text: `Which server does ${endpointOf(own)} replace (${names})`,
@@ -46,6 +49,8 @@ export async function replacedRank(
       return index;
     },
   });
+  const swapped = licensed.map((one) => successors.get(one) ?? one);
+  if (swapped[at] === own) return { servers: swapped, rank: at + 1 };
   const next = { servers: licensed.with(at, own), rank: at + 1 };
   return has(typed.slice(at, at + 1), own) && (await fits(typed, next, licensed)) ? { ...next, servers: typed } : next;
 }

@@ -33,3 +33,10 @@ export function startService(config: string): boolean | undefined {
   if (unit === undefined || process.geteuid?.() !== 0) return undefined;
   return spawnSync('systemctl', ['enable', '--now', unit], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0;
 }
+
+/** Whether the service of this configuration has stopped. */
+export function stopService(config: string): boolean {
+  const unit = unitOf(config);
+  if (unit === undefined) return false;
+  return spawnSync('systemctl', ['stop', unit], { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0;
+}

@@ -1,0 +1,67 @@
+import { dirname } from 'node:path';
+import { LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { readServerConfig } from '../../config/server-config.ts';
+import { declareFirstStart, takeFirstStart } from '../../daemon/first-start.ts';
+import { plain, print, printError } from '../../output/print.ts';
+import { describeFailure } from '../../remote/requests.ts';
+import { startService, unitOf } from '../../site/setup/start-command.ts';
+import { asOwner, becomeOwnerOf } from '../../system/as-owner.ts';
+
+/** Starts the server that `lic setup` has configured: as a service, or else in this process. */
+export class ServerStarter {
+  readonly isService: boolean;
+  #isServing = false;
+  /** Settles when the server in this process ends. */
+  readonly #ended: Promise<number>;
+  #follow: (server: Promise<number>) => void = () => {};
+
+  constructor(isService: boolean) {
+    this.isService = isService;
+    this.#ended = new Promise((resolve) => {
+      this.#follow = resolve;
+    });
+  }
+
+  /** Whether this process is the server. */
+  get isServing(): boolean {
+    return this.#isServing;
+  }
+
+  /** Resolves once the server listens. `isNew` declares that no client holds a seat. */
+  async start(path: string, { isNew }: { readonly isNew: boolean }): Promise<void> {
+    if (this.isService) return startAsService(path, isNew);
+    const { becomeServer } = await import('./serve.ts');
+    await becomeOwnerOf(dirname(path));
+    this.#isServing = true;
+    return new Promise((resolve) => {
+      this.#follow(becomeServer({ config: path, new: isNew }, resolve));
+    });
+  }
+
+  /** Runs the set-up. If that makes this process the server, it goes on serving, even after a failure of the set-up. */
+  exitCodeAfter(setUp: () => Promise<number>): Promise<number> {
+    const finished = setUp().then(
+      (exitCode) => {
+        if (!this.#isServing) return exitCode;
+        print('This command is the server: Ctrl-C stops it, and the same command starts it again.');
+        return this.#ended;
+      },
+      (error: unknown) => {
+        if (!this.#isServing) throw error;
+        printError(plain(`The set-up is not complete: ${describeFailure(error)}`));
+        return this.#ended;
+      },
+    );
+    return Promise.race([finished, this.#ended]);
+  }
+}
+
+async function startAsService(path: string, isNew: boolean): Promise<void> {
+  const { data } = await asOwner(path, () => readServerConfig(path));
+  const withdraw = () => asOwner(path, () => takeFirstStart(data, runtime.now()));
+  await (isNew ? asOwner(path, () => declareFirstStart(data, runtime.now())) : withdraw());
+  if (startService(path) === true) return;
+  await withdraw();
+  throw new LicError('NO_SERVER', `The service ${unitOf(path)} did not start. Correct that, and repeat the command.`);
+}

@@ -1,0 +1,109 @@
+import { existsSync } from 'node:fs';
+import { sha256Hex } from '@lic/core';
+import { usageDirectory } from '../../config/data-paths.ts';
+import { plain, print } from '../../output/print.ts';
+import { asOwner } from '../../system/as-owner.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { isTakingOver, type LocalServer, readRecord, type SetupRecord, writeRecord } from './local-site.ts';
+import { isNewSale, saveNewSale } from './new-sale.ts';
+import type { Issued, SetupTask } from './obtain-license.ts';
+import { OwnServer } from './own-server.ts';
+import { laterProxy } from './vendor-calls.ts';
+
+/** A server that is ready to start. */
+export interface Configured {
+  readonly server: OwnServer;
+  readonly record: SetupRecord;
+  /** No client can hold a seat. */
+  readonly isNew: boolean;
+}
+
+type Task = SetupTask & { readonly pull?: boolean; readonly offline?: boolean; readonly answer?: string };
+
+/** Writes what one run of `lic setup` remembers beside a server's configuration. */
+export class SetupRecorder {
+  readonly keyHash: string;
+  readonly #task: Task;
+  #usedProxy: string | undefined;
+
+  constructor(task: Task) {
+    this.#task = task;
+    this.keyHash = sha256Hex(task.key);
+  }
+
+  /** Notes the proxy of `HTTPS_PROXY`, because later pulls run under systemd, without this environment. */
+  readonly onProxy = (url: string | undefined): void => {
+    this.#usedProxy = url;
+  };
+
+  /** Saves the options of a repeated command, which has not asked the vendor. */
+  repeat({ path, record }: LocalServer): Promise<Configured> {
+    return this.save(path, { customer: existing(record, path).customer, isFirst: false });
+  }
+
+  /** Saves the record of a configured server that replaces no other. */
+  save(
+    path: string,
+    issued: Pick<Issued, 'customer' | 'isFirst'> & { readonly license?: string },
+  ): Promise<Configured> {
+    return asOwner(this.#task.first, async () => {
+      const { customer, license, isFirst } = issued;
+      const server = await OwnServer.of(path);
+      const before = this.#task.site.find((one) => one.path === path);
+      if (before !== undefined) {
+        const isReturn = license !== undefined && (await isNewSale(server, before.record, { customer, license }));
+        // The file is saved before the record, because a command that finds the record no longer asks the vendor.
+        if (isReturn) await saveNewSale(server, license);
+        const next = isReturn
+          ? "Its server gets this key's license."
+          : "lic license pull loads the vendor's latest file.";
+        print(plain(`${path} exists, and stays as it is. ${next}`));
+      }
+      const isEmpty = !existsSync(usageDirectory(server.config.data));
+      const record = await this.#write(path, before?.record, {
+        customer,
+        needsAdministrator: isEmpty || before?.record?.needsAdministrator === true,
+        joinedBy: before?.record?.joinedBy,
+        isTakingOver: isTakingOver(before?.record) || undefined,
+      });
+      return { server, record, isNew: isFirst && isEmpty && before === undefined };
+    });
+  }
+
+  /** Marks a server that is about to be configured in place of another. The caller acts as the owner of the files. */
+  async beginTakeOver(path: string, customer: string): Promise<void> {
+    const state = { customer, needsAdministrator: true, joinedBy: this.#task.servers, isTakingOver: true };
+    await this.#write(path, await readRecord(path), state);
+  }
+
+  /** The server of a take-over, with the options of this run. The mark stays until the set-up has finished. */
+  endTakeOver(path: string): Promise<Configured> {
+    return asOwner(this.#task.first, async () => {
+      const before = existing(await readRecord(path), path);
+      const { customer, needsAdministrator, joinedBy } = before;
+      const record = await this.#write(path, before, { customer, needsAdministrator, joinedBy, isTakingOver: true });
+      return { server: await OwnServer.of(path), record, isNew: false };
+    });
+  }
+
+  async #write(
+    path: string,
+    before: SetupRecord | undefined,
+    state: Pick<SetupRecord, 'customer' | 'needsAdministrator' | 'joinedBy' | 'isTakingOver'>,
+  ): Promise<SetupRecord> {
+    const task = this.#task;
+    const proxy = this.#usedProxy;
+    const way = proxy === undefined ? laterProxy(task, before) : { proxy, isSiteProxy: true };
+    if (proxy !== undefined && proxy !== before?.proxy)
+      print('The proxy of HTTPS_PROXY is saved in setup.json for renewals, with any password.');
+    const pulls = task.pull ?? before?.pulls ?? (task.offline !== true && task.answer === undefined);
+    const record = { url: task.url, ...way, keyHash: this.keyHash, ...state, pulls };
+    await writeRecord(path, record);
+    return record;
+  }
+}
+
+function existing(record: SetupRecord | undefined, config: string): SetupRecord {
+  if (record === undefined) throw usageError(`setup.json beside ${config} was deleted. Repeat the command.`);
+  return record;
+}

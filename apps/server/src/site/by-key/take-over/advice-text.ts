@@ -1,0 +1,145 @@
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { endpointOf, type LicenseServer } from '@lic/core';
+import { isLoopback } from '@lic/interfaces/internal';
+import { hostIn, portIn } from '../../../config/address.ts';
+import { adminTokenPath } from '../../../config/admin-token.ts';
+import { debianFirstConfig, debianService } from '../../../config/debian-service.ts';
+import type { IdentityFile } from '../../../keys/key-files.ts';
+import { typedCommand } from '../../../system/own-command.ts';
+import { quoted } from '../../../system/shell-words.ts';
+import { addressServers } from '../../setup/server-addresses.ts';
+import { unitOf } from '../../setup/start-command.ts';
+import { vendorKeyPath } from '../local-site.ts';
+import type { OwnRank } from '../own-rank.ts';
+import type { Advice } from './steps.ts';
+
+/** Where this vendor's files are. The printed commands assume the same paths on the other machines. */
+export interface Layout {
+  readonly config: string;
+  /** The value of `--dir`. */
+  readonly dir: string | undefined;
+}
+
+const listed = (addresses: readonly string[], word = 'and'): string => addresses.map(endpointOf).join(` ${word} `);
+
+/** The lines that an administrator reads. */
+export function adviceText(advice: Advice, layout: Layout): string[] {
+  switch (advice.kind) {
+    case 'vendorSays':
+      return [advice.text];
+    case 'identity':
+      return [`This machine has the identity key ${advice.key}`];
+    case 'newLedger':
+      return newLedgerText(advice);
+    case 'backupUnused':
+      return ['The backup is not used, because a server with newer data still runs.'];
+    case 'recover':
+      return [
+        `Only ${endpointOf(advice.on)} still has the triad's data, and it has no quorum. If another server is merely stopped, start it.`,
+        `Otherwise run this first, on ${endpointOf(advice.on)}. Checkouts open one longest hold later:`,
+        `  ${recoverCommand(advice.on, layout)}`,
+        'After that, and once the vendor has accepted, confirm each new machine there with lic license admit.',
+      ];
+    case 'admit':
+      return [
+        advice.keys.length === 1
+          ? `The vendor has accepted this machine. Confirm it on ${listed(advice.on, 'or')}:`
+          : `The vendor has accepted ${advice.keys.length} machines. Confirm them in this order on ${listed(advice.on, 'or')}:`,
+        ...advice.keys.map((key) => `  ${admitCommand(key, layout.dir)}`),
+      ];
+    case 'changeAddress':
+      return addressChange(advice);
+    case 'waitingToJoin':
+      return ['Waiting to join the triad. If this lasts after the confirmation, check the firewalls.'];
+    case 'stopOldServers':
+      return [
+        `The vendor has accepted. Waiting until you stop the old server${advice.addresses.length > 1 ? 's' : ''} at ${listed(advice.addresses)}.`,
+      ];
+    case 'stopOwnServer':
+      return [stopOwnText(advice)];
+    case 'keepStopped':
+      return [
+        `${listed(advice.addresses)} must not serve again, even after a reboot. Run there: sudo systemctl disable --now ${unitOf(layout.config) ?? 'lic'}`,
+      ];
+    case 'repeatSetup':
+      return [`Waiting for ${listed(advice.on)} to get the vendor's last file. Repeat this command there.`];
+    case 'setUpOthers':
+      return [
+        `Waiting for ${listed(advice.addresses)}. Run this command there, or on a machine that takes the place of a lost one.`,
+      ];
+    case 'noSurvivor':
+      return [
+        `No server with the triad's data answers at ${listed(advice.addresses, 'or')}. If one is merely stopped, start it.`,
+        'If one runs, check the firewalls, and confirm this machine there:',
+        `  ${admitCommand(advice.key, layout.dir)}`,
+      ];
+  }
+}
+
+function newLedgerText({ after, hasBackup }: Extract<Advice, { kind: 'newLedger' }>): string[] {
+  const cause =
+    after === 'singleServer'
+      ? 'The single server must stop once the vendor has accepted, and all running seats end.'
+      : 'If none of the old servers remains, a new triad forms, and all running seats end.';
+  if (hasBackup) return [`${cause} The backup is restored, and what has happened since it was taken is lost.`];
+  return [
+    `${cause} Without a backup, borrows, administrators, the policy, named users, meter readings and the usage record are lost.`,
+    'To keep them, interrupt this command, and repeat it with --backup FILE. One of the machines is enough.',
+  ];
+}
+
+function stopOwnText({ path, address, isOld }: Extract<Advice, { kind: 'stopOwnServer' }>): string {
+  if (!isOld)
+    return `The server at ${endpointOf(address)} must start anew, with the vendor's last file or the backup. Stop it, with Ctrl-C if this command is the server, and repeat this command.`;
+  const unit = unitOf(path);
+  const how = unit === undefined ? '' : `: sudo systemctl stop ${unit}`;
+  return `The vendor has accepted. Waiting until you stop the old server at ${endpointOf(address)}${how}`;
+}
+
+const withSudo = (command: string, dir: string | undefined): string =>
+  dir === undefined && existsSync(debianFirstConfig) ? `sudo ${command}` : command;
+
+function recoverCommand(address: string, { config, dir }: Layout): string {
+  const local = isLoopback(hostIn(address)) ? address : `tls://127.0.0.1:${portIn(address)}`;
+  const token = adminTokenPath(debianService(config)?.data ?? join(dirname(config), 'data'));
+  const words = ['--servers', local, '--vendor-key', vendorKeyPath(config), '--token-file', token];
+  return withSudo(`${typedCommand()} recover --yes ${words.map(quoted).join(' ')}`, dir);
+}
+
+/** The command that confirms a new server on another one. */
+function admitCommand(key: string, dir: string | undefined): string {
+  return withSudo(`${typedCommand()} license admit ${key}${dir === undefined ? '' : ` --dir ${quoted(dir)}`}`, dir);
+}
+
+/** The edit that a surviving server needs, since the addresses of its configuration override the license's. */
+export function addressChange(server: Pick<LicenseServer, 'name' | 'address'>): string[] {
+  const addresses = addressServers(server.address, [server], true).flatMap((one) => one.addresses);
+  return [
+    'Once it has joined, change this entry of "servers" in the configuration of both other servers, and restart them one at a time:',
+    `  - name: ${server.name}`,
+    `    addresses: [${addresses.map((one) => (one.includes('[') ? `"${one}"` : one)).join(', ')}]`,
+  ];
+}
+
+/** How to send a request by mail, since a service up to 0.5.0 takes none. */
+export function adviceByMail(
+  { servers, rank }: OwnRank,
+  { licensed, identity }: { readonly licensed: readonly string[]; readonly identity: IdentityFile },
+  { config, dir }: Layout,
+): string {
+  const directory = dirname(identity.path);
+  const words = ['--identity', directory, '--address', servers[rank - 1] ?? '', '-o', join(directory, 'request.json')];
+  const account = dir === undefined && unitOf(config) !== undefined ? 'sudo -u lic ' : '';
+  const isGrowth = servers.length > licensed.length;
+  const wish = isGrowth ? `is number ${rank} of a new triad` : `replaces ${endpointOf(licensed[rank - 1] ?? '')}`;
+  return [
+    "The vendor's service is too old to take this request. Write it into a file:",
+    `  ${account}${typedCommand()} request ${words.map(quoted).join(' ')}`,
+    `Send that file, and tell the vendor that this machine ${wish}. Once the vendor has issued the license,`,
+    ...(licensed.length === 1
+      ? ['stop the single server. If that is on this machine, move all its files but identity.key away,']
+      : ['confirm it on one of the other servers:', `  ${admitCommand(identity.publicKey, dir)}`]),
+    `and repeat this command with --servers ${servers.map(endpointOf).join()} as its list.`,
+  ].join('\n');
+}

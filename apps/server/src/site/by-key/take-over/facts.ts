@@ -1,0 +1,71 @@
+// What the plans of `lic setup` are made from, on a machine that replaces a server of an issued license.
+import type { License, ServerIdentity } from '@lic/core';
+
+/** A server of a license file. */
+export interface Member {
+  readonly address: string;
+  readonly key: string;
+}
+
+/** A server that has answered. */
+export interface Sighting {
+  /** The address at which it was asked. */
+  readonly address: string;
+  readonly key: string;
+  readonly vendor: string;
+  /** An `empty` server has no ledger. A `learner` has one, but no vote. */
+  readonly role: 'empty' | 'learner' | 'voter';
+  readonly hasQuorum: boolean;
+  /** The identity keys of its license, by rank. The license of an empty server is its file. */
+  readonly inForce: readonly string[];
+  readonly licenseText: string;
+}
+
+/** The answers from a list of addresses. */
+export interface Survey {
+  readonly sightings: readonly Sighting[];
+  /** The addresses that take connections, but have not answered. */
+  readonly busy: readonly string[];
+}
+
+/** A server that is configured on this machine. */
+export interface InstalledServer {
+  /** The path of its configuration. */
+  readonly path: string;
+  /** The address at which this machine reaches it. */
+  readonly address: string;
+  readonly license: License;
+  readonly licenseText: string;
+  /** Whether its data directory has a ledger. */
+  readonly hasLedger: boolean;
+  /** An earlier `lic setup` has configured it in place of another server, and has not seen it get a vote. */
+  readonly isTakingOver: boolean;
+  readonly isRunning: boolean;
+  readonly sighting: Sighting | undefined;
+}
+
+/** What this machine has. */
+export interface MachineFacts {
+  /** The identity with which it speaks to this vendor. */
+  readonly identity: ServerIdentity;
+  /** The servers of all vendors. */
+  readonly servers: readonly InstalledServer[];
+  /** The servers are services, which `lic setup` can stop. */
+  readonly isService: boolean;
+  /** The administrator has given `--backup`. */
+  readonly hasBackup: boolean;
+}
+
+/** The vendor's answer to a machine that its last file names. */
+export interface Acceptance {
+  readonly customer: string;
+  readonly vendorKey: string;
+  readonly license: License;
+  readonly licenseText: string;
+  /** The servers of the last file, by rank. */
+  readonly servers: readonly Member[];
+  /** The servers of the customer's earlier files, oldest first. A service of 0.6.0 tells only the latest. */
+  readonly earlier: readonly (readonly Member[])[];
+  /** The addresses of the machines that the vendor has yet to accept. */
+  readonly awaited: readonly string[];
+}

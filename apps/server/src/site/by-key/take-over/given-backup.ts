@@ -1,0 +1,73 @@
+import { type FileHandle, open, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { runtime } from '@lic/runtime';
+import { readServerConfig } from '../../../config/server-config.ts';
+import { makeDirectory } from '../../../files/make-directory.ts';
+import { plain, print } from '../../../output/print.ts';
+import { usageError } from '../../../system/usage-error.ts';
+import { consequencesOf } from '../../backup/consequences.ts';
+import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
+import { planRestore } from '../../backup/plan-restore.ts';
+import { backupFacts, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
+
+const chunkBytes = 1 << 20;
+
+/** The copy of a backup that is being restored. While it exists, the data directory is incomplete. */
+export const restoringPath = (data: string): string => join(data, 'restoring.gz');
+
+/** The file of `--backup`. It stays open, because the server's account may not be able to open it. */
+export class GivenBackup implements AsyncDisposable {
+  readonly #file: string;
+  readonly #handle: FileHandle;
+  readonly #vendor: string;
+
+  private constructor(file: string, handle: FileHandle, vendor: string) {
+    this.#file = file;
+    this.#handle = handle;
+    this.#vendor = vendor;
+  }
+
+  /** Checks the whole file, so that a bad one fails before the vendor is asked. Throws as `lic restore` does. */
+  static async open(file: string): Promise<GivenBackup> {
+    const { license } = backupFacts(await readBackup(file));
+    return new GivenBackup(file, await open(file), license.vendor);
+  }
+
+  /** Throws `USAGE` unless the backup is of this vendor's servers. */
+  checkVendor(vendor: string): void {
+    if (vendor !== this.#vendor)
+      throw usageError(`${this.#file} is a backup of the servers for ${this.#vendor}, but this key is from ${vendor}.`);
+  }
+
+  /** Fills the data directory of a stopped server, whose license file replaces the backup's. */
+  async restore(path: string): Promise<void> {
+    const config = await readServerConfig(path);
+    const file = restoringPath(config.data);
+    await makeDirectory(config.data);
+    await writeFile(file, this.#chunks(), { mode: 0o600 });
+    const backup = await readBackup(file);
+    const plan = await planRestore(backup, config);
+    const facts = backupFacts(backup);
+    const consequences = consequencesOf(backup, plan.license, runtime.now());
+    await fillDataDirectory(config.data, { file, backup, plan });
+    await rm(file);
+    print(plain(`${plan.name} begins the new triad from ${this.#file}:`));
+    printBackup(facts);
+    print('What has happened since then is not known:');
+    for (const consequence of consequences) print(`  - ${plain(consequence)}`);
+    warnOfDamage(facts);
+  }
+
+  async *#chunks(): AsyncGenerator<Uint8Array> {
+    for (let position = 0; ; ) {
+      const { buffer, bytesRead } = await this.#handle.read({ buffer: Buffer.alloc(chunkBytes), position });
+      if (bytesRead === 0) return;
+      position += bytesRead;
+      yield buffer.subarray(0, bytesRead);
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#handle.close();
+  }
+}

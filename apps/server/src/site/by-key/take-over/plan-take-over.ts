@@ -1,0 +1,193 @@
+import { endpointOf } from '@lic/core';
+import { hostIn } from '../../../config/address.ts';
+import type { Acceptance, InstalledServer, MachineFacts, Sighting, Survey } from './facts.ts';
+import { canContinue, generationOf, keysOf, ledgerStart, listsOf, pendingKeys } from './lineage.ts';
+import { advise, type Step } from './steps.ts';
+
+/** The facts, reduced to this license. */
+interface Situation {
+  readonly machine: MachineFacts;
+  readonly acceptance: Acceptance;
+  /** This machine's identity key, and its index in the last file. */
+  readonly key: string;
+  readonly index: number;
+  readonly own: InstalledServer | undefined;
+  /** The ledger of `own` can go on under the last file. */
+  readonly keepsLedger: boolean;
+  /** The present and former servers of this license that answer, including this machine's. */
+  readonly sightings: readonly Sighting[];
+  readonly busy: readonly string[];
+}
+
+/** What a machine that the vendor's last file names must do next, so that it serves that file. */
+export function planTakeOver(machine: MachineFacts, acceptance: Acceptance, survey: Survey): Step[] {
+  const key = machine.identity.publicKey;
+  const knownKeys = keysOf(listsOf(acceptance).flat());
+  // All vendors on a machine share its identity key, so the key alone could match another vendor's server.
+  const isOfLicense = (vendor: string, keys: readonly string[]): boolean =>
+    vendor === acceptance.license.vendor && keys.some((one) => knownKeys.includes(one));
+  const own = machine.servers.find(({ license }) => isOfLicense(license.vendor, keysOf(license.servers)));
+  const ownKeys = keysOf(own?.license.servers ?? []);
+  const isCurrent = ownKeys.includes(key) && canContinue(ownKeys, acceptance);
+
+  const isFirstSetUp = own === undefined && acceptance.earlier.length === 0 && !machine.hasBackup;
+  if (isFirstSetUp || (isCurrent && own?.isTakingOver === false)) return [{ kind: 'setUpAsUsual' }];
+
+  if (own?.hasLedger === true) {
+    const { path, address, sighting } = own;
+    if (!isCurrent && own.isRunning) return [advise({ kind: 'stopOwnServer', path, address, isOld: true })];
+    if (isCurrent && !own.isRunning) return [{ kind: 'start', path }];
+    if (sighting?.role === 'voter' && sighting.hasQuorum) return [{ kind: 'finish', path }];
+  }
+
+  const situation: Situation = {
+    machine,
+    acceptance,
+    key,
+    index: keysOf(acceptance.servers).indexOf(key),
+    own,
+    keepsLedger: isCurrent && own?.hasLedger === true,
+    sightings: [...survey.sightings, ...(own?.sighting === undefined ? [] : [own.sighting])].filter((one) =>
+      isOfLicense(one.vendor, [one.key]),
+    ),
+    busy: survey.busy,
+  };
+  const survivor = bestSurvivor(situation);
+  return survivor === undefined ? planNewLedger(situation) : planJoin(situation, survivor);
+}
+
+/** The server whose ledger goes on: one with a quorum, else a voter, and of these the one with the latest file. */
+function bestSurvivor({ sightings, acceptance }: Situation): Sighting | undefined {
+  // A replaced server without a quorum may have been off for years, so nobody is told to recover from it.
+  const isWanted = ({ key, hasQuorum }: Sighting): boolean => hasQuorum || keysOf(acceptance.servers).includes(key);
+  return sightings
+    .filter((one) => one.role !== 'empty' && isWanted(one) && canContinue(one.inForce, acceptance))
+    .sort(
+      (a, b) =>
+        Number(b.hasQuorum) - Number(a.hasQuorum) ||
+        Number(b.role === 'voter') - Number(a.role === 'voter') ||
+        generationOf(b.inForce, acceptance) - generationOf(a.inForce, acceptance),
+    )[0];
+}
+
+/** The triad admits this machine, after a recovery if it has lost its quorum. */
+function planJoin(situation: Situation, survivor: Sighting): Step[] {
+  const { acceptance, key, index, sightings, machine } = situation;
+  const voters = sightings.filter((one) => one.role === 'voter' && survivor.inForce.includes(one.key));
+  const isAdmitted = survivor.inForce.includes(key);
+  const steps = startToJoin(situation, survivor, voters);
+
+  if (machine.hasBackup && !isAdmitted) steps.push(advise({ kind: 'backupUnused' }));
+  const isAlone = voters.every((one) => one.key === survivor.key);
+  if (!survivor.hasQuorum && isAlone) steps.push(advise({ kind: 'recover', on: addressOf(survivor.key, acceptance) }));
+  if (!isAdmitted) {
+    const pending = pendingKeys(survivor.inForce, acceptance);
+    const staying = keysOf(acceptance.servers).filter((one) => keysOf(voters).includes(one));
+    const on = (staying.length > 0 ? staying : [survivor.key]).map((one) => addressOf(one, acceptance));
+    steps.push(advise({ kind: 'admit', keys: pending, on }));
+  }
+  const replaced = acceptance.earlier.findLast((list) => !keysOf(list).includes(key))?.[index];
+  const entry = acceptance.license.servers.find((one) => one.key === key);
+  if (!isAdmitted && replaced && entry && endpointOf(replaced.address) !== endpointOf(entry.address))
+    steps.push(advise({ kind: 'changeAddress', name: entry.name, address: entry.address }));
+  return [...steps, advise({ kind: 'waitingToJoin' })];
+}
+
+/** A joining server must know the voters, since any of them may be the leader. Its predecessor hands control over. */
+function startToJoin(situation: Situation, survivor: Sighting, voters: readonly Sighting[]): Step[] {
+  const { acceptance, key, index, own, keepsLedger } = situation;
+  const peers = keysOf(voters).filter((one) => one !== survivor.inForce[index]);
+  const knowsPeers = (keys: readonly string[]): boolean => peers.every((one) => keys.includes(one));
+  const ownKeys = keysOf(own?.license.servers ?? []);
+  if (keepsLedger || (own?.isRunning === true && ownKeys.includes(key) && knowsPeers(ownKeys))) return [];
+
+  const isAdmitted = survivor.inForce.includes(key);
+  if (!knowsPeers(keysOf(acceptance.servers))) return isAdmitted ? install(situation, survivor.licenseText) : [];
+  // Without a quorum, the last survivor may yet be replaced too, and a running server could not follow that file.
+  return isAdmitted || survivor.hasQuorum ? install(situation, acceptance.licenseText) : [];
+}
+
+/** No ledger goes on. The servers of the last file form a triad, or one of them restores the backup. */
+function planNewLedger(situation: Situation): Step[] {
+  const { machine, acceptance, key, index, own, sightings } = situation;
+  const oldServers = runningOldServers(situation);
+  if (oldServers.length > 0) return [advise({ kind: 'stopOldServers', addresses: oldServers })];
+
+  const isLast = (text: string): boolean => text.trim() === acceptance.licenseText.trim();
+  const others = acceptance.servers.filter((one) => one.key !== key);
+  const behind = others.filter((one) => sightings.some((seen) => seen.key === one.key && !isLast(seen.licenseText)));
+  const silent = others.filter((one) => !keysOf(sightings).includes(one.key));
+  const isExchange = ledgerStart(acceptance) < acceptance.earlier.length;
+  const notes = notesOnNewLedger(situation, isExchange, addressesOf(silent));
+  if (situation.keepsLedger) return notes;
+
+  // A triad forms only from one file. This machine's server stops first, so that no two machines wait for each other.
+  const mustStop = own?.isRunning === true && (!isLast(own.licenseText) || machine.hasBackup);
+  const stop = mustStop ? stopEmptyServer(own, machine) : [];
+  if (behind.length > 0) return [...stop, advise({ kind: 'repeatSetup', on: addressesOf(behind) })];
+  if (isExchange && acceptance.awaited.length > 0)
+    return [...stop, ...notes, advise({ kind: 'setUpOthers', addresses: acceptance.awaited })];
+
+  // Several machines may have the backup, and only one may restore it. So each lets the lower ranks start first.
+  const lowerRanks = acceptance.servers.slice(0, index);
+  const mustYield = machine.hasBackup && lowerRanks.some((one) => silent.includes(one));
+  const isReady = own?.isRunning === true && !mustStop;
+  const start = isReady || mustYield ? stop : install(situation, acceptance.licenseText, machine.hasBackup);
+  const waiting = silent.length > 0 ? [advise({ kind: 'setUpOthers', addresses: addressesOf(silent) })] : [];
+  return [...notes, ...start, ...waiting];
+}
+
+/** The addresses of the servers that could grant seats beside a new ledger. */
+function runningOldServers({ sightings, busy, acceptance, own, keepsLedger }: Situation): string[] {
+  const answering = sightings.filter((one) => one !== own?.sighting && one.role !== 'empty');
+  // A server that is too busy to answer still has its port.
+  const former = keepsLedger ? [] : formerServers(acceptance).filter(({ address }) => busy.includes(address));
+  return [...new Set(addressesOf([...answering, ...former]))];
+}
+
+function notesOnNewLedger({ machine, acceptance, key }: Situation, isExchange: boolean, silent: string[]): Step[] {
+  const former = formerServers(acceptance);
+  const after = !isExchange && former.length === 1 ? 'singleServer' : 'triad';
+  const loss = advise({ kind: 'newLedger', after, hasBackup: machine.hasBackup });
+  if (isExchange) return silent.length > 0 ? [advise({ kind: 'noSurvivor', addresses: silent, key }), loss] : [loss];
+  const hosts = addressesOf(acceptance.servers).map(hostIn);
+  const leftBehind = addressesOf(former).filter((address) => !hosts.includes(hostIn(address)));
+  return leftBehind.length > 0 ? [loss, advise({ kind: 'keepStopped', addresses: leftBehind })] : [loss];
+}
+
+/** Gives this machine's server a file and an empty or restored data directory, and starts it. */
+function install({ machine, own, sightings, key }: Situation, licenseText: string, restores = false): Step[] {
+  const steps: Step[] = [];
+  const path = own?.path;
+  if (own !== undefined) {
+    if (own.isRunning && !machine.isService) return stopEmptyServer(own, machine);
+    // A service that does not answer may be about to restart.
+    if (machine.isService) steps.push({ kind: 'stopService', path: own.path });
+    // The data moves first, so that no interruption leaves the new license with the old log.
+    const isUnchanged = own.licenseText.trim() === licenseText.trim() && !own.hasLedger && !restores;
+    if (!isUnchanged) steps.push({ kind: 'moveDataAside', path: own.path });
+  }
+  const reached = sightings.filter((one) => one.key !== key).map((one) => ({ address: one.address, key: one.key }));
+  steps.push({ kind: 'configure', path, licenseText, reached });
+  if (restores) steps.push({ kind: 'restoreBackup', path });
+  return [...steps, { kind: 'start', path }];
+}
+
+function stopEmptyServer({ path, address }: InstalledServer, { isService }: MachineFacts): Step[] {
+  return [isService ? { kind: 'stopService', path } : advise({ kind: 'stopOwnServer', path, address, isOld: false })];
+}
+
+/** The last servers of the ledger before the present one. */
+const formerServers = (acceptance: Acceptance) => acceptance.earlier[ledgerStart(acceptance) - 1] ?? [];
+
+const addressesOf = (servers: readonly { readonly address: string }[]): string[] =>
+  servers.map(({ address }) => address);
+
+/** The latest address that the vendor has for a key. */
+function addressOf(key: string, acceptance: Acceptance): string {
+  const member = listsOf(acceptance)
+    .flat()
+    .findLast((one) => one.key === key);
+  if (member === undefined) throw new Error(`No file of the customer names ${key}.`);
+  return member.address;
+}

@@ -1,0 +1,103 @@
+// The steps of a take-over that read or change a server's files. They run as the owner of those files.
+import { existsSync } from 'node:fs';
+import { readdir, readFile, rename, stat } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
+import { ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
+import { runtime } from '@lic/runtime';
+import { parseDocument } from 'yaml';
+import { logDirectory, usageDirectory } from '../../../config/data-paths.ts';
+import { readServerConfig } from '../../../config/server-config.ts';
+import { makeDirectory } from '../../../files/make-directory.ts';
+import { replaceFile } from '../../../files/replace-file.ts';
+import { identityName, loadOrMakeIdentity, readIdentity, writeNew } from '../../../keys/key-files.ts';
+import { readLicenses } from '../../../keys/license-input.ts';
+import { plain, print } from '../../../output/print.ts';
+import { localAddress } from '../../setup/server-addresses.ts';
+import { isTakingOver, type LocalServer } from '../local-site.ts';
+import type { InstalledServer } from './facts.ts';
+import { restoringPath } from './given-backup.ts';
+import { isBoundElsewhere } from './plan-request.ts';
+import { answerAt } from './survey.ts';
+
+const licenseIn = (text: string) => parseLicense(splitLicenses(text)[0]);
+
+/**
+ * Whether a configured server needs the vendor again: it has not joined yet, has lost its identity key, is on another
+ * machine than its license says, or shall become one of three.
+ */
+export async function needsVendor({ path, servers, record }: LocalServer, list: string | undefined): Promise<boolean> {
+  if (servers.length === 0) return false;
+  if (isTakingOver(record) || (servers.length === 1 && list?.split(',').length === 3)) return true;
+  const config = await readServerConfig(path);
+  if (!existsSync(config.identity)) return true;
+  const identity = await readIdentity(config.identity);
+  if (!servers.some(({ key }) => key === identity.publicKey)) return true;
+  return isBoundElsewhere(licenseIn(await readLicenses(config.license)), identity);
+}
+
+/** Reads a server's files, and asks it if it runs. It changes nothing. */
+export async function inspectServer({ path, record }: LocalServer): Promise<InstalledServer> {
+  const config = await readServerConfig(path);
+  const address = localAddress(config.listen[0] ?? '');
+  const answer = await answerAt(address);
+  const sighting = typeof answer === 'string' ? undefined : answer;
+  const licenseText = await readLicenses(config.license);
+  return {
+    path,
+    address,
+    license: licenseIn(licenseText),
+    licenseText,
+    hasLedger: (sighting !== undefined && sighting.role !== 'empty') || (await hasRecords(config.data)),
+    isTakingOver: isTakingOver(record),
+    isRunning: answer !== 'silent',
+    sighting,
+  };
+}
+
+/** Every ledger begins with a usage record. The log can't tell, because an empty server has a full-sized segment too. */
+async function hasRecords(data: string): Promise<boolean> {
+  const directory = usageDirectory(data);
+  if (!existsSync(directory) || existsSync(restoringPath(data))) return false;
+  for (const name of await readdir(directory)) {
+    // A running server may rename a file meanwhile.
+    const stats = await stat(join(directory, name)).catch(() => undefined);
+    if (stats?.isFile() === true && stats.size > 0) return true;
+  }
+  return false;
+}
+
+/** Moves the log and the usage record of a stopped server into `former-TIME` in its data directory. */
+export async function moveDataAside(path: string): Promise<void> {
+  const { data } = await readServerConfig(path);
+  const aside = join(data, `former-${runtime.now().toFixed(0)}`);
+  const parts = [logDirectory(data), usageDirectory(data), restoringPath(data)];
+  for (const part of parts.filter((one) => existsSync(one))) {
+    await makeDirectory(aside);
+    await rename(part, join(aside, basename(part)));
+    print(plain(`Moved ${part} into ${aside}`));
+  }
+}
+
+/**
+ * Gives the server of a configuration, which need not exist yet, a new identity key. The old key is kept.
+ *
+ * @param site The servers of this machine, whose keys must stay as they are.
+ */
+export async function renewIdentity(path: string, site: readonly LocalServer[]): Promise<void> {
+  const isConfigured = site.some((server) => server.path === path);
+  const keyPath = isConfigured ? (await readServerConfig(path)).identity : join(dirname(path), identityName);
+  const others = await Promise.all(site.filter((one) => one.path !== path).map((one) => readServerConfig(one.path)));
+  const time = runtime.now().toFixed(0);
+  if (basename(keyPath) === identityName && !others.some(({ identity }) => identity === keyPath)) {
+    if (existsSync(keyPath)) await rename(keyPath, `${keyPath}.former-${time}`);
+    await loadOrMakeIdentity(dirname(keyPath));
+  } else {
+    // The file is not this server's alone, so its configuration names another one.
+    const name = `identity-${time}.key`;
+    await writeNew(join(dirname(path), name), (await ed25519Scheme.generate()).privateKeyPem, 0o600);
+    const document = parseDocument(await readFile(path, 'utf8'));
+    document.set('identity', name);
+    await replaceFile(path, document.toString({ lineWidth: 0 }), (await stat(path)).mode);
+  }
+  print(plain(`The key in ${keyPath} was licensed to another machine, or was replaced. This server gets a new one.`));
+}

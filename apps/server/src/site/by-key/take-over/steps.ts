@@ -1,0 +1,57 @@
+import type { Member } from './facts.ts';
+
+/** What the administrator must know or do. `advice-text.ts` puts it into words. */
+export type Advice =
+  /** The vendor's service has said what the request waits for, or has not answered. */
+  | { readonly kind: 'vendorSays'; readonly text: string }
+  | { readonly kind: 'identity'; readonly key: string }
+  /** A new ledger will begin, empty or from the backup. */
+  | { readonly kind: 'newLedger'; readonly after: 'singleServer' | 'triad'; readonly hasBackup: boolean }
+  | { readonly kind: 'backupUnused' }
+  /** Run `lic recover` on the only server that has a ledger. */
+  | { readonly kind: 'recover'; readonly on: string }
+  /** Run `lic license admit` for each key in this order, on one of these servers. */
+  | { readonly kind: 'admit'; readonly keys: readonly string[]; readonly on: readonly string[] }
+  /** The other servers' configurations still have the address of the replaced server. */
+  | { readonly kind: 'changeAddress'; readonly name: string; readonly address: string }
+  | { readonly kind: 'waitingToJoin' }
+  /** Stop these servers, which would grant the same seats as the new ones. */
+  | { readonly kind: 'stopOldServers'; readonly addresses: readonly string[] }
+  /** Stop this machine's server. It is either an old one, or has a file with which no triad can form. */
+  | { readonly kind: 'stopOwnServer'; readonly path: string; readonly address: string; readonly isOld: boolean }
+  | { readonly kind: 'keepStopped'; readonly addresses: readonly string[] }
+  /** Repeat `lic setup` on these machines, whose servers have an earlier file. */
+  | { readonly kind: 'repeatSetup'; readonly on: readonly string[] }
+  /** Run `lic setup` on these machines, or on others in their place. */
+  | { readonly kind: 'setUpOthers'; readonly addresses: readonly string[] }
+  /** No server with a ledger answers. If these still run, `key` must be admitted there. */
+  | { readonly kind: 'noSurvivor'; readonly addresses: readonly string[]; readonly key: string };
+
+/** Writes this vendor's configuration and license file. */
+export interface ConfigureStep {
+  readonly kind: 'configure';
+  /** The configuration to replace. Undefined if the machine has none for this license. */
+  readonly path: string | undefined;
+  readonly licenseText: string;
+  /** The addresses at which servers have answered. */
+  readonly reached: readonly Member[];
+}
+
+/** One step of a plan. A plan that has no last step (`setUpAsUsual`, `finish`) is made again after a pause. */
+export type Step =
+  | { readonly kind: 'advise'; readonly advice: Advice }
+  /** Replaces the identity key, for this vendor only. */
+  | { readonly kind: 'renewIdentity' }
+  | { readonly kind: 'askVendor'; readonly silentRanks: number[] | undefined }
+  | { readonly kind: 'stopService'; readonly path: string }
+  | { readonly kind: 'moveDataAside'; readonly path: string }
+  | ConfigureStep
+  /** These two act on the configuration that the plan has written, or else on `path`. */
+  | { readonly kind: 'restoreBackup' | 'start'; readonly path: string | undefined }
+  /** This machine replaces no server. */
+  | { readonly kind: 'setUpAsUsual' }
+  /** This machine's server has a vote in a triad with a quorum. */
+  | { readonly kind: 'finish'; readonly path: string };
+
+/** The step that gives an advice. */
+export const advise = (advice: Advice): Step => ({ kind: 'advise', advice });

@@ -1,0 +1,60 @@
+import { parseLicense, splitLicenses } from '@lic/core';
+import type { StatusReport } from '@lic/protocol';
+import { runtime } from '@lic/runtime';
+import { hostIn, portIn } from '../../../config/address.ts';
+import { configuredServers } from '../../../config/configured-servers.ts';
+import { connect } from '../../../remote/requests.ts';
+import { transportsWith } from '../../../remote/server-list.ts';
+import { acceptsConnections } from '../../setup/check-network.ts';
+import type { Sighting, Survey } from './facts.ts';
+import { keysOf } from './lineage.ts';
+
+/** A server without a quorum gets this long to end an election, so that nobody is told to recover a healthy triad. */
+const electionMs = 2_000;
+
+/** Asks all addresses at once. The answers are not verified, so a license in them must be verified before its use. */
+export async function survey(addresses: readonly string[]): Promise<Survey> {
+  const answers = await Promise.all(addresses.map(settledAnswerAt));
+  return {
+    sightings: answers.filter((answer) => typeof answer === 'object'),
+    busy: addresses.filter((_, at) => answers[at] === 'busy'),
+  };
+}
+
+async function settledAnswerAt(address: string): Promise<Sighting | 'busy' | 'silent'> {
+  const answer = await answerAt(address);
+  if (typeof answer === 'string' || answer.role === 'empty' || answer.hasQuorum) return answer;
+  await new Promise<void>((resolve) => runtime.setTimer(electionMs, resolve));
+  return answerAt(address);
+}
+
+/** Asks one address once. */
+export async function answerAt(address: string): Promise<Sighting | 'busy' | 'silent'> {
+  try {
+    const server = { address, name: '', rank: undefined, token: undefined };
+    await using connection = await connect(server, { insecure: true, transports: transportsWith() });
+    const { welcome } = connection;
+    const report = await connection.status();
+    const licenseText = welcome.license ?? '';
+    const license = parseLicense(splitLicenses(licenseText)[0]);
+    const isOutside = welcome.instance === null || welcome.state === 'fenced';
+    return {
+      address,
+      key: welcome.server.key,
+      vendor: license.vendor,
+      role: isOutside ? 'empty' : roleIn(report, welcome.server.name),
+      hasQuorum: report.quorum && report.licenseTime !== null,
+      inForce: keysOf(configuredServers({}, license)),
+      licenseText,
+    };
+  } catch {
+    return (await acceptsConnections(portIn(address), hostIn(address))) ? 'busy' : 'silent';
+  }
+}
+
+function roleIn({ servers, licenseTime }: StatusReport, name: string): Sighting['role'] {
+  const own = servers.find((server) => server.name === name);
+  const hasVote = own?.state !== 'learner' && (own?.member ?? 'voter') === 'voter';
+  if (hasVote) return 'voter';
+  return licenseTime === null ? 'empty' : 'learner';
+}
