@@ -8,6 +8,7 @@ export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { withPaidStart } from './issuing/first-days.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { withProof } from './servers/messages.ts';
+export { ServerDesk } from './servers/server-desk.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
 export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } from './staff/calls.ts';
 export type { CallContext } from './staff/declare-call.ts';

@@ -1,12 +1,5 @@
 // A triad exchanges one server at a time (guarantee M4 Members). These functions lead it to the last file's servers.
-import {
-  joinLicenses,
-  type License,
-  type LicenseServer,
-  type LicenseSigner,
-  licenseFileText,
-  signLicenseWith,
-} from '@lic/core';
+import type { LicenseServer } from '@lic/core';
 import type { LicenseEntry } from '../journal/entries.ts';
 
 /** Who asks for the next file. */
@@ -27,7 +20,7 @@ export type NextFile =
   | { readonly kind: 'issued'; readonly entry: LicenseEntry }
   | { readonly kind: 'detour'; readonly entry: LicenseEntry; readonly servers: readonly LicenseServer[] };
 
-type Servers = Pick<LicenseEntry, 'servers'> | { readonly servers: readonly LicenseServer[] };
+type Servers = { readonly servers: readonly LicenseServer[] };
 
 /** Whether a file names the server with this identity key. */
 export const names = ({ servers }: Servers, key: string): boolean => servers.some((one) => one.key === key);
@@ -70,18 +63,6 @@ export function nextFile(files: readonly LicenseEntry[], { identity, inForce, jo
   const later = inForceAt === -1 ? [] : line.slice(inForceAt + 1);
   const issued = later.findLast((file) => keysOf(file) === keysOf({ servers }) && hasSameSeats(file, source));
   return issued === undefined ? { kind: 'detour', entry: source, servers } : { kind: 'issued', entry: issued };
-}
-
-/** Signs a file's licenses again with other servers. They keep their ids, so any later file replaces them. */
-export async function signDetour(
-  licenses: readonly License[],
-  servers: readonly LicenseServer[],
-  signer: LicenseSigner,
-): Promise<string> {
-  const texts: string[] = [];
-  for (const { id, issuedAt, lic: _lic, signature: _signature, ...terms } of licenses)
-    texts.push(await signLicenseWith(signer, { id, issuedAt, terms: { ...terms, servers: [...servers] } }));
-  return licenseFileText(joinLicenses(texts));
 }
 
 /** The files since the last one that no running triad could load. */

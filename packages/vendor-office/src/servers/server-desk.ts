@@ -2,6 +2,7 @@ import { keyIdOf, type LicenseSigner, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { dayOf } from '../input/calendar.ts';
 import { parseLicenseKey } from '../input/license-key.ts';
+import { detourText } from '../issuing/detours.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { readIssued } from '../office/order-change.ts';
 import type { Activations } from '../sales/activations.ts';
@@ -13,7 +14,7 @@ import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { checkProof, type ServerAnswer, type ServerBody } from './messages.ts';
-import { type Asker, names, nextFile, serverSets, signDetour } from './next-file.ts';
+import { type Asker, names, nextFile, serverSets } from './next-file.ts';
 import { addressOf, type Registration, RegistrationFile, rollCall, withRegistration } from './registrations.ts';
 import { departureOf, ReplacedServers } from './replaced-servers.ts';
 import { ServerRequests } from './server-requests.ts';
@@ -163,10 +164,9 @@ export class ServerDesk {
     if (history.revocations.some(({ keys }) => keys.includes(asker.identity))) return undefined;
     const next = nextFile(history.licenses, asker);
     if (next === undefined) return undefined;
-    const { text, licenses } = await readIssued(this.#store, next.entry);
-    if (next.kind === 'issued') return text;
+    if (next.kind === 'issued') return (await readIssued(this.#store, next.entry)).text;
     const signer = this.#signerOf(next.entry);
-    return signer && signDetour([...licenses.keys()], next.servers, signer);
+    return signer && detourText(next, this.#store, signer);
   }
 
   #signerOf({ keyId }: LicenseEntry): LicenseSigner | undefined {

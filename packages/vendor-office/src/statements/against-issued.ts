@@ -22,6 +22,8 @@ const setupMs = 7 * dayMs;
 export interface Issued {
   /** The customer's files, oldest first. */
   readonly files: readonly { readonly entry: LicenseEntry; readonly licenses: readonly License[] }[];
+  /** The licenses of each file that the service has signed again with other servers. */
+  readonly detours: readonly (readonly License[])[];
   /** What was revoked when the statement was signed. */
   readonly revoked: RevokedList;
   readonly nowMs: number;
@@ -50,14 +52,14 @@ function* ownFindings(statement: Statement, { files, nowMs }: Issued): Generator
     yield { code: 'CLOCK_AHEAD', message: `The statement was signed at ${minuteText(signedAt)}, in the future.` };
 }
 
-function* licenseFindings({ licenses, key }: Statement, { files, revoked }: Issued): Generator<Finding> {
+function* licenseFindings({ licenses, key }: Statement, { files, detours, revoked }: Issued): Generator<Finding> {
   const known = new Set(files.flatMap(({ entry }) => entry.ids));
   for (const { hash, ids } of licenses) {
     const unknown = ids.filter((id) => !known.has(id));
     if (unknown.length > 0) {
       const message = `The servers used ${listed(unknown)}, which this office has not issued to the customer.`;
       yield { code: 'UNKNOWN_LICENSE', message };
-    } else if (!wasIssued(ids, hash, files))
+    } else if (!wasIssued(ids, hash, files) && !detours.some((detour) => hashOf(ids, detour) === hash))
       yield { code: 'UNKNOWN_LICENSE', message: `The servers used ${listed(ids)} with other terms than were issued.` };
   }
   const used = [...new Set(licenses.flatMap(({ ids }) => ids))].filter((id) => revoked.licenses.includes(id));
@@ -74,6 +76,11 @@ function wasIssued(ids: readonly string[], hash: string, files: Issued['files'])
       hashes.set(one.id, one.hash);
     return licenseSetHash(ids.map((id) => hashes.get(id) ?? '')) === hash;
   });
+}
+
+/** The hash of those licenses of a file that have these ids. The others may have expired. */
+function hashOf(ids: readonly string[], licenses: readonly License[]): string {
+  return licenseSetHash(licenses.filter(({ id }) => ids.includes(id)).map(licenseHash));
 }
 
 const listed = (ids: readonly string[]): string => plain(ids.map((id) => `"${id}"`).join(', '));

@@ -2,6 +2,7 @@ import { formatStatement, type License, monthSpan, type Statement, sha256Hex } f
 import { errorMessage, LicError } from '@lic/interfaces';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';
+import { detoursOf } from '../issuing/detours.ts';
 import { describeFork } from '../issuing/order-text.ts';
 import { type Author, type LicenseEntry, type StatementEntry, withAuthor } from '../journal/entries.ts';
 import { type CustomerHistory, customersWithServerKey, type Journal } from '../journal/journal.ts';
@@ -46,9 +47,10 @@ export function fileStatement(
     for (const entry of others) filed.push(await readFiled(store, entry));
     const files = [];
     for (const entry of licenses) files.push({ entry, licenses: await licensesOf(entry) });
+    const detours = await detoursOf(store, customer);
     const revoked = revokedList(journal, dayOf(statement.signedAt));
     const findings = [
-      ...findingsAgainstIssued(statement, { files, revoked, nowMs: store.runtime.now() }),
+      ...findingsAgainstIssued(statement, { files, detours, revoked, nowMs: store.runtime.now() }),
       ...findingsAgainstFiled(statement, filed),
     ];
     const known = new Set(filed.flatMap(({ recoveryLog }) => recoveryLog.map(({ at }) => at)));

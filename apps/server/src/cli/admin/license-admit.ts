@@ -1,19 +1,29 @@
 import { dirname } from 'node:path';
-import { endpointOf, joinLicenses, type License, verifyLicenses } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { endpointOf, joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import type { ServerAnswer } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
 import { configuredServers } from '../../config/configured-servers.ts';
+import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
-import { firstConfigIn, localServers } from '../../site/by-key/local-site.ts';
+import { firstConfigIn, localServers, type SetupRecord } from '../../site/by-key/local-site.ts';
+import { type Admission, type InForce, nextAdmission } from '../../site/by-key/next-admission.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
-import { addressChange } from '../../site/by-key/take-over/advice-text.ts';
+import { addressChange, admitCommand } from '../../site/by-key/take-over/advice-text.ts';
 import { callVendor, laterProxy } from '../../site/by-key/vendor-calls.ts';
+import { waitFor } from '../../site/by-key/wait-for.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { previewSchema, showPreview } from './license-preview.ts';
+
+const pollMs = 500;
+/** How long the command waits for the previous newcomer to get its vote, or for a voter that restarts. */
+const memberWaitMsMax = 60_000;
+/** How long it waits for a leader, which the previous admission or a recovery may just be changing. */
+const quorumWaitMsMax = 10_000;
 
 /** Options of `lic license admit`. */
 export interface AdmitOptions {
@@ -22,7 +32,22 @@ export interface AdmitOptions {
   readonly yes?: boolean;
 }
 
-/** `lic license admit KEY`: loads the vendor's file that names a new server. Exits with 2 unless that is confirmed. */
+/** One vendor's server on this machine, and the key that it shall admit. */
+interface Task extends AdmitOptions {
+  readonly server: OwnServer;
+  readonly vendor: string;
+  readonly record: SetupRecord;
+  readonly key: string;
+}
+
+/** What this machine's server has in force, and whether it can change that. */
+interface Triad extends InForce {
+  readonly state: 'ready' | 'stopped' | 'forming' | 'fenced' | 'noQuorum';
+}
+
+type Of<Kind extends Admission['kind']> = Extract<Admission, { kind: Kind }>;
+
+/** `lic license admit KEY`: loads the vendor's file that brings in a new server. Exits with 2 unless that is confirmed. */
 export async function admitServer(key: string, options: AdmitOptions): Promise<number> {
   const first = firstConfigIn(options.dir);
   const exitCodes: number[] = [];
@@ -31,12 +56,8 @@ export async function admitServer(key: string, options: AdmitOptions): Promise<n
     if (record === undefined) continue;
     try {
       using _account = await actAsOwnerOf(dirname(path));
-      const server = await OwnServer.of(path);
-      const body = await withProof('pull', { vendor, customer: record.customer, atMs: runtime.now() }, server.identity);
-      const { license: text } = await callVendor({ ...record, ...laterProxy(options, record) }, 'pull', body);
-      const { license } = await verifyLicenses(text, server.vendorKeys);
-      if (license.servers.some((one) => one.key === key))
-        exitCodes.push(await admit(server, { key, license, text }, options));
+      const exitCode = await admit({ ...options, server: await OwnServer.of(path), vendor, record, key });
+      if (exitCode !== undefined) exitCodes.push(exitCode);
     } catch (error) {
       printError(plain(`${vendor}: ${describeFailure(error)}`));
       exitCodes.push(1);
@@ -44,45 +65,177 @@ export async function admitServer(key: string, options: AdmitOptions): Promise<n
   }
   if (exitCodes.length > 0) return Math.max(...exitCodes);
   throw usageError(
-    `No vendor of the servers that lic setup has configured in ${dirname(first)} has issued a file with this identity key. Check the key and --dir.`,
+    `No vendor of the servers that lic setup has configured in ${dirname(first)} has issued a file with this identity key. Check the key and --dir, and that the vendor has accepted this machine, and no later one in its place.`,
   );
 }
 
-async function admit(
-  server: OwnServer,
-  { key, license, text }: { readonly key: string; readonly license: License; readonly text: string },
-  { yes }: AdmitOptions,
-): Promise<number> {
-  const { files } = (await server.ask({ verb: 'licenseFiles' })).result;
-  const { license: inForce } = await verifyLicenses(joinLicenses(files.map((one) => one.text)), server.vendorKeys);
-  const without = ({ servers }: License, other: License) =>
-    servers.filter((one) => !other.servers.some((each) => each.key === one.key));
-  const joining = without(license, inForce);
-  if (joining.some((one) => one.key !== key))
-    throw new LicError(
-      'LICENSE_REFUSED',
-      `The vendor's file for ${license.licensee} brings in another server's key too. Only one server can join at a time: ask the vendor for a file with only this one.`,
-    );
-  if (joining.length === 0) print('The licenses in force name this server already.');
-  else {
-    const request = { verb: 'licenseAdd', license: text } as const;
-    const tried: Readonly<Record<string, unknown>> = (await server.ask({ ...request, dryRun: true })).result;
-    for (const [verb, servers] of Object.entries({ Leaves: without(inForce, license), Joins: joining }))
-      for (const one of servers) print(plain(`${verb}: ${one.name} at ${endpointOf(one.address)}, ${one.key}`));
-    showPreview(previewSchema.parse(tried));
-    if (yes !== true && !(await isConfirmed())) {
-      printError('Nothing has changed. To confirm without a question, repeat the command with --yes.');
-      return 2;
-    }
-    print(plain((await server.ask({ ...request, changeId: String(tried['changeId']) })).message));
+/** Returns the exit code, or undefined if this vendor's last file does not name the key. */
+async function admit(task: Task): Promise<number | undefined> {
+  const { triad, admission } = await awaitTurn(task);
+  if (admission.kind === 'refused') {
+    if (admission.reason === 'unknownKey') return undefined;
+    throw new LicError('LICENSE_REFUSED', refusalTexts[admission.reason]);
   }
-  const own = configuredServers(server.config, license).find((one) => one.key === key);
-  if (own !== undefined && !own.addresses.map(endpointOf).includes(endpointOf(own.address)))
-    for (const line of addressChange(own)) print(plain(line));
+  if (triad.state !== 'ready') throw notReadyError(triad.state, task.server);
+  switch (admission.kind) {
+    case 'wait':
+      throw new LicError('ONE_SERVER_AT_A_TIME', stalledText(admission));
+    case 'admitFirst': {
+      const { address, key } = admission.server;
+      const message = `Only one server can join at a time. Admit ${endpointOf(address)} first, and then repeat this command: ${admitCommand(key, task.dir)}`;
+      throw new LicError('ONE_SERVER_AT_A_TIME', message);
+    }
+    case 'alreadyIn':
+      print('The licenses in force name this server already.');
+      printNextSteps(admission.server, { ...task, remaining: admission.remaining, servers: triad.servers });
+      return 0;
+    case 'load':
+      return await load(admission, task);
+  }
+}
+
+/** Decides on the admission, and waits for a while if only time is needed. */
+function awaitTurn(task: Task): Promise<{ triad: Triad; admission: Admission }> {
+  const startMs = runtime.monotonic();
+  // The vendor's answer depends on the keys in force, which another administrator may change meanwhile.
+  const answers = new Map<string, ServerAnswer<'pull'>>();
+  return waitFor(pollMs, async () => {
+    const triad = await readTriad(task.server);
+    const keys = triad.servers.map(({ key }) => key);
+    const answer = answers.get(keys.join()) ?? (await pull(task, keys));
+    answers.set(keys.join(), answer);
+    const admission = nextAdmission(triad, answer, task.key);
+
+    const waitedMs = runtime.monotonic() - startMs;
+    if (triad.state === 'noQuorum' && admission.kind !== 'refused' && waitedMs < quorumWaitMsMax)
+      return 'Waiting for a quorum.';
+    if (triad.state === 'ready' && admission.kind === 'wait' && waitedMs < memberWaitMsMax)
+      return `Waiting until ${describe(admission.server)} ${admission.until === 'joined' ? 'has joined' : 'answers'}.`;
+    return { triad, admission };
+  });
+}
+
+async function readTriad(server: OwnServer): Promise<Triad> {
+  const status = await server.status();
+  const files = await server.ask({ verb: 'licenseFiles' }).then(
+    ({ result }) => result.files.map(({ text }) => text),
+    (error: unknown) => {
+      if (status?.quorum === true && !isLicError(error, 'NO_QUORUM')) throw error;
+      return [];
+    },
+  );
+  // A server that can't say what is in force has written that into its license file.
+  const text = files.length > 0 ? joinLicenses(files) : await readLicenses(server.config.license);
+  const { servers } = parseLicense(splitLicenses(text)[0]);
+  if (status === undefined) return { servers, state: 'stopped' };
+
+  const rowOf = ({ rank }: LicenseServer) => status.servers.find((row) => row.rank === rank);
+  const own = servers.find(({ key }) => key === server.identity.publicKey);
+  if (own === undefined) return { servers, state: 'fenced' };
+  const ownState = rowOf(own)?.state;
+  if (ownState === 'forming' || ownState === 'fenced') return { servers, state: ownState };
+  if (!status.quorum || files.length === 0) return { servers, state: 'noQuorum' };
+  return {
+    servers,
+    state: 'ready',
+    voters: servers.filter((one) => (rowOf(one)?.member ?? 'voter') === 'voter').map(({ key }) => key),
+    unreachable: servers.filter((one) => rowOf(one)?.state === 'unreachable').map(({ key }) => key),
+  };
+}
+
+async function pull(task: Task, inForce: string[]): Promise<ServerAnswer<'pull'>> {
+  const { server, vendor, record, key } = task;
+  const route = { ...record, ...laterProxy(task, record) };
+  const fields = { vendor, customer: record.customer, atMs: runtime.now() };
+  try {
+    const body = await withProof('pull', { ...fields, inForce, joining: key }, server.identity);
+    return await callVendor(route, 'pull', body);
+  } catch (error) {
+    // A service up to 0.6.0 refuses these fields, and a later one a malformed key. Any other fault is refused again.
+    if (!isLicError(error, 'REQUEST_INVALID')) throw error;
+    return await callVendor(route, 'pull', await withProof('pull', fields, server.identity));
+  }
+}
+
+async function load(admission: Of<'load'>, task: Task): Promise<number> {
+  const { server, yes } = task;
+  const { leaves, joins, remaining } = admission;
+  const { license } = await verifyLicenses(admission.license, server.vendorKeys);
+  const request = { verb: 'licenseAdd', license: admission.license } as const;
+  const tried: Readonly<Record<string, unknown>> = (await server.ask({ ...request, dryRun: true })).result;
+  print(plain(`Leaves: ${describe(leaves)}, ${leaves.key}`));
+  print(plain(`Joins: ${describe(joins)}, ${joins.key}`));
+  showPreview(previewSchema.parse(tried));
+  if (yes !== true && !(await isConfirmed())) {
+    printError('Nothing has changed. To confirm without a question, repeat the command with --yes.');
+    return 2;
+  }
+  print(plain((await server.ask({ ...request, changeId: String(tried['changeId']) })).message));
+  printNextSteps(joins, { ...task, remaining, servers: license.servers });
   return 0;
 }
 
 async function isConfirmed(): Promise<boolean> {
   using questions = new Questions(process.stdin);
   return process.stdin.isTTY && (await questions.confirm('Replace the server?'));
+}
+
+function printNextSteps(
+  admitted: LicenseServer,
+  { server, servers, remaining, dir }: Task & Pick<InForce, 'servers'> & Pick<Of<'load'>, 'remaining'>,
+): void {
+  const entry = configuredServers(server.config, { servers: [...servers] }).find(({ key }) => key === admitted.key);
+  if (entry !== undefined && !entry.addresses.map(endpointOf).includes(endpointOf(entry.address)))
+    for (const line of addressChange(entry)) print(plain(line));
+  // A server that has left the triad can admit nobody.
+  const isMember = servers.some(({ key }) => key === server.identity.publicKey);
+  const where = isMember ? 'here' : 'on another server of the triad';
+  for (const { address, key } of remaining) {
+    print(plain(`The vendor has also accepted ${endpointOf(address)}. Confirm it next, ${where}:`));
+    print(plain(`  ${admitCommand(key, dir)}`));
+  }
+}
+
+const describe = ({ name, address }: LicenseServer): string => `${name} at ${endpointOf(address)}`;
+
+const refusalTexts = {
+  singleServer:
+    'A single server is not exchanged while it runs, so nothing has to be admitted. Stop it, and run lic setup on each new machine.',
+  newTriad:
+    "The vendor's last file is for a new triad, so nothing has to be admitted. Stop the old servers, and run lic setup on each new machine. To keep the data, run lic backup first, and give its file to lic setup with --backup.",
+  severalAtOnce:
+    "The vendor's last file brings in another server's key too, and its service offers no file in between. Only one server can join at a time: ask the vendor for the earlier file, load that with lic license add, and repeat this command.",
+};
+
+function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServer): LicError {
+  switch (state) {
+    case 'stopped':
+      return new LicError(
+        'NO_QUORUM',
+        "This machine's server does not answer. Start it, or run this command on another server of the triad.",
+      );
+    case 'fenced':
+      return new LicError(
+        'NO_QUORUM',
+        'This server has left the triad. Run this command on one of its present servers.',
+      );
+    case 'forming':
+      return new LicError(
+        'NO_QUORUM',
+        'This server has not joined a triad yet, so it can admit nobody. If an old server remains, run this command there. If none does, nothing has to be admitted: run lic setup on each new machine, and they form a new triad once the vendor has accepted all.',
+      );
+    case 'noQuorum':
+      return new LicError(
+        'NO_QUORUM',
+        `This server has no quorum. If another server is merely stopped, start it. If both others are lost, run this first, and then repeat this command: ${server.commandLine('recover', '--yes')}`,
+      );
+  }
+}
+
+function stalledText({ until, server }: Of<'wait'>): string {
+  const problem =
+    until === 'joined'
+      ? `${describe(server)} has not joined yet, and only one server can join at a time. Run lic setup there`
+      : `${describe(server)} does not answer, and a running server can't be replaced without it. Start it`;
+  return `${problem}, and repeat this command. If that machine is lost, replace it first: run lic setup on another one.`;
 }

@@ -37,7 +37,12 @@ export function testShopSample(serve: () => Promise<ServedSample>): void {
       expect(await sample.clerk('office', 'key', name)).toBe(key);
     }
     expect(orders).toMatchObject({ waiting: { length: 5 }, serverRequests: { length: 1 } });
-    expect(await sample.orders()).toMatchObject(orders);
+    // A later release may add notes to a request.
+    const serverRequests = orders.serverRequests?.map((one) => ({
+      ...one,
+      reasons: expect.arrayContaining([...one.reasons]),
+    }));
+    expect(await sample.orders()).toMatchObject({ ...orders, serverRequests });
   });
 
   it("counts as a restore, which stops new machines and the staff's tokens, but no refresh", slow, async () => {

@@ -38,6 +38,7 @@ export interface WaitingList {
     readonly customer: string;
     readonly reference: string;
     readonly servers: readonly { readonly address: string; readonly key: string }[];
+    readonly reasons: readonly string[];
   }[];
 }
 
