@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ServedSample } from './served-sample.ts';
-import { plainOrders } from './shop-sample.ts';
+import { plainOrders, type WaitingList } from './shop-sample.ts';
 
 const slow = { tags: 'slow' } as const;
 const recorded = { state: 'recorded' };
@@ -20,6 +20,15 @@ async function waitingReferences(sample: ServedSample): Promise<string[]> {
   return (await sample.orders()).waiting.map(({ order }) => order.reference);
 }
 
+/** A later release may add notes to a request for servers. */
+function withLaterNotes(orders: WaitingList): object {
+  const serverRequests = orders.serverRequests?.map((one) => ({
+    ...one,
+    reasons: expect.arrayContaining([...one.reasons]),
+  }));
+  return { ...orders, serverRequests };
+}
+
 /** Defines the tests that a sample's `shop/` passes in each store. `serve` gives each test a copy of its own. */
 export function testShopSample(serve: () => Promise<ServedSample>): void {
   /** A copy counts as a restore, after which a clerk approves the sales. */
@@ -37,12 +46,7 @@ export function testShopSample(serve: () => Promise<ServedSample>): void {
       expect(await sample.clerk('office', 'key', name)).toBe(key);
     }
     expect(orders).toMatchObject({ waiting: { length: 5 }, serverRequests: { length: 1 } });
-    // A later release may add notes to a request.
-    const serverRequests = orders.serverRequests?.map((one) => ({
-      ...one,
-      reasons: expect.arrayContaining([...one.reasons]),
-    }));
-    expect(await sample.orders()).toMatchObject({ ...orders, serverRequests });
+    expect(await sample.orders()).toMatchObject(withLaterNotes(orders));
   });
 
   it("counts as a restore, which stops new machines and the staff's tokens, but no refresh", slow, async () => {
@@ -82,7 +86,7 @@ export function testShopSample(serve: () => Promise<ServedSample>): void {
       'web-1-refund': { state: 'waiting' },
     });
     for (const name of Object.keys(keys)) expect(await sample.customer(name)).toMatchObject(customers[name]!);
-    expect(await sample.orders()).toMatchObject(orders);
+    expect(await sample.orders()).toMatchObject(withLaterNotes(orders));
 
     const changed = { ...periods['in_desktops_2'], machines: 9 };
     expect(await sample.order(changed)).toMatchObject({ error: { code: 'REFERENCE_USED' } });
