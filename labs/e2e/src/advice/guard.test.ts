@@ -27,8 +27,8 @@ function commandsIn(text: string): string[] {
   return [...found].map(([, marked, bare = '']) => marked ?? bare).filter((command) => command !== 'lic status');
 }
 
-/** Each call of `follow` in this directory and in the test of `lic setup`: its notice, and the keys of its steps. */
-const followed = [...readdirSync(import.meta.dirname), '../setup/setup.ci.test.ts']
+/** Each call of `follow` in this directory and in the tests of `lic setup`: its notice, and the keys of its steps. */
+const followed = [...readdirSync(import.meta.dirname), '../setup/setup.ci.test.ts', '../setup/lost-machines.ci.test.ts']
   .filter((name) => name.endsWith('.test.ts') && name !== 'guard.test.ts')
   .flatMap((name) =>
     readFileSync(join(import.meta.dirname, name), 'utf8')

@@ -203,6 +203,12 @@ export class StatusService {
     const rows = servers.map((endpoint) => this.#server(endpoint, gathered.get(endpoint.id)));
     const control = isFresh ? this.#parts.control() : undefined;
     const controlChanges = this.#parts.controlChanges?.() ?? [];
+    // Nothing listens at a replaced machine's address, of course, and the notice about that address has the edit to make.
+    const isOutdated = ({ code }: Notice, name: string): boolean =>
+      code === 'ADDRESS_UNREACHABLE' &&
+      [...gathered.values()].some(({ noticeDetails = [] }) =>
+        noticeDetails.some(({ id }) => id === `ADDRESS_OUTDATED/${name}`),
+      );
     const notices = [
       ...(common?.isSame === false ? [notice('STATE_DIFFERS', differenceText(common.index))] : []),
       ...(history === undefined ? [] : [history]),
@@ -215,7 +221,7 @@ export class StatusService {
       ...servers.flatMap(({ id, name }) => {
         const known = gathered.get(id);
         const own = known === undefined ? [] : noticesOfServer(known, isFresh ? summary.licenseHash : null);
-        return own.map((one) => noticeAt(name, one));
+        return own.filter((one) => !isOutdated(one, name)).map((one) => noticeAt(name, one));
       }),
       // The newer data is still there, and one notice about histories says how to choose it.
     ].filter(({ code }) => !(code === 'ROLLED_BACK' && isSplit) && !(code === 'NOT_FOLLOWING' && history));
