@@ -108,7 +108,7 @@ function recoverCommand(address: string, { config, dir }: Layout): string {
 }
 
 /** The command that confirms a new server on another one. */
-function admitCommand(key: string, dir: string | undefined): string {
+export function admitCommand(key: string, dir: string | undefined): string {
   return withSudo(`${typedCommand()} license admit ${key}${dir === undefined ? '' : ` --dir ${quoted(dir)}`}`, dir);
 }
 
