@@ -69,7 +69,8 @@ async function helpBuyer(stage: GuideStage, token: string): Promise<void> {
     askHttp(stage.local(`http://127.0.0.1:8081/${path}`), { headers, body: String(new URLSearchParams(fields)) });
   headers.cookie = (await post('sign-in', { token })).headers['set-cookie']?.[0]?.split(';')[0] ?? '';
   const found = await post('find', { text: 'buyer@example.com' });
-  expect(`${found.headers.location} ${found.body}`).toContain('sub-1');
+  const results = await askHttp(stage.local(`http://127.0.0.1:8081/${found.headers.location}`), { headers });
+  expect(results.body).toContain('sub-1');
   const [{ id }] = JSON.parse(await stage.sh(reader, 'lic customers sub-1 --json')).machines;
   await post('release', { customer: 'sub-1', machine: id, confirmed: 'yes' });
   expect(await stage.sh(reader, 'lic customers sub-1')).toMatch(/released, held.*helpdesk/s);
