@@ -139,6 +139,9 @@ function expectedAt(
 
 /** Whether a server has replaced another so lately that it may not have started yet. */
 function isNewcomer({ key }: LicenseServer, { history }: Licensed, today: Day): boolean {
-  const first = history.licenses.find(({ servers }) => servers.some((one) => one.key === key));
-  return first?.replaced !== undefined && today <= dayOf(first.at) + rehostDays;
+  // After a growth, the single server's own machine starts anew too.
+  const served = history.licenses.filter(({ servers }) => servers.length > 0);
+  const count = served.at(-1)?.servers.length;
+  const first = served.find(({ servers }) => servers.length === count && servers.some((one) => one.key === key));
+  return first !== undefined && first !== served[0] && today <= dayOf(first.at) + rehostDays;
 }

@@ -41,6 +41,11 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `  ${recoverCommand(advice.on, layout)}`,
         'After that, and once the vendor has accepted, confirm each new machine there with lic license admit.',
       ];
+    case 'exchangeStalled':
+      return [
+        `${endpointOf(advice.leaving)} can't leave the triad while ${endpointOf(advice.down)} is down. Start that server.`,
+        `If it is lost for good, and this lasts, stop ${endpointOf(advice.leaving)}. This command then prints the lic recover that follows.`,
+      ];
     case 'admit':
       return [
         advice.keys.length === 1

@@ -78,8 +78,7 @@ function planJoin(situation: Situation, survivor: Sighting): Step[] {
   const steps = startToJoin(situation, survivor, voters);
 
   if (machine.hasBackup && !isAdmitted) steps.push(advise({ kind: 'backupUnused' }));
-  const isAlone = voters.every((one) => one.key === survivor.key);
-  if (!survivor.hasQuorum && isAlone) steps.push(advise({ kind: 'recover', on: addressOf(survivor.key, acceptance) }));
+  steps.push(...adviceOnLostVoters(situation, survivor));
   if (!isAdmitted) {
     const pending = pendingKeys(survivor.inForce, acceptance);
     const staying = keysOf(acceptance.servers).filter((one) => keysOf(voters).includes(one));
@@ -91,6 +90,26 @@ function planJoin(situation: Situation, survivor: Sighting): Step[] {
   if (!isAdmitted && replaced && entry && endpointOf(replaced.address) !== endpointOf(entry.address))
     steps.push(advise({ kind: 'changeAddress', name: entry.name, address: entry.address }));
   return [...steps, advise({ kind: 'waitingToJoin' })];
+}
+
+/** What helps a triad that can't change its members, because too few of its voters answer. */
+function adviceOnLostVoters({ sightings, acceptance, own }: Situation, survivor: Sighting): Step[] {
+  const { inForce } = survivor;
+  const isOfTriad = (one: Sighting): boolean => inForce.includes(one.key) || one.inForce.join() === inForce.join();
+  const voters = [...new Set(keysOf(sightings.filter((one) => one.role === 'voter' && isOfTriad(one))))];
+  if (!survivor.hasQuorum) {
+    // Two voters elect a leader by themselves. A learner has the last copy only if no voter is left.
+    const [last = survivor.key, ...further] = voters;
+    return further.length > 0 ? [] : [advise({ kind: 'recover', on: addressOf(last, acceptance) })];
+  }
+  const leaving = voters.find((key) => !inForce.includes(key));
+  const down = inForce.find(
+    (key) => !keysOf(sightings).includes(key) && keysOf(listsOf(acceptance).flat()).includes(key),
+  );
+  if (own?.sighting?.role !== 'learner' || leaving === undefined || down === undefined) return [];
+  return [
+    advise({ kind: 'exchangeStalled', leaving: addressOf(leaving, acceptance), down: addressOf(down, acceptance) }),
+  ];
 }
 
 /** A joining server must know the voters, since any of them may be the leader. Its predecessor hands control over. */
@@ -125,8 +144,10 @@ function planNewLedger(situation: Situation): Step[] {
   const mustStop = own?.isRunning === true && (!isLast(own.licenseText) || machine.hasBackup);
   const stop = mustStop ? stopEmptyServer(own, machine) : [];
   if (behind.length > 0) return [...stop, advise({ kind: 'repeatSetup', on: addressesOf(behind) })];
-  if (isExchange && acceptance.awaited.length > 0)
-    return [...stop, ...notes, advise({ kind: 'setUpOthers', addresses: acceptance.awaited })];
+  // The file will change again if further machines ask. The vendor can't see that an awaited one serves already.
+  const present = addressesOf(acceptance.servers.filter((one) => !silent.includes(one))).map(endpointOf);
+  const awaited = acceptance.awaited.filter((address) => !present.includes(endpointOf(address)));
+  if (isExchange && awaited.length > 0) return [...stop, ...notes, advise({ kind: 'setUpOthers', addresses: awaited })];
 
   // Several machines may have the backup, and only one may restore it. So each lets the lower ranks start first.
   const lowerRanks = acceptance.servers.slice(0, index);

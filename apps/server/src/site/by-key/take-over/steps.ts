@@ -10,6 +10,8 @@ export type Advice =
   | { readonly kind: 'backupUnused' }
   /** Run `lic recover` on the only server that has a ledger. */
   | { readonly kind: 'recover'; readonly on: string }
+  /** The replaced server can't leave while another voter is down. If that one is lost, stop the replaced one. */
+  | { readonly kind: 'exchangeStalled'; readonly leaving: string; readonly down: string }
   /** Run `lic license admit` for each key in this order, on one of these servers. */
   | { readonly kind: 'admit'; readonly keys: readonly string[]; readonly on: readonly string[] }
   /** The other servers' configurations still have the address of the replaced server. */

@@ -37,14 +37,17 @@ export async function answerAt(address: string): Promise<Sighting | 'busy' | 'si
     const report = await connection.status();
     const licenseText = welcome.license ?? '';
     const license = parseLicense(splitLicenses(licenseText)[0]);
+    const inForce = keysOf(configuredServers({}, license));
+    // A server that is being replaced votes until it is fenced, while its name belongs to its successor already.
+    const name = inForce.includes(welcome.server.key) ? welcome.server.name : undefined;
     const isOutside = welcome.instance === null || welcome.state === 'fenced';
     return {
       address,
       key: welcome.server.key,
       vendor: license.vendor,
-      role: isOutside ? 'empty' : roleIn(report, welcome.server.name),
+      role: isOutside ? 'empty' : roleIn(report, name),
       hasQuorum: report.quorum && report.licenseTime !== null,
-      inForce: keysOf(configuredServers({}, license)),
+      inForce,
       licenseText,
     };
   } catch {
@@ -52,7 +55,7 @@ export async function answerAt(address: string): Promise<Sighting | 'busy' | 'si
   }
 }
 
-function roleIn({ servers, licenseTime }: StatusReport, name: string): Sighting['role'] {
+function roleIn({ servers, licenseTime }: StatusReport, name: string | undefined): Sighting['role'] {
   const own = servers.find((server) => server.name === name);
   const hasVote = own?.state !== 'learner' && (own?.member ?? 'voter') === 'voter';
   if (hasVote) return 'voter';

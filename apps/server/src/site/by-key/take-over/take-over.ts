@@ -8,8 +8,8 @@ import { planNewIdentity, planRequest } from './plan-request.ts';
 import { planTakeOver } from './plan-take-over.ts';
 import type { Advice, ConfigureStep, Step } from './steps.ts';
 
-/** How many earlier lists of servers are searched for one that still runs. */
-const earlierListsMax = 8;
+/** How many addresses of earlier files, the latest first, are asked for a server that still runs. */
+const earlierAddressesMax = 32;
 
 /** A machine's request, without the fields that identify the machine. */
 export type ServerWish = OwnRank & { readonly silentRanks?: number[] | undefined };
@@ -100,7 +100,11 @@ export class TakeOver {
 
   async #follow(facts: MachineFacts, acceptance: Acceptance): Promise<Outcome | undefined> {
     const licensed = acceptance.servers.map(({ address }) => address);
-    const earlier = acceptance.earlier.slice(-earlierListsMax).flatMap((list) => list.map(({ address }) => address));
+    const latestFirst = acceptance.earlier
+      .flat()
+      .map(({ address }) => address)
+      .toReversed();
+    const earlier = [...new Set(latestFirst)].slice(0, earlierAddressesMax);
     const addresses = new Set([...this.#machine.typedServers(licensed), ...licensed, ...earlier]);
     return this.#run(this.#plan(facts, acceptance, await this.#machine.survey([...addresses])));
   }
@@ -121,7 +125,8 @@ export class TakeOver {
     if (answer?.issued === undefined) return undefined;
 
     const { customer, vendorKey, license: licenseText } = answer.issued;
-    const { license } = await verifyLicenses(licenseText, vendorKey);
+    const known = this.#acceptance?.licenseText === licenseText ? this.#acceptance : undefined;
+    const { license } = known ?? (await verifyLicenses(licenseText, vendorKey));
     const earlier = answer.history?.slice(0, -1) ?? (answer.former === undefined ? [] : [answer.former]);
     const servers = configuredServers({}, license);
     return { customer, vendorKey, license, licenseText, servers, earlier, awaited: answer.awaited ?? [] };

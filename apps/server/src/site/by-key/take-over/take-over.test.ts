@@ -1,0 +1,148 @@
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { seededRandom } from '@lic/testkit';
+import type { ServerAnswer } from '@lic/vendor';
+import { afterEach, beforeEach, expect, it } from 'vitest';
+import { adviceText } from './advice-text.ts';
+import type { Advice } from './steps.ts';
+import { type ServerWish, TakeOver } from './take-over.ts';
+import { FakeMachine } from './testing/fake-machine.ts';
+import { type File, fileOf, type Host, Site } from './testing/site.ts';
+import { Vendor } from './testing/vendor.ts';
+
+const address = (n: number): string => `tls://lic${n}.example.com:7411`;
+let directory: TemporaryDirectory;
+let vendor: Vendor;
+let site: Site;
+let sample: File;
+/** The kinds of the steps and of the advice, in order. */
+let events: string[];
+let printed: Advice[];
+
+beforeEach(async () => {
+  directory = await TemporaryDirectory.make();
+  vendor = await Vendor.open(directory.at('secret.key'), seededRandom(0), () => Date.UTC(2026, 0, 11));
+  site = new Site();
+  events = [];
+  printed = [];
+});
+afterEach(() => directory[Symbol.asyncDispose]());
+
+async function machine(n: number, given: Partial<Host> = {}): Promise<Host> {
+  const place = { address: address(n), hostId: `host:m${String(n).repeat(16)}`, identity: await site.newIdentity() };
+  const host = { ...place, isService: true, hasBackup: false, server: undefined, foreign: undefined, ...given };
+  site.hosts.add(host);
+  return host;
+}
+
+/** Sets up the servers of the first license. */
+async function licensed(...hosts: Host[]): Promise<void> {
+  const servers = hosts.map((host) => host.address);
+  for (const [at, host] of hosts.entries()) {
+    const { issued } = await vendor.post(host, 'register', { servers, rank: at + 1 }, '0');
+    if (issued !== undefined) sample = fileOf(issued.license);
+  }
+  for (const host of hosts) host.server = { file: sample, ledger: undefined, isRunning: true, isTakingOver: false };
+  site.settle();
+}
+
+/** A triad of the machines 1 to 3, of which only these remain. */
+async function triadWith(...remaining: number[]): Promise<void> {
+  await licensed(await machine(1), await machine(2), await machine(3));
+  for (const host of site.hosts) if (!remaining.map(address).includes(host.address)) site.hosts.delete(host);
+}
+
+function command(host: Host, list: number[], Kind = FakeMachine): TakeOver {
+  const note = (line: string): void => void events.push(line.replace(/.*: /, ''));
+  const tell = (_: Host, advice: Advice): void => {
+    printed.push(advice);
+    events.push(advice.kind);
+  };
+  const around = { site, vendor, sample, random: seededRandom(1), strikes: () => false, note, tell };
+  return new TakeOver(new Kind(host, list.map(address), around));
+}
+
+/** What one round of each command does. */
+async function round(...commands: TakeOver[]): Promise<string[]> {
+  events = [];
+  for (const one of commands) await one.advance();
+  site.settle();
+  return events;
+}
+
+/** A machine whose vendor's service has only the fields of 0.6.0. */
+class WithOldService extends FakeMachine {
+  override async askForSale(): Promise<ServerAnswer<'sale'>> {
+    return { ...(await super.askForSale()), identities: undefined };
+  }
+
+  override async post(call: 'register' | 'replace', wish: ServerWish): Promise<ServerAnswer<'replace'>> {
+    expect(wish.silentRanks).toBeUndefined();
+    return { ...(await super.post(call, wish)), history: undefined, awaited: undefined };
+  }
+}
+
+it.each([
+  ['this version', FakeMachine],
+  ['0.6.0', WithOldService],
+])('starts beside two old servers, with a service of %s', async (_, Kind) => {
+  await triadWith(1, 2);
+  const setup = command(await machine(4), [1, 2, 4], Kind);
+  expect(await round(setup)).toEqual(['identity', 'vendorSays']);
+  await vendor.accept(false);
+  expect(await round(setup)).toEqual(['configure', 'start', 'admit', 'changeAddress', 'waitingToJoin']);
+  expect(await round(setup)).toEqual([]);
+});
+
+it('names lic recover before the admissions if one old server remains', async () => {
+  await triadWith(1);
+  const fourth = command(await machine(4), [1, 4, 5]);
+  expect(await round(fourth)).toContain('recover');
+  await round(command(await machine(5), [1, 4, 5]));
+  await vendor.accept(false);
+  await round(fourth);
+  const text = printed.flatMap((advice) => adviceText(advice, { config: '/srv/config.yaml', dir: '/srv' })).join('\n');
+  const keys = [4, 5].map((n) => site.at(address(n))?.identity.publicKey);
+  expect(text).toMatch(new RegExp(`recover --yes --servers .*admit ${keys[0]} .*admit ${keys[1]} `, 's'));
+});
+
+it('says beforehand what a new triad loses, and restores the backup on one machine only', async () => {
+  await triadWith();
+  const setups: TakeOver[] = [];
+  for (const n of [6, 5, 4]) setups.push(command(await machine(n, { hasBackup: true }), [4, 5, 6]));
+  expect((await round(...setups)).slice(0, 3)).toEqual(['identity', 'newLedger', 'vendorSays']);
+  await vendor.accept(false);
+  const steps = [...(await round(...setups)), ...(await round(...setups))];
+  expect(steps.filter((step) => step === 'restoreBackup')).toHaveLength(1);
+  expect(site.granting()).toMatchObject([{ voters: { length: 3 } }]);
+});
+
+it('waits until a single server has stopped, and moves its data aside before it grows', async () => {
+  const single = await machine(1);
+  await licensed(single);
+  const first = command(single, [1, 2, 3]);
+  const second = command(await machine(2), [1, 2, 3]);
+  expect((await round(first, second, command(await machine(3), [1, 2, 3])))[0]).toBe('newLedger');
+  await vendor.accept(false);
+  expect(await round(first, second)).toEqual(['stopOwnServer', 'stopOldServers']);
+  if (single.server !== undefined) single.server.isRunning = false;
+  expect(await round(first)).toEqual([
+    'newLedger',
+    'stopService',
+    'moveDataAside',
+    'configure',
+    'start',
+    'setUpOthers',
+  ]);
+});
+
+it('asks with a new identity key on a copy of a machine', async () => {
+  const original = await machine(1);
+  await licensed(original);
+  const { identity, server } = original;
+  const copy = await machine(2, { identity, server: server && { ...server, isRunning: false } });
+  const setup = command(copy, [2]);
+  expect(await round(setup)).toEqual(['stopService', 'renewIdentity']);
+  await round(setup);
+  expect(printed).toContainEqual({ kind: 'identity', key: copy.identity.publicKey });
+  expect(copy.identity).not.toBe(identity);
+});

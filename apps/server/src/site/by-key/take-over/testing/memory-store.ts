@@ -1,0 +1,94 @@
+import type { Runtime } from '@lic/interfaces';
+import {
+  type Journal,
+  type JournalEntry,
+  journalOf,
+  lineOf,
+  type OfficeChange,
+  OfficeStore,
+  parseLine,
+  type RestoreState,
+  type RestoreWatch,
+} from '@lic/vendor/store';
+
+/** A store for one caller at a time, without the cost of a disk. It can't be copied. */
+export class MemoryStore extends OfficeStore {
+  readonly name = 'memory';
+  readonly runtime: Runtime;
+  /** Runs before each write of a document, and may throw. */
+  beforeWrite: () => void = () => {};
+  /** Counts the changes. */
+  version = 0;
+  readonly #documents = new Map<string, Buffer>();
+  readonly #entries: JournalEntry[] = [];
+  #journal = journalOf([]);
+  #restoreState: RestoreState | undefined;
+
+  readonly restoreWatch: RestoreWatch = {
+    read: async () => this.#restoreState,
+    write: async (state) => {
+      this.#restoreState = state;
+    },
+    advance: async () => {},
+    incarnation: async () => undefined,
+  };
+
+  constructor(runtime: Runtime) {
+    super();
+    this.runtime = runtime;
+  }
+
+  async journal(): Promise<Journal> {
+    return this.#journal;
+  }
+
+  async *journalParts(): AsyncGenerator<Journal> {
+    yield this.#journal;
+  }
+
+  async change<Result>(decide: (journal: Journal) => Promise<OfficeChange<Result>>): Promise<Result> {
+    const { entries, files = {}, result, afterwards } = await decide(this.#journal);
+    for (const [name, text] of Object.entries(files)) this.#documents.set(name, Buffer.from(text));
+    for (const entry of entries) this.#entries.push(parseLine(lineOf(entry), this.#entries.length + 1, this.name));
+    if (entries.length > 0) this.#journal = journalOf(this.#entries);
+    this.version += entries.length;
+    await afterwards?.();
+    return result;
+  }
+
+  async read(document: string): Promise<Buffer | undefined> {
+    return this.#documents.get(document);
+  }
+
+  async write(document: string, contents: string | Uint8Array | undefined): Promise<void> {
+    this.beforeWrite();
+    this.version++;
+    if (contents === undefined) this.#documents.delete(document);
+    else this.#documents.set(document, Buffer.from(contents));
+  }
+
+  async list(folder: string): Promise<string[]> {
+    const inside = [...this.#documents.keys()].filter((name) => name.startsWith(`${folder}/`));
+    return inside.map((name) => name.slice(folder.length + 1)).filter((name) => !name.includes('/'));
+  }
+
+  locate(document: string): string {
+    return document;
+  }
+
+  async serve(): Promise<() => Promise<void>> {
+    return async () => {};
+  }
+
+  isServed(): boolean {
+    return true;
+  }
+
+  export(): never {
+    throw new Error('A store in memory is not copied.');
+  }
+
+  import(): never {
+    throw new Error('A store in memory is not copied.');
+  }
+}
