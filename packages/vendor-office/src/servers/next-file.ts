@@ -12,9 +12,9 @@ export interface Asker {
 }
 
 /**
- * The file that replaces one more server. It is `issued` if the journal has one with the right servers and seats. A
- * `detour` is an issued file with other servers, for a triad that takes the servers in another order, skips a machine
- * that has never joined, or whose seats have changed since the decision.
+ * The file that replaces one more server. It is `issued` if the journal has one with the right servers. A `detour` is
+ * an issued file with other servers, for a triad that takes the servers in another order, or skips a machine that has
+ * never joined.
  */
 export type NextFile =
   | { readonly kind: 'issued'; readonly entry: LicenseEntry }
@@ -52,17 +52,13 @@ export function nextFile(files: readonly LicenseEntry[], { identity, inForce, jo
   const newcomers = last.servers.filter(({ key }) => !inForce.includes(key)).sort((a, b) => leftAt(a) - leftAt(b));
   const newcomer = newcomers.find(({ key }) => key === joining) ?? newcomers[0];
   if (newcomer === undefined) return undefined;
-  if (newcomers.length === 1) return { kind: 'issued', entry: last };
 
-  // A replaced server gets the seats as they were at the last decision, so that it can't collect renewals.
-  const decided = line[line.findLastIndex((file) => keysOf(file) !== keysOf(last)) + 1] ?? last;
-  const source = names(last, identity) ? last : decided;
   const servers = current.map((one) => (one.rank === newcomer.rank ? newcomer : one));
-  // A file from before the one in force is superseded there. A triad on a detour may have the latest licenses.
-  const inForceAt = line.findLastIndex((file) => keysOf(file) === keysOf({ servers: current }));
-  const later = inForceAt === -1 ? [] : line.slice(inForceAt + 1);
-  const issued = later.findLast((file) => keysOf(file) === keysOf({ servers }) && hasSameSeats(file, source));
-  return issued === undefined ? { kind: 'detour', entry: source, servers } : { kind: 'issued', entry: issued };
+  // The asker can claim any former keys, so no key may get seats that were issued after its replacement. Otherwise a
+  // replaced server and a remaining one would be the majority of a second pool, with every renewal.
+  const staying = current.filter(({ rank }) => rank !== newcomer.rank);
+  const entry = line[Math.min(...staying.map(leftAt))] ?? last;
+  return keysOf(entry) === keysOf({ servers }) ? { kind: 'issued', entry } : { kind: 'detour', entry, servers };
 }
 
 /** The files since the last one that no running triad could load. */
@@ -73,10 +69,4 @@ function filesOfLastTriad(files: readonly LicenseEntry[]): readonly LicenseEntry
     return file.servers.filter(({ key }) => !names(before, key)).length > 1;
   });
   return files.slice(first);
-}
-
-function hasSameSeats(a: LicenseEntry, b: LicenseEntry): boolean {
-  const seatsOf = ({ holdings, stocks, maintenance, keyId }: LicenseEntry): string =>
-    JSON.stringify([holdings, stocks, maintenance, keyId]);
-  return seatsOf(a) === seatsOf(b);
 }

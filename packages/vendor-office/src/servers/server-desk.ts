@@ -93,7 +93,9 @@ export class ServerDesk {
 
   /** Stores a request, and says what it waits for. Undefined if the license has what the machine wants. */
   async #ask(sale: SaleState, body: ServerBody<'replace'>): Promise<string | undefined> {
-    const [{ servers }, { office }, wanted] = [sale.head, this.#activations, body.servers.length];
+    const { servers } = sale.head;
+    const { office } = this.#activations;
+    const wanted = body.servers.length;
     const isGrowth = servers.length === 1 && wanted > 1;
     if (!isGrowth && servers.some(({ key }) => key === body.identity)) return undefined;
     if (isGrowth ? !(await office.catalog()).serverCounts.includes(wanted) : wanted !== servers.length)

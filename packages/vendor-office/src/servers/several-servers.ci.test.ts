@@ -135,7 +135,31 @@ it('leads a living triad to three new servers that were accepted one by one, wit
   expect([serversIn(ofOld.next), seatsIn(licensesIn({ text: ofOld.next }))]).toEqual([[4, 5, 3], 5]);
   expect([serversIn(ofOld.license), ofOld.replaced.isSecondPool]).toEqual([[4, 5, 3], false]);
   const ofNew = await office.pull(4, [4, 2, 3]);
-  expect([serversIn(ofNew.next), seatsIn(licensesIn({ text: ofNew.next }))]).toEqual([[4, 5, 3], 7]);
+  expect([serversIn(ofNew.next), seatsIn(licensesIn({ text: ofNew.next }))]).toEqual([[4, 5, 3], 5]);
+  expect(seatsIn(licensesIn({ text: (await office.pull(4, [4, 5, 3])).next }))).toBe(7);
+});
+
+it('gives a replaced key no later seats, whoever asks, and whatever keys it says are in force', async () => {
+  await using office = await licensed(1, 2, 3);
+  // Each key is replaced after another purchase, so its last file has this many seats.
+  const lastSeats = new Map([1, 2, 3].map((n) => [n, 4 + n]));
+  for (const [n, list] of [
+    [4, [4, 2, 3]],
+    [5, [4, 5, 3]],
+    [6, [4, 5, 6]],
+  ] as const) {
+    await office.ask(n, [...list]);
+    await office.accept();
+    await office.sample.issue({ add: { studio: 1 } }, { confirmed: true });
+  }
+  const mixes = [1, 4].flatMap((a) => [2, 5].flatMap((b) => [3, 6].map((c) => [a, b, c])));
+  for (const inForce of mixes)
+    for (const asker of inForce)
+      for (const joining of [4, 5, 6].filter((n) => !inForce.includes(n))) {
+        const { next } = await office.pull(asker, inForce, joining);
+        const allowed = Math.min(...serversIn(next).map((n) => lastSeats.get(n) ?? 8));
+        expect(seatsIn(licensesIn({ text: next })), `${asker} of ${inForce} for ${joining}`).toBe(allowed);
+      }
 });
 
 it('leads past a machine that has never joined, in the order that the triad asks for', async () => {
