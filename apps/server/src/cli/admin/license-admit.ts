@@ -3,7 +3,6 @@ import { endpointOf, joinLicenses, type LicenseServer, parseLicense, splitLicens
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer } from '@lic/vendor';
-import { withProof } from '@lic/vendor/internal';
 import { configuredServers } from '../../config/configured-servers.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError } from '../../output/print.ts';
@@ -11,8 +10,9 @@ import { describeFailure } from '../../remote/requests.ts';
 import { firstConfigIn, localServers, type SetupRecord } from '../../site/by-key/local-site.ts';
 import { type Admission, type InForce, nextAdmission } from '../../site/by-key/next-admission.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
+import { askVendor } from '../../site/by-key/pull-license.ts';
 import { addressChange, admitCommand } from '../../site/by-key/take-over/advice-text.ts';
-import { callVendor, laterProxy } from '../../site/by-key/vendor-calls.ts';
+import { laterProxy } from '../../site/by-key/vendor-calls.ts';
 import { waitFor } from '../../site/by-key/wait-for.ts';
 import { Questions } from '../../site/setup/questions.ts';
 import { actAsOwnerOf } from '../../system/as-owner.ts';
@@ -20,7 +20,7 @@ import { usageError } from '../../system/usage-error.ts';
 import { previewSchema, showPreview } from './license-preview.ts';
 
 const pollMs = 500;
-/** How long the command waits for the previous newcomer to get its vote, or for a voter that restarts. */
+/** How long the command waits for the previous newcomer to get its vote. */
 const memberWaitMsMax = 60_000;
 /** How long it waits for a leader, which the previous admission or a recovery may just be changing. */
 const quorumWaitMsMax = 10_000;
@@ -110,7 +110,7 @@ function awaitTurn(task: Task): Promise<{ triad: Triad; admission: Admission }> 
     if (triad.state === 'noQuorum' && admission.kind !== 'refused' && waitedMs < quorumWaitMsMax)
       return 'Waiting for a quorum.';
     if (triad.state === 'ready' && admission.kind === 'wait' && waitedMs < memberWaitMsMax)
-      return `Waiting until ${describe(admission.server)} ${admission.until === 'joined' ? 'has joined' : 'answers'}.`;
+      return `Waiting until ${describe(admission.server)} has joined.`;
     return { triad, admission };
   });
 }
@@ -143,29 +143,21 @@ async function readTriad(server: OwnServer): Promise<Triad> {
   };
 }
 
-async function pull(task: Task, inForce: string[]): Promise<ServerAnswer<'pull'>> {
+function pull(task: Task, inForce: string[]): Promise<ServerAnswer<'pull'>> {
   const { server, vendor, record, key } = task;
-  const route = { ...record, ...laterProxy(task, record) };
-  const fields = { vendor, customer: record.customer, atMs: runtime.now() };
-  try {
-    const body = await withProof('pull', { ...fields, inForce, joining: key }, server.identity);
-    return await callVendor(route, 'pull', body);
-  } catch (error) {
-    // A service up to 0.6.0 refuses these fields, and a later one a malformed key. Any other fault is refused again.
-    if (!isLicError(error, 'REQUEST_INVALID')) throw error;
-    return await callVendor(route, 'pull', await withProof('pull', fields, server.identity));
-  }
+  return askVendor(server, { vendor, record: { ...record, ...laterProxy(task, record) }, inForce, joining: key });
 }
 
 async function load(admission: Of<'load'>, task: Task): Promise<number> {
   const { server, yes } = task;
-  const { leaves, joins, remaining } = admission;
+  const { leaves, joins, down, remaining } = admission;
   const { license } = await verifyLicenses(admission.license, server.vendorKeys);
   const request = { verb: 'licenseAdd', license: admission.license } as const;
   const tried: Readonly<Record<string, unknown>> = (await server.ask({ ...request, dryRun: true })).result;
   print(plain(`Leaves: ${describe(leaves)}, ${leaves.key}`));
   print(plain(`Joins: ${describe(joins)}, ${joins.key}`));
   showPreview(previewSchema.parse(tried));
+  if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {
     printError('Nothing has changed. To confirm without a question, repeat the command with --yes.');
     return 2;
@@ -197,6 +189,8 @@ function printNextSteps(
 }
 
 const describe = ({ name, address }: LicenseServer): string => `${name} at ${endpointOf(address)}`;
+
+const ifLostAdvice = 'If that machine is lost, replace it first: run lic setup on another one.';
 
 const refusalTexts = {
   singleServer:
@@ -232,10 +226,10 @@ function notReadyError(state: Exclude<Triad['state'], 'ready'>, server: OwnServe
   }
 }
 
-function stalledText({ until, server }: Of<'wait'>): string {
-  const problem =
-    until === 'joined'
-      ? `${describe(server)} has not joined yet, and only one server can join at a time. Run lic setup there`
-      : `${describe(server)} does not answer, and a running server can't be replaced without it. Start it`;
-  return `${problem}, and repeat this command. If that machine is lost, replace it first: run lic setup on another one.`;
+function stalledText({ server }: Of<'wait'>): string {
+  return `${describe(server)} has not joined yet, and only one server can join at a time. Run lic setup there, and repeat this command. ${ifLostAdvice}`;
+}
+
+function downWarning(down: LicenseServer): string {
+  return `Warning: ${describe(down)} does not answer. Until it is back, the triad can neither finish this change nor begin another. ${ifLostAdvice}`;
 }

@@ -38,14 +38,14 @@ it.each<[string, Case, number, object]>([
   ['loads the next file', two, 4, { kind: 'load', leaves: server(2), remaining: [server(5)] }],
   ['names the server that is offered first', two, 5, { kind: 'admitFirst', server: server(4) }],
   ['names what remains after a repeat', second, 4, { kind: 'alreadyIn', remaining: [server(5)] }],
-  ['waits for the previous newcomer', { ...second, voters: '13' }, 5, { kind: 'wait', until: 'joined' }],
+  ['waits for the previous newcomer', { ...second, voters: '13' }, 5, { kind: 'wait', server: server(4) }],
   ['does not wait after a recovery', { ...second, voters: '1', down: '43' }, 5, { kind: 'load' }],
   ['replaces a dead server before a living one', { ...two, down: '3' }, 4, { kind: 'admitFirst', server: server(5) }],
   [
-    'waits for a dead server without a successor',
+    'only warns of a dead server without a successor, since the servers accept the file',
     { inForce: '123', last: '143', down: '3' },
     4,
-    { until: 'reachable' },
+    { kind: 'load', down: server(3) },
   ],
   [
     'replaces a lost newcomer first',

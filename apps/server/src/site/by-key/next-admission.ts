@@ -31,12 +31,14 @@ export type Admission =
       readonly license: string;
       readonly leaves: LicenseServer;
       readonly joins: LicenseServer;
+      /** A voter that does not answer. The servers load the file, but can't finish the change without that voter. */
+      readonly down: LicenseServer | undefined;
       readonly remaining: readonly Newcomer[];
     }
   | { readonly kind: 'alreadyIn'; readonly server: LicenseServer; readonly remaining: readonly Newcomer[] }
   | { readonly kind: 'admitFirst'; readonly server: Newcomer }
-  // The previous change of members is unfinished, or a voter that the change needs is down.
-  | { readonly kind: 'wait'; readonly until: 'joined' | 'reachable'; readonly server: LicenseServer }
+  // The previous change of members is unfinished: this server has no vote yet.
+  | { readonly kind: 'wait'; readonly server: LicenseServer }
   | { readonly kind: 'refused'; readonly reason: AdmissionRefusal };
 
 /**
@@ -67,22 +69,28 @@ export function nextAdmission(inForce: InForce, answer: ServerAnswer<'pull'>, ke
     return { kind: 'refused', reason: newcomers.length === last.length ? 'newTriad' : 'severalAtOnce' };
   if (joins.key !== key) return { kind: 'admitFirst', server: joins };
 
-  const obstacle = obstacleTo(leaves, inForce);
-  if (obstacle === undefined) return { kind: 'load', license, leaves, joins, remaining };
+  const { unjoined, down } = obstaclesTo(leaves, inForce);
   // A server that the vendor has replaced is not worth waiting for.
-  const successor = remaining.find((one) => one === last[obstacle.server.rank - 1]);
-  return successor === undefined ? obstacle : { kind: 'admitFirst', server: successor };
+  const obstacle = unjoined ?? down;
+  const successor = obstacle && remaining.find((one) => one === last[obstacle.rank - 1]);
+  if (successor !== undefined) return { kind: 'admitFirst', server: successor };
+  if (unjoined !== undefined) return { kind: 'wait', server: unjoined };
+  return { kind: 'load', license, leaves, joins, down, remaining };
+}
+
+interface Obstacles {
+  readonly unjoined?: LicenseServer | undefined;
+  readonly down?: LicenseServer | undefined;
 }
 
 /** What keeps a server from leaving now (guarantee M4 Members). One without a vote may always leave. */
-function obstacleTo(leaves: LicenseServer, inForce: InForce): Extract<Admission, { kind: 'wait' }> | undefined {
+function obstaclesTo(leaves: LicenseServer, inForce: InForce): Obstacles {
   const { servers, voters = servers.map(({ key }) => key), unreachable = [] } = inForce;
-  if (!voters.includes(leaves.key)) return undefined;
-  const unjoined = servers.find(({ key }) => !voters.includes(key));
-  if (unjoined !== undefined) return { kind: 'wait', until: 'joined', server: unjoined };
-  // The servers would load the file, but could neither finish this change nor begin another until that voter is back.
-  const down = servers.find(({ key }) => key !== leaves.key && unreachable.includes(key));
-  return down && { kind: 'wait', until: 'reachable', server: down };
+  if (!voters.includes(leaves.key)) return {};
+  return {
+    unjoined: servers.find(({ key }) => !voters.includes(key)),
+    down: servers.find(({ key }) => key !== leaves.key && unreachable.includes(key)),
+  };
 }
 
 function serversIn(file: string): readonly LicenseServer[] {

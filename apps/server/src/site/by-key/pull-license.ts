@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import type { ServerAnswer } from '@lic/vendor';
+import type { ServerAnswer, ServerBody } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
 import { pullFailuresPath } from '../../config/data-paths.ts';
 import { debianFirstConfig } from '../../config/debian-service.ts';
@@ -66,15 +66,20 @@ async function keysInForce(server: OwnServer): Promise<string[]> {
   return parseLicense(splitLicenses(text)[0]).servers.map(({ key }) => key);
 }
 
-async function askVendor(
+interface Question extends Pick<ServerBody<'pull'>, 'vendor' | 'inForce' | 'joining'> {
+  readonly record: SetupRecord;
+}
+
+/** Sends a pull. The answer of a service up to 0.6.0 has only the last file. */
+export async function askVendor(
   { identity }: OwnServer,
-  { vendor, record, inForce }: { readonly vendor: string; readonly record: SetupRecord; readonly inForce: string[] },
+  { vendor, record, inForce, joining }: Question,
 ): Promise<ServerAnswer<'pull'>> {
   const fields = { vendor, customer: record.customer, atMs: runtime.now() };
   try {
-    return await callVendor(record, 'pull', await withProof('pull', { ...fields, inForce }, identity));
+    return await callVendor(record, 'pull', await withProof('pull', { ...fields, inForce, joining }, identity));
   } catch (error) {
-    // A service up to 0.6.0 refuses `inForce`. Any other fault of the request is refused again.
+    // A service up to 0.6.0 refuses these fields, and a later one a malformed key. Any other fault is refused again.
     if (!isLicError(error, 'REQUEST_INVALID')) throw error;
     return await callVendor(record, 'pull', await withProof('pull', fields, identity));
   }

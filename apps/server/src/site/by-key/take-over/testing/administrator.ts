@@ -102,6 +102,8 @@ export class Administrator {
     this.#trace.push(
       `admit ${key} on ${host.address}, with ${keys} in force and the voters ${ledger.voters}: ${admission.kind}`,
     );
+    // The command warns, and this administrator does not confirm.
+    if (admission.kind === 'load' && admission.down !== undefined) return false;
     if (admission.kind === 'load') this.#site.load(ledger, fileOf(admission.license));
     if (admission.kind === 'admitFirst' && !isDetour) await this.#admit(admission.server.key, on, true);
     return admission.kind !== 'wait' && admission.kind !== 'admitFirst';
