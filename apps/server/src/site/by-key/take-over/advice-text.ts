@@ -46,6 +46,11 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
         `${endpointOf(advice.leaving)} can't leave the triad while ${endpointOf(advice.down)} is down. Start that server.`,
         `If it is lost for good, and this lasts, stop ${endpointOf(advice.leaving)}. This command then prints the lic recover that follows.`,
       ];
+    case 'emptyDataDirectory':
+      return [
+        'The triad was recovered while this server was stopped, so its data no longer fits. If this lasts, stop this server,',
+        'move the directories log and usage out of its data directory, and repeat this command.',
+      ];
     case 'admit':
       return [
         advice.keys.length === 1

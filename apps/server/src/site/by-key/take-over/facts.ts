@@ -15,6 +15,8 @@ export interface Sighting {
   readonly vendor: string;
   /** An `empty` server has no ledger. A `learner` has one, but no vote. */
   readonly role: 'empty' | 'learner' | 'voter';
+  /** The id of its triad instance. A recovery begins a new one. */
+  readonly instance: string | null;
   readonly hasQuorum: boolean;
   /** The identity keys of its license, by rank. The license of an empty server is its file. */
   readonly inForce: readonly string[];

@@ -92,7 +92,7 @@ function planJoin(situation: Situation, survivor: Sighting): Step[] {
   return [...steps, advise({ kind: 'waitingToJoin' })];
 }
 
-/** What helps a triad that can't change its members, because too few of its voters answer. */
+/** What helps a triad that can't change its members, because it has lost voters. */
 function adviceOnLostVoters({ sightings, acceptance, own }: Situation, survivor: Sighting): Step[] {
   const { inForce } = survivor;
   const isOfTriad = (one: Sighting): boolean => inForce.includes(one.key) || one.inForce.join() === inForce.join();
@@ -102,6 +102,8 @@ function adviceOnLostVoters({ sightings, acceptance, own }: Situation, survivor:
     const [last = survivor.key, ...further] = voters;
     return further.length > 0 ? [] : [advise({ kind: 'recover', on: addressOf(last, acceptance) })];
   }
+  if (own?.hasLedger === true && own.sighting !== undefined && own.sighting.instance !== survivor.instance)
+    return [advise({ kind: 'emptyDataDirectory' })];
   const leaving = voters.find((key) => !inForce.includes(key));
   const down = inForce.find(
     (key) => !keysOf(sightings).includes(key) && keysOf(listsOf(acceptance).flat()).includes(key),

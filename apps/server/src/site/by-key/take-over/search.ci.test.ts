@@ -8,7 +8,9 @@ const messagesOf = async (plan: typeof planTakeOver): Promise<string> =>
   (await search(seeds(20), plan)).map(({ message }) => message).join('\n');
 
 it('ends each history with one granting triad that can pull', async () => {
-  expect(await search(seeds(40))).toEqual([]);
+  // Each of these once ended with machines that waited for ever.
+  const regressions = [178, 183, 238, 5149, 764719429, 764719494, 764719673];
+  expect(await search([...seeds(30), ...regressions])).toEqual([]);
 }, 120_000);
 
 it('finds a plan that does not check the vendor', async () => {

@@ -46,6 +46,7 @@ export async function answerAt(address: string): Promise<Sighting | 'busy' | 'si
       key: welcome.server.key,
       vendor: license.vendor,
       role: isOutside ? 'empty' : roleIn(report, name),
+      instance: welcome.instance,
       hasQuorum: report.quorum && report.licenseTime !== null,
       inForce,
       licenseText,

@@ -42,6 +42,14 @@ export class Administrator {
         // The administrator can't tell for long whether the other server comes back, and takes it as lost.
         this.#stop([advice.leaving]);
         return;
+      case 'emptyDataDirectory': {
+        const { server } = host;
+        this.#onEach([host.address], () => {
+          if (server !== undefined) Object.assign(server, { isRunning: false, ledger: undefined });
+          this.#repeatSetup(host);
+        });
+        return;
+      }
       case 'stopOwnServer':
         if (advice.path !== ownPath) throw new Violation("The advice stops another vendor's server.");
         if (advice.isOld) this.#stop([host.address]);

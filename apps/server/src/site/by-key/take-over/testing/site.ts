@@ -57,6 +57,7 @@ export class Site {
   readonly hosts = new Set<Host>();
 
   #keyCount = 0;
+  readonly #instances = new Map<Ledger, string>();
 
   /** A key pair that this site has not used yet. */
   async newIdentity(): Promise<Host['identity']> {
@@ -93,7 +94,9 @@ export class Site {
     if (ledger?.voters.includes(key)) role = 'voter';
     else if (ledger !== undefined && keys.includes(key)) role = 'learner';
     const hasQuorum = ledger !== undefined && role !== 'empty' && this.hasQuorum(ledger);
-    return { address, key, vendor: license.vendor, role, hasQuorum, inForce: keys, licenseText: text };
+    if (ledger !== undefined && !this.#instances.has(ledger)) this.#instances.set(ledger, `i${this.#instances.size}`);
+    const instance = (ledger && this.#instances.get(ledger)) ?? null;
+    return { address, key, vendor: license.vendor, role, instance, hasQuorum, inForce: keys, licenseText: text };
   }
 
   /** Lets the servers do all that they can do by themselves. */
