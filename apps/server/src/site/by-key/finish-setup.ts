@@ -22,6 +22,7 @@ import { isTakingOver, type SetupRecord, vendorKeyPath, writeRecord } from './lo
 import { loadNewSale } from './new-sale.ts';
 import type { OwnServer } from './own-server.ts';
 import { checkReachable } from './setup-warnings.ts';
+import { usersAddresses } from './users-addresses.ts';
 import { waitFor } from './wait-for.ts';
 
 const pollMs = 250;
@@ -51,7 +52,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
       isTakingOver: undefined,
       joinSteps: undefined,
     });
-  const list = servers.map(({ addresses }) => addresses[0]).join();
+  const list = usersAddresses(servers, report).join();
   const ports = new Set(servers.flatMap(({ addresses }) => addresses.map(portIn)));
   const ownName = servers.find(({ key }) => key === server.identity.publicKey)?.name;
   const isOutdated = report.servers.some(({ name, version }) => name === ownName && version !== productVersion);

@@ -61,7 +61,9 @@ export function adviceText(advice: Advice, layout: Layout): string[] {
     case 'changeAddress':
       return addressChange(advice);
     case 'waitingToJoin':
-      return ['Waiting to join the triad. If this lasts after the confirmation, check the firewalls.'];
+      return [
+        `Waiting to join the triad. If this lasts${advice.isAdmitted ? '' : ' after the confirmation'}, check the firewalls.`,
+      ];
     case 'stopOldServers':
       return [
         `The vendor has accepted. Waiting until you stop the old server${advice.addresses.length > 1 ? 's' : ''} at ${listed(advice.addresses)}.`,
@@ -126,7 +128,7 @@ export function admitCommand(key: string, dir: string | undefined): string {
 export function addressChange(server: Pick<LicenseServer, 'name' | 'address'>): string[] {
   const addresses = addressServers(server.address, [server], true).flatMap((one) => one.addresses);
   return [
-    'Once it has joined, change this entry of "servers" in the configuration of both other servers, and restart them one at a time:',
+    'Once it has joined, change this entry of "servers" on each other server that still has the old address, and restart only one at a time:',
     `  - name: ${server.name}`,
     `    addresses: [${addresses.map((one) => (one.includes('[') ? `"${one}"` : one)).join(', ')}]`,
   ];

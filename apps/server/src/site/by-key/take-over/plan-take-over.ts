@@ -89,7 +89,7 @@ function planJoin(situation: Situation, survivor: Sighting): Step[] {
   const entry = acceptance.license.servers.find((one) => one.key === key);
   if (!isAdmitted && replaced && entry && endpointOf(replaced.address) !== endpointOf(entry.address))
     steps.push(advise({ kind: 'changeAddress', name: entry.name, address: entry.address }));
-  return [...steps, advise({ kind: 'waitingToJoin' })];
+  return [...steps, advise({ kind: 'waitingToJoin', isAdmitted })];
 }
 
 /** What helps a triad that can't change its members, because it has lost voters. */
@@ -187,7 +187,8 @@ function install({ machine, own, sightings, key }: Situation, licenseText: strin
     // A service that does not answer may be about to restart.
     if (machine.isService) steps.push({ kind: 'stopService', path: own.path });
     // The data moves first, so that no interruption leaves the new license with the old log.
-    const isUnchanged = own.licenseText.trim() === licenseText.trim() && !own.hasLedger && !restores;
+    const isEmpty = !own.hasLedger && !own.isHalfRestored;
+    const isUnchanged = own.licenseText.trim() === licenseText.trim() && isEmpty && !restores;
     if (!isUnchanged) steps.push({ kind: 'moveDataAside', path: own.path });
   }
   const reached = sightings.filter((one) => one.key !== key).map((one) => ({ address: one.address, key: one.key }));

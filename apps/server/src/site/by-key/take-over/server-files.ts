@@ -22,14 +22,14 @@ import { answerAt } from './survey.ts';
 const licenseIn = (text: string) => parseLicense(splitLicenses(text)[0]);
 
 /**
- * Whether a configured server needs the vendor again: it has not joined yet, has lost its identity key, is on another
- * machine than its license says, or shall become one of three.
+ * Whether a configured server needs the vendor again: it has not joined yet, has a part of a backup, has lost its
+ * identity key, is on another machine than its license says, or shall become one of three.
  */
 export async function needsVendor({ path, servers, record }: LocalServer, list: string | undefined): Promise<boolean> {
   if (servers.length === 0) return false;
   if (isTakingOver(record) || (servers.length === 1 && list?.split(',').length === 3)) return true;
   const config = await readServerConfig(path);
-  if (!existsSync(config.identity)) return true;
+  if (!existsSync(config.identity) || existsSync(restoringPath(config.data))) return true;
   const identity = await readIdentity(config.identity);
   if (!servers.some(({ key }) => key === identity.publicKey)) return true;
   return isBoundElsewhere(licenseIn(await readLicenses(config.license)), identity);
@@ -48,6 +48,7 @@ export async function inspectServer({ path, record }: LocalServer): Promise<Inst
     license: licenseIn(licenseText),
     licenseText,
     hasLedger: (sighting !== undefined && sighting.role !== 'empty') || (await hasRecords(config.data)),
+    isHalfRestored: existsSync(restoringPath(config.data)),
     isTakingOver: isTakingOver(record),
     isRunning: answer !== 'silent',
     sighting,

@@ -3,6 +3,7 @@ import { seededRandom } from '@lic/testkit';
 import type { ServerAnswer } from '@lic/vendor';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { adviceText } from './advice-text.ts';
+import type { MachineFacts } from './facts.ts';
 import type { Advice } from './steps.ts';
 import { type ServerWish, TakeOver } from './take-over.ts';
 import { FakeMachine } from './testing/fake-machine.ts';
@@ -103,6 +104,7 @@ it('names lic recover before the admissions if one old server remains', async ()
   const text = printed.flatMap((advice) => adviceText(advice, { config: '/srv/config.yaml', dir: '/srv' })).join('\n');
   const keys = [4, 5].map((n) => site.at(address(n))?.identity.publicKey);
   expect(text).toMatch(new RegExp(`recover --yes --servers .*admit ${keys[0]} .*admit ${keys[1]} `, 's'));
+  expect(text).toContain('on each other server that still has the old address');
 });
 
 it('says beforehand what a new triad loses, and restores the backup on one machine only', async () => {
@@ -114,6 +116,26 @@ it('says beforehand what a new triad loses, and restores the backup on one machi
   const steps = [...(await round(...setups)), ...(await round(...setups))];
   expect(steps.filter((step) => step === 'restoreBackup')).toHaveLength(1);
   expect(site.granting()).toMatchObject([{ voters: { length: 3 } }]);
+  const text = printed.flatMap((advice) => adviceText(advice, { config: '/srv/config.yaml', dir: '/srv' })).join('\n');
+  expect(text).toContain('Waiting to join');
+  expect(text).not.toContain('confirmation');
+});
+
+it('moves the data of an unfinished restore aside, if the command is repeated without the backup', async () => {
+  class HalfRestored extends FakeMachine {
+    override async inspect(): Promise<MachineFacts> {
+      const facts = await super.inspect();
+      return { ...facts, servers: facts.servers.map((one) => ({ ...one, isHalfRestored: true })) };
+    }
+  }
+  await triadWith();
+  const host = await machine(4);
+  const first = command(host, [4, 5, 6]);
+  await round(first, command(await machine(5), [4, 5, 6]), command(await machine(6), [4, 5, 6]));
+  await vendor.accept(false);
+  await round(first);
+  if (host.server !== undefined) host.server.isRunning = false;
+  expect(await round(command(host, [4, 5, 6], HalfRestored))).toContain('moveDataAside');
 });
 
 it('waits until a single server has stopped, and moves its data aside before it grows', async () => {

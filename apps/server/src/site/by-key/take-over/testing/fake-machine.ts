@@ -72,6 +72,7 @@ export class FakeMachine implements Machine {
         license: server.file.license,
         licenseText: server.file.text,
         hasLedger: server.ledger !== undefined,
+        isHalfRestored: false,
         isTakingOver: server.isTakingOver,
         isRunning: server.isRunning,
         sighting: this.#around.site.sightingAt(address),
@@ -142,7 +143,7 @@ export class FakeMachine implements Machine {
     const { key, isRunning } = foreign;
     const { license: sample } = this.#around.sample;
     const license = { ...sample, vendor: 'globex', servers: [{ rank: 1, name: 'primary', address, key }] };
-    const state = { hasLedger: true, isTakingOver: false, isRunning, sighting: undefined };
+    const state = { hasLedger: true, isHalfRestored: false, isTakingOver: false, isRunning, sighting: undefined };
     return [{ path: foreignPath, address, license, licenseText: 'globex', ...state }];
   }
 
