@@ -36,7 +36,8 @@ const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL'
  * what users need. False if that license was refused, or if users may not reach every server.
  */
 export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<boolean> {
-  const report = await formedTriad(server);
+  // A take-over has waited for the vote already, unless the vendor's service was down when the command was repeated.
+  const report = await formedTriad(server, isTakingOver(record) ? await nameOf(server) : undefined);
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
   // The server writes a loaded license into its file a moment later.
   const text = newSale.kind === 'loaded' ? newSale.license : await readLicenses(server.config.license);
@@ -86,8 +87,16 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
   return isReachable && newSale.kind !== 'refused';
 }
 
-/** Waits for the other servers without a limit, since somebody may still be on the way to them. */
-function formedTriad(server: OwnServer): Promise<StatusReport> {
+async function nameOf({ config, identity }: OwnServer): Promise<string | undefined> {
+  const { servers } = parseLicense(splitLicenses(await readLicenses(config.license))[0]);
+  return servers.find(({ key }) => key === identity.publicKey)?.name;
+}
+
+/**
+ * Waits for the other servers without a limit, since somebody may still be on the way to them. It also waits until the
+ * server with the name `joining` has a vote.
+ */
+function formedTriad(server: OwnServer, joining: string | undefined): Promise<StatusReport> {
   let answeredAtMs = runtime.monotonic();
   return waitFor(pollMs, async () => {
     const report = await server.status();
@@ -96,6 +105,8 @@ function formedTriad(server: OwnServer): Promise<StatusReport> {
       throw new LicError('NO_SERVER', 'This server does not answer. Its log says why: journalctl -t lic');
     }
     answeredAtMs = runtime.monotonic();
+    if (report.servers.some(({ name, member = 'voter' }) => name === joining && member !== 'voter'))
+      return 'Waiting to join the triad. If this lasts after the confirmation, check the firewalls.';
     if (report.quorum && report.licenseTime !== null) return report;
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
