@@ -118,6 +118,9 @@ importers:
       '@lic/flexnet':
         specifier: workspace:*
         version: link:../../packages/flexnet
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../../packages/hosting
       '@lic/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
@@ -737,6 +740,58 @@ importers:
       '@lic/testkit':
         specifier: workspace:*
         version: link:../testkit
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/hosting:
+    dependencies:
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../consensus
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../overload
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@lic/replication':
+        specifier: workspace:*
+        version: link:../replication
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@lic/server-app':
+        specifier: workspace:*
+        version: link:../server-app
+      '@lic/usage':
+        specifier: workspace:*
+        version: link:../usage
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../client
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../vendor-office
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

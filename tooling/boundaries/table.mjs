@@ -30,6 +30,17 @@ export const mayImport = {
   'packages/usage': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/vendor-office': ['packages/interfaces', 'packages/overload', 'packages/core', 'packages/runtime'],
+  'packages/hosting': [
+    'packages/consensus',
+    'packages/core',
+    'packages/interfaces',
+    'packages/overload',
+    'packages/protocol',
+    'packages/replication',
+    'packages/runtime',
+    'packages/server-app',
+    'packages/usage',
+  ],
   'packages/postgres': ['packages/interfaces', 'packages/runtime'],
   'packages/office-postgres': [
     'packages/interfaces',

@@ -1,4 +1,21 @@
 // Code that only lic's own packages use. It may change in any version.
+
+export { type Access, accessProofOf, type ProofBinding } from './hosting/access-proof.ts';
+export {
+  type HostingPullAnswer,
+  type HostingPullBody,
+  hostingPull,
+  labelOfAccessId,
+  labelSchema,
+} from './hosting/hosting-pull.ts';
+export {
+  accessSecretOf,
+  formatHostingSecret,
+  type HostingSecret,
+  hostedIdentityOf,
+  parseHostingSecret,
+  pullTokenOf,
+} from './hosting/hosting-secret.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { startText } from './license/validity.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';

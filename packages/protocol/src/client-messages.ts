@@ -42,6 +42,8 @@ export const helloSchema = z.object({
   patient: z.boolean().optional(),
   /** The last `receipt` that the client got from any of the servers. */
   receipt: z.string().max(protocolLimits.receiptCharsMax).optional(),
+  /** For hosted seats: the client's access id, and the proof of its secret. Any other server ignores it. */
+  access: z.object({ id: z.string().max(128), proof: z.string().max(128) }).optional(),
 });
 
 /** The client's identity and secret, which open the session. Only the request with `seq` 1 has them. */

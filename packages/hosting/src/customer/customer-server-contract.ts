@@ -1,0 +1,42 @@
+import type { Connection, Logger, Runtime } from '@lic/interfaces';
+import type { CustomerStorage } from '../storage/hosting-storage.ts';
+
+/** What a hosting process gives the server of one customer. */
+export interface CustomerServerOptions {
+  /** Its `now` is the process's license time, to which rule T2 No leaps has been applied already. */
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly storage: CustomerStorage;
+  readonly identity: { readonly publicKey: string; readonly privateKeyPem: string };
+  readonly vendorKeys: readonly string[];
+  /** The newest license file that the process has. The server installs it unless it is in force. */
+  readonly license: string;
+  /** Whether the office has recorded this start as the customer's first ever. Only then does an empty log open at once. */
+  readonly isFirstStart: boolean;
+  /**
+   * The storage's `lossNoticedAtMs`. An empty log, or one that was last written before that time, recovers, and grants
+   * nothing new until one longest hold after that time.
+   */
+  readonly lossNoticedAtMs: number;
+  /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
+  readonly beforeDenial: () => Promise<void>;
+  /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */
+  readonly onIdle: () => void;
+  /** Called when the server can't go on, as after damage to its log. The process then stops it. */
+  readonly onFailed: (error: unknown) => void;
+  /** The product's version, for status. */
+  readonly version?: string | undefined;
+}
+
+/** The running server of one customer. */
+export interface CustomerServer {
+  /** Whether the condition of `onIdle` holds now. */
+  readonly isIdle: boolean;
+  readonly sessions: number;
+  /** Takes a connection whose access is proved. Its first frame must be the client's hello. */
+  accept(connection: Connection): void;
+  /** Installs a newer file of the vendor, without a confirmation. Resolves once it is in force. */
+  installLicense(text: string): Promise<void>;
+  /** Closes the connections, and releases everything. Sessions stay in the log. Never rejects. */
+  stop(): Promise<void>;
+}

@@ -1,0 +1,6 @@
+/**
+ * Hosts the license servers of many customers in one process.
+ *
+ * @packageDocumentation
+ */
+export type { CustomerStorage, HostingStorage } from './storage/hosting-storage.ts';
