@@ -1,0 +1,83 @@
+import { errorMessage, type LogEntry, type Logger, type StateMachine } from '@lic/interfaces';
+import { endOf, type LogContents, type LogSnapshot } from './customer-log.ts';
+
+/** A snapshot is due after this many entries. The number is small, because each waking applies them again. */
+export const snapshotEntries = 64;
+
+interface CompactionParts {
+  readonly machine: Pick<StateMachine<unknown>, 'snapshot'>;
+  readonly logger: Logger;
+  /** Called when {@link Compaction.take} has something to write. */
+  readonly onReady: () => void;
+}
+
+/** Decides when a log is compacted, and collects its new contents while further commands are applied. */
+export class Compaction {
+  readonly #parts: CompactionParts;
+  #end: Pick<LogSnapshot, 'index' | 'term'>;
+  #entries: number;
+  #entryBytes: number;
+  #snapshotBytes: number;
+  /** The entries that were appended since the pending snapshot began. Undefined if none is pending. */
+  #tail: LogEntry[] | undefined;
+  #ready: LogSnapshot | undefined;
+
+  constructor(parts: CompactionParts, contents: LogContents) {
+    const { index, term } = endOf(contents);
+    this.#parts = parts;
+    this.#end = { index, term };
+    this.#entries = contents.entries.length;
+    this.#entryBytes = bytesOf(contents.entries.map(({ data }) => data));
+    this.#snapshotBytes = bytesOf(contents.snapshot?.chunks ?? []);
+  }
+
+  /** Counts entries that have become durable. */
+  appended(entries: readonly LogEntry[]): void {
+    for (const entry of entries) {
+      this.#end = { index: entry.index, term: entry.term };
+      this.#entries += 1;
+      this.#entryBytes += entry.data.length;
+      this.#tail?.push(entry);
+    }
+  }
+
+  /** Called only while the state machine has applied all durable entries. */
+  beginIfDue(): void {
+    // A large state is written less often, so that snapshots cause at most four times the writes of the entries.
+    const isDue = this.#entries >= snapshotEntries && this.#entryBytes * 4 >= this.#snapshotBytes;
+    if (!isDue || this.#tail !== undefined) return;
+    this.#tail = [];
+    this.#entries = 0;
+    this.#entryBytes = 0;
+    void this.#collect();
+  }
+
+  /** The log's new contents, once. They are valid until the next append. */
+  take(): LogContents | undefined {
+    if (this.#ready === undefined || this.#tail === undefined) return undefined;
+    const contents = { snapshot: this.#ready, entries: this.#tail };
+    this.#ready = undefined;
+    this.#tail = undefined;
+    return contents;
+  }
+
+  async #collect(): Promise<void> {
+    const { machine, logger, onReady } = this.#parts;
+    const end = this.#end;
+    const chunks: Uint8Array[] = [];
+    try {
+      for await (const chunk of machine.snapshot()) chunks.push(chunk);
+    } catch (error) {
+      this.#tail = undefined;
+      logger.warn('no snapshot could be taken, so the log keeps growing', { why: errorMessage(error) });
+      return;
+    }
+    this.#snapshotBytes = bytesOf(chunks);
+    this.#ready = { ...end, chunks };
+    onReady();
+  }
+}
+
+function bytesOf(parts: readonly Uint8Array[]): number {
+  return parts.reduce((sum, part) => sum + part.length, 0);
+}

@@ -1,0 +1,228 @@
+import {
+  type ConfiguredMember,
+  type ConsensusContext,
+  type ConsensusState,
+  errorMessage,
+  type LogEntry,
+  type PeerId,
+  type StateMachine,
+} from '@lic/interfaces';
+import { Applier, type Engine, type EngineEvents } from '@lic/replication';
+import { Compaction } from './compaction.ts';
+import { endOf, type LogContents, type LogSnapshot, type LogWriter } from './customer-log.ts';
+
+interface EngineParts<Result> {
+  readonly context: ConsensusContext;
+  readonly machine: StateMachine<Result>;
+  readonly events: EngineEvents<Result>;
+  readonly writer: LogWriter;
+}
+
+/**
+ * Leads as soon as it has applied its log, and sets no timer. An entry is committed once it is durable. Commands that
+ * arrive during a write share the next one (group commit).
+ *
+ * A term begins without an entry, which saves a sync at each waking. Raft needs that entry to commit those of earlier
+ * terms, but here everything in the log is committed. So a term in which nothing was written may be used again.
+ */
+export class SingleServerEngine<Result> implements Engine {
+  readonly isChangingMembers = false;
+  /** Not stored: whoever has opened the log is its member, whatever key wrote it before. */
+  members: readonly ConfiguredMember[];
+  term: number;
+  controlTerm = 0;
+  readonly #parts: EngineParts<Result>;
+  readonly #applier: Applier<Result>;
+  readonly #compaction: Compaction;
+  #unsent: Uint8Array[] = [];
+  #writing: Promise<void> | undefined;
+  /** The batch that is being written. */
+  #inFlight: readonly LogEntry[] = [];
+  #commitIndex: number;
+  #readRound = 0;
+  #confirmedRound = 0;
+  #failure: string | null = null;
+  #suspension: string | null = null;
+  #isStopped = false;
+
+  constructor(parts: EngineParts<Result>, contents: LogContents) {
+    const { context, machine, events } = parts;
+    this.#parts = parts;
+    this.members = [{ ...context.self, voter: true }];
+    this.term = endOf(contents).term;
+    this.#commitIndex = endOf(contents).index;
+    this.#compaction = new Compaction({ machine, logger: context.logger, onReady: () => this.#write() }, contents);
+    this.#applier = new Applier(machine, context.runtime, {
+      onResult: (entry, result) => events.onApplied(entry, result),
+      onOwnEntry: () => {},
+      onApplied: () => this.#advance(),
+      onRefused: (why) => this.#fail(`The log can't be applied: ${why}`),
+      onGap: (what) => this.#fail(`The log has a gap: ${what}`),
+    });
+    this.#load(contents);
+  }
+
+  get state(): ConsensusState {
+    if (this.trouble !== null) return 'fenced';
+    return this.controlTerm === 0 ? 'candidate' : 'in-control';
+  }
+
+  get leader(): PeerId | null {
+    return this.controlTerm === 0 ? null : this.#parts.context.self.id;
+  }
+
+  get trouble(): string | null {
+    return this.#failure ?? this.#suspension;
+  }
+
+  progress(): ReturnType<Engine['progress']> {
+    const commitIndex = this.#commitIndex;
+    const lastIndex = commitIndex + this.#inFlight.length;
+    return { commitIndex, lastIndex, appliedIndex: this.#applier.index, peers: [] };
+  }
+
+  unapplied(): readonly LogEntry[] | null {
+    if (this.#failure !== null || this.#applier.isRestoring) return null;
+    return [...this.#applier.queued, ...this.#inFlight];
+  }
+
+  lossOfControl(): ReturnType<Engine['lossOfControl']> {
+    return { why: this.trouble ?? 'this server stops', isQuorumLost: false };
+  }
+
+  append(command: Uint8Array): boolean {
+    if (this.controlTerm === 0) return false;
+    this.#unsent.push(command);
+    this.#write();
+    return true;
+  }
+
+  /** No other server can take the log from its writer, so a read only waits until the log is applied. */
+  read(): number {
+    if (this.controlTerm === 0) return 0;
+    this.#readRound += 1;
+    queueMicrotask(() => this.#advance());
+    return this.#readRound;
+  }
+
+  transfer(): void {
+    queueMicrotask(() => this.#parts.events.onTransferFailed('a hosted server has no other server'));
+  }
+
+  changeMembers(members: readonly ConfiguredMember[]): string | null {
+    const { context, events } = this.#parts;
+    if (!members.some(({ id, voter }) => voter && id === context.self.id)) return 'this server has to stay a voter';
+    this.members = members;
+    queueMicrotask(() => events.onChange());
+    return null;
+  }
+
+  suspend(why: string | null): void {
+    this.#suspension = why;
+    if (why === null) this.#applier.resume();
+    else {
+      this.#applier.suspend();
+      this.#stepDown();
+    }
+    this.#parts.events.onChange();
+    this.#advance();
+  }
+
+  /** Nobody else can win, so this server leads in any case. */
+  setElectable(): void {}
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#applier.stop();
+    this.#stepDown();
+    await this.#writing;
+  }
+
+  #load({ snapshot, entries }: LogContents): void {
+    if (snapshot !== undefined) this.#applier.add(() => this.#restore(snapshot));
+    this.#applier.add(entries);
+    // Events are lost until the caller of the constructor has this engine.
+    queueMicrotask(() => {
+      this.#applier.run();
+      this.#advance();
+    });
+  }
+
+  async #restore({ index, chunks }: LogSnapshot): Promise<number> {
+    await this.#parts.machine.restore(streamOf(chunks));
+    return index;
+  }
+
+  /** Does what had to wait until the whole log is applied. */
+  #advance(): void {
+    if (this.#isStopped || this.trouble !== null || this.#applier.index < this.#commitIndex) return;
+    const { events } = this.#parts;
+    if (this.controlTerm === 0) {
+      if (this.#inFlight.length > 0) return;
+      this.term += 1;
+      this.controlTerm = this.term;
+      events.onChange();
+      return;
+    }
+    if (this.#confirmedRound < this.#readRound) {
+      this.#confirmedRound = this.#readRound;
+      events.onReads(this.#readRound);
+    }
+    this.#compaction.beginIfDue();
+  }
+
+  #write(): void {
+    this.#writing ??= this.#writeAll();
+  }
+
+  async #writeAll(): Promise<void> {
+    // The commands that the caller proposes in the same tick join this batch.
+    await Promise.resolve();
+    try {
+      while (!this.#isStopped && this.#failure === null) {
+        const compacted = this.#compaction.take();
+        if (compacted !== undefined) await this.#parts.writer.compact(compacted);
+        else if (this.#unsent.length > 0) await this.#writeBatch();
+        else break;
+      }
+    } catch (error) {
+      this.#fail(`The log can't be written: ${errorMessage(error)}`);
+    }
+    this.#writing = undefined;
+  }
+
+  async #writeBatch(): Promise<void> {
+    const { writer, events } = this.#parts;
+    const { term } = this;
+    const firstIndex = this.#commitIndex + 1;
+    const batch = this.#unsent.map((data, at): LogEntry => ({ index: firstIndex + at, term, kind: 'command', data }));
+    this.#unsent = [];
+    this.#inFlight = batch;
+    for (const { index } of batch) events.onSent(index, term);
+    await writer.append(batch);
+    this.#inFlight = [];
+    this.#commitIndex += batch.length;
+    this.#compaction.appended(batch);
+    this.#applier.add(batch);
+    this.#applier.run();
+  }
+
+  #stepDown(): void {
+    this.controlTerm = 0;
+    this.#unsent = [];
+  }
+
+  /** Fences this server until it is started again, which reads what the log really holds. */
+  #fail(why: string): void {
+    if (this.#isStopped || this.#failure !== null) return;
+    this.#failure = why;
+    this.#applier.stop();
+    this.#stepDown();
+    this.#parts.context.logger.error('this server has stopped using its log', { why });
+    this.#parts.events.onChange();
+  }
+}
+
+async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}
