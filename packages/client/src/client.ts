@@ -102,7 +102,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
-    const { servers, identity, runtime = platformRuntime } = options;
+    const { servers, identity, access, runtime = platformRuntime } = options;
     const logger = checkedLogger(options.logger);
     super(logger, clientEventNames);
     this.#runtime = runtime;
@@ -141,14 +141,16 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       this.#retaken = new RetakenGrants({ runtime, logger, checkout: (...request) => this.#take(...request) });
     const booking = shownKey(options.booking, logger);
     this.#logic = new ClientLogic(
-      { addresses: servers, schemes, identity, timing, booking },
+      // A hosted server's own addresses may be outdated. Without schemes, the logic learns none.
+      { addresses: servers, schemes: access ? [] : schemes, identity, timing, booking },
       runtime.random(entropyBytes),
     );
     this.#driver = new Driver({
       runtime,
       logger,
       transportFor,
-      prefetch: (learned) => [...servers, ...learned].forEach(prefetch),
+      prefetch: (learned) => (access ? servers : [...servers, ...learned]).forEach(prefetch),
+      access,
       logic: this.#logic,
       trust: this.#trust,
       agent: options.agent ?? agentDefault,

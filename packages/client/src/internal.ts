@@ -1,3 +1,6 @@
 // Code for Node that only the `lic` command uses. It may change in any version.
+
+export { keyVariable } from './node/activation/hosted-key.ts';
+export { type HostedChoice, listHostedActivations, presentRecord } from './node/activation/hosted-lookup.ts';
 export { postToVendor } from './node/activation/post-to-vendor.ts';
 export { checkedVendorUrl } from './node/activation/vendor-request.ts';

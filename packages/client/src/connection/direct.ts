@@ -10,8 +10,15 @@ import type {
 import { runtime as platformRuntime } from '@lic/runtime';
 import type { AdminResult } from '../client-interface.ts';
 import { ClientError } from '../errors.ts';
+import { checkAccess } from '../options/arguments.ts';
 import { checkedLogger } from '../options/client-logger.ts';
-import { agentDefault, type ClientLogger, connectTimeoutMsDefault, type TrustOptions } from '../options/options.ts';
+import {
+  agentDefault,
+  type ClientLogger,
+  type ClientOptions,
+  connectTimeoutMsDefault,
+  type TrustOptions,
+} from '../options/options.ts';
 import { checkedRevoked } from '../options/revoked.ts';
 import { chooseTransports } from '../options/transport-choice.ts';
 import { checkedTrust } from '../options/vendor-keys.ts';
@@ -32,6 +39,8 @@ export type ConnectOptions = TrustOptions & {
   readonly answerTimeoutMs?: number;
   /** The name and version of your tool, for the server's log. Default: `@lic/client`. */
   readonly agent?: string;
+  /** The `access` of a hosted record, as for {@link createClient}. Default: none. */
+  readonly access?: ClientOptions['access'];
   /** A signal that cancels connecting. It has no effect once the connection is open. */
   readonly signal?: AbortSignal;
 };
@@ -61,11 +70,12 @@ interface Waiting {
  * The connection takes no seats and does not fail over. Its requests reject with `REFUSED` (the server's code is in
  * `details.code`), `TIMEOUT` or `UNKNOWN`.
  *
- * @throws `INVALID_ARGUMENT`, `SERVER_NOT_TRUSTED`, `PROTOCOL_UNSUPPORTED`, `TIMEOUT`, `HANDSHAKE_FAILED`, or a
- * connection error of the transport, such as `DIAL_REFUSED`.
+ * @throws `INVALID_ARGUMENT`, `SERVER_NOT_TRUSTED`, `PROTOCOL_UNSUPPORTED`, `TIMEOUT`, `HANDSHAKE_FAILED`,
+ * `ACCESS_REFUSED`, or a connection error of the transport, such as `DIAL_REFUSED`.
  */
 export async function connectTo(address: string, options: ConnectOptions): Promise<ServerConnection> {
   const { runtime = platformRuntime } = options;
+  checkAccess(options.access);
   const logger = checkedLogger(options.logger);
   const { transportFor } = chooseTransports(options.transports, { runtime, logger });
   const opened = await openConnection(address, {
@@ -73,6 +83,7 @@ export async function connectTo(address: string, options: ConnectOptions): Promi
     transport: transportFor(address),
     trust: trustIn(checkedTrust(options), checkedRevoked(options.revoked)),
     agent: options.agent ?? agentDefault,
+    access: options.access,
     timeoutMs: options.connectTimeoutMs ?? connectTimeoutMsDefault,
     keepAlive: true,
     signal: options.signal ?? new AbortController().signal,

@@ -1,9 +1,11 @@
+import { type Access, accessProofOf } from '@lic/core/internal';
 import {
   type Connection,
   errorCode,
   errorMessage,
   type Frame,
   isLicError,
+  LicError,
   type LookupListener,
   type Runtime,
   type Timer,
@@ -41,6 +43,8 @@ export interface HandshakeParts {
   readonly signal: AbortSignal;
   readonly onAccepted?: () => void;
   readonly onLookup?: LookupListener;
+  /** For hosted seats: what the hello proves. */
+  readonly access?: Access | undefined;
   /** The last receipt from any of the servers. */
   readonly receipt?: string | undefined;
 }
@@ -58,7 +62,7 @@ export interface OpenedConnection {
 
 /**
  * Dials `address`, sends the hello and verifies the welcome. Throws the transport's errors, `SERVER_NOT_TRUSTED`,
- * `PROTOCOL_UNSUPPORTED`, `TIMEOUT` or `HANDSHAKE_FAILED`, and closes the connection.
+ * `PROTOCOL_UNSUPPORTED`, `ACCESS_REFUSED`, `TIMEOUT` or `HANDSHAKE_FAILED`, and closes the connection.
  */
 export async function openConnection(address: string, parts: HandshakeParts): Promise<OpenedConnection> {
   const { runtime, transport, trust, agent, timeoutMs, acceptedTimeoutMs = timeoutMs, keepAlive, signal } = parts;
@@ -114,6 +118,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
         relay: true,
         patient: true,
         receipt: parts.receipt,
+        access: parts.access && proved(parts.access, nonce, connection, address),
         ...(trust.licenseHash === undefined ? {} : { licenseHash: trust.licenseHash }),
       }),
     );
@@ -131,6 +136,14 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     timer.cancel();
     signal.removeEventListener('abort', giveUp);
   }
+}
+
+/** The proof of a hello. The server is not verified yet, so the proof is valid only with the certificate shown. */
+function proved(access: Access, nonce: string, { remote }: Connection, address: string): { id: string; proof: string } {
+  const { certificateSha256 } = remote;
+  if (certificateSha256 === undefined)
+    throw new ClientError('ADDRESS_INVALID', `Hosted seats need TLS, and ${address} has shown no certificate.`);
+  return { id: access.id, proof: accessProofOf(access, { nonce, certificateSha256 }) };
 }
 
 /** Queues the frames of a new connection until there is a receiver. */
@@ -211,7 +224,12 @@ function readWelcome(text: string, address: string): WelcomeMessage {
   throw new ClientError('HANDSHAKE_FAILED', `${address} answered the hello with "${message.t}" instead of a welcome.`);
 }
 
-function refusal({ code, message, details }: ErrorMessage, address: string): ClientError {
+function refusal({ code, message, details }: ErrorMessage, address: string): LicError {
+  // The refusal is unsigned, so it is not final, and its text is not the vendor's word.
+  if (code === 'ACCESS_REFUSED')
+    return new LicError(code, `${address} serves hosted seats, and has accepted no license key from this client.`, {
+      retryable: true,
+    });
   const known = code === 'PROTOCOL_UNSUPPORTED' ? code : 'HANDSHAKE_FAILED';
   return new ClientError(known, `${address} refused the connection: ${message}`, { ...details, code });
 }

@@ -1,4 +1,5 @@
 import { releaseMs } from '@lic/core';
+import type { Access } from '@lic/core/internal';
 import { type BorrowMessage, protocolLimits } from '@lic/protocol';
 import type { BorrowStore } from '../borrow/stored-borrow.ts';
 import { ClientError } from '../errors.ts';
@@ -21,11 +22,27 @@ export function checkClientOptions(options: ClientOptions): void {
 export function checkClientSettings(options: ClientOptions): void {
   const { identity, controlWaitMs, connectTimeoutMs, agent, retake, serversOrigin } = options;
   checkIdentity(identity);
+  checkAccess(options.access);
   if (retake !== undefined && typeof retake !== 'boolean') throw mustBe('retake', 'true or false', retake);
   if (controlWaitMs !== undefined) checkNumber(controlWaitMs, 'controlWaitMs', 0, Infinity);
   if (connectTimeoutMs !== undefined) checkNumber(connectTimeoutMs, 'connectTimeoutMs', 0, Infinity);
   for (const [name, text] of Object.entries({ agent, serversOrigin }))
     if (text !== undefined && typeof text !== 'string') throw mustBe(name, 'a string', text);
+}
+
+/** The longest access id that a hello can carry. */
+const accessIdCharsMax = 128;
+
+export function isAccess(value: unknown): value is Access {
+  if (!isObject(value)) return false;
+  const { id, secret } = value;
+  return typeof id === 'string' && id !== '' && id.length <= accessIdCharsMax && typeof secret === 'string';
+}
+
+/** The message leaves the value out, since it may contain the secret. */
+export function checkAccess(access: unknown): void {
+  if (access !== undefined && !isAccess(access))
+    throw invalid('access', '"access" must be the "access" of a hosted record: an object with id and secret.');
 }
 
 export function checkIdentity(identity: Identity): void {

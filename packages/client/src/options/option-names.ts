@@ -40,6 +40,7 @@ export const optionNames = {
     agent: true,
     booking: true,
     retake: true,
+    access: true,
   }),
   request: namesOf<FeatureRequest>(request),
   checkout: namesOf<CheckoutOptions>({

@@ -110,6 +110,12 @@ export type ClientOptions = TrustOptions & {
    * Default: false.
    */
   readonly retake?: boolean;
+  /**
+   * The `access` of a hosted record, for a tool that dials hosted seats itself. The client proves the secret on each
+   * connection, which needs TLS under Node, and learns no addresses from the servers. A product calls `activate`
+   * instead. Default: none.
+   */
+  readonly access?: { readonly id: string; readonly secret: string } | undefined;
 };
 
 /** The options that say which seats of a feature a call requests. */

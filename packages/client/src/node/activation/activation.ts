@@ -16,6 +16,8 @@ export interface Activation {
   readonly fileEndsAtMs?: number | undefined;
   /** Whether the license file expires soon, before the paid period ends. If so, ask the user to go online. */
   readonly isRunningOut: boolean;
+  /** True if the key is for hosted seats. The machine then has no license file, and takes none of the key's places. */
+  readonly isHosted?: boolean | undefined;
   /** The error code of this user's last refresh, if that has failed, also in an earlier process. */
   readonly problem?: string | undefined;
 }
@@ -30,6 +32,7 @@ export interface ActivationCalls {
   /**
    * Activates a license key on this machine, and saves the license for later checkouts. The machine takes one of the
    * key's places; activating it again takes no further place. The client then refreshes the license by itself.
+   * A key for hosted seats works on any number of machines, whose checkouts then share those seats.
    *
    * @throws The vendor's refusal, such as `LICENSE_KEY_INVALID`, `LICENSE_KEY_UNKNOWN`, `NO_PLACES` or `SALE_ENDED`;
    * `ACTIVATION_UNAVAILABLE` if the service gives no usable answer within 30 s; or `STORE_FAILED` if the license can't

@@ -9,6 +9,8 @@ import type { LicenseFile } from '../sources/license-files.ts';
 import { thisMachine } from '../this-machine.ts';
 import type { Activation, ActivationCalls } from './activation.ts';
 import { Attempts, isFinalRefusal } from './attempts.ts';
+import { HostedActivations } from './hosted-activations.ts';
+import { HostedStore, type StoredHostedRecord } from './hosted-store.ts';
 import { postToVendor } from './post-to-vendor.ts';
 import { fieldsIn, pathOf } from './record.ts';
 import { type CheckedRecord, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
@@ -16,6 +18,10 @@ import { isSpent, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
 import { unavailable, type VendorProxy } from './vendor-request.ts';
 
 const keyBytesMax = 200;
+
+type AnyRecord = StoredRecord | StoredHostedRecord;
+
+const isHosted = (record: AnyRecord): record is StoredHostedRecord => 'addresses' in record;
 
 interface ActivationsParts extends RecordStoreParts {
   readonly url: string;
@@ -32,6 +38,7 @@ interface ActivationsParts extends RecordStoreParts {
 export class Activations implements ActivationCalls {
   readonly schedule: RefreshSchedule;
   readonly attempts: Attempts;
+  readonly hosted: HostedActivations;
   readonly #parts: ActivationsParts;
   readonly #store: RecordStore;
   readonly #vendorKeys: readonly string[];
@@ -50,6 +57,20 @@ export class Activations implements ActivationCalls {
       closed: this.#closing.signal,
       refresh: (record, atMs) => this.#refresh(record, atMs, false),
     });
+    const { url, vendor, vendorKey, directories, runtime, logger } = parts;
+    this.hosted = new HostedActivations({
+      url,
+      vendor,
+      runtime,
+      logger,
+      store: new HostedStore(directories, this.#store, { url, vendorKeys: readVendorKeys(vendorKey) }),
+      attempts: this.attempts,
+      userDirectory: this.#store.userDirectory,
+      closed: this.#closing.signal,
+      postToken: (token, keepAlive) => this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, keepAlive),
+      // A call that waits for the answer keeps the process alive.
+      postKey: (key) => this.#post('/v1/activate', this.#request(key), false),
+    });
   }
 
   /** Reads the license of each activation. */
@@ -58,9 +79,12 @@ export class Activations implements ActivationCalls {
 
   async activate(key: string): Promise<Activation> {
     const { directories, scope, rescan } = this.#parts;
-    const record = await this.#accepted(await this.#post('/v1/activate', await this.#request(key)));
+    const answer = await this.#postActivation(key);
     const scopes = { user: [this.#store.userDirectory], machine: directories.slice(-1) };
-    const failure = await runSerially(this, () => this.#store.save(record, scope ? scopes[scope] : directories));
+    const places = scope ? scopes[scope] : directories;
+    if (fieldsIn(answer)['kind'] === 'hosted') return this.hosted.activate(answer, places).finally(rescan);
+    const record = await this.#accepted(answer);
+    const failure = await runSerially(this, () => this.#store.save(record, places));
     // The service may repeat a record whose refresh has failed.
     const { issuedAtMs, atMs = 0 } = await this.attempts.read(record);
     if (issuedAtMs !== undefined) await this.attempts.end(record, atMs, 'refreshed');
@@ -70,18 +94,25 @@ export class Activations implements ActivationCalls {
   }
 
   async activations(): Promise<readonly Activation[]> {
-    return Promise.all((await this.#store.read()).map((record) => this.#shown(record)));
+    const records = await this.#records();
+    return Promise.all(records.map((record) => (isHosted(record) ? this.hosted.shown(record) : this.#shown(record))));
   }
 
   async refresh(): Promise<readonly Activation[]> {
     const atMs = Math.floor(this.#parts.runtime.now());
-    await this.#forEach(undefined, (record) => this.#refresh(record, atMs, true), isFinalRefusal);
+    const refreshOne = async (record: AnyRecord): Promise<void> => {
+      if (!isHosted(record)) return this.#refresh(record, atMs, true);
+      await this.hosted.refresh(record, atMs, true);
+      await this.#parts.rescan?.();
+    };
+    await this.#forEach(undefined, refreshOne, isFinalRefusal);
     return this.activations();
   }
 
   async deactivate(licenseId?: string): Promise<void> {
     if (licenseId !== undefined && typeof licenseId !== 'string') throw mustBe('licenseId', 'a text', licenseId);
     await this.#forEach(licenseId, async (record) => {
+      if (isHosted(record)) return this.hosted.deactivate(record);
       const { isReleased } = fieldsIn(await this.#post('/v1/deactivate', { token: record.token }));
       if (isReleased !== true) throw unavailable(this.#parts.url, 'the answer does not confirm the release');
       const causes = await runSerially(this, () => this.#store.remove(record));
@@ -94,7 +125,7 @@ export class Activations implements ActivationCalls {
   }
 
   async activationRequest(key: string): Promise<string> {
-    return JSON.stringify(await this.#request(key));
+    return JSON.stringify({ ...this.#request(key), ...reported(await thisMachine.hostFacts()) });
   }
 
   /** Whether a paid activation waits for its refresh, or has only just got it, so that a denial may not last. */
@@ -114,7 +145,19 @@ export class Activations implements ActivationCalls {
     return this.schedule.close();
   }
 
-  async #request(key: string): Promise<object> {
+  /** Posts a key. A machine without a host id does so too, because a hosted key needs none. */
+  async #postActivation(key: string): Promise<string> {
+    const request = this.#request(key);
+    const facts = await thisMachine.hostFacts();
+    const machine = orError(() => reported(facts));
+    if (!isLicError(machine)) return this.#post('/v1/activate', { ...request, ...machine });
+    return this.#post('/v1/activate', request).catch((error: unknown) => {
+      throw isLicError(error, 'LICENSE_KEY_WRONG_KIND') ? machine : error;
+    });
+  }
+
+  /** The body of an activation, without the host id. */
+  #request(key: string): object {
     if (typeof key !== 'string') throw invalid('key', '"key" must be the text of a license key.');
     if (key === '' || Buffer.byteLength(key) > keyBytesMax)
       throw new LicError(
@@ -122,17 +165,22 @@ export class Activations implements ActivationCalls {
         'The license key is empty or too long. Type it as the vendor has sent it.',
       );
     const { vendor, identity } = this.#parts;
-    const machine = { ...reported(await thisMachine.hostFacts()), name: identity.host };
-    return { licActivation: 1, vendor, key, ...machine, vendorKeys: this.#vendorKeys };
+    return { licActivation: 1, vendor, key, name: identity.host, vendorKeys: this.#vendorKeys, hosted: true };
+  }
+
+  /** The records of both kinds, sorted by license id. */
+  async #records(): Promise<readonly AnyRecord[]> {
+    const records = [...(await this.#store.read()), ...(await this.hosted.records())];
+    return records.sort((a, b) => (a.licenseId < b.licenseId ? -1 : 1));
   }
 
   /** Acts on one activation or on all, and then rejects with the first error, unless that `isMinor` beside a success. */
   async #forEach(
     licenseId: string | undefined,
-    act: (record: StoredRecord) => Promise<void>,
+    act: (record: AnyRecord) => Promise<void>,
     isMinor = (_: unknown): boolean => false,
   ): Promise<void> {
-    const records = (await this.#store.read()).filter((one) => one.licenseId === (licenseId ?? one.licenseId));
+    const records = (await this.#records()).filter((one) => one.licenseId === (licenseId ?? one.licenseId));
     if (records.length === 0)
       throw new LicError(
         'NOT_ACTIVATED',
@@ -185,12 +233,11 @@ export class Activations implements ActivationCalls {
   async #shown(record: CheckedRecord): Promise<Activation> {
     const { licenseId, licensee, paidUntilMs, fileEndsAtMs } = record;
     const attempt = await this.attempts.read(record);
-    const { code, refusal, issuedAtMs } = attempt;
+    const { refusal } = attempt;
     const nowMs = this.#parts.runtime.now();
     const isUrgent = nowMs >= record.urgentAtMs || isSpent(record, nowMs);
     const isRunningOut = isUrgent && refusal === undefined && (fileEndsAtMs ?? Infinity) < (paidUntilMs ?? Infinity);
-    const isUnanswered = issuedAtMs !== undefined && !this.attempts.isWithin(attempt, refreshTiming.waitMs);
-    const problem = code ?? (isUnanswered ? 'ACTIVATION_UNAVAILABLE' : refusal);
+    const problem = this.attempts.problemOf(attempt);
     return { licenseId, licensee, paidUntilMs, fileEndsAtMs, isRunningOut, problem };
   }
 }

@@ -7,6 +7,12 @@ import { type RecordStore, textOf } from './record-store.ts';
 /** How long another process's request counts as running, ms. A request takes at most 30 s. */
 const runningMsMax = 40_000;
 
+/** How long a request may be unanswered before it counts as a problem, ms. */
+const unansweredMsMax = 5000;
+
+/** What identifies the record of a desktop's or a hosted activation. */
+type Refreshed = Pick<ActivationRecord, 'licenseId' | 'issuedAtMs'>;
+
 const finalRefusals = new Set(['SALE_ENDED', 'MACHINE_RELEASED', 'LICENSE_KEY_UNKNOWN']);
 
 /** Whether an error says that going online does not help an activation. */
@@ -23,7 +29,7 @@ export interface Attempt {
 }
 
 /** Reads an attempt, without the fields that concern an earlier record. */
-function parseAttempt(text: string, record: ActivationRecord): Attempt {
+function parseAttempt(text: string, record: Refreshed): Attempt {
   const fields = fieldsIn(text);
   const { atMs, issuedAtMs } = fields;
   if (typeof atMs !== 'number') return {};
@@ -46,7 +52,7 @@ export class Attempts {
     this.#runtime = runtime;
   }
 
-  async read(record: ActivationRecord): Promise<Attempt> {
+  async read(record: Refreshed): Promise<Attempt> {
     const path = this.#pathOf(record);
     return parseAttempt(this.#unwritten.get(record.licenseId) ?? (path ? await textOf(path) : ''), record);
   }
@@ -57,23 +63,25 @@ export class Attempts {
     return atMs <= nowMs && nowMs < atMs + ms;
   }
 
+  /** The `problem` of an activation with this last attempt. */
+  problemOf(attempt: Attempt): string | undefined {
+    const isUnanswered = attempt.issuedAtMs !== undefined && !this.isWithin(attempt, unansweredMsMax);
+    return attempt.code ?? (isUnanswered ? 'ACTIVATION_UNAVAILABLE' : attempt.refusal);
+  }
+
   isRunning(attempt: Attempt): boolean {
     const { processId } = attempt;
     return processId !== undefined && this.isWithin(attempt, runningMsMax) && !thisMachine.hasEnded(processId);
   }
 
   /** Makes the next request this process's own, if `isFree` holds for the last attempt under the file's lock. */
-  claim(record: ActivationRecord, atMs: number, isFree: (last: Attempt) => boolean): Promise<boolean> {
+  claim(record: Refreshed, atMs: number, isFree: (last: Attempt) => boolean): Promise<boolean> {
     const own = { atMs, issuedAtMs: record.issuedAtMs, processId: thisMachine.processId() };
     return this.#update(record, (last) => (isFree(last) ? { ...own, refusal: last.refusal } : undefined));
   }
 
   /** Records how a request has ended. */
-  async end(
-    record: ActivationRecord,
-    atMs: number,
-    result: 'refreshed' | 'cutShort' | { error: unknown },
-  ): Promise<void> {
+  async end(record: Refreshed, atMs: number, result: 'refreshed' | 'cutShort' | { error: unknown }): Promise<void> {
     await this.#update(record, ({ refusal }) => {
       if (result === 'refreshed') return { atMs };
       const unanswered = { atMs, issuedAtMs: record.issuedAtMs, refusal };
@@ -84,7 +92,7 @@ export class Attempts {
   }
 
   /** Replaces the attempt, unless `change` returns none. Returns whether it did. */
-  async #update(record: ActivationRecord, change: (last: Attempt) => Attempt | undefined): Promise<boolean> {
+  async #update(record: Refreshed, change: (last: Attempt) => Attempt | undefined): Promise<boolean> {
     const path = this.#pathOf(record);
     const declined = new Error('declined');
     const next = (text = ''): string => {
@@ -105,7 +113,7 @@ export class Attempts {
     return true;
   }
 
-  #pathOf({ licenseId }: ActivationRecord): string | undefined {
+  #pathOf({ licenseId }: Refreshed): string | undefined {
     const { userDirectory } = this.#store;
     return userDirectory && join(userDirectory, `activated-${licenseId}.${this.#keyId}.attempt`);
   }

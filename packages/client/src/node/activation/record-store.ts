@@ -127,7 +127,8 @@ async function makeOwnDirectory(path: string): Promise<void> {
   if (process.geteuid?.() === 0 && (await stat(path)).uid !== 0) throw new Error("it is another user's directory");
 }
 
-const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
+/** Lists a directory. The list is empty if it can't be read. */
+export const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
 
 /** Reads a file. Returns '' if it is unreadable, too large, or not a regular file, since a pipe would block. */
 export function textOf(path: string): Promise<string> {

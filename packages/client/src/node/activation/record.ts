@@ -22,10 +22,13 @@ export const tokenCharsMax = 1024;
 export const pathOf = (record: ActivationRecord & { readonly directory: string }, suffix: 'json' | 'lic'): string =>
   join(record.directory, `activated-${record.licenseId}.${record.keyId}.${suffix}`);
 
-const isText = (value: unknown): value is string => typeof value === 'string';
+export const isText = (value: unknown): value is string => typeof value === 'string';
 /** Whether a field is safe to use in a file's name. */
-const isName = (value: unknown): boolean => isText(value) && /^[\w.-]{1,128}$/.test(value);
-const isEnd = (value: unknown): boolean => value === undefined || Number.isSafeInteger(value);
+export const isName = (value: unknown): value is string => isText(value) && /^[\w.-]{1,128}$/.test(value);
+export const isEnd = (value: unknown): value is number | undefined =>
+  value === undefined || Number.isSafeInteger(value);
+export const isToken = (value: unknown): value is string =>
+  isText(value) && value !== '' && value.length <= tokenCharsMax;
 
 const fieldChecks: Record<keyof ActivationRecord, (value: unknown) => boolean> = {
   license: isText,
@@ -33,7 +36,7 @@ const fieldChecks: Record<keyof ActivationRecord, (value: unknown) => boolean> =
   keyId: isName,
   hostId: isText,
   licensee: isText,
-  token: (value) => isText(value) && value !== '' && value.length <= tokenCharsMax,
+  token: isToken,
   issuedAtMs: Number.isSafeInteger,
   refreshAtMs: Number.isSafeInteger,
   urgentAtMs: Number.isSafeInteger,

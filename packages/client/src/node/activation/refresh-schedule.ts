@@ -1,6 +1,7 @@
 import type { Runtime, Timer } from '@lic/interfaces';
 import type { Attempt, Attempts } from './attempts.ts';
 import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts';
+import { waitAtMost } from './wait-at-most.ts';
 
 /** The intervals and timeouts of docs/reference/activation.md, Refreshing. */
 export const refreshTiming = {
@@ -57,7 +58,7 @@ export class RefreshSchedule {
     const flights = [...this.#flights.values()].filter(({ waitUntilMs }) => waitUntilMs > runtime.monotonic());
     if (flights.length === 0) return this.#spent(records);
     const waitMs = Math.max(...flights.map(({ waitUntilMs }) => waitUntilMs)) - runtime.monotonic();
-    await this.#wait(Promise.all(flights.map(({ done }) => done)), waitMs, signal);
+    await waitAtMost(runtime, Promise.all(flights.map(({ done }) => done)), waitMs, signal);
     return this.#spent(await store.read());
   }
 
@@ -75,7 +76,7 @@ export class RefreshSchedule {
         await this.#begin(record, 0, () => this.#despiteHour(record));
       this.#seenAtMs.set(licenseId, runtime.now());
     };
-    await this.#wait(Promise.all(denying.map(reviveOne)), waitMsMax.denied, signal);
+    await waitAtMost(runtime, Promise.all(denying.map(reviveOne)), waitMsMax.denied, signal);
     const still = this.#spent(await store.read());
     return denying.some(({ licenseId }) => !still.some((one) => one.licenseId === licenseId));
   }
@@ -83,7 +84,11 @@ export class RefreshSchedule {
   /** Stops the timer, and waits until the requests that closing has cut short are recorded. */
   async close(): Promise<void> {
     this.#timer?.cancel();
-    await this.#wait(Promise.all([...this.#flights.values()].map(({ done }) => done)), waitMsMax.closing);
+    await waitAtMost(
+      this.#parts.runtime,
+      Promise.all([...this.#flights.values()].map(({ done }) => done)),
+      waitMsMax.closing,
+    );
   }
 
   #spent(records: readonly StoredRecord[]): readonly StoredRecord[] {
@@ -146,23 +151,5 @@ export class RefreshSchedule {
     };
     if (!closed.aborted)
       this.#timer = runtime.setTimer(refreshTiming.checkMs, () => void check().catch(() => {}), { keepAlive: false });
-  }
-
-  /** Waits for `done`, for at most `ms`. Unlike an automatic request, the wait keeps the process alive. */
-  async #wait(done: Promise<unknown>, ms: number, signal?: AbortSignal): Promise<void> {
-    // A source reports a signal of the wrong type.
-    const abort = signal instanceof AbortSignal ? signal : undefined;
-    abort?.throwIfAborted();
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        abort?.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = this.#parts.runtime.setTimer(ms, end);
-      abort?.addEventListener('abort', end);
-      void done.then(end);
-    });
-    abort?.throwIfAborted();
   }
 }

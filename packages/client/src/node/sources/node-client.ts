@@ -19,7 +19,7 @@ import { withDiagnosticLog } from './diagnostic-log.ts';
 import { findSettings } from './find-settings.ts';
 import { isActivatedFile } from './key-advice.ts';
 import { commonOptions, type NodeClientOptions } from './node-options.ts';
-import type { AllSources, SourceCalls } from './source.ts';
+import { type AllSources, type SourceCalls, withStop } from './source.ts';
 import type { SourceListParts } from './source-list.ts';
 
 /** A client that takes seats from license files, servers or the product's trial, and can install licenses. */
@@ -98,8 +98,11 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
       logger.debug('the setting was read', { origin, servers: addresses, paths, error: error?.message });
     const transports = choice.transports.map((transport) => () => transport);
     const booking = shownKey(common.booking, logger) ?? false;
-    const connect: SourceListParts['connect'] = ({ addresses: servers, origin: serversOrigin }) =>
-      this.#connect({ ...common, servers, serversOrigin, transports, booking, logger, retake: false });
+    const connect: SourceListParts['connect'] = ({
+      addresses: servers,
+      origin: serversOrigin,
+      access = common.access,
+    }) => this.#connect({ ...common, servers, serversOrigin, access, transports, booking, logger, retake: false });
     const product = {
       vendor,
       localLicenses,
@@ -136,8 +139,10 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     this.#logged(feature, options, (calls) => calls.consume(feature, options));
 
   features: ProductClient['features'] = async () => (await this.#openSources()).features();
-  book: ProductClient['book'] = (...args) => this.#atServers((client) => client.book(...args));
-  borrow: ProductClient['borrow'] = (...args) => this.#atServers((client) => client.borrow(...args));
+  book: ProductClient['book'] = (wanted, options) =>
+    this.#atServers((client, stop) => client.book(wanted, withStop(options, stop)));
+  borrow: ProductClient['borrow'] = (feature, options) =>
+    this.#atServers((client, stop) => client.borrow(feature, withStop(options, stop)));
   returnBorrow: ProductClient['returnBorrow'] = (store) => this.#atServers((client) => client.returnBorrow(store));
   presentBorrow: ProductClient['presentBorrow'] = (store) => this.#atServers((client) => client.presentBorrow(store));
   status: ProductClient['status'] = (options) => this.#atServers((client) => client.status(options));
@@ -202,7 +207,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     throw invalid('activation', 'This product takes no license keys: it lacks the option "activation".');
   }
 
-  async #atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result> {
+  async #atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result> {
     const sources = await this.#openSources();
     return 'atServers' in sources ? sources.atServers(call) : call(sources);
   }

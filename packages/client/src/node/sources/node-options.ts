@@ -34,7 +34,7 @@ export interface SourceOptions {
   readonly licenseStore?: string;
   /**
    * The URL of the vendor's service for license keys. It implies `localLicenses`. Without it, the vendor is never
-   * contacted.
+   * contacted. With it, the client also takes a key for hosted seats from a variable, such as `ACME_LICENSE_KEY`.
    *
    * Requests trust Node's certificate authorities, `NODE_EXTRA_CA_CERTS` and the system's store; on Windows and macOS,
    * that store needs Node 22.15. Close the client before the program ends, or Node may wait up to 30 s for a refresh

@@ -1,7 +1,7 @@
 import type { LicError } from '@lic/interfaces';
 import type { LinkFailure } from '../../logic/inputs.ts';
 import { isActivatedFile, reworded } from './key-advice.ts';
-import type { Source } from './source.ts';
+import { isHosted, type Source } from './source.ts';
 
 /** The error of each source that has failed in one call, in the order tried. */
 export type Failures = ReadonlyMap<Source, LicError>;
@@ -11,8 +11,12 @@ export type Failure = readonly [Source, LicError];
 /** Whether the trial may serve a call, as in the trial's table in docs/reference/local-licenses.md. */
 export type TrialUse = 'mayStart' | 'ifBegun' | 'never';
 
+/** The errors of the vendor's service that keep a client from hosted seats. */
+const keyFailure = /^(?:LICENSE_KEY_.*|SALE_ENDED|ACTIVATION_UNAVAILABLE)$/;
+
 /** Whether an error of servers means that no trusted server has answered. */
-export const isOutage = ({ code }: LicError): boolean => code === 'NO_SERVER' || code === 'SERVER_NOT_TRUSTED';
+export const isOutage = ({ code }: LicError): boolean =>
+  code === 'NO_SERVER' || code === 'SERVER_NOT_TRUSTED' || keyFailure.test(code);
 
 /** The servers that sent a welcome, but were not trusted. */
 function distrusted(error: LicError): readonly LinkFailure[] {
@@ -26,15 +30,20 @@ function areForeignServers(error: LicError, vendor: string | undefined): boolean
 }
 
 const notLicensed = new Set(['UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'RELEASE_NOT_COVERED']);
+export const isNotLicensed = ({ code }: LicError): boolean => notLicensed.has(code);
+
 /** The errors of another machine's activation in a shared home, and of another product's. */
 const notHere = new Set(['HOST_ID_MISMATCH', 'LICENSE_SIGNATURE']);
 
 /** Decides from the failures of all other sources whether the trial may be used. The strictest result wins. */
 export function trialUse(failures: Failures, vendor: string | undefined): TrialUse {
-  const uses = [...failures].map(([{ name, servers, isForeign }, error]): TrialUse => {
+  const uses = [...failures].map(([source, error]): TrialUse => {
+    const { name, servers, isForeign } = source;
+    // As with a desktop's key, the seats of one product don't rule out the trial of another.
+    if (isHosted(source) && isNotLicensed(error)) return 'mayStart';
     if (isForeign || areForeignServers(error, vendor)) return 'mayStart';
     if (servers === undefined) {
-      if (notLicensed.has(error.code) || (isActivatedFile(name) && notHere.has(error.code))) return 'mayStart';
+      if (isNotLicensed(error) || (isActivatedFile(name) && notHere.has(error.code))) return 'mayStart';
       return error.code === 'NO_SEATS' ? 'never' : 'ifBegun';
     }
     const isOwn = isOutage(error) ? distrusted(error).some((one) => one.vendor === vendor) : servers.wasReached;

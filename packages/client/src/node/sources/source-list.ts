@@ -1,32 +1,39 @@
 import type { ProductClient } from '../../client-interface.ts';
 import { closedError } from '../../errors.ts';
+import type { ClientOptions } from '../../options/options.ts';
 import { runSerially } from '../../run-serially.ts';
+import type { Activations } from '../activation/activations.ts';
+import type { HostedKey } from '../activation/hosted-key.ts';
 import type { FoundSetting, SourcePlan } from './find-settings.ts';
+import { HostedSource } from './hosted-source.ts';
 import { type LicenseFile, readLicenseFiles } from './license-files.ts';
 import type { LocalLicenses, LocalLicensesParts, OpenedFile } from './local-licenses.ts';
 import type { Servers, Source, Trial } from './source.ts';
 
 export interface SourceListParts extends SourcePlan, LocalLicensesParts {
   /** Creates a client of these servers. */
-  readonly connect: (setting: Pick<FoundSetting, 'addresses' | 'origin'>) => ProductClient;
+  readonly connect: (
+    setting: Pick<FoundSetting, 'addresses' | 'origin'> & Pick<ClientOptions, 'access'>,
+  ) => ProductClient;
 }
 
 /** Turns the license directories and settings into sources, and owns those. */
 export class SourceList {
   readonly #parts: SourceListParts;
-  readonly #activated: (() => Promise<readonly LicenseFile[]>) | undefined;
+  readonly #activations: Activations | undefined;
   /** The last content of each path that a setting names. */
   readonly #read = new Map<string, readonly LicenseFile[]>();
   /** The source for each set of servers, keyed by its sorted addresses. */
   readonly #servers = new Map<string, Source & { readonly servers: Servers }>();
+  readonly #hosted = new Map<HostedKey, HostedSource>();
   #local: LocalLicenses | undefined;
   #trial: Promise<Trial> | undefined;
   #nextScan: Promise<readonly Source[]> | undefined;
   #isClosed = false;
 
-  /** `activated` reads the licenses of the activations, which stand in for the files at their paths. */
-  constructor(parts: SourceListParts, activated?: () => Promise<readonly LicenseFile[]>) {
-    this.#activated = activated;
+  /** The licenses of the `activations` stand in for the files at their paths. */
+  constructor(parts: SourceListParts, activations?: Activations) {
+    this.#activations = activations;
     this.#parts = parts;
   }
 
@@ -56,6 +63,7 @@ export class SourceList {
     this.#isClosed = true;
     await Promise.all([
       this.#local?.close(),
+      ...[...this.#hosted.values()].map((hosted) => hosted.close()),
       ...[...this.#servers.values()].map(({ servers }) => servers.client.close()),
     ]);
   }
@@ -66,19 +74,27 @@ export class SourceList {
       this.#readFiles({ addresses: [], paths: directories }, 'licenseDirectory'),
       ...settings.map((setting) => this.#readFiles(setting, 'fileOrDirectory')),
     ]);
-    const activated = (await this.#activated?.()) ?? [];
+    const activated = (await this.#activations?.files()) ?? [];
+    const hostedKeys = (await this.#activations?.hosted.keys()) ?? [];
     read[0].files.unshift(...activated);
     // If several files have one path, the first decides the position and the last supplies the content.
     const all = [...read.flatMap(({ files }) => files), ...activated];
     const opened = all.length === 0 ? undefined : await (await this.#localLicenses()).update(all);
     this.checkOpen();
-    const sources = read.flatMap(({ setting, files }) =>
+    const [inDirectories = [], ...inSettings] = read.map(({ setting, files }) =>
       this.#sourcesOf(
         setting,
         files.map(({ path }) => ({ path, sources: [], addresses: [], ...opened?.get(path) })),
       ),
     );
-    return [...new Set(sources)];
+    return [...new Set([...inDirectories, ...hostedKeys.map((key) => this.#hostedBy(key)), ...inSettings.flat()])];
+  }
+
+  #hostedBy(key: HostedKey): Source {
+    const hosted = this.#hosted.get(key) ?? new HostedSource(key, this.#parts);
+    this.#hosted.set(key, hosted);
+    hosted.update();
+    return hosted.source;
   }
 
   async #readFiles(setting: FoundSetting, kind: 'licenseDirectory' | 'fileOrDirectory') {

@@ -11,11 +11,12 @@ import type { Activations } from '../activation/activations.ts';
 import { explained, spentDenials } from '../activation/spent-denials.ts';
 import { locationsOf, notConfigured } from '../setting-locations.ts';
 import { keyAdvice, reworded } from './key-advice.ts';
-import type { AllSources, Source, SourceCalls } from './source.ts';
+import { type AllSources, isHosted, type Source, type SourceCalls, withStop } from './source.ts';
 import {
   combinedError,
   type Failure,
   type Failures,
+  isNotLicensed,
   isOutage,
   isUndecided,
   mostTelling,
@@ -26,9 +27,15 @@ import { SourceList, type SourceListParts } from './source-list.ts';
 /** How long servers that have failed are tried last, so that they don't delay the other sources again, ms. */
 const outageMs = 60_000;
 
+/** The client that serves a call for hosted seats, and the signal that ends the call. */
+interface HostedCall {
+  readonly client: ProductClient;
+  readonly stop: AbortSignal;
+}
+
 /** One call on its way through the sources. */
 interface Round<Result> {
-  readonly call: (calls: SourceCalls, source: Source) => Promise<Result>;
+  readonly call: (calls: SourceCalls, source: Source, hosted?: HostedCall) => Promise<Result>;
   /** Whether an error must not lead to the next source. */
   readonly isFinal?: (error: LicError, source: Source) => boolean;
   readonly needsServers?: boolean;
@@ -48,7 +55,7 @@ export class SourceOrder implements AllSources {
     const { runtime, logger, vendorKey, revoked, identity } = parts;
     this.#parts = parts;
     this.activations = openActivations?.(() => this.#list.scan());
-    this.#list = new SourceList(parts, this.activations?.files);
+    this.#list = new SourceList(parts, this.activations);
     this.#borrowed = new BorrowedGrants({ runtime, logger, vendorKey, revoked, host: identity.host });
   }
 
@@ -60,9 +67,9 @@ export class SourceOrder implements AllSources {
     const failures = new Map<Source, LicError>();
     let isPoll = false;
     const ask = (how: CheckoutOptions): Promise<Grant> => {
-      const call = (calls: SourceCalls, { servers }: Source): Promise<Grant> => {
+      const call = (calls: SourceCalls, { servers }: Source, hosted?: HostedCall): Promise<Grant> => {
         const hasWaited = [...failures.values()].some(({ code }) => code === 'WAIT_OVER');
-        return calls.checkout(feature, servers && !hasWaited ? how : { ...how, wait: 0 });
+        return calls.checkout(feature, withStop(servers && !hasWaited ? how : { ...how, wait: 0 }, hosted?.stop));
       };
       return this.#first({ call, isPoll, signal: how.signal }, failures);
     };
@@ -81,21 +88,28 @@ export class SourceOrder implements AllSources {
   };
 
   checkoutAll: SourceCalls['checkoutAll'] = (wanted, options) =>
-    this.#first({ call: (calls) => calls.checkoutAll(wanted, options), signal: options?.signal });
+    this.#first({
+      call: (calls, _, hosted) => calls.checkoutAll(wanted, withStop(options, hosted?.stop)),
+      signal: options?.signal,
+    });
 
   consume: SourceCalls['consume'] = (feature, options) =>
     this.#first({
-      call: (calls) => calls.consume(feature, options),
+      call: (calls, _, hosted) => calls.consume(feature, withStop(options, hosted?.stop)),
       signal: options?.signal,
       // The servers may have counted the units.
       isFinal: (error, { servers }) => servers?.wasReached === true && !isDenialError(error),
     });
 
-  atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result> {
+  atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result> {
     return this.#first({
-      call: (_, { servers }) => call(servers!.client),
+      call: (_, { servers }, hosted) => (hosted ? call(hosted.client, hosted.stop) : call(servers!.client!)),
       // Other servers know nothing of a borrow that these may have lent.
-      isFinal: (error, { servers }) => servers !== undefined && (servers.wasReached || !isOutage(error)),
+      isFinal: (error, source) => {
+        // The next hosted key, or the customer's own servers, may have the feature.
+        if (source.servers === undefined || (isHosted(source) && isNotLicensed(error))) return false;
+        return source.servers.wasReached || !isOutage(error);
+      },
       needsServers: true,
     });
   }
@@ -160,7 +174,9 @@ export class SourceOrder implements AllSources {
       try {
         this.#list.checkOpen();
         if (isLicError(calls)) throw calls;
-        yield await round.call(calls, source);
+        yield await ('run' in calls
+          ? calls.run((client, stop) => round.call(client, source, { client, stop }), round.signal)
+          : round.call(calls, source));
         hasResult = true;
       } catch (error) {
         if (!isLicError(error) || error.code === 'INVALID_ARGUMENT' || error.code === 'CLOSED') throw error;
@@ -186,11 +202,11 @@ export class SourceOrder implements AllSources {
     }
     const haveServersAnswered = (): boolean =>
       sources.some((source) => source.servers && !(failures.has(source) && isOutage(failures.get(source)!)));
-    const haveServersServed = sources.some((source) => source.servers && !failures.has(source));
+    const haveServersServed = sources.some((source) => source.servers && !isHosted(source) && !failures.has(source));
     const trial = needsServers || haveServersServed ? [] : await this.#trialAfter(failures);
     yield* trial;
     if (![...sources, ...trial].every((source) => failures.has(source))) return;
-    for (const source of postponed) if (!haveServersAnswered()) yield source;
+    for (const source of postponed) if (isHosted(source) || !haveServersAnswered()) yield source;
     // Servers that were out of reach may have turned out to be another vendor's.
     if (postponed.length > 0 && trial.length === 0 && !needsServers) yield* await this.#trialAfter(failures);
   }

@@ -5,22 +5,47 @@ import type { ActivationCalls } from '../activation/activation.ts';
 
 export type SourceCalls = Pick<ProductClient, 'checkout' | 'checkoutAll' | 'consume' | 'features' | 'close'>;
 
-/** The client of one setting's servers, and what is known of them. */
-export interface Servers {
-  readonly client: ProductClient;
+/** What is known of a source's servers. */
+export interface ServersState {
   /** Whether one of the servers was ever trusted, so that a request may have arrived there. */
   wasReached: boolean;
   /** Why the servers could not be used, and until when that is assumed to last, monotonic ms. */
   outage?: { readonly error: LicError; readonly untilMs: number } | undefined;
 }
 
-/** A local license or a setting's servers, or the reason why a setting or one of its files can't be used. */
+/** The client of one setting's servers, and what is known of them. */
+export interface Servers extends ServersState {
+  readonly client: ProductClient;
+}
+
+/** The seats of a hosted key. Their client changes with the key's record. */
+export interface HostedSeats {
+  /** Makes a call with the present client. `stop` aborts once the vendor has confirmed a refusal. */
+  run<Result>(
+    call: (client: ProductClient, stop: AbortSignal) => Promise<Result>,
+    signal: AbortSignal | undefined,
+  ): Promise<Result>;
+}
+
+/** A local license, hosted seats or a setting's servers, or the reason why a setting or one of its files can't be used. */
 export interface Source {
   readonly name: SeatSource;
-  readonly calls: SourceCalls | LicError;
-  readonly servers?: Servers;
+  readonly calls: SourceCalls | HostedSeats | LicError;
+  readonly servers?: ServersState & Partial<Servers>;
   /** Whether the source is a file with another vendor's license. */
   readonly isForeign?: boolean | undefined;
+}
+
+export const isHosted = ({ calls }: Source): boolean => 'run' in calls;
+
+/** The options of a call that `stop` also aborts. Invalid options stay as they are, for the call to report. */
+export function withStop<Options extends { readonly signal?: AbortSignal } | undefined>(
+  options: Options,
+  stop: AbortSignal | undefined,
+): Options {
+  if (stop === undefined || options === null || !['object', 'undefined'].includes(typeof options)) return options;
+  const own = options?.signal ?? stop;
+  return own instanceof AbortSignal ? { ...options, signal: AbortSignal.any([own, stop]) } : options;
 }
 
 export interface Trial extends Source {
@@ -32,5 +57,5 @@ export interface AllSources extends SourceCalls {
   /** The calls for license keys, if the product has the option `activation`. */
   readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
   /** Makes a call at the first servers that are reachable and trusted. */
-  atServers<Result>(call: (client: ProductClient) => Promise<Result>): Promise<Result>;
+  atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result>;
 }

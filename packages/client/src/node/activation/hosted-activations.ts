@@ -1,0 +1,137 @@
+import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { runSerially } from '../../run-serially.ts';
+import type { Activation } from './activation.ts';
+import type { Attempt, Attempts } from './attempts.ts';
+import { type HostedKey, keyVariable, VariableKey, type Verdict, verdictError } from './hosted-key.ts';
+import { type HostedRecord, parseHostedRecord } from './hosted-record.ts';
+import type { HostedStore, StoredHostedRecord } from './hosted-store.ts';
+import { unavailable } from './vendor-request.ts';
+
+interface HostedParts {
+  readonly url: string;
+  readonly vendor: string | undefined;
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly store: HostedStore;
+  readonly attempts: Attempts;
+  readonly userDirectory: string | undefined;
+  /** The signal aborts when the client closes. */
+  readonly closed: AbortSignal;
+  /** Posts to `/v1/refresh`. */
+  readonly postToken: (token: string, keepAlive: boolean) => Promise<string>;
+  /** Posts to `/v1/activate`, without a host id. */
+  readonly postKey: (key: string) => Promise<string>;
+}
+
+interface ActivatedKey extends HostedKey {
+  record: StoredHostedRecord;
+}
+
+/** A client's hosted activations, and the key in the vendor's variable (docs/reference/activation.md, Hosted seats). */
+export class HostedActivations {
+  readonly #parts: HostedParts;
+  readonly #variable: readonly HostedKey[];
+  /** By license id. A key stays the same object, so that its source of seats does. */
+  readonly #activated = new Map<string, ActivatedKey>();
+
+  constructor(parts: HostedParts) {
+    const { vendor, runtime, postKey } = parts;
+    this.#parts = parts;
+    const variable = vendor === undefined ? undefined : keyVariable(vendor);
+    const key = variable && process.env[variable]?.trim();
+    this.#variable = key ? [new VariableKey(variable, runtime, async () => this.#accepted(await postKey(key)))] : [];
+  }
+
+  /** The key in the variable, and then the activations with the records that their files have now. */
+  async keys(): Promise<readonly HostedKey[]> {
+    return [...this.#variable, ...(await this.records()).map((record) => this.#keyOf(record))];
+  }
+
+  records(): Promise<readonly StoredHostedRecord[]> {
+    return this.#parts.store.read();
+  }
+
+  /** Saves the service's answer to an activation in the first of the directories that takes it. */
+  async activate(answer: string, directories: readonly (string | undefined)[]): Promise<Activation> {
+    const { store, attempts } = this.#parts;
+    const record = this.#accepted(answer);
+    const failure = await runSerially(this, () => store.save(record, directories));
+    // The refusal of the replaced key must neither be reported nor delay a refresh.
+    if ((await attempts.read(record)).atMs !== undefined) await attempts.end(record, 0, 'refreshed');
+    await this.keys();
+    if (failure === undefined) return this.shown(record);
+    throw new LicError('STORE_FAILED', `${failure} Check the disk and the permissions, and activate again.`);
+  }
+
+  /** Fetches and saves the present record, and notes the attempt. A failure removes nothing. */
+  async refresh(old: StoredHostedRecord, atMs: number, keepAlive: boolean): Promise<void> {
+    const { store, attempts, userDirectory, logger, closed, postToken } = this.#parts;
+    const { licenseId, token, directory } = old;
+    // Meanwhile, the user may have removed the activation, or typed a new key.
+    const unlessReplaced = (act: () => Promise<void>): Promise<void> =>
+      runSerially(this, async () => {
+        if ((await store.read()).some((one) => one.licenseId === licenseId && one.token === token)) await act();
+      });
+    try {
+      const record = this.#accepted(await postToken(token, keepAlive), licenseId);
+      await unlessReplaced(async () => {
+        const reason = await store.save(record, [directory, userDirectory]);
+        if (reason !== undefined) logger.warn('a refreshed activation is kept only in memory', { reason });
+        await attempts.end(old, atMs, 'refreshed');
+      });
+    } catch (error) {
+      await unlessReplaced(() => attempts.end(old, atMs, closed.aborted ? 'cutShort' : { error }));
+      closed.throwIfAborted();
+      logger.warn('an activation could not be refreshed', { licenseId, reason: errorMessage(error) });
+      throw error;
+    }
+  }
+
+  /** Removes an activation. The service need not be told, since it records no machines. */
+  async deactivate({ licenseId }: HostedRecord): Promise<void> {
+    const causes = await runSerially(this, () => this.#parts.store.remove(licenseId));
+    if (causes.length > 0)
+      throw new LicError(
+        'STORE_FAILED',
+        `Files of activation ${licenseId} remain (${causes.join('; ')}). Ask an administrator to remove them.`,
+      );
+  }
+
+  async shown(record: HostedRecord): Promise<Activation> {
+    const { licenseId, licensee, paidUntilMs } = record;
+    const problem = this.#parts.attempts.problemOf(await this.#parts.attempts.read(record));
+    return { licenseId, licensee, paidUntilMs, isRunningOut: false, isHosted: true, problem };
+  }
+
+  #keyOf(record: StoredHostedRecord): ActivatedKey {
+    const key: ActivatedKey = this.#activated.get(record.licenseId) ?? {
+      name: `activation ${record.licenseId}`,
+      record,
+      refresh: (pauseMs) => this.#refreshAfter(key, pauseMs),
+    };
+    key.record = record;
+    this.#activated.set(record.licenseId, key);
+    return key;
+  }
+
+  /** Refreshes, unless one of this user's processes has done so within `pauseMs`. */
+  async #refreshAfter(key: ActivatedKey, pauseMs: number): Promise<Verdict> {
+    const { attempts, runtime } = this.#parts;
+    await this.keys();
+    const { record } = key;
+    const atMs = Math.floor(runtime.now());
+    const isFree = (last: Attempt): boolean => !attempts.isWithin(last, pauseMs);
+    const isNew = isFree(await attempts.read(record)) && (await attempts.claim(record, atMs, isFree));
+    // The attempt has the error.
+    if (isNew) await this.refresh(record, atMs, false).catch(() => {});
+    await this.keys();
+    const { code, message = '' } = await attempts.read(key.record);
+    return { isNew, error: code === undefined ? undefined : verdictError(code, message) };
+  }
+
+  #accepted(answer: string, licenseId?: string): HostedRecord {
+    const record = parseHostedRecord(answer);
+    if (record !== undefined && record.licenseId === (licenseId ?? record.licenseId)) return record;
+    throw unavailable(this.#parts.url, 'the answer is not the record of these hosted seats');
+  }
+}

@@ -1,0 +1,78 @@
+import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { serversVariable } from '@lic/protocol';
+import type { HostedRecord } from './hosted-record.ts';
+
+/** The waits and pauses of docs/reference/activation.md, Hosted seats. */
+export const hostedTiming = { waitMs: 1000, pauseMsMin: 10_000, pauseMsMax: 300_000 } as const;
+
+/** What the vendor's service has last said about a key. */
+export interface Verdict {
+  /** Whether a request was made for this verdict. Otherwise it is that of an earlier one. */
+  readonly isNew: boolean;
+  /** Why the service has sent no record. */
+  readonly error: LicError | undefined;
+}
+
+/** A customer's right to hosted seats: an activation, or the key in the vendor's variable. */
+export interface HostedKey {
+  /** How messages name it. */
+  readonly name: string;
+  /** The newest record. The key in the variable has none until the service has answered. */
+  readonly record: HostedRecord | undefined;
+  /** Asks the service for the present record, unless that was done within `pauseMs`. It never rejects. */
+  refresh(pauseMs: number): Promise<Verdict>;
+}
+
+/** The variable in which a job gets a hosted key: `ACME_LICENSE_KEY` for the vendor `acme`. */
+export const keyVariable = (vendor: string): string => serversVariable(vendor).replace(/SERVERS$/, 'KEY');
+
+/** The error of a request as a verdict has it. */
+export function verdictError(code: string, message: string): LicError {
+  return new LicError(code, message, { retryable: code === 'ACTIVATION_UNAVAILABLE' });
+}
+
+/** The key in a variable. Its record stays in memory. */
+export class VariableKey implements HostedKey {
+  readonly name: string;
+  record: HostedRecord | undefined;
+  readonly #runtime: Runtime;
+  readonly #fetch: () => Promise<HostedRecord>;
+  #askedMs = -Infinity;
+  #error: LicError | undefined;
+
+  constructor(variable: string, runtime: Runtime, fetch: () => Promise<HostedRecord>) {
+    this.name = `the key in ${variable}`;
+    this.#runtime = runtime;
+    this.#fetch = fetch;
+  }
+
+  async refresh(pauseMs: number): Promise<Verdict> {
+    const nowMs = this.#runtime.monotonic();
+    if (nowMs < this.#askedMs + pauseMs) return { isNew: false, error: this.#error };
+    try {
+      this.record = await this.#fetch();
+      this.#error = undefined;
+    } catch (error) {
+      this.#error = verdictError(errorCode(error), errorMessage(error));
+    }
+    this.#askedMs = this.#runtime.monotonic();
+    return { isNew: true, error: this.#error };
+  }
+}
+
+/** The error for the service's final refusal of a key, with what the user can do. Undefined for any other verdict. */
+export function refusalOf({ name }: HostedKey, { error }: Verdict): LicError | undefined {
+  if (error?.code === 'LICENSE_KEY_UNKNOWN')
+    return new LicError(
+      error.code,
+      `The vendor no longer knows ${name}: the license key has been replaced. Ask your administrator for the new key, and enter it.`,
+    );
+  if (error?.code !== 'SALE_ENDED') return undefined;
+  return new LicError(error.code, `The hosted seats of ${name} have ended. ${error.message}`);
+}
+
+/** The error for a key that has never had a record. */
+export function missingRecord({ name }: HostedKey, { error }: Verdict): LicError {
+  const message = `No hosted seats were found for ${name}. ${error?.message ?? 'It has been removed.'}`;
+  return verdictError(error?.code ?? 'NOT_ACTIVATED', message);
+}
