@@ -177,6 +177,7 @@ export const importOrder = {
     'cli',
   ],
   'apps/server/src/cli': [
+    'hosting',
     ['admin', 'licenses', 'office', 'servers', 'status'],
     ['seats', 'reports', 'console'],
     'definitions',
@@ -184,6 +185,7 @@ export const importOrder = {
   'apps/server/src/daemon': [['alerts', 'logging', 'metrics']],
   'apps/server/src/jobs': ['seats', ['agent', 'run'], 'slurm'],
   'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], ['demo', 'by-key']],
+  'packages/hosting/src': ['storage', 'customer', 'process'],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor-office/src': [
     'causes',
@@ -200,6 +202,7 @@ export const importOrder = {
     'sales',
     'copy',
     'lookup',
+    'hosting',
     'servers',
     'shop',
     'staff',

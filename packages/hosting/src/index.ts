@@ -3,4 +3,8 @@
  *
  * @packageDocumentation
  */
+export type { HostingProblem } from './process/hosting-metrics.ts';
+export type { SendPull } from './process/office-link.ts';
+export { type Hosting, type HostingHealth, type HostingOptions, startHosting } from './process/start-hosting.ts';
+export { type DirectoryStorageOptions, openDirectoryStorage } from './storage/directory-storage.ts';
 export type { CustomerStorage, HostingStorage } from './storage/hosting-storage.ts';

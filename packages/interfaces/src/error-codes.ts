@@ -1,5 +1,6 @@
 /** The codes of all errors that this system throws, apart from those of the operating system, such as `ENOENT`. */
 export const errorCodes = [
+  'ACCESS_REFUSED',
   'ACTIVATION_UNAVAILABLE',
   'ADDRESS_INVALID',
   'ADMIN_FAILED',

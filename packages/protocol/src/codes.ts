@@ -33,6 +33,8 @@ export const errorCodes = {
   UNAUTHORIZED: { retryable: false },
   /** The configuration does not let this web page connect, or make administrative requests. */
   ORIGIN_REFUSED: { retryable: false },
+  /** Hosted seats: the hello has no valid proof of access. The refusal is unsigned, so it is never final. */
+  ACCESS_REFUSED: { retryable: true },
   /** An administrative verb failed; `details.reason` has a more specific code. */
   ADMIN_FAILED: { retryable: false },
   /** A reload would replace more than one server, or a second one before the first has joined. */

@@ -10,6 +10,7 @@ export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { withProof } from './servers/messages.ts';
 export { ServerDesk } from './servers/server-desk.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
+export { boundedLogger } from './service/bounded-logger.ts';
 export { type CallInput, type CallName, type CallResult, pathOfCall, runCall } from './staff/calls.ts';
 export type { CallContext } from './staff/declare-call.ts';
 export { fillDemo } from './staff/demo.ts';

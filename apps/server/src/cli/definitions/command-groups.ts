@@ -65,6 +65,7 @@ export const commandGroups = {
     sell: 'record a sale, and print its license key',
     issue: "issue a trial, a renewal, or a customer's license file",
     customers: 'list who has which products until when',
+    hosting: "run your customers' license servers for them",
     'test-server': "run a server for a product's tests",
   },
 } as const;

@@ -4,6 +4,7 @@ import { productVersion } from '../../system/product-version.ts';
 import { addAdminCommands } from './admin-commands.ts';
 import { commandLineOf } from './command-line.ts';
 import { addHelp } from './help.ts';
+import { addHostingCommands } from './hosting-commands.ts';
 import { addLicenseCommands } from './license-commands.ts';
 import { addOfficeCommands } from './office-commands.ts';
 import { joinRepeatedLists } from './options.ts';
@@ -33,6 +34,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
   const commandLine = commandLineOf(program, setExitCode);
   addLicenseCommands(commandLine);
   addOfficeCommands(commandLine);
+  addHostingCommands(commandLine);
   addServerCommands(commandLine);
   addSeatCommands(commandLine);
   addSlurmCommands(commandLine);

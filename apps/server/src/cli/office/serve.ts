@@ -1,5 +1,5 @@
 import { createSecureContext } from 'node:tls';
-import { type LicenseSigner, parseAddressRanges } from '@lic/core';
+import type { LicenseSigner } from '@lic/core';
 import { errorMessage, type HttpHandler, type Logger } from '@lic/interfaces';
 import { isLoopback } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
@@ -8,6 +8,7 @@ import { ws } from '@lic/transport-ws';
 import { OfficeService } from '@lic/vendor/service';
 import { catalogName } from '@lic/vendor/store';
 import { hostIn, isBindable } from '../../config/address.ts';
+import { rangesOf } from '../../config/address-ranges.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
 import { readPem } from '../../files/read-file.ts';
@@ -139,12 +140,6 @@ function addressOf(
   throw usageError(
     `Keys would reach ${listen} without TLS. Add --tls-cert and --tls-key, or name your HTTPS proxy with --trusted-proxy.`,
   );
-}
-
-function rangesOf(option: string, texts: readonly string[]) {
-  const ranges = parseAddressRanges(texts);
-  if (ranges === undefined) throw usageError(`${option} needs an IP address, or a range such as 10.0.0.0/8.`);
-  return ranges;
 }
 
 async function signersOf({ key: keys = [], signer: commands = [] }: ServeOptions): Promise<LicenseSigner[]> {

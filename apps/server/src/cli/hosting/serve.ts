@@ -1,0 +1,86 @@
+import { checkedVendorUrl } from '@lic/client/internal';
+import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
+import { errorMessage } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { isBindable } from '../../config/address.ts';
+import { rangesOf } from '../../config/address-ranges.ts';
+import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
+import { exitSoon } from '../../daemon/thread-pool.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readText } from '../../files/read-file.ts';
+import { backgroundOutput } from '../../output/background-output.ts';
+import { withPriority } from '../../output/journal.ts';
+import { plain, print } from '../../output/print.ts';
+import { untilInterrupted } from '../../system/interrupted.ts';
+import { notifyReady } from '../../system/readiness.ts';
+import { hasTerminal } from '../../system/terminal.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { openHostingService } from './hosting-service.ts';
+
+/** Options of `lic hosting serve`. */
+interface ServeOptions {
+  readonly officeUrl: string;
+  readonly secret: string;
+  readonly data: string;
+  readonly listen: string;
+  readonly httpListen?: string;
+  readonly trustedProxy?: readonly string[];
+  readonly metricsFrom?: readonly string[];
+  readonly restored?: boolean;
+  readonly json?: boolean;
+}
+
+/** `lic hosting serve`: runs until SIGTERM or SIGINT, or until its terminal closes. */
+export async function serve(options: ServeOptions): Promise<number> {
+  const settings = {
+    officeUrl: officeUrlOf(options.officeUrl),
+    listen: checkedListen('--listen', options.listen),
+    httpListen: options.httpListen === undefined ? undefined : checkedListen('--http-listen', options.httpListen),
+    trustedProxies: options.trustedProxy && rangesOf('--trusted-proxy', options.trustedProxy),
+    metricsReaders: options.metricsFrom && rangesOf('--metrics-from', options.metricsFrom),
+    secret: await readSecret(options.secret),
+    data: options.data,
+    isRestored: options.restored,
+  };
+  const log = backgroundOutput(2);
+  const logger = createPinoLogger('info', { write: (line) => log.write(withPriority(line)) });
+  using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
+  const hadTerminal = hasTerminal();
+  process.on('SIGHUP', () => {
+    if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
+  });
+  {
+    await using service = await openHostingService({ ...settings, logger });
+    const { address, httpUrl } = service;
+    if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, address, httpUrl }));
+    else announce(address, httpUrl);
+    notifyReady(logger.warn);
+    logger.info('the hosting process stops', { signal: await interrupted.first });
+  }
+  // Clients that don't close their connections would keep the process alive.
+  return await exitSoon(0, runtime);
+}
+
+function announce(address: string, httpUrl: string | undefined): void {
+  print(`Serving hosted seats at ${address}`);
+  if (httpUrl !== undefined) print(`The health check is at ${httpUrl}/health, and the metrics are at /metrics`);
+}
+
+function officeUrlOf(text: string): string {
+  try {
+    return checkedVendorUrl(text);
+  } catch (error) {
+    throw usageError(`--office-url: ${errorMessage(error)}`);
+  }
+}
+
+function checkedListen(option: string, listen: string): string {
+  if (isBindable(`tls://${listen}`)) return listen;
+  throw usageError(`${option} needs HOST:PORT, such as 127.0.0.1:7443, not ${plain(listen)}.`);
+}
+
+async function readSecret(path: string): Promise<HostingSecret> {
+  const secret = parseHostingSecret(await readText(path, fileKinds.token));
+  if (secret !== undefined) return secret;
+  throw usageError(`${plain(path)} is not a hosting secret. Write one with lic office hosting-secret -o FILE.`);
+}

@@ -1,0 +1,168 @@
+import { encodeBase64url } from '@lic/core';
+import type { HostingPullAnswer } from '@lic/core/internal';
+import type { Logger, Runtime, Timer } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
+import type { CustomerStorage } from '../storage/hosting-storage.ts';
+import { type CustomerRecord, decodeRecord, encodeRecord, isOutdated, withAnswer } from './customer-record.ts';
+import { hostingLimits } from './hosting-limits.ts';
+import type { HostingCounts } from './hosting-metrics.ts';
+import type { OfficeLink, PullKind } from './office-link.ts';
+
+const recordName = 'sale.json';
+const startIdBytes = 18;
+
+interface CustomerPullsParts {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly counts: HostingCounts;
+  readonly office: OfficeLink;
+  readonly storage: CustomerStorage;
+  readonly lossNoticedAtMs: number;
+  readonly label: string;
+  /** The public identity key of the customer's server. */
+  readonly identity: string;
+  /** Puts the record into force after an answer was stored. Never rejects. */
+  readonly onAnswer: () => Promise<void>;
+}
+
+/** The two ways to wait for a pull. Neither promise rejects. */
+interface Pull {
+  /** Resolves when the answer is in force, or the pull has failed. */
+  readonly ended: Promise<void>;
+  /** Resolves then too, but at most a second after the pull began, so that two waits of one checkout don't add up. */
+  readonly endedOrOverdue: Promise<void>;
+}
+
+const noPull: Pull = { ended: Promise.resolve(), endedOrOverdue: Promise.resolve() };
+
+/** Keeps one customer's stored record up to date with the office. */
+export class CustomerPulls {
+  readonly #parts: CustomerPullsParts;
+  readonly #writes = new SerialQueue();
+  #record: CustomerRecord;
+  #inFlight: Pull | undefined;
+  #nextAllowedAtMs = Number.NEGATIVE_INFINITY;
+  /** Whether the last attempt has brought an answer. */
+  #isCurrent = false;
+  #periodic: Timer | undefined;
+
+  private constructor(parts: CustomerPullsParts, record: CustomerRecord) {
+    this.#parts = parts;
+    this.#record = record;
+  }
+
+  /** Reads the record. For a customer without any data, it stores a claim to the first start. */
+  static async open(parts: CustomerPullsParts): Promise<CustomerPulls> {
+    const { runtime, logger, storage, lossNoticedAtMs } = parts;
+    const bytes = await storage.read(recordName);
+    const stored = bytes && decodeRecord(bytes);
+    if (bytes !== undefined && stored === undefined)
+      logger.error("the office's stored answer is damaged, so the customer needs the office to start");
+
+    const isCopiedClaim = stored?.start !== undefined && stored.start.lossNoticedAtMs !== lossNoticedAtMs;
+    if (stored !== undefined && !isCopiedClaim) return new CustomerPulls(parts, stored);
+
+    const pulls = new CustomerPulls(parts, { sale: stored?.sale });
+    if (await storage.hasLog()) return pulls;
+    // The id is stored before the office sees it, so that a pull after a crash or a lost answer repeats it.
+    const start = { id: encodeBase64url(runtime.random(startIdBytes)), lossNoticedAtMs, isConfirmed: false };
+    await pulls.#update((record) => ({ ...record, start }));
+    return pulls;
+  }
+
+  /** The record as it is stored. */
+  get record(): CustomerRecord {
+    return this.#record;
+  }
+
+  /** Whether a pull would be allowed now, so that forgetting this object lifts no limit. */
+  get isAtRest(): boolean {
+    return this.#inFlight === undefined && this.#parts.runtime.monotonic() >= this.#nextAllowedAtMs;
+  }
+
+  /** Starts a pull unless a limit forbids it, or joins the one in flight. */
+  pull(kind: PullKind): Pull {
+    if (!this.isAtRest) return this.#inFlight ?? noPull;
+    const { runtime, office, label, identity } = this.#parts;
+    const { sale, start } = this.#record;
+    const answer = office.tryPull(kind, { label, identity, knownFile: sale?.license?.file, startId: start?.id });
+    if (answer === undefined) return noPull;
+
+    this.#nextAllowedAtMs = runtime.monotonic() + hostingLimits.pullGapMs;
+    this.#isCurrent = false;
+    const ended = this.#take(answer).finally(() => {
+      this.#inFlight = undefined;
+      if (this.#periodic !== undefined) this.startPeriodic();
+    });
+    const endedOrOverdue = new Promise<void>((resolve) => {
+      const timer = runtime.setTimer(hostingLimits.pullWaitMsMax, resolve);
+      void ended.then(() => {
+        timer.cancel();
+        resolve();
+      });
+    });
+    this.#inFlight = { ended, endedOrOverdue };
+    return this.#inFlight;
+  }
+
+  /** Pulls regularly from now on. */
+  startPeriodic(): void {
+    const { runtime } = this.#parts;
+    const intervalMs = this.#isCurrent ? hostingLimits.pullEveryMs : hostingLimits.pullRetryMs;
+    // Customers who woke together, as after a restart, must not pull together for ever.
+    const jitter = new DataView(runtime.random(2).slice().buffer).getUint16(0) / 2 ** 16 / 5;
+    this.#periodic?.cancel();
+    this.#periodic = runtime.setTimer(intervalMs * (1 - jitter), () => {
+      this.#isCurrent = false;
+      this.startPeriodic();
+      this.pull('routine');
+    });
+  }
+
+  stopPeriodic(): void {
+    this.#periodic?.cancel();
+    this.#periodic = undefined;
+  }
+
+  /** Removes the claim to the first start, so that a later loss of the log can't pass for one. */
+  spendFirstStart(): Promise<void> {
+    return this.#update(({ sale }) => ({ sale }));
+  }
+
+  /** Resolves once no pull writes to the storage. */
+  async settled(): Promise<void> {
+    await this.#inFlight?.ended;
+  }
+
+  async #take(pulled: Promise<HostingPullAnswer | undefined>): Promise<void> {
+    const { logger, counts, onAnswer } = this.#parts;
+    const answer = await pulled;
+    if (answer === undefined) return;
+    if (isOutdated(answer, this.#record)) {
+      counts.failures.add('outdated', 1);
+      const revisions = { revision: answer.revision, stored: this.#record.sale?.revision };
+      logger.warn("the office's answer is older than the stored one, and is ignored", revisions);
+      return;
+    }
+    try {
+      await this.#update((record) => withAnswer(record, answer));
+    } catch (error) {
+      counts.failures.add('storage', 1);
+      logger.error("the office's answer could not be stored", { err: error });
+      return;
+    }
+    this.#isCurrent = true;
+    await onAnswer();
+  }
+
+  /** A change counts only once it is stored. Otherwise a restart could bring an older license file back. */
+  #update(change: (record: CustomerRecord) => CustomerRecord): Promise<void> {
+    return this.#writes.run(async () => {
+      const record = change(this.#record);
+      const bytes = encodeRecord(record);
+      if (Buffer.compare(bytes, encodeRecord(this.#record)) === 0) return;
+      await this.#parts.storage.write(recordName, bytes);
+      this.#record = record;
+    });
+  }
+}

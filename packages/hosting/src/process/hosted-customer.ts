@@ -1,0 +1,254 @@
+import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import type { Logger, Runtime, Timer } from '@lic/interfaces';
+import { KeyedCounter, SerialQueue } from '@lic/overload';
+import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
+import type { CustomerStorage, HostingStorage } from '../storage/hosting-storage.ts';
+import { CustomerPulls } from './customer-pulls.ts';
+import { admits } from './customer-record.ts';
+import type { HeldConnection } from './held-connection.ts';
+import { hostingLimits } from './hosting-limits.ts';
+import type { HostingCounts } from './hosting-metrics.ts';
+import type { OfficeLink } from './office-link.ts';
+import { type Refusal, refuse } from './refusals.ts';
+
+/** What all customers of a process share. */
+export interface HostedCustomerParts {
+  /** Its `now` is license time. */
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly counts: HostingCounts;
+  readonly storage: HostingStorage;
+  readonly secret: HostingSecret;
+  readonly office: OfficeLink;
+  readonly version: string | undefined;
+  readonly startServer: (options: CustomerServerOptions) => Promise<CustomerServer>;
+  /** Called when the customer holds nothing any more. The object must get no further connection. */
+  readonly onAsleep: (label: string) => void;
+}
+
+/** What is read once, at the first proved connection. */
+interface Opened {
+  readonly storage: CustomerStorage;
+  readonly identity: CustomerServerOptions['identity'];
+  readonly pulls: CustomerPulls;
+}
+
+interface Running {
+  readonly server: CustomerServer;
+  /** The number of the license file in force. */
+  file: number;
+}
+
+/** One customer, from a proved connection until it sleeps again. It wakes and stops the server, and admits clients. */
+export class HostedCustomer {
+  readonly #label: string;
+  readonly #parts: HostedCustomerParts;
+  readonly #logger: Logger;
+  /** Starts, stops and changes of the license run one after the other, so that two servers never share the log. */
+  readonly #lifecycle = new SerialQueue();
+  /** The connections that the server has, with their access ids. */
+  readonly #served = new Map<HeldConnection, string>();
+  /** Connections that wait for a pull or a start. They count by id, so that a replaced key can't crowd out a valid one. */
+  readonly #waiting = new KeyedCounter();
+  #waitingCount = 0;
+  #opened: Opened | undefined;
+  #running: Running | undefined;
+  #retryAtMs = Number.NEGATIVE_INFINITY;
+  #sleepTimer: Timer | undefined;
+  #isStopped = false;
+
+  constructor(label: string, parts: HostedCustomerParts) {
+    this.#label = label;
+    this.#parts = parts;
+    this.#logger = parts.logger.child({ customer: label });
+  }
+
+  get isAwake(): boolean {
+    return this.#running !== undefined;
+  }
+
+  get connections(): number {
+    return this.#served.size;
+  }
+
+  get sessions(): number {
+    return this.#running?.server.sessions ?? 0;
+  }
+
+  /** Hands the connection to the server, or refuses it. Never rejects. */
+  async admit(connection: HeldConnection, accessId: string): Promise<void> {
+    this.#waiting.add(accessId, 1);
+    this.#waitingCount++;
+    const isCrowded = this.#waiting.get(accessId) > hostingLimits.connectionsPerCustomerMax;
+    const refusal = isCrowded ? 'connections' : ((await this.#prepare(accessId)) ?? this.#serve(connection, accessId));
+    if (refusal !== undefined) refuse(connection, refusal);
+    this.#parts.counts.connections.add(refusal ?? 'served', 1);
+    this.#waiting.add(accessId, -1);
+    this.#waitingCount--;
+    this.#sleepLater();
+  }
+
+  /** Stops the server for good. Its sessions stay in the log. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    this.#sleepTimer?.cancel();
+    await this.#lifecycle.run(() => this.#stopServer());
+    await this.#opened?.pulls.settled();
+  }
+
+  /** Wakes the server if the id is valid. Returns a refusal if the id is not, or if the office is needed. */
+  async #prepare(accessId: string): Promise<Refusal | undefined> {
+    const opened = this.#opened ?? (await this.#lifecycle.run(() => this.#open()));
+    if (opened === undefined) return this.#isStopped ? 'stopping' : 'failed';
+    const { pulls } = opened;
+
+    // An id that the record lacks may belong to a new key or a renewed sale, which only the office knows.
+    if (!admits(pulls.record, accessId)) await pulls.pull('routine').ended;
+    else if (this.#running === undefined) await pulls.pull('routine').endedOrOverdue;
+    else return undefined;
+
+    const { sale } = pulls.record;
+    if (sale === undefined) return 'office';
+    if (!admits(pulls.record, accessId)) return 'access';
+    if (sale.license === undefined) return 'office';
+    await this.#lifecycle.run(() => this.#startServer(opened));
+    return undefined;
+  }
+
+  /** Checks everything again without waiting, because an answer or a failure may have come during the start. */
+  #serve(connection: HeldConnection, accessId: string): Refusal | undefined {
+    if (this.#isStopped) return 'stopping';
+    if (this.#opened === undefined || !admits(this.#opened.pulls.record, accessId)) return 'access';
+    if (this.#running === undefined) return 'failed';
+    if (this.#served.size >= hostingLimits.connectionsPerCustomerMax) return 'connections';
+    if (!connection.isOpen) return undefined;
+    this.#served.set(connection, accessId);
+    connection.onClose(() => this.#served.delete(connection));
+    this.#running.server.accept(connection);
+    return undefined;
+  }
+
+  get #mayStart(): boolean {
+    return !this.#isStopped && this.#parts.runtime.monotonic() >= this.#retryAtMs;
+  }
+
+  async #open(): Promise<Opened | undefined> {
+    if (this.#opened !== undefined || !this.#mayStart) return this.#opened;
+    const { runtime, counts, office, secret } = this.#parts;
+    try {
+      const storage = this.#parts.storage.customer(this.#label);
+      const identity = await hostedIdentityOf(secret, this.#label);
+      const pulls = await CustomerPulls.open({
+        runtime,
+        counts,
+        office,
+        storage,
+        logger: this.#logger,
+        lossNoticedAtMs: this.#parts.storage.lossNoticedAtMs,
+        label: this.#label,
+        identity: identity.publicKey,
+        onAnswer: () => this.#enforceRecord(),
+      });
+      this.#opened = { storage, identity, pulls };
+    } catch (error) {
+      this.#noteFailure('storage', error);
+    }
+    return this.#opened;
+  }
+
+  async #startServer({ storage, identity, pulls }: Opened): Promise<void> {
+    const { sale, start } = pulls.record;
+    if (this.#running !== undefined || !this.#mayStart || sale?.license === undefined) return;
+    const { runtime, counts, version, startServer } = this.#parts;
+    let server: CustomerServer | undefined;
+    const stopIfFailed = async (error: unknown): Promise<void> => {
+      if (server === undefined || this.#running?.server !== server) return;
+      this.#noteFailure('server', error);
+      await this.#stopServer();
+      this.#sleepLater();
+    };
+    try {
+      server = await startServer({
+        runtime,
+        storage,
+        identity,
+        version,
+        logger: this.#logger,
+        vendorKeys: sale.vendorKeys,
+        license: sale.license.text,
+        isFirstStart: start?.isConfirmed === true,
+        lossNoticedAtMs: this.#parts.storage.lossNoticedAtMs,
+        beforeDenial: () => pulls.pull('denial').endedOrOverdue,
+        onIdle: () => this.#sleepLater(),
+        onFailed: (error) => void this.#lifecycle.run(() => stopIfFailed(error)),
+      });
+      // Until the first connection nothing is granted, so a crash before this write may use the claim again.
+      await pulls.spendFirstStart();
+    } catch (error) {
+      this.#noteFailure('server', error);
+      await server?.stop();
+      return;
+    }
+    this.#running = { server, file: sale.license.file };
+    counts.wakeUps++;
+    pulls.startPeriodic();
+  }
+
+  async #stopServer(): Promise<void> {
+    const running = this.#running;
+    this.#running = undefined;
+    this.#opened?.pulls.stopPeriodic();
+    await running?.server.stop();
+  }
+
+  #noteFailure(kind: 'storage' | 'server', error: unknown): void {
+    this.#retryAtMs = this.#parts.runtime.monotonic() + hostingLimits.restMs;
+    this.#parts.counts.failures.add(kind, 1);
+    this.#logger.error("a customer's server can't run", { err: error });
+  }
+
+  /** Closes the connections that the record no longer admits, and installs its license file. */
+  async #enforceRecord(): Promise<void> {
+    const opened = this.#opened;
+    if (opened === undefined) return;
+    for (const [connection, accessId] of this.#served) if (!admits(opened.pulls.record, accessId)) connection.close();
+    await this.#lifecycle.run(() => this.#installLicense(opened));
+  }
+
+  async #installLicense(opened: Opened): Promise<void> {
+    const running = this.#running;
+    const { sale } = opened.pulls.record;
+    if (running === undefined || sale?.license === undefined || sale.license.file <= running.file) return;
+    try {
+      await running.server.installLicense(sale.license.text, sale.vendorKeys);
+      running.file = sale.license.file;
+    } catch (error) {
+      this.#parts.counts.failures.add('license', 1);
+      this.#logger.error('a license file could not be installed; the next pull tries again', { err: error });
+    }
+  }
+
+  #sleepLater(): void {
+    if (this.#isStopped) return;
+    this.#sleepTimer?.cancel();
+    this.#sleepTimer = this.#parts.runtime.setTimer(hostingLimits.restMs, () => {
+      this.#sleepTimer = undefined;
+      void this.#lifecycle.run(() => this.#sleepIfIdle());
+    });
+  }
+
+  /** Each reason to stay awake ends with a call of `#sleepLater`. */
+  get #isIdle(): boolean {
+    return this.#waitingCount === 0 && this.#sleepTimer === undefined && this.#running?.server.isIdle !== false;
+  }
+
+  async #sleepIfIdle(): Promise<void> {
+    if (!this.#isIdle) return;
+    await this.#stopServer();
+    // A connection that has come during the stop waits in the queue, and wakes a new server.
+    if (!this.#isIdle || this.#isStopped) return;
+    if (this.#opened?.pulls.isAtRest === false) return this.#sleepLater();
+    this.#isStopped = true;
+    this.#parts.onAsleep(this.#label);
+  }
+}

@@ -1,0 +1,34 @@
+/** The limits of a hosting process. docs/reference/hosting.md lists them. */
+export const hostingLimits = {
+  /** The time from a connection's handshake to its hello. */
+  helloMsMax: 10_000,
+  /** The size of a hello. The process parses no longer message of a stranger. */
+  helloCharsMax: 4_096,
+  /** What a connection may send, with its hello, while its server wakes. */
+  heldCharsMax: 65_536,
+  heldFramesMax: 32,
+  connectionsPerCustomerMax: 2_000,
+  /**
+   * How long an idle server stays awake, and how long a failed one stays stopped. So a customer causes at most one
+   * wake-up in this time, and the process needs no rate limiter for a customer who sleeps.
+   */
+  restMs: 10_000,
+  /** The longest time between two successful pulls of a customer who is awake. Jitter shortens it by up to a fifth. */
+  pullEveryMs: 600_000,
+  /** The same after a pull that has failed, or that a limit has prevented. */
+  pullRetryMs: 60_000,
+  /** The shortest time between two pulls of one customer. */
+  pullGapMs: 10_000,
+  /** How long after its start a pull may delay a client whom the stored answer admits. */
+  pullWaitMsMax: 1_000,
+  /** The time after which a pull is given up. */
+  pullMsMax: 10_000,
+  /** Pulls before denials have a budget of their own, so that full pools can't keep other customers from starting. */
+  pullRates: {
+    denial: { perSecond: 10, burst: 50 },
+    routine: { perSecond: 50, burst: 200 },
+  },
+  pullsInFlightMax: { denial: 50, routine: 200 },
+  /** How long the result of a test write counts for the health check, and how long that write may take. */
+  probeMs: 5_000,
+} as const;

@@ -1,0 +1,61 @@
+import { type Family, single } from '@lic/interfaces/internal';
+import { KeyedCounter } from '@lic/overload';
+
+/** What a process has counted since its start. No key names a customer. */
+export class HostingCounts {
+  readonly connections = new KeyedCounter();
+  readonly pulls = new KeyedCounter();
+  readonly failures = new KeyedCounter();
+  wakeUps = 0;
+}
+
+const problemKinds = ['stopping', 'storage', 'office', 'clock'] as const;
+
+/** What does not work in a hosting process. docs/reference/hosting.md explains each kind. */
+export type HostingProblem = (typeof problemKinds)[number];
+
+/** The state of a process at one scrape. */
+export interface HostingFigures {
+  readonly counts: HostingCounts;
+  readonly problems: readonly HostingProblem[];
+  readonly awake: number;
+  readonly connections: number;
+  readonly sessions: number;
+}
+
+/** Every series exists from the start, so that Prometheus sees the first increase. */
+function countedBy(
+  counter: 'connections' | 'pulls' | 'failures',
+  { help, label, values }: { readonly help: string; readonly label: string; readonly values: readonly string[] },
+): Family<HostingFigures> {
+  return {
+    name: `lic_hosting_${counter}_total`,
+    help,
+    labels: [label],
+    samples: ({ counts }) => values.map((value) => [counts[counter].get(value), value]),
+  };
+}
+
+export const hostingFamilies: readonly Family<HostingFigures>[] = [
+  single('lic_hosting_awake_customers', 'Customers whose server runs.', ({ awake }) => awake),
+  single('lic_hosting_open_connections', "Connections of customers' servers.", ({ connections }) => connections),
+  single('lic_hosting_sessions', 'Sessions of the servers that run.', ({ sessions }) => sessions),
+  single('lic_hosting_wake_ups_total', "Starts of customers' servers.", ({ counts }) => counts.wakeUps),
+  countedBy('connections', {
+    help: 'New connections, by whether they were served or why they were refused.',
+    label: 'outcome',
+    values: ['served', 'stranger', 'access', 'connections', 'office', 'failed', 'stopping'],
+  }),
+  countedBy('pulls', { help: 'Pulls from the office.', label: 'outcome', values: ['answered', 'failed', 'limited'] }),
+  countedBy('failures', {
+    help: 'Failures that concern one customer, whom the log names.',
+    label: 'kind',
+    values: ['server', 'storage', 'license', 'outdated'],
+  }),
+  {
+    name: 'lic_hosting_problems',
+    help: 'What does not work, by kind.',
+    labels: ['kind'],
+    samples: ({ problems }) => problemKinds.map((kind) => [problems.includes(kind), kind]),
+  },
+];

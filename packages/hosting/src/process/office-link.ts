@@ -1,0 +1,84 @@
+import type { HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
+import { errorCode, errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { KeyedCounter, TokenBucket } from '@lic/overload';
+import { hostingLimits } from './hosting-limits.ts';
+import type { HostingCounts } from './hosting-metrics.ts';
+
+/** Sends one pull to the office. It rejects if the office refuses or can't be reached. */
+export type SendPull = (body: HostingPullBody, signal: AbortSignal) => Promise<HostingPullAnswer>;
+
+/** The budget that pays for a pull. */
+export type PullKind = keyof typeof hostingLimits.pullRates;
+
+interface OfficeLinkParts {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly counts: HostingCounts;
+  readonly sendPull: SendPull;
+}
+
+/** The way of all customers to the office. It limits the rate, the number and the duration of their pulls. */
+export class OfficeLink {
+  readonly #parts: OfficeLinkParts;
+  readonly #buckets = {
+    denial: new TokenBucket(hostingLimits.pullRates.denial),
+    routine: new TokenBucket(hostingLimits.pullRates.routine),
+  };
+  readonly #inFlightByKind = new KeyedCounter();
+  readonly #inFlight = new Set<AbortController>();
+  #isFailing = false;
+  #isClosed = false;
+
+  constructor(parts: OfficeLinkParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether the last pull has failed. */
+  get isFailing(): boolean {
+    return this.#isFailing;
+  }
+
+  /** Starts a pull, or returns undefined if a limit forbids it now. The result is undefined if the pull fails. */
+  tryPull(kind: PullKind, body: HostingPullBody): Promise<HostingPullAnswer | undefined> | undefined {
+    const { runtime, counts } = this.#parts;
+    if (this.#isClosed) return undefined;
+    const hasRoom = this.#inFlightByKind.get(kind) < hostingLimits.pullsInFlightMax[kind];
+    if (hasRoom && this.#buckets[kind].take(runtime.monotonic())) return this.#pull(kind, body);
+    counts.pulls.add('limited', 1);
+    return undefined;
+  }
+
+  /** Gives up the pulls in flight. */
+  close(): void {
+    this.#isClosed = true;
+    for (const pull of this.#inFlight) pull.abort();
+  }
+
+  async #pull(kind: PullKind, body: HostingPullBody): Promise<HostingPullAnswer | undefined> {
+    const { runtime, logger, counts, sendPull } = this.#parts;
+    const pull = new AbortController();
+    const givenUp = new Promise<never>((_resolve, reject) => {
+      const silence = `The office has not answered within ${hostingLimits.pullMsMax / 1_000} s.`;
+      pull.signal.addEventListener('abort', () => reject(new LicError('ACTIVATION_UNAVAILABLE', silence)));
+    });
+    const timer = runtime.setTimer(hostingLimits.pullMsMax, () => pull.abort());
+    this.#inFlight.add(pull);
+    this.#inFlightByKind.add(kind, 1);
+    try {
+      const answer = await Promise.race([givenUp, sendPull(body, pull.signal)]);
+      this.#isFailing = false;
+      counts.pulls.add('answered', 1);
+      return answer;
+    } catch (error) {
+      if (this.#isClosed) return undefined;
+      this.#isFailing = true;
+      counts.pulls.add('failed', 1);
+      logger.warn('a pull has failed', { customer: body.label, code: errorCode(error), reason: errorMessage(error) });
+      return undefined;
+    } finally {
+      timer.cancel();
+      this.#inFlight.delete(pull);
+      this.#inFlightByKind.add(kind, -1);
+    }
+  }
+}

@@ -1,0 +1,34 @@
+import type { Connection } from '@lic/interfaces';
+import { type ErrorCode, encodeServerMessage, errorCodes } from '@lic/protocol';
+import { hostingLimits } from './hosting-limits.ts';
+
+const refusals = {
+  // Every cause gets these words, so that a stranger can't tell whether a customer exists.
+  access: {
+    code: 'ACCESS_REFUSED',
+    message: 'These hosted seats need a valid license key. If your key was replaced, activate the new one.',
+  },
+  connections: {
+    code: 'TOO_MANY_CONNECTIONS',
+    message: `Your hosted seats have reached their limit of ${hostingLimits.connectionsPerCustomerMax} connections.`,
+  },
+  office: {
+    code: 'NOT_READY',
+    message: "Your hosted seats can't start until the vendor's service has sent their license. Try again shortly.",
+  },
+  failed: {
+    code: 'NOT_READY',
+    message: 'The server of your hosted seats has failed. Tell the vendor if this lasts.',
+  },
+  stopping: { code: 'NOT_READY', message: 'The server of your hosted seats is stopping. Try again shortly.' },
+} as const satisfies Record<string, { readonly code: ErrorCode; readonly message: string }>;
+
+/** Why the process does not hand a connection to a customer's server. */
+export type Refusal = keyof typeof refusals;
+
+/** Sends the refusal, and closes the connection. */
+export function refuse(connection: Connection, refusal: Refusal): void {
+  const { code, message } = refusals[refusal];
+  connection.send(encodeServerMessage({ t: 'error', code, message, retryable: errorCodes[code].retryable }));
+  connection.close();
+}

@@ -1,0 +1,114 @@
+import type { HostingSecret } from '@lic/core/internal';
+import type { Connection, Logger, Runtime } from '@lic/interfaces';
+import { writeFamilies } from '@lic/interfaces/internal';
+import { inSlices } from '@lic/overload';
+import { startCustomerServer } from '../customer/customer-server.ts';
+import { ProcessClock } from '../customer/process-clock.ts';
+import type { HostingStorage } from '../storage/hosting-storage.ts';
+import { Gate } from './gate.ts';
+import { HostedCustomer, type HostedCustomerParts } from './hosted-customer.ts';
+import { HostingCounts, type HostingProblem, hostingFamilies } from './hosting-metrics.ts';
+import { OfficeLink, type SendPull } from './office-link.ts';
+import { StorageProbe } from './storage-probe.ts';
+
+/** Options of {@link startHosting}. */
+export interface HostingOptions {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  /** The caller closes it after {@link Hosting.stop}. */
+  readonly storage: HostingStorage;
+  readonly secret: HostingSecret;
+  readonly sendPull: SendPull;
+  /** The product's version, for status. */
+  readonly version?: string | undefined;
+  /** Starts one customer's server. Default: the license server. */
+  readonly startServer?: HostedCustomerParts['startServer'];
+}
+
+/** The result of a health check. */
+export interface HostingHealth {
+  /** Whether the process can serve customers. It can while the office is down. */
+  readonly ok: boolean;
+  readonly problems: readonly HostingProblem[];
+}
+
+/** A running hosting process, without its sockets. */
+export interface Hosting extends AsyncDisposable {
+  /** Takes a new connection. It is the `onConnection` of a listener with TLS. */
+  readonly accept: (connection: Connection) => void;
+  /** The number of customers that the process has in memory. */
+  readonly customersInMemory: number;
+  health(): Promise<HostingHealth>;
+  /** The metrics in Prometheus's text format. */
+  metrics(): Promise<string>;
+  /** Closes all connections, and stops all servers. Their sessions stay in the logs. Idempotent. */
+  stop(): Promise<void>;
+}
+
+/** Starts a hosting process, which runs a customer's license server from its first connection until it is idle. */
+export async function startHosting(options: HostingOptions): Promise<Hosting> {
+  const { logger, storage, secret, sendPull, version, startServer = startCustomerServer } = options;
+  const clock = await ProcessClock.open(storage, { runtime: options.runtime, logger });
+  const { runtime } = clock;
+  const counts = new HostingCounts();
+  const office = new OfficeLink({ runtime, logger, counts, sendPull });
+  const probe = new StorageProbe(storage, { runtime, logger });
+  const customers = new Map<string, HostedCustomer>();
+  const onAsleep = (label: string): void => void customers.delete(label);
+  const parts = { runtime, logger, counts, storage, secret, office, version, startServer, onAsleep };
+  const gate = new Gate({
+    runtime,
+    secret,
+    counts,
+    onProved(connection, { id, label }) {
+      const customer = customers.get(label) ?? new HostedCustomer(label, parts);
+      customers.set(label, customer);
+      void customer.admit(connection, id);
+    },
+  });
+  let stopped: Promise<void> | undefined;
+
+  async function stopAll(): Promise<void> {
+    gate.close();
+    office.close();
+    await Promise.all([...customers.values()].map((customer) => customer.stop()));
+    await clock.close();
+  }
+
+  function stop(): Promise<void> {
+    stopped ??= stopAll();
+    return stopped;
+  }
+
+  async function health(): Promise<HostingHealth> {
+    if (stopped !== undefined) return { ok: false, problems: ['stopping'] };
+    const ok = await probe.isWritable();
+    const problems: HostingProblem[] = [];
+    if (!ok) problems.push('storage');
+    if (office.isFailing) problems.push('office');
+    if (clock.pendingLeapMs) problems.push('clock');
+    return { ok, problems };
+  }
+
+  async function metrics(): Promise<string> {
+    const { problems } = await health();
+    const figures = { counts, problems, awake: 0, connections: 0, sessions: 0 };
+    for (const customer of customers.values()) {
+      if (customer.isAwake) figures.awake++;
+      figures.connections += customer.connections;
+      figures.sessions += customer.sessions;
+    }
+    return inSlices(runtime, writeFamilies(hostingFamilies, figures));
+  }
+
+  return {
+    accept: (connection) => gate.accept(connection),
+    get customersInMemory() {
+      return customers.size;
+    },
+    health,
+    metrics,
+    stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
