@@ -18,4 +18,5 @@ export {
 } from './hosting/hosting-secret.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { startText } from './license/validity.ts';
+export { patternCount } from './policy/patterns.ts';
 export { contentOf, jsonSchemaOf, type Operation, openApiDocument } from './schema/openapi.ts';

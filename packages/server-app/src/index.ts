@@ -9,7 +9,13 @@ export { inSlices, SharedWork } from '@lic/overload';
 export type { UsageReader } from '@lic/usage';
 export { actionDetails } from './admin/audit/action-details.ts';
 export { type Restored, type RestoreOptions, restoreDataFolder } from './admin/backup/restore-data-directory.ts';
-export { clockRules } from './cluster/clock/license-time.ts';
+export {
+  acceptClock,
+  type ClockDecision,
+  clockAtStart,
+  clockRules,
+  decideClock,
+} from './cluster/clock/license-time.ts';
 export { type FormFromLedgerOptions, formFromLedger } from './cluster/forming/form-from-ledger.ts';
 export { featureExpiryNotices } from './cluster/license/feature-expiries.ts';
 export type { ClientLimits } from './edge/client-limits.ts';
@@ -19,6 +25,7 @@ export type { ServerReadings } from './observe/metrics/server-readings.ts';
 export { causeOf as noticeCause } from './observe/status/acknowledgements.ts';
 export type { Alert, AlertChannel, AlertOptions } from './options/alert-options.ts';
 export type { DirectoryOptions } from './options/directory-options.ts';
+export type { HostControls, ServerHost } from './options/server-host.ts';
 export type { ServerMeter } from './options/server-meter.ts';
 export type {
   CommonServerOptions,

@@ -1,4 +1,5 @@
 import type { Connection, Logger, Runtime } from '@lic/interfaces';
+import type { HostControls } from '@lic/server-app';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 
 /** What a hosting process gives the server of one customer. */
@@ -14,7 +15,7 @@ export interface CustomerServerOptions {
   /** Whether the office has recorded this start as the customer's first ever. Only then does an empty log open at once. */
   readonly isFirstStart: boolean;
   /**
-   * The storage's `lossNoticedAtMs`. An empty log, or one that was last written before that time, recovers, and grants
+   * The storage's `lossNoticedAtMs`. An empty log, or one that was not written since this value was set, recovers, and grants
    * nothing new until one longest hold after that time.
    */
   readonly lossNoticedAtMs: number;
@@ -35,8 +36,13 @@ export interface CustomerServer {
   readonly sessions: number;
   /** Takes a connection whose access is proved. Its first frame must be the client's hello. */
   accept(connection: Connection): void;
-  /** Installs a newer file of the vendor, without a confirmation. Resolves once it is in force. */
-  installLicense(text: string): Promise<void>;
+  /**
+   * Installs a newer file of the vendor, without a confirmation. Resolves once it is in force. `vendorKeys` replace
+   * those of the start.
+   */
+  installLicense(text: string, vendorKeys?: readonly string[]): Promise<void>;
+  /** Carries out an admin request for the vendor, such as adding the customer's first administrator. */
+  readonly administer: HostControls['administer'];
   /** Closes the connections, and releases everything. Sessions stay in the log. Never rejects. */
   stop(): Promise<void>;
 }

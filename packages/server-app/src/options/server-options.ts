@@ -16,6 +16,7 @@ import type { UsageReader } from '@lic/usage';
 import type { LimitedOptions } from '../edge/client-limits.ts';
 import type { AlertOptions } from './alert-options.ts';
 import type { DirectoryOptions } from './directory-options.ts';
+import type { ServerHost } from './server-host.ts';
 import type { ServerMeter } from './server-meter.ts';
 import type { SignInOptions } from './sign-in-options.ts';
 
@@ -75,12 +76,15 @@ export interface DiskServerOptions extends CommonServerOptions {
   readonly consensus: ConsensusFactory;
   /** Must not be open. */
   readonly store: LogStore;
+  readonly host?: undefined;
 }
 
 /** A server with its log in a shared service. Any number of the license's servers may run. */
 export interface SharedServerOptions extends CommonServerOptions {
   readonly consensus: SharedConsensus;
   readonly store?: undefined;
+  /** The process that hosts this server beside many others. Default: the server is on its own. */
+  readonly host?: ServerHost | undefined;
 }
 
 /** The options of all servers. */

@@ -37,11 +37,11 @@ export class ActiveClock extends PeriodicTask {
   #wasOverloaded = false;
   #graceMs: number = graceMsMax;
 
-  constructor(runtime: Runtime, marginMs: number, isOverloaded: () => boolean = () => false) {
+  constructor(runtime: Runtime, marginMs: number, isOverloaded: () => boolean = () => false, pollMs?: number) {
     super(runtime);
     this.#runtime = runtime;
     this.#isOverloaded = isOverloaded;
-    this.#pollMs = Math.min(pollMsMax, Math.max(pollMsMin, marginMs / 4));
+    this.#pollMs = pollMs ?? Math.min(pollMsMax, Math.max(pollMsMin, marginMs / 4));
     // The clock may not have been read since the last check.
     this.#stallMsMin = Math.max(marginMs, 2 * this.#pollMs);
     this.#lastMs = runtime.monotonic();

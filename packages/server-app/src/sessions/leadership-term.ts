@@ -3,6 +3,7 @@ import { errorCode, LicError, type Timer } from '@lic/interfaces';
 import { licensesOf } from '../cluster/license/licenses-of.ts';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { RivalWatch } from '../cluster/rivals/rival-watch.ts';
+import type { ServerHost } from '../options/server-host.ts';
 import type { SessionService } from './session-service.ts';
 
 /** An operator's `lic recover` that may not be in the log yet. */
@@ -10,6 +11,14 @@ export interface Recovery {
   isDue(): boolean;
   /** Called once the recovery is in the log. */
   done(): Promise<void>;
+}
+
+/** What the term of a hosted server does in addition. */
+interface HostedTerm {
+  readonly host: Pick<ServerHost, 'openingWaitMs' | 'onFailed'>;
+  /** Brings the ledger up to the present. */
+  catchUp(): Promise<void>;
+  onServing(): void;
 }
 
 export interface LeadershipTermParts
@@ -22,6 +31,7 @@ export interface LeadershipTermParts
   /** Whether all servers were started with `--new`. */
   readonly isNew: boolean;
   readonly recovery: Recovery;
+  readonly hosted?: HostedTerm | undefined;
   readonly rivals: Pick<RivalWatch, 'lead' | 'stop' | 'recoveredMs'>;
   /** The highest ledger version that all servers know; null if a server does not report its version. */
   readonly versionKnownByAll: () => Promise<number | null>;
@@ -89,12 +99,18 @@ export class LeadershipTerm {
   }
 
   async #begin(term: number): Promise<void> {
-    const { ledger, logger, runtime, recovery, rivals } = this.#parts;
+    const { ledger, logger, runtime, recovery, rivals, hosted, propose } = this.#parts;
+    const openingWaitMs = (): number => hosted?.host.openingWaitMs(ledger.longestHoldMs()) ?? ledger.longestHoldMs();
     try {
       if (ledger.summary().licenseHash === null) await this.#initialize();
+      if (hosted !== undefined) await hosted.catchUp();
       if (recovery.isDue()) await this.#recover();
+      // The wait of a hosted server may have passed while it slept, and its first checkout must not be denied then.
+      if (!ledger.summary().isOpen && openingWaitMs() === 0) await propose({ kind: 'opened' });
     } catch (error) {
       if (this.#term !== term) return;
+      // No other server can take over, and a client waits: the host decides when to try again.
+      if (hosted !== undefined) return hosted.host.onFailed(error);
       logger.debug('the ledger could not be initialized yet', { code: errorCode(error) });
       this.#timer = runtime.setTimer(retryMs, () => void this.#begin(term));
       return;
@@ -104,7 +120,8 @@ export class LeadershipTerm {
     if (meeting !== undefined) await meeting;
     if (this.#term !== term) return;
     this.#serve(this.#parts.createSessions());
-    if (!ledger.summary().isOpen) this.#enableCheckouts(term, ledger.longestHoldMs());
+    if (!ledger.summary().isOpen) this.#enableCheckouts(term, openingWaitMs());
+    hosted?.onServing();
   }
 
   #serve(sessions: SessionService | undefined): void {

@@ -149,7 +149,7 @@ export function resumeCommand(message: ResumeMessage): Unstamped {
 
 type Item = NonNullable<CheckoutMessage['more']>[number];
 
-function itemOf(item: Item): CheckoutItem {
+export function itemOf(item: Item): CheckoutItem {
   const { feature, count } = item;
   return addOptionalFields({ feature, count }, item);
 }

@@ -1,4 +1,4 @@
-import type { GrantView, LedgerEvent, LedgerReply, QueueView } from '@lic/core';
+import type { Denial, GrantView, LedgerEvent, LedgerReply, QueueView } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
 import type { ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
@@ -18,6 +18,8 @@ export interface SessionEventsParts
   readonly endings: EndingGrants;
   readonly shares: AddressShares;
   readonly disconnects: Disconnects;
+  /** Adds the times to a denial that the ledger can't know. */
+  readonly withTimes: (denial: Denial) => Denial;
 }
 
 /** Follows the ledger's events: keeps the timers and counts of sessions, and sends clients their notifications. */
@@ -132,7 +134,7 @@ export class SessionEvents {
   }
 
   #unqueued({ entry, denial }: Extract<LedgerEvent, { kind: 'unqueued' }>): void {
-    const { holds, bindings, ledger, options } = this.#parts;
+    const { holds, bindings, ledger, options, withTimes } = this.#parts;
     const { session, checkoutSeq } = entry;
     holds.changed(session);
     const binding = bindings.get(session);
@@ -140,7 +142,7 @@ export class SessionEvents {
     const claimed = ledger.session(session);
     const seesNames = binding.link.hasRole === true || options.areNamesPublic;
     const { epoch, link } = binding;
-    const shown = ledger.shownDenial(denial, { ...entry, address: link.address });
+    const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }));
     link.send(deniedMessage({ seq: checkoutSeq, claimed, seesNames }, { epoch, denial: shown }));
   }
 

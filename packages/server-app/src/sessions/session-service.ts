@@ -1,4 +1,4 @@
-import { type LedgerEvent, type LedgerReply, termsVersion } from '@lic/core';
+import { type Denial, type LedgerEvent, type LedgerReply, termsVersion } from '@lic/core';
 import { type CloseReason, errorCode, isLicError, type PeerId } from '@lic/interfaces';
 import { StormDetector } from '@lic/overload';
 import type { ClientMessage, ResumeMessage, ServerMessage, SessionMessage } from '@lic/protocol';
@@ -15,7 +15,9 @@ import { DeadlineScheduler } from './deadline-scheduler.ts';
 import { Disconnects } from './disconnects.ts';
 import { EndingGrants } from './ending-grants.ts';
 import { HoldTimers } from './hold-timers.ts';
+import { hostedDenial } from './hosted-denial.ts';
 import { IdleMonitor } from './idle-monitor.ts';
+import { LastChance } from './last-chance.ts';
 import { LeaseExtender } from './lease-extender.ts';
 import { ReceiptSigner } from './receipts.ts';
 import { RequestProposer } from './request-proposer.ts';
@@ -70,6 +72,7 @@ export class SessionService {
   readonly #storm: StormDetector;
   readonly #leases: LeaseExtender;
   readonly #receipts: ReceiptSigner;
+  readonly #lastChance: LastChance | undefined;
   #isStopped = false;
 
   constructor(parts: SessionServiceParts) {
@@ -96,7 +99,8 @@ export class SessionService {
     this.#disconnects = new Disconnects({ logger, ledger, propose });
     this.#storm = new StormDetector(runtime);
     this.#leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
-    this.#leases.start();
+    // A hosted server has too few sessions to need longer leases.
+    if (options.host === undefined) this.#leases.start();
     this.#receipts = new ReceiptSigner({ options, runtime, logger, ledger, peers });
     this.#proposer = new RequestProposer({
       queue: this.#queue,
@@ -119,7 +123,17 @@ export class SessionService {
       endings: this.#endings,
       shares: this.#shares,
       disconnects: this.#disconnects,
+      withTimes: (denial) => this.#withTimes(denial),
     });
+    this.#lastChance =
+      options.host &&
+      new LastChance({
+        ledger,
+        signerGuard,
+        host: options.host,
+        contextOf: (features) => this.contextOf(features),
+        serve: (link, message) => this.#serve(link, message),
+      });
   }
 
   /** Called when this server's term has ended. The service grants and confirms nothing from then on. */
@@ -129,7 +143,11 @@ export class SessionService {
   }
 
   /** Answers a request that goes through the log. */
-  async request(link: ClientLink, message: SessionMessage): Promise<void> {
+  request(link: ClientLink, message: SessionMessage): Promise<void> {
+    return this.#lastChance?.request(link, message) ?? this.#serve(link, message);
+  }
+
+  async #serve(link: ClientLink, message: SessionMessage): Promise<void> {
     const isOpening = mayOpen(message);
     if (!isOpening && !this.#isBound(link, message)) return;
     // A repeated first request does not count against the address's limit again.
@@ -167,7 +185,13 @@ export class SessionService {
       address: link.address,
       isBorrow: message.t === 'borrow',
     });
-    return replyMessage({ id, seq, claimed, seesNames }, { ...reply, denial });
+    this.#lastChance?.denied(denial.code);
+    return replyMessage({ id, seq, claimed, seesNames }, { ...reply, denial: this.#withTimes(denial) });
+  }
+
+  #withTimes(denial: Denial): Denial {
+    const { options, ledger, clock } = this.#parts;
+    return hostedDenial({ options, ledger, clock, bindings: this.#bindings, holds: this.#holds }, denial);
   }
 
   /** Takes borrowed seats back, or accepts those from before a recovery. This needs no session, and may be repeated. */

@@ -72,6 +72,18 @@ export class UsageSigner {
     });
   }
 
+  /** The license time at which the unsigned lines are due to be signed; Infinity if there are none. */
+  get dueAtMs(): number {
+    const { ledger, options } = this.#parts;
+    const { unsigned, unsignedSinceMs } = ledger.usage();
+    return unsigned === 0 ? Infinity : unsignedSinceMs + (options.usage?.signAfterMs ?? signAfterMsDefault);
+  }
+
+  /** Signs the record up to its end, and returns whether the ledger has taken the signature. */
+  signNow(): Promise<boolean> {
+    return this.#signHead(this.#parts.propose);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#timer?.cancel();
@@ -120,11 +132,12 @@ export class UsageSigner {
     });
   }
 
-  async #signHead(propose: Propose): Promise<void> {
+  async #signHead(propose: Propose): Promise<boolean> {
     const { scheme, identity } = this.#parts.options;
     const { records: signed, hash: head } = this.#parts.ledger.usage();
     const bytes = await scheme.sign(identity.privateKeyPem, usageSignedBytes({ signed, head }));
     const signature = Buffer.from(bytes).toString('base64url');
-    await propose({ kind: 'sign', signed, head, key: identity.publicKey, signature });
+    const { reply } = await propose({ kind: 'sign', signed, head, key: identity.publicKey, signature });
+    return reply.kind !== 'rejected';
   }
 }

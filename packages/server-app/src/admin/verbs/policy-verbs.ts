@@ -146,7 +146,7 @@ function groupLine({ kind, name, change, joins, leaves }: GroupChange): string {
 
 /** Throws `POLICY_INVALID` with the lines that are wrong. */
 function read(
-  { ledger }: VerbContext,
+  { ledger, options }: VerbContext,
   text: string,
 ): {
   readonly document: PolicyDocument;
@@ -154,6 +154,7 @@ function read(
   readonly doubts: readonly PolicyIssue[];
 } {
   const { document, warnings: doubts } = reviewPolicy(text);
+  options.host?.checkPolicy(document);
   const issues = checkPolicy(document, ledger.license()?.features ?? []);
   const errors = issues.filter(({ isRemark }) => isRemark !== true);
   if (errors.length > 0) throw invalidPolicy(errors);

@@ -19,6 +19,8 @@ export interface TriadClock {
    * accepted. 0 if nothing was ever applied and the clocks have not agreed yet: then nothing may be proposed.
    */
   stampMs(): number;
+  /** Keeps stamps from advancing beyond this time. Only the clock of a hosted server can be held. */
+  holdAt?(atMs: number): void;
   /** Whether enough clocks agree now. Otherwise time advances from the last agreement. */
   readonly isAgreed: boolean;
   /**

@@ -43,7 +43,10 @@ export interface ClientHandlers {
    * Handles a message after the hello. Resolves once it is answered. Returns undefined if the message does not count as
    * a request in flight.
    */
-  message(link: ClientLink, message: Exclude<ClientMessage, HelloMessage>): Promise<void> | undefined;
+  message(
+    link: ClientLink & Pick<HubLink, 'delay'>,
+    message: Exclude<ClientMessage, HelloMessage>,
+  ): Promise<void> | undefined;
   closed(link: ClientLink, reason: CloseReason): void;
 }
 

@@ -1,5 +1,6 @@
 import { createLedger, ledgerVersions } from '@lic/core';
 import { notice } from '@lic/protocol';
+import { createHostedClock } from '../../cluster/clock/hosted-clock.ts';
 import { createTriadClock } from '../../cluster/clock/triad-clock.ts';
 import { generateId } from '../../cluster/forming/directory-record.ts';
 import { FailbackController } from '../../cluster/leadership/failback-controller.ts';
@@ -62,16 +63,21 @@ export function composeCluster(
   const { self } = peers;
   const calls = createPeerCalls(peers, { runtime });
   serverAddresses.follow({ runtime, peers, calls, onChange: () => roster.readdressed() });
-  const clock = createTriadClock({
-    runtime,
-    logger,
-    network: peers,
-    members: () => roster.voters,
-    licenseTimeMs: () => ledger.summary().licenseTimeMs,
-    isAloneEnough: logRules.isOwnClockEnough,
-  });
+  const licenseTimeMs = (): number => ledger.summary().licenseTimeMs;
+  const clock =
+    options.host !== undefined
+      ? createHostedClock(runtime, licenseTimeMs)
+      : createTriadClock({
+          runtime,
+          logger,
+          network: peers,
+          members: () => roster.voters,
+          licenseTimeMs,
+          isAloneEnough: logRules.isOwnClockEnough,
+        });
   const status = new ServerStatus({ logRules, ledger, roster, peers, clock });
   clock.onChange(() => status.changed());
+  if (options.host !== undefined) status.onChange(() => options.host?.onChange());
   const signerGuard = new SignerGuard({ runtime, logger, self, ledger, license });
   const context: ClusterComponents = {
     options,

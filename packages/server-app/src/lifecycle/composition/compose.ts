@@ -7,6 +7,8 @@ import { LicenseNoticeLog } from '../../observe/watchers/license-notice-log.ts';
 import { Readiness } from '../../observe/watchers/readiness.ts';
 import { ActiveClock } from '../../sessions/active-clock.ts';
 import { BorrowService } from '../../sessions/borrow-service.ts';
+import type { LeadershipTerm } from '../../sessions/leadership-term.ts';
+import { Waking } from '../../sessions/waking.ts';
 import { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { UsageSigner } from '../../usage/usage-signer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
@@ -17,6 +19,9 @@ import { composeEdge, isOverloaded } from './edge-components.ts';
 import { composeObserve, factsOf } from './observe-components.ts';
 import { composeConsensus, composeStateMachine, followConsensus, watchDataDirectory } from './replicated-log.ts';
 import { composeTerm } from './session-components.ts';
+
+/** A hosted server looks for stalls this seldom, ms: its process has thousands, and their leases are long. */
+const hostedStallPollMs = 2_500;
 
 /** Creates the components that a server has from its start, layer by layer. Nothing is dialled, read or written yet. */
 export function composeServer(parts: ServerParts): ComposedServer {
@@ -40,7 +45,12 @@ export function composeServer(parts: ServerParts): ComposedServer {
     ...edge,
     usage,
     stateMachine: composeStateMachine(layerParts),
-    activeClock: new ActiveClock(options.runtime, options.settings.marginMs, context.isOverloaded),
+    activeClock: new ActiveClock(
+      options.runtime,
+      options.settings.marginMs,
+      context.isOverloaded,
+      options.host && hostedStallPollMs,
+    ),
     member: undefined,
   };
   return server;
@@ -51,14 +61,36 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const { activeClock, localActions, rollbacks, usage, reports, demand } = server;
   const { consensus, gate, propose } = composeConsensus(server, joined);
   const context: MemberContext = { ...server, consensus, propose, isHalted: () => states.isHalted || rivals.isHalted };
-  const { options, runtime, logger, timing, logRules, self, ledger, license, peers, calls, clock, status } = context;
+  const { options, runtime, logger, timing, logRules, self, ledger, license, signerGuard } = context;
+  const { peers, calls, clock, status } = context;
   const cluster = composeMemberCluster(context, parts);
   const { failback, states, versions, rivals, duplicates, members } = cluster;
   const borrows = new BorrowService({ options, logRules, ledger, peers, propose });
   const { isNew } = joined.formed;
   const { recovery } = parts.backend;
-  const term = composeTerm(context, { activeClock, borrows, rivals, versions, isNew, recovery });
   const signer = new UsageSigner({ options, runtime, logger, ledger, clock, status, consensus, propose, gate });
+  const { host } = options;
+  const waking =
+    host && new Waking({ options, runtime, self, logRules, ledger, license, signerGuard, clock, propose, signer });
+  const hosted = host &&
+    waking && {
+      host,
+      catchUp: () => waking.catchUp(),
+      onServing: () =>
+        host.onServing({
+          installLicense: () => waking.installLicense(),
+          administer: (request) => admin.run(request, self),
+        }),
+    };
+  const term: LeadershipTerm = composeTerm(context, {
+    activeClock,
+    borrows,
+    rivals,
+    versions,
+    isNew,
+    recovery,
+    hosted,
+  });
   const directory = new DirectorySync({ options, runtime, logger, ledger, status, propose });
   const admin = composeMemberAdmin(server, context, { failback, states, borrows, term, signer, directory });
   if (joined.isContinued && usage !== undefined) usage.onFound = (mark) => rollbacks.expect('usage', mark);
@@ -67,24 +99,29 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const noticeLog = new LicenseNoticeLog({ options, runtime, logger, timing, ledger, license, clock, consensus });
   const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
-  const tasks = [
-    failback,
-    states,
-    versions,
-    duplicates,
-    members,
-    term,
-    signer,
-    directory,
-    localActions,
-    noticeLog,
-    disk,
-    readiness,
-    new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand }),
-    new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
-    rollbacks,
-    ...detectors,
-  ];
+  const sweeper = new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand });
+  // A hosted server has no peers, directory or disk to watch, and its process pays for each timer thousands of times.
+  const tasks =
+    host !== undefined
+      ? [members, term, signer, localActions, sweeper, rollbacks]
+      : [
+          failback,
+          states,
+          versions,
+          duplicates,
+          members,
+          term,
+          signer,
+          directory,
+          localActions,
+          noticeLog,
+          disk,
+          readiness,
+          sweeper,
+          new IncidentRecorder({ options, runtime, logger, self, ledger, calls, status, propose }),
+          rollbacks,
+          ...detectors,
+        ];
   const member = { ...context, ...cluster, term, admin, signer, directory, disk, readiness, checkForOlderCopy, tasks };
   followConsensus(server, member);
   return member;

@@ -5,6 +5,7 @@ import { ClientDetour } from '../../cluster/rivals/client-detour.ts';
 import { ClientHub } from '../../edge/clients/client-hub.ts';
 import { ConnectionCounts } from '../../edge/clients/connection-counts.ts';
 import { isOverHttp } from '../../edge/clients/over-http.ts';
+import { errorReply } from '../../edge/clients/refusals.ts';
 import { WebPages } from '../../edge/clients/web-pages.ts';
 import { Relays } from '../../edge/relay/relays.ts';
 import { choosesServer } from '../../observe/watchers/relay-watch.ts';
@@ -72,7 +73,12 @@ export function composeEdge(
       message: (link, message): Promise<void> | undefined => {
         if (link.relayedBy !== undefined && !isOverHttp(link) && choosesServer(link))
           relayWatch.received(link, link.relayedBy);
-        return router.receive(link, message);
+        if (options.host !== undefined) link.delay(options.host.delayAfter(message));
+        const refusal = options.host?.refusalOf(message);
+        if (refusal === undefined) return router.receive(link, message);
+        const { code, message: text, details } = refusal;
+        link.send(errorReply(code, text, { ...('id' in message && { id: message.id }), ...(details && { details }) }));
+        return undefined;
       },
       closed: (link, reason) => {
         relays.closed(link);

@@ -15,7 +15,7 @@ const lostText = 'Its triad continues as a new instance, and this server has no 
 
 /** Makes the ledger the state machine of consensus, and passes each applied command's events on to the components. */
 export function composeStateMachine({ context, usage, server }: LayerParts): LedgerStateMachine {
-  const { ledger, logger, license, roster, signerGuard, status } = context;
+  const { options, ledger, logger, license, roster, signerGuard, status } = context;
   const followLicense = (): void => {
     const inForce = ledger.license();
     const { licenseHash } = ledger.summary();
@@ -41,6 +41,7 @@ export function composeStateMachine({ context, usage, server }: LayerParts): Led
       member?.term.sessions?.applied(events);
       if (lines.length > 0) member?.signer.schedule();
       queries.applied(result);
+      options.host?.onChange();
     },
     onRestored: () => {
       usage?.restored();

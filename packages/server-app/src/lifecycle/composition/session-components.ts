@@ -5,7 +5,9 @@ import { LeadershipTerm, type LeadershipTermParts } from '../../sessions/leaders
 import { SessionService } from '../../sessions/session-service.ts';
 import type { Member } from './components.ts';
 
-interface TermParts extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'rivals'>, Pick<Member, 'versions'> {
+interface TermParts
+  extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'rivals' | 'hosted'>,
+    Pick<Member, 'versions'> {
   readonly activeClock: ActiveClock;
   readonly borrows: BorrowService;
 }
@@ -13,7 +15,7 @@ interface TermParts extends Pick<LeadershipTermParts, 'isNew' | 'recovery' | 'ri
 /** Creates the component that serves sessions, with a new `SessionService` in each of this server's terms as leader. */
 export function composeTerm(
   context: MemberContext,
-  { activeClock, borrows, rivals, versions, isNew, recovery }: TermParts,
+  { activeClock, borrows, rivals, versions, isNew, recovery, hosted }: TermParts,
 ): LeadershipTerm {
   const { options, runtime, logger, logRules, ledger, license, signerGuard } = context;
   const { peers, clock, status, isOverloaded, consensus, propose, isHalted } = context;
@@ -47,6 +49,7 @@ export function composeTerm(
     rivals,
     isNew,
     recovery,
+    hosted,
     versionKnownByAll: () => versions.knownByAll(logRules.versionWaitMs.initial),
   });
 }

@@ -33,7 +33,7 @@ export class SharedLogBackend implements LogBackend {
     // A restarted server may have granted seats that the service has lost, so it is no longer new.
     this.#isNew = options.isNew && request === undefined;
     let isDue = request?.isRecovering === true;
-    this.recovery = {
+    this.recovery = options.host?.recovery ?? {
       isDue: () => isDue,
       done: async () => {
         isDue = false;

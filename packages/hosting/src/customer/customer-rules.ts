@@ -1,0 +1,90 @@
+import type { Ledger, PolicyDocument } from '@lic/core';
+import { patternCount } from '@lic/core/internal';
+import { LicError, type Runtime } from '@lic/interfaces';
+import { TokenBucket } from '@lic/overload';
+import type { AdminMessage, ClientMessage } from '@lic/protocol';
+import type { ServerHost } from '@lic/server-app';
+import { whyWithheld } from './customer-verbs.ts';
+
+/** The limits of one customer's server, which keep it from stalling the others in its process. */
+export const customerLimits = {
+  /** The messages of all connections together. Beyond this rate, each connection waits for its turn. */
+  messages: { perSecond: 300, burst: 2_000 },
+  /** The longest wait for that turn, ms. It is far below a lease, so a flood costs the customer no seat. */
+  delayMsMax: 10_000,
+  /** How many messages a status or an admin request counts as. */
+  reportWeight: 10,
+  /** A policy counts as one more message for each so many characters, since it has to be parsed. */
+  policyCharsPerMessage: 50,
+  sessionsMax: 2_000,
+  policyCharsMax: 50_000,
+  policyRulesMax: 1_000,
+  /** A checkout may have to try each pattern. */
+  policyPatternsMax: 100,
+} as const;
+
+type Refusal = ReturnType<ServerHost['refusalOf']>;
+
+/** Decides what a customer may ask of its server, and how fast. */
+export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter' | 'checkPolicy'> {
+  readonly #runtime: Pick<Runtime, 'monotonic'>;
+  readonly #ledger: () => Pick<Ledger, 'summary' | 'session'>;
+  readonly #messages = new TokenBucket(customerLimits.messages);
+
+  constructor(runtime: Pick<Runtime, 'monotonic'>, ledger: () => Pick<Ledger, 'summary' | 'session'>) {
+    this.#runtime = runtime;
+    this.#ledger = ledger;
+  }
+
+  refusalOf(message: ClientMessage): Refusal {
+    if (message.t === 'admin') return refusalOfVerb(message);
+    if (!('opening' in message) || message.opening === undefined) return undefined;
+    const ledger = this.#ledger();
+    const { sessionsMax } = customerLimits;
+    // A repeated first request has its session already.
+    if (ledger.summary().sessions < sessionsMax || ledger.session(message.session) !== undefined) return undefined;
+    return { code: 'BUSY', message: `Hosted seats serve at most ${sessionsMax} clients at a time. Close some.` };
+  }
+
+  delayAfter(message: ClientMessage): number {
+    const nowMs = this.#runtime.monotonic();
+    this.#messages.charge(nowMs, weightOf(message), nowMs + customerLimits.delayMsMax);
+    return Math.max(0, this.#messages.repaidAtMs - nowMs);
+  }
+
+  checkPolicy(document: PolicyDocument): void {
+    const problem = problemOfPolicy(document);
+    if (problem !== undefined) throw new LicError('POLICY_INVALID', `A policy for hosted seats ${problem}.`);
+  }
+}
+
+function refusalOfVerb({ request, token, proof }: AdminMessage): Refusal {
+  const why = whyWithheld(request.verb);
+  if (why !== undefined) return { code: 'ADMIN_FAILED', message: why, details: { reason: 'NOT_FOR_HOSTED_SEATS' } };
+  // A server of one's own answers some queries for everybody.
+  if ((token ?? proof) === undefined)
+    return { code: 'UNAUTHORIZED', message: `For hosted seats, "${request.verb}" needs an administrator's secret.` };
+  const { policyCharsMax } = customerLimits;
+  if (policyCharsOf(request) <= policyCharsMax) return undefined;
+  const message = `A policy for hosted seats may have at most ${policyCharsMax} characters.`;
+  return { code: 'ADMIN_FAILED', message, details: { reason: 'POLICY_INVALID' } };
+}
+
+function problemOfPolicy(document: PolicyDocument): string | undefined {
+  const { policyRulesMax, policyPatternsMax } = customerLimits;
+  if (Object.keys(document.directoryGroups ?? {}).length > 0) return "can't take groups from a directory";
+  if (document.rules.length > policyRulesMax) return `may have at most ${policyRulesMax} rules`;
+  if (patternCount(document) > policyPatternsMax) return `may have at most ${policyPatternsMax} different patterns`;
+  return undefined;
+}
+
+function weightOf(message: ClientMessage): number {
+  const { reportWeight, policyCharsPerMessage } = customerLimits;
+  if (message.t === 'status') return reportWeight;
+  if (message.t !== 'admin') return 1;
+  return reportWeight + policyCharsOf(message.request) / policyCharsPerMessage;
+}
+
+function policyCharsOf(request: AdminMessage['request']): number {
+  return request.verb === 'policyCheck' || request.verb === 'policyApply' ? request.text.length : 0;
+}

@@ -1,0 +1,192 @@
+import { ed25519Scheme } from '@lic/core';
+import { type Connection, LicError, type Timer } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
+import { createServer, type HostControls, type Server, type ServerHost } from '@lic/server-app';
+import { CustomerRules } from './customer-rules.ts';
+import type { CustomerServer, CustomerServerOptions } from './customer-server-contract.ts';
+import { InProcessTransport, inProcessAddress } from './in-process-transport.ts';
+import { decideOpening, type Opening } from './opening.ts';
+
+/** The default lease is five minutes, so that a short outage of the process or the internet stops nobody. */
+const settings = { leaseMs: 300_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
+/** There are no peers. A long round makes periodic work rare, and lets clients wait out a pull before they repeat. */
+const timing = { roundMs: 1_000, electionTimeoutMinMs: 5_000, electionTimeoutMaxMs: 10_000 };
+/** The longest time until a server serves, ms. */
+const startMsMax = 60_000;
+
+/**
+ * Starts the server of one customer, and resolves once it serves: it has passed the deadlines that it missed, and the
+ * license is in force. If it can't start, it releases everything and rejects, without calling `onFailed`.
+ */
+export async function startCustomerServer(options: CustomerServerOptions): Promise<CustomerServer> {
+  const customer = new RunningCustomer(options, await decideOpening(options));
+  await customer.start();
+  return customer;
+}
+
+class RunningCustomer implements CustomerServer {
+  readonly #options: CustomerServerOptions;
+  readonly #transport: InProcessTransport;
+  readonly #server: Server;
+  readonly #installs = new SerialQueue();
+  readonly #controls: Promise<HostControls>;
+  #settleStart!: { readonly resolve: (controls: HostControls) => void; readonly reject: (error: unknown) => void };
+  /** What the server takes for its license file, and the keys that may have signed it. */
+  #file: Pick<CustomerServerOptions, 'license' | 'vendorKeys'>;
+  #phase: 'starting' | 'serving' | 'over' = 'starting';
+  /** The open connections and the vendor's requests in flight. Each keeps the server awake. */
+  #users = 0;
+  #report: Timer | undefined;
+
+  constructor(options: CustomerServerOptions, opening: Opening) {
+    this.#options = options;
+    this.#file = options;
+    this.#transport = new InProcessTransport(options.storage.usage.folder);
+    this.#controls = new Promise((resolve, reject) => {
+      this.#settleStart = { resolve, reject };
+    });
+    this.#server = this.#createServer(opening);
+  }
+
+  get isIdle(): boolean {
+    if (this.#phase !== 'serving' || this.#users > 0) return false;
+    const { isOpen, sessions } = this.#server.inspect().ledger.summary();
+    return isOpen && sessions === 0;
+  }
+
+  get sessions(): number {
+    return this.#server.inspect().ledger.summary().sessions;
+  }
+
+  async start(): Promise<void> {
+    const { reject } = this.#settleStart;
+    const limit = this.#options.runtime.setTimer(startMsMax, () =>
+      reject(new LicError('NOT_READY', "The customer's server did not start in time.", { retryable: true })),
+    );
+    this.#server
+      .start()
+      .then(() => this.#server.joined)
+      .catch(reject);
+    try {
+      await this.#controls;
+    } catch (error) {
+      await this.stop();
+      throw error;
+    } finally {
+      limit.cancel();
+    }
+    this.#phase = 'serving';
+    this.#changed();
+  }
+
+  accept(connection: Connection): void {
+    this.#users++;
+    connection.onClose(() => this.#release());
+    this.#transport.accept(connection);
+  }
+
+  installLicense(license: string, vendorKeys?: readonly string[]): Promise<void> {
+    const install = async (controls: HostControls): Promise<void> => {
+      const before = this.#file;
+      this.#file = { license, vendorKeys: vendorKeys ?? before.vendorKeys };
+      try {
+        await controls.installLicense();
+      } catch (error) {
+        // The customer can do nothing about a notice that the file is not in force.
+        this.#file = before;
+        throw error;
+      }
+    };
+    return this.#whileAwake((controls) => this.#installs.run(() => install(controls)));
+  }
+
+  readonly administer: HostControls['administer'] = (request) =>
+    this.#whileAwake((controls) => controls.administer(request));
+
+  stop(): Promise<void> {
+    this.#phase = 'over';
+    this.#report?.cancel();
+    return this.#server.stop({ handover: false });
+  }
+
+  #createServer(opening: Opening): Server {
+    const { runtime, logger, storage, identity, version } = this.#options;
+    const file = () => this.#file;
+    return createServer({
+      runtime,
+      logger,
+      host: this.#hostOf(opening),
+      transports: [() => this.#transport],
+      listen: [inProcessAddress],
+      consensus: storage.consensus(),
+      usage: storage.usage,
+      scheme: ed25519Scheme,
+      identity,
+      get vendorKey() {
+        return file().vendorKeys;
+      },
+      readLicense: async () => file().license,
+      // Nobody ever learns this token, so only administrators in the ledger have a role.
+      adminToken: Buffer.from(runtime.random(32)).toString('base64url'),
+      isNew: opening.isNew,
+      retriesStart: false,
+      timing,
+      settings,
+      ...(version !== undefined && { version }),
+    });
+  }
+
+  #hostOf({ recovery, openingWaitMs }: Opening): ServerHost {
+    const rules = new CustomerRules(this.#options.runtime, () => this.#server.inspect().ledger);
+    return {
+      recovery,
+      openingWaitMs,
+      refusalOf: (message) => rules.refusalOf(message),
+      delayAfter: (message) => rules.delayAfter(message),
+      checkPolicy: (document) => rules.checkPolicy(document),
+      beforeDenial: () => this.#options.beforeDenial(),
+      onServing: (controls) => this.#settleStart.resolve(controls),
+      onChange: () => this.#changed(),
+      onFailed: (error) => this.#fail(error),
+    };
+  }
+
+  async #whileAwake<Result>(work: (controls: HostControls) => Promise<Result>): Promise<Result> {
+    this.#users++;
+    try {
+      return await work(await this.#controls);
+    } finally {
+      this.#release();
+    }
+  }
+
+  #release(): void {
+    this.#users--;
+    this.#changed();
+  }
+
+  #changed(): void {
+    if (this.#phase === 'over') return;
+    const { consensus } = this.#server.inspect();
+    // A server that has served can't be replaced as the leader, so any other state is a failure of its storage.
+    const hasFailed = this.#phase === 'serving' ? consensus?.state !== 'in-control' : consensus?.state === 'fenced';
+    if (hasFailed) this.#fail(new LicError('STORE_FAILED', consensus?.trouble ?? "The customer's log has stopped."));
+    else if (this.isIdle)
+      this.#reportSoon(() => {
+        if (this.isIdle) this.#options.onIdle();
+      });
+  }
+
+  #fail(error: unknown): void {
+    if (this.#phase === 'starting') this.#settleStart.reject(error);
+    if (this.#phase !== 'serving') return;
+    this.#phase = 'over';
+    this.#reportSoon(() => this.#options.onFailed(error));
+  }
+
+  /** The process may stop the server when it is told, which must not happen while a command is applied. */
+  #reportSoon(report: () => void): void {
+    this.#report?.cancel();
+    this.#report = this.#options.runtime.setTimer(0, report);
+  }
+}

@@ -1,0 +1,68 @@
+import type { AdminRequest } from '@lic/protocol';
+
+type Verb = AdminRequest['verb'];
+
+/** The admin verbs that a customer's administrators may use, each with the role that it needs. No other is served. */
+export const customerVerbs: readonly Verb[] = [
+  // Seats and their holders.
+  'grants',
+  'queue',
+  'denials',
+  'users',
+  'groups',
+  'explain',
+  'revoke',
+  'remove',
+  'return',
+  'names',
+  'name',
+  // The policy.
+  'policyCheck',
+  'policyApply',
+  'policyShow',
+  'policyExplain',
+  'policySeats',
+  // Administrators and notices.
+  'me',
+  'admins',
+  'adminAdd',
+  'adminRemove',
+  'acknowledge',
+  'acts',
+  // What was bought, and how it is used.
+  'licenses',
+  'usage',
+  'usageSign',
+  'history',
+  'userHistory',
+  'usageSummary',
+  'usageTable',
+  'usageEstimate',
+  'usageCurve',
+  'statement',
+];
+
+/** The other verbs, by the reason that their refusal gives. A test fails for a verb that is in neither list. */
+export const withheldVerbs: Readonly<Record<string, readonly Verb[]>> = {
+  'the vendor manages the license': ['reload', 'licenseAdd', 'licenseRemove', 'licenseFiles'],
+  'the vendor manages the clock': ['time', 'timeAccept'],
+  'the vendor backs up and recovers the data': ['backup', 'repair', 'recover', 'rollbackAccept'],
+  'the vendor manages the servers': ['drain', 'undrain', 'transfer', 'form', 'site'],
+  'the server connects to no directory, identity provider or receiver of alerts': [
+    'directoryShow',
+    'directorySync',
+    'directoryConfirm',
+    'alertsTest',
+    'signInStart',
+    'signInFinish',
+    'signOut',
+    'adminSignOut',
+  ],
+};
+
+/** Why a customer may not use a verb; undefined if it may. */
+export function whyWithheld(verb: Verb): string | undefined {
+  if (customerVerbs.includes(verb)) return undefined;
+  const reason = Object.entries(withheldVerbs).find(([, verbs]) => verbs.includes(verb))?.[0];
+  return `"${verb}" is not available for hosted seats${reason === undefined ? '' : `: ${reason}`}.`;
+}

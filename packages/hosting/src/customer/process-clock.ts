@@ -1,0 +1,119 @@
+import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app';
+import * as z from 'zod';
+import type { HostingStorage } from '../storage/hosting-storage.ts';
+import { readDocument, writeDocument } from './json-document.ts';
+
+type MarkStorage = Pick<HostingStorage, 'read' | 'write'>;
+
+interface ProcessClockOptions {
+  /** The machine's own clocks. */
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+}
+
+const markDocument = 'time';
+const markSchema = z.object({ licenseTimeMs: z.number().min(0) });
+/** How often the mark is stored, ms. This is far below the step that rule T2 takes for a leap. */
+const markEveryMs = 60_000;
+
+/**
+ * The license time of a hosting process. It applies guarantee T2 No leaps once for all customers, against a mark in the
+ * storage: the log of a customer that has slept for days can't tell those days from a leap of the clock.
+ */
+export class ProcessClock {
+  /** The machine's runtime, but its `now` is license time, which never runs back. */
+  readonly runtime: Runtime;
+  readonly #storage: MarkStorage;
+  readonly #options: ProcessClockOptions;
+  /** The license time at the start. */
+  #markMs: number;
+  #state = clockAtStart;
+  #isLeapLogged = false;
+  #timer: Timer | undefined;
+  #writing: Promise<void> = Promise.resolve();
+
+  private constructor(storage: MarkStorage, options: ProcessClockOptions, markMs: number) {
+    const { runtime } = options;
+    this.#storage = storage;
+    this.#options = options;
+    this.#markMs = markMs;
+    this.runtime = {
+      now: () => this.#decide().stampMs,
+      monotonic: () => runtime.monotonic(),
+      setTimer: (delayMs, callback, timerOptions) => runtime.setTimer(delayMs, callback, timerOptions),
+      random: (byteCount) => runtime.random(byteCount),
+    };
+  }
+
+  /** Reads the mark, and stores it from now on. Without a readable mark, the machine's clock counts. */
+  static async open(storage: MarkStorage, options: ProcessClockOptions): Promise<ProcessClock> {
+    const mark = await readDocument(storage, markDocument, markSchema);
+    const clock = new ProcessClock(storage, options, mark?.licenseTimeMs ?? options.runtime.now());
+    await clock.#keepMark();
+    return clock;
+  }
+
+  /** How far the machine's clock is ahead of license time, while that step is too large to be applied; else null. */
+  get pendingLeapMs(): number | null {
+    return this.#decide().pendingLeapMs;
+  }
+
+  /** An operator accepts the leap. Resolves once that is stored. */
+  accept(): Promise<void> {
+    this.#decide();
+    this.#state = acceptClock(this.#state, this.#options.runtime.monotonic());
+    return this.#store();
+  }
+
+  /**
+   * An operator states that the machine's clock is right, even if it is behind license time. A customer whose log has
+   * a later time keeps that time until it is corrected too. Resolves once the mark is stored.
+   */
+  reset(): Promise<void> {
+    this.#markMs = this.#options.runtime.now();
+    this.#state = clockAtStart;
+    return this.#store();
+  }
+
+  /** Stores the mark for the last time. Never rejects. */
+  async close(): Promise<void> {
+    this.#timer?.cancel();
+    await this.#storeOrWarn();
+  }
+
+  #decide(): ClockDecision {
+    const { runtime } = this.#options;
+    const decision = decideClock(this.#state, {
+      monotonicMs: runtime.monotonic(),
+      clocksMs: [runtime.now()],
+      members: 1,
+      licenseTimeMs: this.#markMs,
+    });
+    this.#state = decision.state;
+    return decision;
+  }
+
+  #keepMark(): Promise<void> {
+    const { runtime, logger } = this.#options;
+    const leapMs = this.pendingLeapMs;
+    if (leapMs !== null && !this.#isLeapLogged)
+      logger.warn('license time would leap: it waits until the clock has been steady for ten minutes', { leapMs });
+    this.#isLeapLogged = leapMs !== null;
+    this.#timer = runtime.setTimer(markEveryMs, () => void this.#keepMark(), { keepAlive: false });
+    return this.#storeOrWarn();
+  }
+
+  /** An old mark only makes the next start more careful, so a full disk stops nobody. */
+  #storeOrWarn(): Promise<void> {
+    return this.#store().catch((error: unknown) =>
+      this.#options.logger.warn('the mark of license time could not be stored', { reason: errorMessage(error) }),
+    );
+  }
+
+  #store(): Promise<void> {
+    const write = () => writeDocument(this.#storage, markDocument, { licenseTimeMs: this.runtime.now() });
+    this.#writing = this.#writing.then(write, write);
+    return this.#writing;
+  }
+}

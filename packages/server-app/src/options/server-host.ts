@@ -1,0 +1,38 @@
+import type { PolicyDocument } from '@lic/core';
+import type { ClientMessage, ControlRequest, ErrorCode, ErrorMessage } from '@lic/protocol';
+
+/**
+ * A process that runs the single servers of many customers, and lets them sleep (docs/reference/hosting.md). A server
+ * with a host takes license time from its runtime as it is, installs its license file when it starts, and runs none of
+ * the periodic work that concerns peers or a disk of its own.
+ */
+export interface ServerHost {
+  /** Whether the log may have lost entries. If so, the server records a recovery before it serves. */
+  readonly recovery: { isDue(): boolean; done(): Promise<void> };
+  /** How long checkouts have to stay closed from now on, if the log says that they are closed, ms. */
+  openingWaitMs(longestHoldMs: number): number;
+  /** Why a client's message is not served; undefined if it is. Asked before the sender is authenticated. */
+  refusalOf(
+    message: ClientMessage,
+  ): ({ readonly code: ErrorCode } & Pick<ErrorMessage, 'message' | 'details'>) | undefined;
+  /** Counts a message, and returns how long the next message of its connection has to wait, ms. */
+  delayAfter(message: ClientMessage): number;
+  /** Throws a `LicError` if this policy may not be checked or applied. */
+  checkPolicy(document: PolicyDocument): void;
+  /** Lets the host install a newer license before a request is denied. Resolves soon, and never rejects. */
+  beforeDenial(): Promise<void>;
+  /** Called once the server has passed what it missed, and serves sessions. */
+  onServing(controls: HostControls): void;
+  /** Called when a command was applied or the server's state has changed. It must not stop the server synchronously. */
+  onChange(): void;
+  /** Called if the server can't begin to serve. */
+  onFailed(error: unknown): void;
+}
+
+/** What a host can do with a server that serves. */
+export interface HostControls {
+  /** Puts the license file into force, unless it is. Throws why it is refused, and the errors of consensus. */
+  installLicense(): Promise<void>;
+  /** Carries out an admin request with the role of the server's own token. */
+  administer(request: ControlRequest): Promise<{ readonly message: string; readonly result: Record<string, unknown> }>;
+}

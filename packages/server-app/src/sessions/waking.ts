@@ -1,0 +1,76 @@
+import { ledgerVersions } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
+import type { VerifiedLicense } from '../cluster/license/license-service.ts';
+import { licensesOf } from '../cluster/license/licenses-of.ts';
+import type { MemberContext } from '../cluster/replica/context.ts';
+import type { UsageSigner } from '../usage/usage-signer.ts';
+
+interface WakingParts
+  extends Pick<
+    MemberContext,
+    'options' | 'runtime' | 'self' | 'logRules' | 'ledger' | 'license' | 'signerGuard' | 'clock' | 'propose'
+  > {
+  readonly signer: Pick<UsageSigner, 'dueAtMs' | 'signNow'>;
+}
+
+/**
+ * Brings the ledger of a hosted server up to the present. Each thing that a running server would have done meanwhile is
+ * done at its own license time, so that verdicts and the usage record don't depend on whether the server slept.
+ */
+export class Waking {
+  readonly #parts: WakingParts;
+  readonly #installs = new SerialQueue();
+
+  constructor(parts: WakingParts) {
+    this.#parts = parts;
+  }
+
+  /** Passes the missed deadlines, installs the license file, and lets the clock run. Throws as `installLicense`. */
+  async catchUp(): Promise<void> {
+    const { options, runtime, ledger, license, clock, propose } = this.#parts;
+    // There is no peer to wait for, and the license file may need the newest version.
+    const { max: ledgerVersion } = options.ledgerVersions ?? ledgerVersions;
+    if (ledger.summary().ledgerVersion < ledgerVersion) await propose({ kind: 'raiseVersion', ledgerVersion });
+
+    // A renewal counts from when it was issued. Otherwise the old license would expire during the sleep.
+    const file = await license.read();
+    if (file.hash !== ledger.summary().licenseHash) {
+      await this.#passUntil(Math.min(Date.parse(file.license.issuedAt), runtime.now()));
+      await this.#install(file);
+    }
+    await this.#passUntil(runtime.now());
+    clock.holdAt?.(Number.POSITIVE_INFINITY);
+  }
+
+  /** Puts the license file into force, unless it is. Throws why it is refused, and what `Propose` throws. */
+  installLicense(): Promise<void> {
+    return this.#installs.run(async () => this.#install(await this.#parts.license.read()));
+  }
+
+  async #install(file: VerifiedLicense): Promise<void> {
+    const { ledger, license, logRules, signerGuard, propose } = this.#parts;
+    if (file.hash === ledger.summary().licenseHash) return;
+    license.checkNamed(file.license);
+    const { reply } = await signerGuard.installing(file.hash, file.licenses, () =>
+      propose({ kind: 'install', ...licensesOf(file), ...logRules.installFields }),
+    );
+    if (reply.kind === 'rejected') throw new LicError('LICENSE_REFUSED', reply.message);
+  }
+
+  async #passUntil(endMs: number): Promise<void> {
+    const { self, ledger, clock, signer, propose } = this.#parts;
+    // After the server's key was replaced, the ledger takes no signature until the new license is in force.
+    let maySign = ledger.license()?.servers.some(({ key }) => key === self) === true;
+    for (;;) {
+      const deadlineMs = Math.ceil(ledger.nextDeadlineMs() ?? Number.POSITIVE_INFINITY);
+      // A signature is a deadline too: its command also records the denials that were only counted so far.
+      const signatureMs = maySign ? signer.dueAtMs : Number.POSITIVE_INFINITY;
+      const nextMs = Math.min(deadlineMs, signatureMs);
+      clock.holdAt?.(Math.min(nextMs, Math.floor(endMs)));
+      if (nextMs > endMs) return;
+      if (deadlineMs <= signatureMs) await propose({ kind: 'tick' });
+      else maySign = await signer.signNow();
+    }
+  }
+}
