@@ -5,6 +5,7 @@ export const fieldLabels = {
   email: 'E-mail address',
   for: 'Term',
   renew: 'Renew for',
+  hosted: 'Hosted seats',
   machines: 'Desktops',
   addMachines: 'Desktops to add',
   reduceMachines: 'Desktops to take away',

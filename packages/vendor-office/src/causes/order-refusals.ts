@@ -103,6 +103,14 @@ export const orderRefusals = {
   desktopsWithServers: conflict(
     'A sale for desktops has no servers, so it takes no --request, --bind-hosts or --supersedes.',
   ),
+  hostedWithMachines: ({ customer }: Named) => ({
+    text: `The seats of ${customer} are hosted, and the service decides where they run.`,
+    command: 'The order takes no --machines, --request, --rehost, --host-id, --trial, --bind-hosts or --supersedes.',
+    page: `Leave ${field('machines')} empty.`,
+  }),
+  hostedWithoutSale: 'Only a new sale can be for hosted seats.',
+  hostingNotSetUp:
+    'The catalog has no addresses for hosted seats. Add a line such as: hosting: { addresses: ["tls://seats.example.com:7443"] }',
   seatWithServers: conflict(
     'A trial or a single seat has no servers, so it takes no --request, --rehost, --bind-hosts or --supersedes. Name its machine with --host-id.',
   ),

@@ -75,6 +75,9 @@ export const orderWarnings = {
     page: 'If they were refunded, use “Cancel” first.',
   }),
   idleSeats: ({ names }: { names: readonly string[] }) => idleText(names),
+  hostedCorrected: 'This takes something away. The hosted server applies it within ten minutes.',
+  hostedCancelled:
+    'This cancels all hosted seats. Their connections close within ten minutes, and borrowed seats work until they end.',
   idleOnDesktops: ({ names }: { names: readonly string[] }) => ({
     text: `${idleText(names)} For more desktops,`,
     command: 'raise their number with --machines.',

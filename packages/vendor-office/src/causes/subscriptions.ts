@@ -15,6 +15,8 @@ export const subscriptionWordings = {
   }),
   periodsDecideMachines: ({ customer }: { customer: string }, reader) =>
     `The shop's paid periods decide the ${reader === 'command' ? 'machines' : 'desktops'} of ${customer}. Change the subscription in the shop.`,
+  periodOfOwnServers: ({ customer }: { customer: string }) =>
+    `The period is for hosted seats, but the key of ${customer} is not, and stays so if you accept it. Sell hosted seats as another customer.`,
   periodNeedsMachines: ({ customer }: { customer: string }) =>
     `${customer} has a key for desktops, so a period needs machines.`,
   periodTakesNoMachines: ({ customer }: { customer: string }) =>

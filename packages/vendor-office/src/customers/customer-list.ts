@@ -78,6 +78,8 @@ export interface Customer {
    * `file` is then the name of the last order.
    */
   readonly sale?: LicenseEntry['sale'];
+  /** Whether the vendor hosts the customer's server. Absent otherwise. */
+  readonly isHosted?: true;
   /** How many orders have moved a server or a single seat to another machine. */
   readonly rehosts: number;
   /** The number of server recoveries that the customer's filed statements report. */
@@ -165,6 +167,7 @@ export function customerOf(
     ...(shorterMaintenance.length > 0 && { shorterMaintenance }),
     ...(last.trialDays !== undefined && { trialDays: last.trialDays }),
     ...(last.sale !== undefined && { sale: last.sale }),
+    ...(last.isHosted === true && { isHosted: true }),
     ...(fork !== undefined && { fork }),
     rehosts: history.licenses.filter(
       ({ reasons, replaced }) => reasons.includes('rehost') || (replaced && !reasons.includes('merge')),

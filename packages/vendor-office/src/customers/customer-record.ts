@@ -73,7 +73,7 @@ function described(cause: Cause): Pick<HistoryItem, 'text' | 'cause'> {
 function actionsIn(history: CustomerHistory): NonNullable<CustomerRecord['actions']> {
   const names = new Map(machinesOf(history).map(({ id, name }) => [id, name]));
   return (history.activity ?? []).flatMap((entry) => {
-    if (entry.type === 'machine' || entry.by === undefined) return [];
+    if (entry.type === 'machine' || entry.type === 'label' || entry.by === undefined) return [];
     const { at, by } = entry;
     if (entry.type === 'key') return entry.number === 1 ? [] : { at, by, ...described({ code: 'keyReplaced' }) };
     const { id } = entry;

@@ -1,4 +1,12 @@
-import { canonicalize, licenseFeatureSchema, licenseLimits, parseTerms, sha256Hex, termsSchema } from '@lic/core';
+import {
+  canonicalize,
+  licenseFeatureSchema,
+  licenseLimits,
+  licenseServerSchema,
+  parseTerms,
+  sha256Hex,
+  termsSchema,
+} from '@lic/core';
 import { parseYaml, yamlProblem } from '@lic/core/yaml';
 import { type DecodedText, errorMessage, LicError, unicodeText } from '@lic/interfaces';
 import * as z from 'zod';
@@ -34,6 +42,20 @@ const linkSchema = z
     'expected a URL that begins with https:// or http://',
   );
 
+/** The most addresses of hosted seats. */
+const hostingAddressesMax = 8;
+
+/** An address of hosted seats. Clients prove their access against the certificate, so it needs TLS. */
+const hostingAddressSchema = z
+  .string()
+  .refine(
+    (text) =>
+      /^(?:tls|wss):\/\//.test(text) &&
+      licenseServerSchema.shape.address.safeParse(text.replace('://*.', `://${'x'.repeat(20)}.`)).success &&
+      !text.replace('://*.', '').includes('*'),
+    'expected tls://HOST:PORT or wss://HOST:PORT, where the host may begin with "*."',
+  );
+
 /** The fewest early moves that a share of the machines gives. */
 const sharedMovesMin = 2;
 
@@ -64,6 +86,17 @@ const catalogSchema = z.strictObject({
       wholeTerm: z.boolean().optional(),
     })
     .prefault({}),
+  /** The settings for seats whose servers the vendor hosts. Without them, the office sells none. */
+  hosting: z
+    .strictObject({
+      /** Where clients reach the hosting processes. A `*` stands for the customer's label. */
+      addresses: z
+        .tuple([hostingAddressSchema], hostingAddressSchema, 'expected a list of addresses')
+        .refine(({ length }) => length <= hostingAddressesMax, `expected at most ${hostingAddressesMax} addresses`),
+      /** The generation of the hosting secret. Raising it replaces a secret that has leaked. */
+      generation: z.int().min(1).max(999_999).default(1),
+    })
+    .optional(),
   /** What customers see of the vendor. */
   page: z
     .strictObject({
@@ -151,6 +184,8 @@ localSeats: uncounted
 activation: { days: 30, earlyMoves: 25%, offline: false }
 # The customers' page: its public URL, your name, and where customers get help and renew.
 # page: { url: "https://licenses.example.com", name: Example Ltd, support: help@example.com, renew: "https://example.com/renew" }
+# Hosted seats: where clients reach lic hosting serve. A * stands for a label of the customer.
+# hosting: { addresses: ["tls://*.seats.example.com:443"] }
 
 # A product lists features as in a license, without dates. "count" is for one unit, and defaults to 1.
 products:

@@ -39,6 +39,8 @@ export const orderSchema = z.strictObject({
   hostId: hostIdSchema.optional(),
   /** Records the order before any machine is known, and signs nothing. `Sales.sell` sets it, and returns the key. */
   sale: z.boolean().optional(),
+  /** Makes a sale one of hosted seats: the vendor runs the server, and the key works on any number of machines. */
+  hosted: z.boolean().optional(),
   /** The number of desktops that may activate with the sale's key. Each gets all products. */
   machines: z.int().min(1).max(machinesMax).optional(),
   /** Raises the number of desktops by this many, instead of naming their total in `machines`. */

@@ -37,6 +37,7 @@ export function applyChange(state: LicenseEntry, change: Change, today: Day): Li
     trialDays: merged(({ trialDays }) => trialDays),
     termsOf: merged(({ termsOf }) => termsOf),
     isUncounted: merged(({ isUncounted }) => isUncounted),
+    isHosted: merged(({ isHosted }) => isHosted),
     servers: isSameSize
       ? state.servers.flatMap((_, at) => merged(({ servers }) => servers[at] ?? []))
       : merged(({ servers }) => servers),

@@ -40,8 +40,9 @@ export function nextSale(last: LicenseEntry | undefined, context: SaleContext): 
   return { vendor, machines };
 }
 
-function kindOf(entry: LicenseEntry | undefined): 'file' | 'servers' | 'desktops' {
+function kindOf(entry: LicenseEntry | undefined): 'file' | 'servers' | 'desktops' | 'hosted' {
   if (entry?.sale === undefined) return 'file';
+  if (entry.isHosted === true) return 'hosted';
   return entry.sale.machines === undefined ? 'servers' : 'desktops';
 }
 

@@ -17,7 +17,11 @@ export const rehostDays = 30;
  */
 export function nextMachines(
   last: LicenseEntry | undefined,
-  context: OrderContext & { readonly catalog: Catalog; readonly sale: LicenseEntry['sale'] },
+  context: OrderContext & {
+    readonly catalog: Catalog;
+    readonly sale: LicenseEntry['sale'];
+    readonly isHosted: boolean;
+  },
 ): Pick<LicenseEntry, 'servers' | 'hostId' | 'trialDays' | 'isUncounted' | 'sale'> {
   const { order, steps, catalog, sale } = context;
   const followsCatalog = startsAnew(steps) || hasStep(steps, 'update');
@@ -28,6 +32,8 @@ export function nextMachines(
   if (staysLocal || order.hostId !== undefined || hasStep(steps, 'trial'))
     return { ...localMachine(last, context), ...(isUncounted && { isUncounted }) };
   const before = last?.servers.length === 0 ? undefined : last?.servers;
+  if (context.isHosted)
+    return { servers: nextServers(before, context, { ...catalog, serverCounts: [1], bindHosts: false }) };
   const wasBound = before?.some(({ hostId }) => hostId !== undefined) ?? last?.sale?.bindHosts;
   const bindHosts = order.bindHosts ?? wasBound ?? catalog.bindHosts;
   const kept = hasStep(steps, 'newServers', 'grow', 'moveTriad') ? undefined : before;

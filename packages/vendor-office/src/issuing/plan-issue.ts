@@ -26,6 +26,7 @@ import { withPaidStart } from './first-days.ts';
 import type { OrderContext } from './holdings/account.ts';
 import { maintenanceDates } from './holdings/holding.ts';
 import { expanded, recorded } from './holdings/recorded.ts';
+import { isHostedAfter, withHostedLease } from './hosted-seats.ts';
 import { idleSeatConcerns } from './idle-seats.ts';
 import { moveConcerns, moveNotes } from './moves.ts';
 import { type Holdings, nextHoldings } from './next-holdings.ts';
@@ -56,6 +57,8 @@ export interface IssuePlan {
    * the seats.
    */
   readonly sale?: LicenseEntry['sale'];
+  /** Whether the vendor hosts the customer's server. Absent otherwise. */
+  readonly isHosted?: true;
   /** The customer's seats of each feature from now on, without this order. */
   readonly before: readonly SeatTimeline[];
   /** The customer's seats of each feature from now on, with this order. */
@@ -90,6 +93,8 @@ export interface OfficeState {
   readonly at: string;
   /** Whether a service may run on another copy of the office. */
   readonly mayBeClone?: boolean | undefined;
+  /** Whether the order is the service's own, which alone may name a hosted server. */
+  readonly placesHostedServer?: boolean | undefined;
 }
 
 /** A plan, and what the journal records once it is signed. */
@@ -128,6 +133,7 @@ interface Admitted extends OfficeState, OrderContext, Pick<Draft, 'vendor' | 'ea
   readonly start: StartingPoint;
   readonly last: LicenseEntry | undefined;
   readonly sale: LicenseEntry['sale'];
+  readonly isHosted: boolean;
 }
 
 /** Stage 1: finds what the customer has, parses the order, and refuses steps that don't fit. */
@@ -143,10 +149,11 @@ function admit(given: Order, office: OfficeState): Admitted {
   const steps = stepsOf(order, last);
   const vendor = issued[0]?.vendor ?? earlier.findLast((one) => one.sale)?.sale?.vendor ?? catalog.vendor;
   const context = { ...office, order, steps, editions, today, history, earlier, start, last, vendor };
+  const isHosted = isHostedAfter(last, context);
   const sale = nextSale(last, context);
   checkSteps(steps, order, last);
   const subscribed = { ...context, subscription: nextSubscription(start, context) };
-  return { ...subscribed, hash: orderHash(given), sale: withDatedMachines(sale, subscribed) };
+  return { ...subscribed, hash: orderHash(given), isHosted, sale: withDatedMachines(sale, subscribed) };
 }
 
 type Applied = Admitted & Holdings & Pick<LicenseContext, 'next'> & Pick<LicenseEntry, 'termsOf'>;
@@ -166,6 +173,7 @@ function applySteps(admitted: Admitted): Applied {
     ...(stocks.length > 0 && { stocks: [...stocks] }),
     ...(termsOf !== undefined && { termsOf }),
     ...nextMachines(last, admitted),
+    ...(admitted.isHosted && { isHosted: true }),
   };
   return { ...admitted, holdings, stocks, concerns, termsOf, next };
 }
@@ -183,7 +191,7 @@ function planFile(applied: Applied): PlannedFile {
   const isCancelled = entries.length === 0;
   if (isCancelled) checkCancellation(applied);
   else checkServerKeys(applied);
-  const licenses = nextLicenses(entries, applied);
+  const licenses = nextLicenses(applied.isHosted ? withHostedLease(entries) : entries, applied);
   return { ...applied, pools, isCancelled, featureNotes, licenses, entry: entryFor(licenses, applied) };
 }
 
@@ -232,6 +240,7 @@ function review(draft: Compared): IssuePlan {
     concerns,
     notes: textsOf(notes),
     ...(sale !== undefined && { sale }),
+    ...(draft.isHosted && { isHosted: true }),
     ...(desktops !== undefined && { desktops }),
     ...(cautions.length > 0 && { cautions: textsOf(cautions) }),
     causes: { cautions, notes },

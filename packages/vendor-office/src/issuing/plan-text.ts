@@ -38,13 +38,15 @@ export function describePlan(plan: IssuePlan): PlanText | undefined {
   const kept = licenses.flatMap(({ id, isKept }) => (isKept ? id : []));
   const kind = days === undefined ? 'A single seat' : `A trial for ${days} days from its first use`;
   const local = servers.length === 0 ? `${kind}, on ${hostId}` : undefined;
+  const machines = describeMachines(plan);
+  const place = machines === undefined ? local : `Seats on ${machines}`;
   const { blocks, rest } = blocksOf(plan, days !== undefined);
   return {
     title: `${sale ? 'Order' : 'License'} ${basename(file, '.lic')} for ${licensee}${licensee === customer ? '' : ` (${customer})`}`,
     relations: Object.entries({ Supersedes: superseded, Keeps: kept }).flatMap(([verb, ids]) =>
       ids.length === 0 ? [] : `${verb} ${ids.length > 5 ? `${ids.length} licenses` : ids.join(', ')}`,
     ),
-    place: after.length === 0 ? 'A cancellation' : sale ? `Seats on ${describeMachines(sale)}` : local,
+    place: after.length === 0 ? 'A cancellation' : place,
     servers: [
       ['Rank', 'Server', 'Address', 'Key', 'Host id'],
       ...servers.map((one) => [String(one.rank), one.name, one.address, short(one.key), short(one.hostId)]),
@@ -54,8 +56,11 @@ export function describePlan(plan: IssuePlan): PlanText | undefined {
   };
 }
 
-/** Where the seats of a sale run. */
-export function describeMachines({ machines }: NonNullable<IssuePlan['sale']>): string {
+/** Where the seats of a sale run. Undefined if the customer's file names machines of the customer's own. */
+export function describeMachines({ sale, isHosted }: Pick<IssuePlan, 'sale' | 'isHosted'>): string | undefined {
+  if (isHosted === true) return 'a server that you host';
+  if (sale === undefined) return undefined;
+  const { machines } = sale;
   if (machines === undefined) return 'servers that are not set up yet';
   return machines === 1 ? 'one desktop' : `each of ${machines} desktops`;
 }

@@ -48,7 +48,9 @@ export function warningsOn({ order, steps, journal, vendor, earlier, entry, lice
   const isCorrection = hasStep(steps, 'undo', 'reduce') || (order.startOver === true && losses.length > 0);
   // A period may lie in the past, and a refund has been accepted as such.
   const endsAll = grantsNothing(entry) && !hasStep(steps, 'period');
-  if (entry.sale !== undefined && (isCorrection || endsAll))
+  if (entry.isHosted === true && (isCorrection || endsAll))
+    warnings.push({ code: grantsNothing(entry) ? 'hostedCancelled' : 'hostedCorrected' });
+  else if (entry.sale !== undefined && (isCorrection || endsAll))
     warnings.push({ code: grantsNothing(entry) ? 'saleCancelled' : 'saleCorrected' });
   else if (endsAll) warnings.push({ code: 'fileCancelled' });
   else if (isCorrection) warnings.push({ code: 'fileCorrected' });

@@ -1,3 +1,4 @@
+import { labelSchema } from '@lic/core/internal';
 import * as z from 'zod';
 
 /** The vendor's name for a customer. It is a part of file names and license ids. */
@@ -172,6 +173,8 @@ const licenseEntrySchema = z.object({
       bindHosts: z.boolean().optional(),
     })
     .optional(),
+  /** Whether the vendor hosts the customer's server. The service issues the first file, and decides `servers`. */
+  isHosted: z.boolean().optional(),
   /** The host id to which a license without servers is bound. */
   hostId: z.string().optional(),
   /** The length of a trial in days, counted from its first use. Absent unless the file is a trial. */
@@ -224,6 +227,12 @@ const keyEntrySchema = z.object({
   hash: z.string(),
 });
 
+/**
+ * The label of a customer's hosted server, which is recorded with the first key. Releases up to 0.6.0 can't read this
+ * line, so they refuse the customer, instead of giving the key's seats to `lic setup`.
+ */
+const labelEntrySchema = z.object({ type: z.literal('label'), at, customer: customerIdSchema, label: labelSchema });
+
 /** A desktop that has taken a place. A further line with its id records longer files, or another license id. */
 export const machineEntrySchema = z.object({
   type: z.literal('machine'),
@@ -262,6 +271,7 @@ export const journalEntrySchema = z.discriminatedUnion('type', [
   revocationEntrySchema,
   statementEntrySchema,
   keyEntrySchema,
+  labelEntrySchema,
   machineEntrySchema,
   releaseEntrySchema,
 ]);
@@ -282,6 +292,8 @@ export type RevocationEntry = z.infer<typeof revocationEntrySchema>;
 export type StatementEntry = z.infer<typeof statementEntrySchema>;
 /** The journal's record of a license key. */
 export type KeyEntry = z.infer<typeof keyEntrySchema>;
+/** The journal's record of a hosted server's label. */
+export type LabelEntry = z.infer<typeof labelEntrySchema>;
 /** The journal's record of an activated desktop. */
 export type MachineEntry = z.infer<typeof machineEntrySchema>;
 /** The journal's record of a released desktop. */

@@ -4,6 +4,7 @@ import { refusal } from '../causes/cause.ts';
 import type {
   JournalEntry,
   KeyEntry,
+  LabelEntry,
   LicenseEntry,
   MachineEntry,
   ReleaseEntry,
@@ -25,8 +26,8 @@ export interface CustomerHistory {
   readonly revocations: readonly RevocationEntry[];
   /** The customer's filed usage statements. */
   readonly statements: readonly StatementEntry[];
-  /** The records of license keys, activations and releases, if any. A merge may have repeated a line. */
-  readonly activity?: readonly (KeyEntry | MachineEntry | ReleaseEntry)[];
+  /** The records of license keys, labels, activations and releases, if any. A merge may have repeated a line. */
+  readonly activity?: readonly (KeyEntry | LabelEntry | MachineEntry | ReleaseEntry)[];
   /** The same orders, revocations and statements in one list, in the journal's order. Without it, their times decide. */
   readonly timeline?: readonly (LicenseEntry | RevocationEntry | StatementEntry)[];
 }
@@ -44,7 +45,7 @@ interface GrowingHistory extends CustomerHistory {
   readonly revocations: RevocationEntry[];
   readonly statements: StatementEntry[];
   readonly timeline: TimelineEntry[];
-  activity?: (KeyEntry | MachineEntry | ReleaseEntry)[];
+  activity?: (KeyEntry | LabelEntry | MachineEntry | ReleaseEntry)[];
 }
 
 /** Sorts entries by customer. An entry that a merge has recorded twice counts once. */
@@ -81,6 +82,7 @@ export function journalOf(entries: Iterable<JournalEntry>): Journal {
         history.timeline.push(entry);
         break;
       case 'key':
+      case 'label':
       case 'machine':
       case 'release':
         history.activity ??= [];

@@ -24,7 +24,8 @@ export class MachineTable {
 
   constructor(history: CustomerHistory) {
     for (const seat of singleSeats(history)) this.#entries.set(seat.id, seat);
-    for (const entry of history.activity ?? []) if (entry.type !== 'key') this.apply(entry);
+    for (const entry of history.activity ?? [])
+      if (entry.type === 'machine' || entry.type === 'release') this.apply(entry);
   }
 
   apply(entry: MachineEntry | ReleaseEntry): void {

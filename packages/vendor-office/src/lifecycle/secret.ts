@@ -1,4 +1,5 @@
 import { createCipheriv, createDecipheriv, createHmac, timingSafeEqual } from 'node:crypto';
+import type { HostingSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { createSecretFile, keepOutOfGit, readSecretFile, shownSecretPath } from '../directory/secret-file.ts';
 import { licenseKeyOf } from '../input/license-key.ts';
@@ -69,6 +70,11 @@ export class Secret {
   /** The license key for a nonce of the journal. */
   licenseKey(nonce: string): string {
     return licenseKeyOf(this.#mac(`key ${nonce}`));
+  }
+
+  /** The secret of the vendor's hosting processes. It reveals neither this secret nor another generation. */
+  hostingSecret(generation: number): HostingSecret {
+    return { generation, value: this.#mac(`hosting secret ${generation}`).toString('hex') };
   }
 
   /** Encodes a JSON value as an authenticated token, which anyone can read but nobody can change. */

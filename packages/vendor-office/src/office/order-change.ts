@@ -116,8 +116,8 @@ function checkConfirmed(plan: IssuePlan, confirmed: IssueOptions['confirmed'] = 
 }
 
 /** The part of a plan that a confirmation is for. */
-export function essenceOf({ licenses, sale, warnings }: IssuePlan): string {
-  return JSON.stringify([licenses, sale?.machines, warnings]);
+export function essenceOf({ licenses, sale, isHosted, warnings }: IssuePlan): string {
+  return JSON.stringify([licenses, sale?.machines ?? isHosted, warnings]);
 }
 
 /** The error for a confirmation whose plan is out of date. */

@@ -1,5 +1,5 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
-import { type LicError, type Logger, silentLogger } from '@lic/interfaces';
+import { LicError, type Logger, silentLogger } from '@lic/interfaces';
 import type { Order } from '../input/order.ts';
 import { signerOf } from '../issuing/sign-file.ts';
 import { Health } from '../lifecycle/health.ts';
@@ -91,6 +91,15 @@ export class Activations implements AsyncDisposable {
   }
 
   /**
+   * The state that the service's other desks share with this one.
+   *
+   * @internal
+   */
+  get context(): ServiceContext {
+    return this.#context;
+  }
+
+  /**
    * Tests the store and the signers, and lists all {@link problems}. It takes at most 3 s, and however often it is
    * called, it signs and writes at most every 10 s.
    */
@@ -129,6 +138,11 @@ export class Activations implements AsyncDisposable {
    * @throws `NEEDS_CLERK` unless the catalog sets `activation.offline`, and the errors of {@link activate}.
    */
   async activateOffline(request: ActivateRequest): Promise<Pick<ActivationRecord, 'license' | 'licenseId'>> {
+    if ((await this.#context.saleOf(request.key, undefined)).kind === 'hosted')
+      throw new LicError(
+        'LICENSE_KEY_WRONG_KIND',
+        'This license key is for hosted seats, which need a network. Enter it in the product. To work without a network for a while, borrow a seat.',
+      );
     const { license, licenseId } = await this.#desktops.activate(request, { isOffline: true });
     return { license, licenseId };
   }

@@ -32,10 +32,12 @@ export interface SaleState {
   readonly sides: readonly LicenseEntry[];
   /** The last `lic sell`, or else the first order. */
   readonly start: LicenseEntry;
-  /** Whether the sale is for desktops or servers. Undefined for a trial and a single seat, which have no key. */
+  /** Whether the sale is for desktops, servers or hosted seats. Undefined for a trial and a single seat, which have no key. */
   readonly kind: Sale['kind'] | undefined;
   /** The key in force. A new sale ends the keys of the one before. */
   readonly key: KeyEntry | undefined;
+  /** The label of the customer's hosted server. Undefined unless the customer has had a key for hosted seats. */
+  readonly label?: string | undefined;
 }
 
 /** Extracts a customer's sale from the journal. Throws `UNKNOWN_CUSTOMER`. */
@@ -46,14 +48,20 @@ export function saleIn(journal: Journal, customer: string): SaleState {
   if (history === undefined || head === undefined) throw unknownCustomer(customer);
   const { licenses, activity = [] } = history;
   const start = licenses.findLast(({ reasons }) => reasons.includes('sale')) ?? licenses[0] ?? head;
-  const hasServers = head.sale !== undefined || head.servers.length > 0;
-  const kind = head.sale?.machines === undefined ? (hasServers ? 'servers' : undefined) : 'desktops';
+  const kind = kindOf(head);
+  const [label] = activity.flatMap((one) => (one.type === 'label' ? one.label : [])).sort();
   // Two clones may each have replaced the key. Both must agree on the winner.
   const [key] = activity
     .flatMap((one) => (one.type === 'key' && one.sale === keyOf(start) ? one : []))
     .sort((a, b) => b.number - a.number || (a.at + a.nonce < b.at + b.nonce ? 1 : -1));
   const editions = new Editions({ products: {} }, journal);
-  return { customer, history, editions, head, sides, start, kind, key: kind && key };
+  return { customer, history, editions, head, sides, start, kind, key: kind && key, label };
+}
+
+function kindOf({ sale, servers, isHosted }: LicenseEntry): Sale['kind'] | undefined {
+  if (isHosted === true) return 'hosted';
+  if (sale?.machines !== undefined) return 'desktops';
+  return sale !== undefined || servers.length > 0 ? 'servers' : undefined;
 }
 
 /** The side for desktops that lasts longest, with the most machines of any side. Undefined if none is for desktops. */

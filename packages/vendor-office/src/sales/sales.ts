@@ -8,7 +8,7 @@ import { checkInput } from '../input/check-input.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
-import { type Author, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
+import { type Author, type KeyEntry, type LabelEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { Secret } from '../lifecycle/secret.ts';
@@ -58,7 +58,8 @@ export class Sales {
 
   /**
    * Records a sale before any machine is known, and returns its license key. The key is for desktops if the order has
-   * `machines`, and otherwise for servers. `email` is kept outside the journal, and a repeated order does not replace it.
+   * `machines`, for hosted seats if it has `hosted`, and otherwise for servers.
+   * `email` is kept outside the journal, and a repeated order does not replace it.
    *
    * @throws `OFFICE_SECRET_MISSING`, and the errors of {@link Office.issue}.
    */
@@ -115,10 +116,11 @@ export class Sales {
       licensee: head.licensee,
       vendor,
       kind,
+      ...(kind === 'hosted' && { label: sale.label }),
       products: describeProducts(customerOf(history, head, { editions, today: dayOf(places.at) })),
       paidUntil: paidUntil(head),
       hasEnded: whyEnded(sale, places.at) !== undefined,
-      needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
+      needsApproval: (head.sale !== undefined || kind === 'hosted') && (await this.#restores.needsApproval(sale)),
       servers: head.servers,
       places: places.count(),
       machines: kind === 'desktops' ? places.settle().list(await sharedPlaces(this.#store, customer)) : [],
@@ -182,7 +184,11 @@ export function keyChange(sale: SaleState, { store, secret, replace, by }: KeyOp
   if (nonce === old?.nonce) throw refusal({ code: 'keyOfLostSecret', customer });
   const number = (old?.number ?? 0) + 1;
   const entry: KeyEntry = { type: 'key', at: store.now(), customer, sale: keyOf(start), number, nonce, hash };
-  return { entries: [withAuthor(entry, { by })], result: key };
+  const needsLabel = sale.kind === 'hosted' && sale.label === undefined;
+  const labels: LabelEntry[] = needsLabel
+    ? [{ type: 'label', at: entry.at, customer, label: store.randomHex(10) }]
+    : [];
+  return { entries: [...labels, withAuthor(entry, { by })], result: key };
 }
 
 /**

@@ -50,12 +50,17 @@ export class ServiceContext {
   }
 
   async customerOf(key: string, kind: Sale['kind'] | undefined): Promise<string> {
+    return (await this.saleOf(key, kind)).customer;
+  }
+
+  /** Finds the sale of a license key. Throws as `Activations.find` does. */
+  async saleOf(key: string, kind: Sale['kind'] | undefined): Promise<SaleState> {
     const mentioning = [hashOfKey(parseLicenseKey(key))];
     await this.startup.complete();
     const journal = await this.office.store.journal({ customers: [], mentioning });
     this.problems.noteForks(journal);
     if (journal.customers.size === 0) await this.#assertNoLostKeys();
-    return saleOfKey(journal, key, kind).customer;
+    return saleOfKey(journal, key, kind);
   }
 
   /** A damaged journal may have lost the line of any key, so meanwhile no key is called unknown. */
@@ -74,12 +79,16 @@ export function saleOfKey(journal: Journal, key: string, kind: Sale['kind'] | un
   const sale = [...journal.customers.keys()].map((name) => saleIn(journal, name)).find((one) => one.key?.hash === hash);
   if (sale === undefined) throw unknownKey();
   if (kind === undefined || kind === sale.kind) return sale;
-  throw new LicError(
-    'LICENSE_KEY_WRONG_KIND',
-    kind === 'desktops'
-      ? 'This license key is for license servers. An administrator uses it with lic setup.'
-      : 'This license key is for desktops. Enter it in the product.',
-  );
+  throw new LicError('LICENSE_KEY_WRONG_KIND', adviceFor(sale.kind, kind));
+}
+
+/** Says what to do with a key that is of another kind than its request expects. */
+function adviceFor(actual: Sale['kind'] | undefined, expected: Sale['kind']): string {
+  if (actual === 'servers') return 'This license key is for license servers. An administrator uses it with lic setup.';
+  if (actual === 'desktops') return 'This license key is for desktops. Enter it in the product.';
+  return expected === 'servers'
+    ? 'This license key is for hosted seats, so there is no server to set up. Enter it in the product.'
+    : 'This license key is for hosted seats, which this version of the product does not support. Update the product.';
 }
 
 export function unknownKey(): LicError {

@@ -138,7 +138,7 @@ export class ServerDesk {
       if (!isLicError(error, 'UNKNOWN_CUSTOMER') && !isLicError(error, 'ORDER_INVALID')) throw error;
     });
     // One answer for all cases, so that nobody learns who is a customer.
-    if (sale?.vendor !== body.vendor || sale.servers.length === 0) throw notNamed();
+    if (sale?.vendor !== body.vendor || sale.kind === 'hosted' || sale.servers.length === 0) throw notNamed();
     const { identity, inForce, joining } = body;
     const state = await readSale(this.#store, body.customer);
     const isNamed = sale.servers.some(({ key }) => key === identity);

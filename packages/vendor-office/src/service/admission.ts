@@ -6,6 +6,8 @@ export const serviceLimits = {
   bodyBytesMax: 65_536,
   /** The rate limit for each address. */
   rate: { perSecond: 20, burst: 500 },
+  /** The rate limit for each address of a hosting process, which pulls for thousands of customers. */
+  hostingRate: { perSecond: 500, burst: 5_000 },
   /** The limits for requests in flight, in total and for each address. */
   open: { allMax: 2_048, perKeyMax: 256, busyPerKeyMax: 4 },
   /** The size of the pieces in which an answer is sent. */
@@ -20,8 +22,8 @@ export class Admission {
   readonly #scheduler: LowPriorityScheduler;
   readonly #open = new ConcurrencyLimiter(serviceLimits.open, tooManyRequests);
 
-  constructor(clock: Clock) {
-    this.#rates = new AddressRates(clock, serviceLimits.rate);
+  constructor(clock: Clock, rate: Rate = serviceLimits.rate) {
+    this.#rates = new AddressRates(clock, rate);
     this.#scheduler = new LowPriorityScheduler(clock, 1);
   }
 

@@ -18,6 +18,8 @@ export interface HttpPortOptions {
   readonly logger: Logger;
   /** Decides what a caller learns of an error. */
   readonly refusalOf: (error: unknown, request: RefusedRequest) => Refusal;
+  /** Whether a request comes from one of the vendor's hosting processes, which have limits of their own. */
+  readonly isFromHosting?: (exchange: HttpExchange) => boolean;
   /** Is told of each answer. The path is `other` unless a route has it. */
   readonly onAnswer?: (path: string, code: string, durationMs: number) => void;
 }
@@ -33,6 +35,7 @@ const commonHeaders = {
 export class HttpPort {
   readonly #options: HttpPortOptions;
   readonly #admission: Admission;
+  readonly #hostingAdmission: Admission;
   readonly #app = new Hono<{ Bindings: Call }>();
   readonly #inFlight = new Map<HttpExchange, Promise<void>>();
   #isClosed = false;
@@ -40,6 +43,7 @@ export class HttpPort {
   constructor(options: HttpPortOptions) {
     this.#options = options;
     this.#admission = new Admission(options.runtime);
+    this.#hostingAdmission = new Admission(options.runtime, serviceLimits.hostingRate);
     this.#app.onError((error, { env }) => refusalResponse(env.refuse(error)));
   }
 
@@ -78,7 +82,7 @@ export class HttpPort {
   }
 
   async #answer(exchange: HttpExchange): Promise<void> {
-    const { runtime, refusalOf, onAnswer } = this.#options;
+    const { runtime, refusalOf, isFromHosting, onAnswer } = this.#options;
     const beganMs = runtime.monotonic();
     const [path = ''] = exchange.target.split('?');
     const methods = this.#app.routes.filter((route) => route.path === path).map(({ method }) => method);
@@ -89,7 +93,8 @@ export class HttpPort {
       code = refusal.code;
       return refusal;
     };
-    const response = await this.#admission
+    const admission = isFromHosting?.(exchange) === true ? this.#hostingAdmission : this.#admission;
+    const response = await admission
       .admit(exchange.address, () => this.#route({ exchange, refuse }, path, methods))
       .catch((error: unknown) => refusalResponse(refuse(error)));
     onAnswer?.(knownPath, code, runtime.monotonic() - beganMs);

@@ -1,18 +1,20 @@
 import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
+import { HostingDesk } from '../hosting/hosting-desk.ts';
 import type { Problem } from '../lifecycle/problems.ts';
 import type { Office } from '../office/office.ts';
 import { type ActivationOptions, Activations } from '../sales/activations.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
 import type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';
+import { bearerToken } from './body.ts';
 import { boundedLogger } from './bounded-logger.ts';
 import { HttpPort } from './http-port.ts';
 import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';
 import { answerForm, showPage } from './page.ts';
 import { refusalOf } from './refusals.ts';
-import { desktopRoutes, serverRoutes, shopRoute } from './routes.ts';
+import { hostingRoute, productRoutes, serverRoutes, shopRoute } from './routes.ts';
 import { StaffPort } from './staff-port.ts';
 
 /** Options of {@link OfficeService.open}. */
@@ -63,9 +65,11 @@ export class OfficeService implements AsyncDisposable {
     this.#metrics = new RequestMetrics(office.store.runtime);
     const desk = new ServerDesk(activations);
     const shop = new Shop(office, { signers: activations.signers });
+    const hosting = new HostingDesk(activations.context);
     const routes = [
-      ...desktopRoutes(activations),
+      ...productRoutes(activations),
       ...serverRoutes(desk),
+      hostingRoute(hosting),
       shopRoute(shop, this.#logger),
       healthRoute(activations),
       metricsRoute(this.#metrics, { activations, shop }, options.metricsReaders),
@@ -74,6 +78,7 @@ export class OfficeService implements AsyncDisposable {
       runtime: office.store.runtime,
       logger: this.#logger,
       refusalOf: (error, request) => refusalOf(error, this.#logger, request),
+      isFromHosting: (exchange) => hosting.recognizes(bearerToken(exchange)),
       onAnswer: (path, code, durationMs) => this.#metrics.add(path, code, durationMs),
     });
     for (const route of routes)

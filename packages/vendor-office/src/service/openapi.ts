@@ -10,7 +10,10 @@ export function openApiOf(routes: readonly Route[], version: string): object {
   const info = { title: "lic: the vendor's service", version, description: 'Answers may gain fields.' };
   // A relative URL stays right if a proxy serves the document below a path.
   return openApiDocument({ info, servers: [{ url: '.' }] }, routes.map(operationOf), {
-    securitySchemes: { shop: { type: 'http', scheme: 'bearer', description: 'From lic office shop-token.' } },
+    securitySchemes: {
+      shop: { type: 'http', scheme: 'bearer', description: 'From lic office shop-token.' },
+      hosting: { type: 'http', scheme: 'bearer', description: 'Derived from the hosting secret.' },
+    },
     responses: { Refused: { description: codes.join(', '), content: contentOf(refusalSchema) } },
   });
 }
@@ -30,8 +33,8 @@ export function staffOpenApiOf(version: string): object {
   });
 }
 
-function operationOf({ method, path, summary, body, answer, isForShop }: Route): Operation {
-  const security = isForShop === true ? [{ shop: [] }] : [];
+function operationOf({ method, path, summary, body, answer, caller }: Route): Operation {
+  const security = caller === undefined ? [] : [{ [caller]: [] }];
   const requestBody = body && { required: true, content: contentOf(body) };
   return { method, path, summary, security, requestBody, output: answer ?? 'text/plain' };
 }

@@ -75,7 +75,7 @@ function link(address: string, text: string) {
 }
 
 function overview({ key = '', sale }: PageState, catalog: Catalog | undefined) {
-  const takesRequests = sale?.kind !== 'desktops' || catalog?.activation.offline === true;
+  const takesRequests = sale?.kind === 'desktops' ? catalog?.activation.offline === true : sale?.kind !== 'hosted';
   const writer = sale?.kind === 'servers' ? html`<code>lic setup</code>` : 'the machine';
   const requestForm = html`<h2>A machine without a network</h2>
   <form method="post" enctype="multipart/form-data">
@@ -123,7 +123,14 @@ function saleSection(sale: Sale, key: string, renew: string | undefined) {
   return html`<h2>${plain(sale.licensee)}</h2>
   ${!hasEnded && html`<ul>${products}</ul>`}
   <p>${hasEnded ? 'This license has ended.' : term} ${renewal}</p>
-  ${sale.kind === 'servers' ? serverList(sale) : machineTable(sale, key)}`;
+  ${machinesOf(sale, key)}`;
+}
+
+function machinesOf(sale: Sale, key: string) {
+  if (sale.kind === 'desktops') return machineTable(sale, key);
+  if (sale.kind === 'servers') return serverList(sale);
+  if (sale.hasEnded) return false;
+  return html`<p>The vendor hosts these seats, so you need no server. Enter the key in the product, on any number of machines. They share the seats.</p>`;
 }
 
 function serverList({ servers }: Sale) {

@@ -1,5 +1,9 @@
+import { hostingPull } from '@lic/core/internal';
 import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
+import { HostedKeys } from '../hosting/hosted-keys.ts';
+import type { HostingDesk } from '../hosting/hosting-desk.ts';
+import { hostedRecordSchema, keyRequestSchema } from '../hosting/messages.ts';
 import type { Activations } from '../sales/activations.ts';
 import {
   activateRequestSchema,
@@ -22,8 +26,8 @@ export interface Route {
   readonly body?: z.ZodType;
   /** The schema of the answer. Absent if the answer is plain text. */
   readonly answer?: z.ZodType;
-  /** Whether the caller needs the shop's token. */
-  readonly isForShop?: boolean;
+  /** Whose token the caller needs. Absent if the route is public. */
+  readonly caller?: 'shop' | 'hosting';
   /** `refuse` counts and logs an error that the route answers by itself. */
   respond(exchange: HttpExchange, refuse?: (error: unknown) => Refusal): Promise<Response>;
 }
@@ -38,8 +42,9 @@ function post<Body extends z.ZodType>(
 }
 
 /** The calls of products, as docs/reference/activation.md defines them. */
-export function desktopRoutes(activations: Activations): Route[] {
-  const answer = activationRecordSchema;
+export function productRoutes(activations: Activations): Route[] {
+  const hosted = new HostedKeys(activations.context);
+  const answer = z.union([activationRecordSchema, hostedRecordSchema]);
   const released = z.object({ isReleased: z.literal(true) });
   const vendor = z.object({ vendor: z.string(), vendorKeys: z.array(z.string()) });
   return [
@@ -50,15 +55,24 @@ export function desktopRoutes(activations: Activations): Route[] {
         vendorKeys: activations.signers.map(({ publicKey }) => publicKey),
       }),
     ),
-    post({ path: '/v1/activate', summary: "Take one of a key's places", body: activateRequestSchema, answer }, (body) =>
-      activations.activate(body),
-    ),
-    post({ path: '/v1/refresh', summary: "Get a machine's next file", body: refreshRequestSchema, answer }, (body) =>
-      activations.refresh(body),
+    post({ path: '/v1/activate', summary: 'Activate a license key', body: keyRequestSchema, answer }, async (body) => {
+      const record = body.hosted === true ? await hosted.activate(body) : undefined;
+      return record ?? activations.activate(checkBody(activateRequestSchema, body));
+    }),
+    post(
+      { path: '/v1/refresh', summary: "Get a machine's next record", body: refreshRequestSchema, answer },
+      async (body) => {
+        const claim = await hosted.claimOf(body.token);
+        return claim === undefined ? activations.refresh(body) : hosted.refresh(claim);
+      },
     ),
     post(
       { path: '/v1/deactivate', summary: "Release a machine's place", body: deactivateRequestSchema, answer: released },
-      (body) => activations.deactivate(body),
+      async (body) => {
+        // Hosted seats have no place that could be released.
+        const isHosted = (await hosted.claimOf(body.token)) !== undefined;
+        return isHosted ? { isReleased: true } : activations.deactivate(body);
+      },
     ),
   ];
 }
@@ -71,6 +85,19 @@ export function serverRoutes(desk: ServerDesk): Route[] {
     post(serverCalls.replace, (body) => desk.replace(body)),
     post(serverCalls.pull, (body) => desk.pull(body)),
   ];
+}
+
+/** The call of hosting processes. It checks the token before it reads the body. */
+export function hostingRoute(desk: HostingDesk): Route {
+  return {
+    ...hostingPull,
+    method: 'post',
+    caller: 'hosting',
+    async respond(exchange) {
+      const secret = await desk.authenticate(bearerToken(exchange));
+      return Response.json(await desk.pull(checkBody(hostingPull.body, parseJson(await readBody(exchange))), secret));
+    },
+  };
 }
 
 /** A shop may put an e-mail address where a name belongs, and the log must not keep it. */
@@ -105,7 +132,7 @@ export function shopRoute(shop: Shop, logger: Logger): Route {
   return {
     ...call,
     method: 'post',
-    isForShop: true,
+    caller: 'shop',
     async respond(exchange) {
       if (await shop.isToken(bearerToken(exchange))) return take(exchange);
       throw new LicError('UNAUTHORIZED', 'Send the token of lic office shop-token as "Authorization: Bearer TOKEN".');

@@ -30,6 +30,8 @@ const products = (least: number) =>
 const machines = optional(z.int().min(1));
 /** A malformed address is dropped, since the order is paid. */
 const email = emailSchema.optional().catch(undefined);
+/** Whether the vendor hosts the customer's server. */
+const hosted = optional(z.boolean());
 const common = { customer: customerIdSchema, reference };
 const item = z.strictObject({ id: optional(reference), product: nameSchema });
 const items = <Item extends z.ZodType>(one: Item) => optional(z.array(one).min(1).max(itemsMax));
@@ -47,6 +49,7 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
     email,
     start: optional(date),
     maintenance: optional(termSchema),
+    hosted,
   }),
   z.strictObject({ type: z.literal('renewal'), ...common, machines, until: date, products: optional(products(0)) }),
   z.strictObject({ type: z.literal('addOn'), ...common, machines, products: products(1), for: optional(termSchema) }),
@@ -63,6 +66,7 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
       email,
       at: optional(billedAtSchema),
       items: items(item.extend({ quantity: quantity(0) })),
+      hosted,
     })
     .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' })
     .refine((period) => period.items === undefined || period.at !== undefined, {

@@ -40,6 +40,8 @@ export function proposePeriod(order: PeriodOrder, customer: ShopCustomer, isDism
   const last = files.at(-1);
   const isSale = last === undefined || last.trialDays !== undefined;
   const causes = firstPeriodRisks(order, files);
+  if (!isSale && order.hosted === true && last.isHosted !== true)
+    causes.push({ code: 'periodOfOwnServers', customer: order.customer });
   if (!mayReduce && leavesLess(order, customer)) causes.push({ code: 'periodLeavesLess' });
   const updates = productsToUpdate(customer);
   return {
@@ -52,7 +54,7 @@ export function proposePeriod(order: PeriodOrder, customer: ShopCustomer, isDism
 }
 
 function paymentOf(order: PeriodOrder, { isSale, mayReduce, updates }: PaymentOptions): Order {
-  const { products, machines, from, until, at, items, licensee } = order;
+  const { products, machines, from, until, at, items, licensee, hosted } = order;
   const period: Payment = {
     ...{ type: 'paid', products, from, until },
     ...(machines !== undefined && { machines }),
@@ -62,7 +64,7 @@ function paymentOf(order: PeriodOrder, { isSale, mayReduce, updates }: PaymentOp
     ...(updates !== undefined && { updates }),
   };
   // A later period leaves the name alone, which would otherwise depend on the sequence of arrival.
-  return { ...namesOf(order), period, ...(isSale && { sale: true, machines, licensee }) };
+  return { ...namesOf(order), period, ...(isSale && { sale: true, machines, licensee, hosted }) };
 }
 
 /** The products whose subscribers follow the catalog, and that it has changed. */
@@ -169,10 +171,11 @@ function leavesLess(order: PeriodOrder, customer: ShopCustomer): boolean {
 export function undecidedReductions(customer: Subscriber): PeriodOrder[] {
   const events = eventsIn(standingOrders(customer.files));
   const undecided = new Set(spansAhead(events, customer).flatMap(({ reductions }) => reductions));
-  return events.flatMap(({ customer: name, reference = '', period, licensee }) => {
+  return events.flatMap(({ customer: name, reference = '', period, licensee, isHosted }) => {
     if (period?.type !== 'paid' || !undecided.has(reference) || !reference.startsWith(shopPrefix)) return [];
     const { type: _type, mayReduce: _mayReduce, updates: _updates, ...terms } = period;
-    return { type: 'subscription', customer: name, reference: reference.slice(shopPrefix.length), ...terms, licensee };
+    const names = { customer: name, reference: reference.slice(shopPrefix.length) };
+    return { type: 'subscription', ...names, ...terms, licensee, ...(isHosted === true && { hosted: true }) };
   });
 }
 

@@ -14,6 +14,7 @@ const outcomes = new Map([
   ['sale', 'The sale is recorded. Send the key to the customer.'],
   ['order', 'The order is recorded. The machines get it with their key.'],
   ['file', 'The order is recorded. Servers from a key pull it; any other customer needs the latest file.'],
+  ['hosted', 'The order is recorded. The hosted server gets it within ten minutes.'],
   ['cancel', 'The license is cancelled. Files that were already sent work until they end.'],
   ['release', 'The machine is released.'],
   ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
@@ -27,6 +28,7 @@ export async function customerView(visit: Visit, key?: string): Promise<View> {
   const shown = await visit.call('customer', { customer });
   const { record, sale, replacedServers = [] } = shown;
 
+  const outcome = record.isHosted === true && ['order', 'file', 'cancel'].includes(done) ? 'hosted' : done;
   const waits = html`<a href="waiting">See what waits.</a>`;
   const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
   return {
@@ -34,15 +36,15 @@ export async function customerView(visit: Visit, key?: string): Promise<View> {
     detail: badge(record.state),
     actions: visit.may('issue') && orderLinks(record),
     body: [
-      outcomes.has(done) && notice('good', outcomes.get(done)),
+      outcomes.has(outcome) && notice('good', outcomes.get(outcome)),
       key !== undefined && notice('good', html`The license key is <b><code>${key}</code></b>`),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
       replacedServers.map((server) => notice('warning', inWords({ code: 'replacedServerPulls', ...server }, 'page'))),
       await waitingCard(visit),
-      html`<div class="columns">${holdings(record)}${support(shown, visit)}</div>`,
+      html`<div class="columns">${holdings(shown)}${support(shown, visit)}</div>`,
       sale?.kind === 'desktops' && machines(sale, visit),
-      servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),
+      record.isHosted !== true && servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),
       history(record, visit),
     ],
   };
@@ -59,14 +61,15 @@ function orderLinks({ customer, state, trialDays, servers }: CustomerRecord): Co
   return [link('Renew', 'renew'), link('Add', 'add'), link('Reduce', 'reduce'), corrections];
 }
 
-function holdings(record: CustomerRecord): Content {
-  const { customer, until, sale, servers, hostId = 'any machine' } = record;
+function holdings({ record, sale }: CallResult<'customer'>): Content {
+  const { customer, until, servers, hostId = 'any machine' } = record;
   const place = servers.length === 0 ? hostId : servers.length === 1 ? 'one server' : `${servers.length} servers`;
   const facts = Object.entries({
     Customer: customer,
     Products: products(record),
     Until: day(until),
-    'Runs on': record.state !== 'cancelled' && (sale === undefined ? place : describeMachines(sale)),
+    'Runs on': record.state !== 'cancelled' && (describeMachines(record) ?? place),
+    Label: sale?.label,
   });
   return card(
     'License',
@@ -84,6 +87,7 @@ function support({ record, email }: CallResult<'customer'>, { may }: Visit): Con
     // The key of a single seat takes an order.
     !hasKey && trialDays === undefined && may('sell') && button('Give a key', 'give-key', { customer }),
     sale === undefined &&
+      record.isHosted !== true &&
       record.state !== 'cancelled' &&
       may('lastFile') &&
       button('Download the latest file', 'file', { customer }),

@@ -34,12 +34,19 @@ export async function orderForm(visit: Visit): Promise<View> {
     ${record && html`<h2>${customerLink(customer, record.licensee)}</h2>`}
     <p>${help}</p>
     ${undone && notice('neutral', html`<b>${undone.name}:</b> ${itemText(undone)}`)}
-    <div class="fields">${inputsFor(usual)}${desktopInput}${inputsFor(['reference', 'note'])}</div>
+    <div class="fields">${inputsFor(usual)}${desktopInput}${fixed?.sale && (await hostingChoice(visit))}${inputsFor(['reference', 'note'])}</div>
     ${await quantityInputs(visit, record)}
     ${rare.length > 0 && html`<details ${rare.some((name) => name in fields) && 'open'}><summary>More options</summary><div class="fields">${inputsFor(rare)}</div></details>`}
     <div class="row"><button class="primary" name="step" value="preview">Preview</button></div>
   </form></section>`;
   return { title, body, status: refusal?.status ?? 200 };
+}
+
+/** The choice of hosted seats, if the catalog has their addresses. */
+async function hostingChoice({ call, fields }: Visit): Promise<Content> {
+  if ((await call('catalog', {})).hasHosting !== true) return false;
+  const options = html`<option value="">No</option><option value="yes" ${'hosted' in fields && 'selected'}>Yes</option>`;
+  return html`<label>${fieldLabels.hosted}<select name="hosted">${options}</select><small>Floating seats on a server that you run</small></label>`;
 }
 
 async function quantityInputs({ call, fields }: Visit, record: CustomerRecord | undefined): Promise<Content> {

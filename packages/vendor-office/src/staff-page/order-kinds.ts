@@ -51,7 +51,7 @@ interface Kind {
 const kinds: Readonly<Record<string, Kind>> = {
   sell: {
     title: 'Sell',
-    help: 'With a number of desktops, each of them gets all products. Without one, the key is for servers.',
+    help: 'With a number of desktops, each of them gets all products. Without one, the key is for floating seats.',
     quantities: 'products',
     desktops: 'machines',
     usual: ['customer', 'licensee', 'email', 'for'],
@@ -111,6 +111,7 @@ export function orderIn(fields: Fields): CallInput<'plan'> {
     ...(desktops !== undefined && desktops in fields && { [desktops]: Number(fields[desktops]) }),
     ...(quantities !== undefined && amounts.length > 0 && { [quantities]: Object.fromEntries(amounts) }),
     ...(kind === 'undo' && { undo }),
+    ...(fixed?.sale === true && 'hosted' in fields && { hosted: true }),
     ...fixed,
     customer,
     reference,

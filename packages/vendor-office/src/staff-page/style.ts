@@ -28,7 +28,7 @@ a:hover, p a, dd a { text-decoration: underline }
 code { font: .9em ui-monospace, Menlo, Consolas, monospace; user-select: all }
 time, .badge, dt { white-space: nowrap }
 :focus-visible { outline: 2px solid var(--accent); outline-offset: 2px }
-button, input, .button { min-height: 2.25rem; max-width: 100%; padding: .4rem .8rem; border: 1px solid var(--edge); border-radius: .5rem; background: var(--surface); color: var(--text); font: inherit }
+button, input, select, .button { min-height: 2.25rem; max-width: 100%; padding: .4rem .8rem; border: 1px solid var(--edge); border-radius: .5rem; background: var(--surface); color: var(--text); font: inherit }
 button, .button, summary { flex: none; font-weight: 500; white-space: nowrap; cursor: pointer }
 td button, td .button { display: inline-block; min-height: 1.75rem; padding: .2rem .6rem; font-size: .8rem }
 ::placeholder { color: var(--muted) }

@@ -22,9 +22,15 @@ export const supportForms: Readonly<Record<string, Handler>> = {
   },
 
   async '/replace-key'({ call, fields: { customer = '', confirmed } }) {
-    const text = `The present key of ${customer} will stop working. The machines that it has activated keep their licenses.`;
-    if (confirmed === undefined)
+    if (confirmed === undefined) {
+      const { record } = await call('customer', { customer });
+      const effect =
+        record.isHosted === true
+          ? 'Its connections close, and every machine needs the new key.'
+          : 'The machines that it has activated keep their licenses.';
+      const text = `The present key of ${customer} will stop working. ${effect}`;
       return question('Replace the key', text, { fields: { customer }, back: urlOf('customer', { customer }) });
+    }
     await call('replaceKey', { customer });
     return redirect(urlOf('customer', { customer, done: 'replace-key' }));
   },

@@ -10,6 +10,7 @@ const salesFields: ReadonlySet<string> = new Set<keyof Order>([
   ...(['customer', 'licensee', 'reference', 'note', 'requests', 'hostId', 'sale', 'machines', 'trial'] as const),
   ...(['products', 'for', 'start', 'renew', 'add', 'maintenance', 'reduce', 'seats', 'edition', 'termsOf'] as const),
   ...(['update', 'only', 'cancel', 'undo', 'bindHosts', 'period', 'addMachines', 'reduceMachines'] as const),
+  'hosted',
 ]);
 
 /** The journal's reasons for the orders that the role `sales` may undo. */

@@ -52,7 +52,8 @@ export const customerCalls = {
     async run({ customer }, { office }) {
       const record = await office.customer(customer);
       const email = await new Emails(office.store).get(customer);
-      const sale = record.sale && (await new Sales(office).sale(customer));
+      const isByKey = record.sale !== undefined || record.isHosted === true;
+      const sale = isByKey ? await new Sales(office).sale(customer) : undefined;
       const replacedServers = await new ReplacedServers(office.store).pulling(record);
       return {
         record,

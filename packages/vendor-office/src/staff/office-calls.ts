@@ -1,8 +1,11 @@
 import { sha256Hex } from '@lic/core';
+import { formatHostingSecret } from '@lic/core/internal';
 import { decodeText, LicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { hostingIn } from '../hosting/hosted-sale.ts';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import { type Catalog, parseCatalog } from '../input/catalog.ts';
+import { Secret } from '../lifecycle/secret.ts';
 import { Shop } from '../shop/shop.ts';
 import { catalogName } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -16,17 +19,22 @@ export const catalogBytesMax = 4 * 1024 * 1024;
 
 const tokenDays = { usual: 90, max: 3_660 };
 
-/** The calls for the catalog, the shop's token and the staff. */
+/** The calls for the catalog, the shop's token, the hosting secret and the staff. */
 export const officeCalls = {
   catalog: call({
     summary: "Read the catalog's YAML text",
     role: 'viewer',
     input: z.strictObject({}),
-    answer: z.object({ text: z.string(), products: z.array(z.string()).describe('Empty if the catalog is invalid.') }),
+    answer: z.object({
+      text: z.string(),
+      products: z.array(z.string()).describe('Empty if the catalog is invalid.'),
+      hasHosting: z.boolean().optional().describe('Present if the office can sell hosted seats.'),
+    }),
     async run(_, { office }) {
       const text = await catalogText(office.store);
-      const { products } = await office.catalog().catch(() => ({ products: {} }));
-      return { text, products: Object.keys(products) };
+      const catalog = await office.catalog().catch(() => undefined);
+      const products = Object.keys(catalog?.products ?? {});
+      return { text, products, ...(catalog?.hosting !== undefined && { hasHosting: true }) };
     },
   }),
   replaceCatalog: call({
@@ -66,6 +74,21 @@ export const officeCalls = {
         // An invalid catalog must not prevent the replacement of a stolen token.
         warnings: await context.office.catalog().then(graceWarnings, () => []),
       })),
+  }),
+  hostingSecret: call({
+    summary: 'Get the secret of the hosting processes, in the generation that the catalog names',
+    role: 'admin',
+    isChange: true,
+    input: z.strictObject({}),
+    answer: z.object({ secret: z.string().describe("The text of the secret's file."), generation: z.int() }),
+    async run(_, context) {
+      const { generation } = hostingIn(await context.office.catalog());
+      const secret = formatHostingSecret((await Secret.load(context.office)).hostingSecret(generation));
+      return logged(context, `read the hosting secret of generation ${generation}`, async () => ({
+        secret,
+        generation,
+      }));
+    },
   }),
   staff: call({
     summary: 'List the staff',

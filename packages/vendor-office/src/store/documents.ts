@@ -14,6 +14,8 @@ export const folders = {
   /** The bytes of journals that a copy could not carry as lines. */
   damaged: 'damaged',
   firstFiles: '.lic/first-files',
+  /** The id of each hosted server's first start, by its label. */
+  firstStarts: '.lic/first-starts',
   health: '.lic/health',
   registrations: '.lic/registrations',
   serverRequests: '.lic/server-requests',

@@ -25,6 +25,7 @@ export async function httpOffice() {
   const write = (message: string, fields?: LogFields): void => void log.push({ ...fields, message });
   const logger: Logger = { ...silentLogger, info: write, warn: write, error: write };
   let [service, requests]: [OfficeService | undefined, number] = [undefined, 0];
+  const nextAddress = (): string => `127.0.0.${1 + (requests++ % 250)}`;
   const served = {
     sample,
     world,
@@ -41,8 +42,7 @@ export async function httpOffice() {
       return (await new Sales(served.clerk).sell(sale)).key;
     },
     // biome-ignore lint/suspicious/noExplicitAny: Tests read any field of an answer.
-    ask(target: string, body?: object, headers = {}): Promise<{ status: number; body: any }> {
-      const address = `127.0.0.${1 + (requests++ % 250)}`;
+    ask(target: string, body?: object, headers = {}, address = nextAddress()): Promise<{ status: number; body: any }> {
       const pieces: Uint8Array[] = [];
       let status = 0;
       return new Promise((resolve) => {
@@ -51,7 +51,7 @@ export async function httpOffice() {
           target,
           headers,
           address,
-          readBody: async () => Buffer.from(JSON.stringify(body)),
+          readBody: async () => Buffer.from(body instanceof URLSearchParams ? body.toString() : JSON.stringify(body)),
           begin(code) {
             status = code;
           },
@@ -64,6 +64,8 @@ export async function httpOffice() {
         service?.handle(exchange as HttpExchange);
       });
     },
+    postForm: (fields: Record<string, string>) =>
+      served.ask('/', new URLSearchParams(fields), { 'content-type': 'application/x-www-form-urlencoded' }),
     activate: (key: string, name = 'pc') => served.ask('/v1/activate', requestOf(key, name)),
     refresh: (token: string) => served.ask('/v1/refresh', { token, vendorKeys }),
     async shop() {

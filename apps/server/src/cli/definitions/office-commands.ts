@@ -74,6 +74,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .requiredOption('--product <name=quantity...>', 'the products; with --machines, those of each machine', quantity)
     .requiredOption('--for <term>', 'the term: 1y, 18m, 90d, its last day, or permanent', term)
     .option('--machines <count>', 'sell seats on this many desktops (default: floating seats on servers)', machines)
+    .option('--hosted', 'sell floating seats on a server that you run with lic hosting serve')
     .option('--start <date>', 'the first day (default: today)', date)
     .option('--maintenance <term>', 'the maintenance of permanent products', term)
     .option('--terms-of <product>', 'the product whose vendorData and lease a shared feature gets')
@@ -193,7 +194,7 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(() => import('../office/copy.ts'), 'copy'));
   withOfficeOption(commands.command('key <customer>'))
     .description("print a customer's license key; a customer without one gets one")
-    .option('--replace', 'make a new key; the old one stops working, and activated machines go on')
+    .option('--replace', 'make a new key; the old one stops working, but activated desktops go on')
     .addOption(secretOption())
     .option('--yes', "turn a single seat into a sale for one desktop, which can't be undone")
     .option('--json', 'one line of JSON')
@@ -265,6 +266,12 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     )
     .option('--json', 'one line of JSON once it listens')
     .action(runs(() => import('../office/serve.ts'), 'serve'));
+
+  withOfficeOption(commands.command('hosting-secret'))
+    .description("write the secret that lic hosting serve needs; it can't sign licenses")
+    .requiredOption('-o, --out <file>', 'the file to write, with mode 600')
+    .addOption(secretOption())
+    .action(runs(() => import('../office/hosting-secret.ts'), 'hostingSecret'));
 
   const shop = () => import('../office/shop.ts');
   withOfficeOption(commands.command('shop-token'))

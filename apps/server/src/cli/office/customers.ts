@@ -104,6 +104,7 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
       JSON.stringify({
         ...record,
         email,
+        label: sale?.label,
         machines: sale?.machines,
         needsApproval: sale?.needsApproval,
         replacedServers,
@@ -129,15 +130,17 @@ function printMachines(machines: Sale['machines']): void {
 
 function printRecord({ record, sale, email, replacedServers = [] }: CallResult<'customer'>): void {
   const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId } = record;
+  const machines = describeMachines(record);
+  const ownMachines = servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`);
   const facts = {
     Customer: [licensee === customer ? customer : `${customer} (${licensee})`],
     'E-mail': email === undefined ? [] : [email],
     State: [state],
     Until: [until ?? '-'],
     Products: productLines(record, 'command'),
-    'Runs on': servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`),
-    'Last file': [`${file}, signed with key ${keyId}`],
-    ...(record.sale && { 'Runs on': [describeMachines(record.sale)], 'Last file': [] }),
+    'Runs on': machines === undefined ? ownMachines : [machines],
+    Label: sale?.label === undefined ? [] : [sale.label],
+    'Last file': record.sale === undefined ? [`${file}, signed with key ${keyId}`] : [],
     Replaced: replacedServers.map((server) => causeInWords({ code: 'replacedServerPulls', ...server }, 'command')),
     Restored: sale?.needsApproval ? [`this copy serves new machines only after: lic office approve ${customer}`] : [],
   };

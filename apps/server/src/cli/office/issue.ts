@@ -14,7 +14,7 @@ export interface IssueOptions
   extends OfficeOptions,
     Omit<
       Order,
-      'customer' | 'requests' | 'products' | 'rehost' | 'sale' | 'period' | 'addMachines' | 'reduceMachines'
+      'customer' | 'requests' | 'products' | 'rehost' | 'sale' | 'hosted' | 'period' | 'addMachines' | 'reduceMachines'
     > {
   readonly request?: readonly string[];
   readonly product?: Order['products'];
@@ -115,6 +115,8 @@ async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): P
     print(JSON.stringify({ ok: true, ...plan, file: entry.file, path, ids: entry.ids, repeated: plan === undefined }));
   else if (plan === undefined)
     print(`This reference was issued at ${entry.at}, as ${path || entry.file}. Nothing new was issued.`);
+  else if (entry.isHosted === true)
+    print(`Recorded ${entry.file}. You need not send anything: the hosted server gets it within ten minutes.`);
   else if (plan.after.length === 0 && entry.sale !== undefined)
     print('Cancelled. lic customers --revoked lists the licenses of offline machines, if there are any.');
   else if (plan.after.length === 0)
@@ -144,7 +146,7 @@ async function deliver(issued: IssuedFile, options: IssueOptions, desk: Desk): P
     }
   }
   if (out !== options.out) printError(`Note: ${options.out} was not written. A cancellation has no file to send.`);
-  if (!hasFiles && !isCancelled && out === undefined && entry.sale === undefined)
+  if (!hasFiles && !isCancelled && out === undefined && entry.sale === undefined && entry.isHosted !== true)
     printError(`Note: The file is in the office. To get the last one: lic customers ${entry.customer} -o FILE`);
   // After the result is printed, so that a failure here does not look as if nothing was issued.
   if (out !== undefined && dryRun !== true && entry.sale === undefined) await writeOutput(out, text);

@@ -64,8 +64,8 @@ function licensesIn(text: string): License[] {
 }
 
 /** Writes the file that `--out` names. */
-export async function writeOutput(path: string, text: string): Promise<void> {
-  await asInvoker(() => replaceFile(path, text)).catch((cause: unknown) => {
+export async function writeOutput(path: string, text: string, mode?: number): Promise<void> {
+  await asInvoker(() => replaceFile(path, text, mode)).catch((cause: unknown) => {
     throw new LicError(errorCode(cause), `${path} can't be written: ${errorMessage(cause)}`, { cause });
   });
 }

@@ -14,7 +14,7 @@ export type SellOptions = Pick<
   IssueOptions,
   SoldTerm | 'supersedes' | 'reference' | 'note' | 'key' | 'dryRun' | 'yes' | 'json'
 > &
-  SecretOptions & { readonly email?: string };
+  SecretOptions & { readonly email?: string; readonly hosted?: boolean };
 
 /** `lic sell CUSTOMER`. Exits with 2 if the plan has warnings that are not confirmed. */
 export async function sell(customer: string, options: SellOptions): Promise<number> {
@@ -32,12 +32,16 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
   }
   if (plan === undefined) print(`This reference was sold at ${entry.at}. Nothing new was recorded.`);
   print(`License key: ${sold.key}`);
-  print(
-    order.machines === undefined
-      ? 'Send it with the URL of your service (lic office serve).\nThe customer runs on one server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
-      : 'The customer enters it in your product, which gets its license from your service (lic office serve).',
-  );
+  print(nextStepAfter(order));
   return 0;
+}
+
+function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
+  if (hosted === true)
+    return 'The customer enters it in your product, on any number of machines. They share the seats that you host (lic hosting serve).';
+  return machines === undefined
+    ? 'Send it with the URL of your service (lic office serve).\nThe customer runs on one server, or on each of three: sudo lic setup URL KEY --servers HOST[,HOST,HOST]'
+    : 'The customer enters it in your product, which gets its license from your service (lic office serve).';
 }
 
 /** Options of `lic office key`. */
@@ -52,8 +56,13 @@ export async function key(customer: string, { office, secret, replace, yes, json
   await using desk = await openDesk({ office, secret });
   const { key: text } = await desk.call(replace === true ? 'replaceKey' : 'key', { customer, confirmed: yes });
   print(json === true ? JSON.stringify({ ok: true, customer, key: text }) : text);
-  if (replace === true)
-    printError(`The old key no longer works. Machines that it has activated go on: see lic customers ${customer}.`);
+  if (replace !== true) return 0;
+  const { record } = await desk.call('customer', { customer });
+  printError(
+    record.isHosted === true
+      ? 'The old key no longer works, and its connections close within ten minutes. Every machine needs the new key.'
+      : `The old key no longer works. Machines that it has activated go on: see lic customers ${customer}.`,
+  );
   return 0;
 }
 

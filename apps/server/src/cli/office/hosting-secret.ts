@@ -1,0 +1,32 @@
+import { existsSync } from 'node:fs';
+import { parseHostingSecret } from '@lic/core/internal';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readText } from '../../files/read-file.ts';
+import { plain, print } from '../../output/print.ts';
+import { asInvoker } from '../../system/as-owner.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { openDesk } from './desk.ts';
+import type { SecretOptions } from './open-office.ts';
+import { writeOutput } from './output-file.ts';
+
+/** `lic office hosting-secret -o FILE`. */
+export async function hostingSecret({ out, ...options }: SecretOptions & { readonly out: string }): Promise<number> {
+  await using desk = await openDesk(options);
+  const { secret, generation } = await desk.call('hostingSecret', {});
+  // The call may have created the office's own secret, so this check comes after it.
+  await assertReplaceable(out);
+  await writeOutput(out, `${secret}\n`, 0o600);
+  print(
+    plain(`Wrote the hosting secret of generation ${generation} to ${out}. Pass it to lic hosting serve --secret.`),
+  );
+  print("It can't sign licenses, but it opens all customers' hosted seats, so keep it private.");
+  return 0;
+}
+
+/** Throws unless the path is free or has a hosting secret, so that no key and no other secret is overwritten. */
+async function assertReplaceable(path: string): Promise<void> {
+  if (!existsSync(path)) return;
+  const text = await asInvoker(() => readText(path, fileKinds.license));
+  if (text !== '' && parseHostingSecret(text) === undefined)
+    throw usageError(`${path} exists and is not a hosting secret. Choose another path.`);
+}

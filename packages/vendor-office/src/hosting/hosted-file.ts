@@ -1,0 +1,50 @@
+import type { LicenseSigner } from '@lic/core';
+import { hostedIdentityOf } from '@lic/core/internal';
+import type { Order } from '../input/order.ts';
+import type { LicenseRequest } from '../input/request.ts';
+import { planIssue } from '../issuing/plan-issue.ts';
+import { changeFor, readCustomerState } from '../office/order-change.ts';
+import { assertRunning, saleIn } from '../sales/sale.ts';
+import type { ServiceContext } from '../sales/service-context.ts';
+import { addressFor, type HostedSale, hostingIn } from './hosted-sale.ts';
+
+/**
+ * Issues a file that names a customer's hosted server with its present identity key, unless the last file does. That is
+ * the first file, or the first after the hosting secret was replaced.
+ *
+ * @throws `SALE_ENDED`, `NEEDS_CLERK`, or an error of the signer.
+ */
+export async function issueHostedFile(
+  context: ServiceContext,
+  { customer, label }: HostedSale,
+  signer: LicenseSigner,
+): Promise<void> {
+  const { office, startup, logger } = context;
+  const { store } = office;
+  await startup.complete();
+  await store.change(
+    async (journal) => {
+      const state = await readCustomerState(office, journal, customer);
+      const { addresses, generation } = hostingIn(state.catalog);
+      const { publicKey } = await hostedIdentityOf((await startup.secret()).hostingSecret(generation), label);
+      const sale = saleIn(journal, customer);
+      const [named] = sale.head.servers;
+      if (sale.kind !== 'hosted' || named?.key === publicKey) return { entries: [], result: undefined };
+      assertRunning(sale, state.at);
+      await context.assertApproved(sale);
+
+      const server = { name: 'hosted', address: addressFor(addresses[0], label), key: publicKey };
+      const request: LicenseRequest = { licRequest: 1, servers: [server] };
+      const order: Order = named === undefined ? { customer, requests: [request] } : { customer, rehost: request };
+      const planned = planIssue(order, { ...state, placesHostedServer: true });
+      // The order changes no seat, and the warnings about servers concern those of a customer's own.
+      const change = await changeFor({ ...planned, order }, state, { store, signer, confirmed: true });
+      const afterwards = async (): Promise<void> => {
+        await context.remember(customer);
+        logger.info('a hosted server has got its license', { customer, label, file: planned.entry.file });
+      };
+      return { ...change, result: undefined, afterwards };
+    },
+    { customers: [customer] },
+  );
+}

@@ -1,0 +1,111 @@
+import { accessSecretOf } from '@lic/core/internal';
+import { dayMs, LicError } from '@lic/interfaces';
+import * as z from 'zod';
+import { dayOf } from '../input/calendar.ts';
+import { assertRunning, paidUntil, saleIn, whyEnded } from '../sales/sale.ts';
+import { type ServiceContext, unknownKey } from '../sales/service-context.ts';
+import { unknownToken } from '../sales/token.ts';
+import { reachedNow } from '../store/clocks.ts';
+import { issueHostedFile } from './hosted-file.ts';
+import { accessIdOf, addressFor, type HostedSale, hostingIn, isHostedSale } from './hosted-sale.ts';
+import type { HostedRecord, KeyRequest } from './messages.ts';
+
+const tokenPurpose = 'hosted';
+const claimSchema = z.object({ customer: z.string(), accessId: z.string() });
+
+/** The content of a token for hosted seats. */
+type HostedClaim = z.infer<typeof claimSchema>;
+
+/** Exchanges the keys and tokens of hosted seats for records. It records no machine. */
+export class HostedKeys {
+  readonly #context: ServiceContext;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /**
+   * Activates a key for hosted seats. Its first use issues the customer's first file. Resolves to undefined for another
+   * kind of key, if the request has a host id.
+   *
+   * @throws `SALE_ENDED`, `NEEDS_CLERK`, `NO_COMMON_VENDOR_KEY`, and as `Activations.find` does.
+   */
+  async activate({ key, vendor, vendorKeys, hostId }: KeyRequest): Promise<HostedRecord | undefined> {
+    const context = this.#context;
+    const sale = await context.saleOf(key, hostId === undefined ? 'hosted' : undefined);
+    if (!isHostedSale(sale)) return undefined;
+    if (sale.start.sale?.vendor !== vendor) throw unknownKey();
+    assertRunning(sale, await reachedNow(context.office.store));
+    if (sale.head.sale !== undefined)
+      await issueHostedFile(context, sale, context.signerFor(vendorKeys)).catch((error: unknown) =>
+        context.problems.rethrow(sale.customer, error),
+      );
+    else if (!vendorKeys.includes(sale.head.keyId))
+      throw new LicError(
+        'NO_COMMON_VENDOR_KEY',
+        'The vendor has signed this license with a key that this product does not know. Update the product, or ask the vendor.',
+      );
+    context.logger.info('a key for hosted seats is activated', { customer: sale.customer });
+    return this.#recordOf(sale);
+  }
+
+  /** The content of a token. Undefined unless this office has made it for hosted seats. */
+  async claimOf(token: string): Promise<HostedClaim | undefined> {
+    const secret = await this.#context.startup.secret();
+    return claimSchema.safeParse(secret.unseal(token, tokenPurpose)).data;
+  }
+
+  /**
+   * Makes the next record, with the catalog's present addresses. It takes no lock and writes nothing.
+   *
+   * @throws `LICENSE_KEY_UNKNOWN` if the key was replaced, `SALE_ENDED`, or `ACTIVATION_UNAVAILABLE` after a restore.
+   */
+  async refresh({ customer, accessId }: HostedClaim): Promise<HostedRecord> {
+    const { office, problems, restores, startup } = this.#context;
+    const journal = await office.store
+      .journal({ customers: [customer] })
+      .catch((error: unknown) => problems.rethrow(customer, error));
+    problems.noteForks(journal);
+    const sale = journal.customers.has(customer) ? saleIn(journal, customer) : undefined;
+    if (sale === undefined || !isHostedSale(sale)) throw unknownToken();
+
+    const isCurrent = accessIdOf(sale.label, sale.key) === accessId;
+    const whyNot = whyEnded(sale, await reachedNow(office.store));
+    if (isCurrent && whyNot === undefined) return this.#recordOf(sale);
+    const isRecorded = sale.history.activity?.some(
+      (one) => one.type === 'key' && accessIdOf(sale.label, one) === accessId,
+    );
+    if (!isCurrent && isRecorded === true) throw replacedKey();
+    // A restore may have lost the token's key or a renewal, both of which the hosting process still has.
+    if (startup.isRestoreUnrecorded || (await restores.needsApproval(sale)))
+      throw new LicError(
+        'ACTIVATION_UNAVAILABLE',
+        "The vendor's records were restored from a backup, and are being checked. This machine stays activated.",
+      );
+    throw isCurrent && whyNot !== undefined ? new LicError('SALE_ENDED', whyNot) : unknownToken();
+  }
+
+  async #recordOf({ customer, label, key, head }: HostedSale): Promise<HostedRecord> {
+    const { office, startup } = this.#context;
+    const { addresses, generation } = hostingIn(await office.catalog());
+    const secret = await startup.secret();
+    const accessId = accessIdOf(label, key);
+    const issuedAtMs = Math.floor(office.store.runtime.now());
+    const lastPaidDay = paidUntil(head);
+    return {
+      kind: 'hosted',
+      licenseId: `hosted-${label}`,
+      licensee: head.licensee,
+      issuedAtMs,
+      token: secret.seal({ customer, accessId } satisfies HostedClaim, tokenPurpose),
+      ...(lastPaidDay !== null && { paidUntilMs: (dayOf(lastPaidDay) + 1) * dayMs }),
+      refreshAtMs: issuedAtMs + dayMs,
+      addresses: addresses.map((address) => addressFor(address, label)),
+      access: { id: accessId, secret: accessSecretOf(secret.hostingSecret(generation), accessId) },
+    };
+  }
+}
+
+function replacedKey(): LicError {
+  return new LicError('LICENSE_KEY_UNKNOWN', 'The license key was replaced. Activate again with the new key.');
+}

@@ -1,0 +1,119 @@
+import { keyIdOf, sha256Hex } from '@lic/core';
+import {
+  type HostingPullAnswer,
+  type HostingPullBody,
+  type HostingSecret,
+  hostedIdentityOf,
+  pullTokenOf,
+} from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { assertNoFork } from '../issuing/starting-point.ts';
+import { saleIn, whyEnded } from '../sales/sale.ts';
+import type { ServiceContext } from '../sales/service-context.ts';
+import { reachedNow } from '../store/clocks.ts';
+import { folders } from '../store/documents.ts';
+import { issueHostedFile } from './hosted-file.ts';
+import { accessIdOf, type HostedSale, isHostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
+
+/** Answers the pulls of the vendor's hosting processes. */
+export class HostingDesk {
+  readonly #context: ServiceContext;
+  /** The customer of each label that was found, which saves a search of the index. */
+  readonly #customers = new Map<string, string>();
+  /** The hash of the token that the last call of {@link authenticate} expected. */
+  #tokenHash: string | undefined;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** Returns the hosting secret in force, if this is its pull token. Throws `UNAUTHORIZED`. */
+  async authenticate(token: string): Promise<HostingSecret> {
+    const { office, startup } = this.#context;
+    const { hosting } = await office.catalog();
+    const secret = hosting && (await startup.secret()).hostingSecret(hosting.generation);
+    this.#tokenHash = secret && sha256Hex(pullTokenOf(secret));
+    if (secret !== undefined && this.recognizes(token)) return secret;
+    throw new LicError(
+      'UNAUTHORIZED',
+      "This is not the office's hosting secret, or its catalog has no hosting. Write the secret again with lic office hosting-secret.",
+    );
+  }
+
+  /** Whether a token was valid at the last pull. It reads nothing, and timing reveals nothing, since it compares hashes. */
+  recognizes(token: string): boolean {
+    return sha256Hex(token) === this.#tokenHash;
+  }
+
+  /**
+   * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, and
+   * once after the hosting secret was replaced.
+   *
+   * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, or `NEEDS_CLERK`.
+   */
+  async pull(body: HostingPullBody, secret: HostingSecret): Promise<HostingPullAnswer> {
+    const { label, identity, knownFile, startId } = body;
+    const { office, signers } = this.#context;
+    if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
+      throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
+    const at = await reachedNow(office.store);
+    const sale = await this.#withFileFor(await this.#find(label), identity, at);
+    const file = sequenceNumberOf(sale.history.licenses);
+    return {
+      revision: revisionOf(sale.history),
+      file,
+      ...(file !== knownFile && { license: await office.store.readFile(sale.head.file) }),
+      vendorKeys: signers.map(({ publicKey }) => publicKey),
+      accessIds: [accessIdOf(label, sale.key)],
+      hasEnded: whyEnded(sale, at) !== undefined,
+      isFirstStart: startId !== undefined && (await this.#isFirstStart(sale, startId)),
+    };
+  }
+
+  async #find(label: string): Promise<HostedSale> {
+    const { office, problems } = this.#context;
+    const known = this.#customers.get(label);
+    const scope = known === undefined ? { customers: [], mentioning: [label] } : { customers: [known] };
+    const journal = await office.store.journal(scope);
+    problems.noteForks(journal);
+    const sale = [...journal.customers.keys()]
+      .map((customer) => saleIn(journal, customer))
+      .filter(isHostedSale)
+      .find((one) => one.label === label);
+    if (sale === undefined) throw new LicError('NOT_FOUND', 'The office has no hosted customer with this label.');
+    this.#customers.set(label, sale.customer);
+    // No file has all orders of a fork, so the process keeps the one that it has.
+    assertNoFork(sale.history.licenses);
+    return sale;
+  }
+
+  /** Makes sure that the sale's last file names this identity key. A sale that has ended keeps its file. */
+  async #withFileFor(sale: HostedSale, identity: string, at: string): Promise<HostedSale> {
+    const context = this.#context;
+    const [server] = sale.head.servers;
+    if (server !== undefined && (server.key === identity || whyEnded(sale, at) !== undefined)) return sale;
+    const lastSigner = context.signers.find(({ publicKey }) => keyIdOf(publicKey) === sale.head.keyId);
+    await issueHostedFile(context, sale, lastSigner ?? context.signerFor()).catch((error: unknown) =>
+      context.problems.rethrow(sale.customer, error),
+    );
+    return this.#find(sale.label);
+  }
+
+  /** Records a customer's first start, and tests whether it has this id. After a restore, an earlier one may be lost. */
+  async #isFirstStart(sale: HostedSale, startId: string): Promise<boolean> {
+    const { office, restores, startup } = this.#context;
+    const { store } = office;
+    const document = `${folders.firstStarts}/${sale.label}`;
+    const read = async (): Promise<string | undefined> => (await store.read(document))?.toString();
+    const record = async (): Promise<string> => {
+      const rival = await read();
+      if (rival !== undefined) return rival;
+      await store.restoreWatch.advance();
+      await store.write(document, startId);
+      return startId;
+    };
+    await startup.complete();
+    const first = (await read()) ?? (await store.exclusively(record, sale.customer));
+    return first === startId && (await restores.isComplete(sale));
+  }
+}

@@ -1,0 +1,20 @@
+import * as z from 'zod';
+import { activateRequestSchema, activationRecordSchema } from '../sales/messages.ts';
+
+/** The body of `/v1/activate`. Only a key for desktops needs the machine's host id and name. */
+export const keyRequestSchema = activateRequestSchema.partial({ hostId: true, name: true }).extend({
+  hosted: z.boolean().optional().describe('The product knows hosted seats. Otherwise hostId and name are required.'),
+});
+
+/** The answer to the activation or refresh of a key for hosted seats. */
+export const hostedRecordSchema = z.object({
+  kind: z.literal('hosted'),
+  licenseId: z.string().describe('Identifies the activation. It stays the same when the key is replaced.'),
+  ...activationRecordSchema.pick({ licensee: true, issuedAtMs: true, paidUntilMs: true, refreshAtMs: true }).shape,
+  token: z.string().describe('Refreshes the record until the key is replaced.'),
+  addresses: z.array(z.string()).describe("Where the customer's server is reached."),
+  access: z.object({ id: z.string(), secret: z.string() }).optional().describe('What a client proves in its hello.'),
+});
+
+export type KeyRequest = z.infer<typeof keyRequestSchema>;
+export type HostedRecord = z.infer<typeof hostedRecordSchema>;
