@@ -3,7 +3,15 @@ import { createClient, type NodeClientOptions } from '@lic/client/node';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readAnyText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
-import { accessAs, type ConnectOptions, clientOptions, originOf, type Purpose, settingOf } from './server-list.ts';
+import {
+  accessAs,
+  type ConnectOptions,
+  clientOptions,
+  hostedSeatsOf,
+  originOf,
+  type Purpose,
+  settingOf,
+} from './server-list.ts';
 
 /** The option of the commands that can search as a product does. */
 export interface VendorOption {
@@ -31,6 +39,12 @@ export async function seatClientOptions(
   // The client verifies the trial.
   const vendor = options.vendor ?? /"vendor"[^"]+"([a-z\d][\w.-]*)"/i.exec(trial ?? '')?.[1];
   const local = { vendor, localLicenses, licenseStore };
+  const hosted = await hostedSeatsOf(vendor === options.vendor ? options : { ...options, vendor });
+  if (hosted?.isById) return clientOptions(options);
+  if (hosted !== undefined) {
+    const access = await accessAs({ ...options, vendorKey: hosted.vendorKey });
+    return { ...access, ...local, trial, vendor: hosted.vendor, activation: hosted.url };
+  }
   if (vendor !== undefined && !isNamed) return { ...(await accessAs(options)), ...local, trial };
   // A whole address may have a form that only this option accepts.
   const isWhole = options.servers?.split(',').every((entry) => entry.includes('://'));

@@ -14,6 +14,7 @@ import { printError } from '../output/print.ts';
 import { userName } from '../system/own-user.ts';
 import { usageError } from '../system/usage-error.ts';
 import { type ConfiguredTriad, configIn, configuredTriad, triadAddresses } from './default-servers.ts';
+import { findHostedSeats, type HostedSeats, namedActivation } from './hosted-seats.ts';
 import { wsOnDemand } from './ws-on-demand.ts';
 
 /** Options of every command that connects to servers. */
@@ -27,6 +28,8 @@ export interface ConnectOptions {
   readonly ca?: string;
   /** The URL of an HTTP proxy. */
   readonly proxy?: string;
+  /** For hosted seats: the URL of the vendor's service, or the id of an activation. */
+  readonly activation?: string;
 }
 
 /** The same for a command that can also show an administrator's secret. */
@@ -47,6 +50,8 @@ export interface KnownServer {
 export type Access = TrustOptions & {
   readonly transports: readonly TransportFactory[];
   readonly answerTimeoutMs?: number;
+  /** What connections to hosted seats prove. */
+  readonly access?: ClientOptions['access'];
 };
 
 /** {@link listServers}, with the secret of `lic login` for those that have no other. */
@@ -58,11 +63,41 @@ export async function resolveServers(options: ServerListOptions): Promise<readon
   return servers.map((server) => ({ ...server, token: server.token ?? signIn?.secret }));
 }
 
-/** The servers to ask: `--servers`, else the triad in `--dir`, else LIC_SERVERS, else those on this machine. */
+/** The result of {@link hostedSeatsOf} for a command's options, so that the command asks the vendor's service once. */
+const foundHosted = new WeakMap<ConnectOptions, Promise<HostedSeats | undefined>>();
+
+/**
+ * The hosted seats that a command uses: those that `--activation` or LIC_ACTIVATION names, else the activations of
+ * `--vendor`, else any activation if this machine knows no servers.
+ */
+export function hostedSeatsOf(
+  options: ConnectOptions & { readonly vendor?: string | true },
+): Promise<HostedSeats | undefined> {
+  const find = async (): Promise<HostedSeats | undefined> => {
+    if ((options.servers ?? options.dir) !== undefined) {
+      if (options.activation === undefined) return undefined;
+      throw usageError('--activation names hosted seats, so it does not go with --servers or --dir.');
+    }
+    // The option of lic lmstat may lack the name.
+    const vendor = options.vendor === true ? undefined : options.vendor;
+    const isNamed = (namedActivation(options) ?? vendor) !== undefined;
+    if (!isNamed && (process.env['LIC_SERVERS'] || (await configuredTriad()) !== undefined)) return undefined;
+    return findHostedSeats({ ...options, vendor }, resolveProxy(options));
+  };
+  const found = foundHosted.get(options) ?? find();
+  foundHosted.set(options, found);
+  return found;
+}
+
+/**
+ * The servers to ask: `--servers`, else the triad in `--dir`, else {@link hostedSeatsOf hosted seats}, else LIC_SERVERS,
+ * else those on this machine.
+ */
 export async function listServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const { dir, servers, tokenFile } = options;
   const local = dir === undefined ? [] : ((await setUpIn(dir))?.servers ?? (await triadServers(dir)));
-  const given = servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
+  const hosted = await (await hostedSeatsOf(options))?.route();
+  const given = hosted?.servers.join() ?? servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
   const explicitToken = tokenFile === undefined ? undefined : await readToken(tokenFile);
   const fallbackToken = process.env['LIC_ADMIN_TOKEN']?.trim() || undefined;
   const found = given === undefined && (dir === undefined ? (await configuredTriad())?.servers : local);
@@ -170,7 +205,10 @@ export async function resolveAccess(options: ServerListOptions, isListed = true)
   const path = options.ca ?? process.env['LIC_CA'];
   const ca = path === undefined ? undefined : await readPem(path);
   const transports = transportsWith(ca, resolveProxy(options));
-  return { ...(await resolveTrust(options, isListed)), transports };
+  const hosted = isListed ? await hostedSeatsOf(options) : undefined;
+  if (hosted === undefined) return { ...(await resolveTrust(options, isListed)), transports };
+  const { access } = await hosted.route();
+  return { vendorKey: hosted.vendorKey, transports, ...(access && { access }) };
 }
 
 /** `HTTPS_PROXY` is meant for the internet, where license servers usually are not. Only `postToVendor` reads it. */
@@ -213,7 +251,8 @@ export interface Purpose {
 /** The client options for these command-line options. */
 export async function clientOptions(options: ServerListOptions & Purpose): Promise<ClientOptions> {
   const servers = (await listServers(options)).map(({ address }) => address);
-  return { ...(await accessAs(options, true)), servers, serversOrigin: originOf(options) };
+  const serversOrigin = (await hostedSeatsOf(options)) ? "the vendor's service" : originOf(options);
+  return { ...(await accessAs(options, true)), servers, serversOrigin };
 }
 
 /** Where the addresses are from, unless the command line shows that. */

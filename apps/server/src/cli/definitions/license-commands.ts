@@ -36,7 +36,7 @@ export function addLicenseCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(() => import('../licenses/install.ts'), 'install'));
   addCommand(
     'activate <url> <key>',
-    "get this machine's license for a license key from the vendor's service, and save it",
+    "get this machine's license or hosted seats for a license key from the vendor's service",
   )
     .option(
       '--vendor-key <key>',

@@ -76,6 +76,10 @@ export const withServerOptions = optionSet((command) =>
       '--servers <list>',
       'hosts or addresses, comma-separated (LIC_SERVERS; else those of /etc/lic, or of a lic triad here)',
     )
+    .option(
+      '--activation <url|id>',
+      "use hosted seats: those of this vendor's service, or of this activation (LIC_ACTIVATION)",
+    )
     .option('--vendor-key <key>', "the vendor's public key, or its file (LIC_VENDOR_KEY)")
     .option(
       '--dir <dir>',

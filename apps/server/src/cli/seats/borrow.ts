@@ -12,7 +12,12 @@ import { makeDirectory } from '../../files/make-directory.ts';
 import { type SeatOptions, seatsAskedFor } from '../../jobs/seats/seat-options.ts';
 import { plain, print, printTable, style } from '../../output/print.ts';
 import { seatClient, type VendorOption } from '../../remote/seat-client.ts';
-import { type ConnectOptions, resolveAccess, type ServerListOptions } from '../../remote/server-list.ts';
+import {
+  type ConnectOptions,
+  hostedSeatsOf,
+  resolveVendorKey,
+  type ServerListOptions,
+} from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { homeDirectory } from '../../system/own-user.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -115,7 +120,7 @@ function expiryOf(options: BorrowCliOptions): { readonly for: number } | { reado
 
 /** Lists the local borrows, and verifies each as a product would. Exits with 1 if any of them can't be used. */
 async function list(options: BorrowCliOptions): Promise<number> {
-  const { vendorKey } = await resolveAccess(options, false);
+  const vendorKey = (await resolveVendorKey(options)) ?? (await hostedSeatsOf(options))?.vendorKey;
   if (vendorKey === undefined)
     throw usageError("Borrows can't be verified without the vendor's key. Use --vendor-key KEY, or LIC_VENDOR_KEY.");
   const files = options.file === undefined ? await filesIn(borrowDirectory()) : [options.file];

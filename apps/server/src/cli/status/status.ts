@@ -7,7 +7,7 @@ import { countText, startText } from '../../output/feature-terms.ts';
 import { plain, print, printError, printTable, style } from '../../output/print.ts';
 import { momentText, spanText } from '../../output/readable.ts';
 import { askStatus, bestReport, describeFailure, type StatusAnswer } from '../../remote/requests.ts';
-import { resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
+import { hostedSeatsOf, resolveAccess, resolveServers, type ServerListOptions } from '../../remote/server-list.ts';
 import type { SiteStatusOptions } from './site-status.ts';
 import { userSetting } from './user-setting.ts';
 
@@ -26,7 +26,7 @@ export async function status(
   const answers = await askServers(options);
   const report = bestReport(answers) ?? nothingReached(answers);
   if (options.json === true) print(JSON.stringify(report));
-  else showStatus(report, userSetting(report, answers));
+  else showStatus(report, (await hostedSeatsOf(options)) ? undefined : userSetting(report, answers));
   return report.quorum && lapseText(report) === undefined && doubleGrantText(report) === undefined ? 0 : 1;
 }
 

@@ -26,7 +26,7 @@ export interface SeatSource extends AsyncDisposable {
  */
 export function seatSource(options: SeatSourceOptions, warn: (line: string) => void): SeatSource {
   const { project, product } = options;
-  const namesServers = (options.servers ?? options.dir ?? options.vendor) !== undefined;
+  const namesServers = (options.servers ?? options.dir ?? options.vendor ?? options.activation) !== undefined;
   const isAgentNamed = options.agent === true || (configuredSocketPath() !== undefined && !namesServers);
   const mayBeLocal = options.localLicenses === true || options.trial !== undefined;
   const isAgentWanted = isAgentNamed && !mayBeLocal && !process.env['LIC_BOOKING'];
