@@ -1,7 +1,9 @@
 import { ed25519Scheme, licenseHash, parseLicense, signBorrowToken, signLicense } from '@lic/core';
 import { type Connection, silentLogger } from '@lic/interfaces';
 import {
+  type ClientMessage,
   decodeClientMessage,
+  type ErrorMessage,
   encodeServerMessage,
   type ServerMessage,
   type WelcomeMessage,
@@ -23,6 +25,10 @@ export interface ServedTriad {
   readonly addresses: readonly string[];
   /** May change a welcome after it was signed. */
   tamper: (welcome: WelcomeMessage) => WelcomeMessage;
+  /** May answer a hello with an error, as a hosting process does. */
+  refuse: (hello: Extract<ClientMessage, { t: 'hello' }>) => ErrorMessage | undefined;
+  /** The certificate that the welcomes sign. */
+  certificateSha256?: string;
   /** The hellos received, in order. */
   readonly hellos: { readonly rank: number; readonly licenseHash: string | undefined }[];
   /** Kills a server's process. */
@@ -78,6 +84,7 @@ export async function serveTriad(
     vendorKey: vendor.publicKey,
     addresses,
     tamper: (welcome) => welcome,
+    refuse: () => undefined,
     hellos: [],
     kill(rank) {
       triad.kill(rank, () => undefined);
@@ -129,10 +136,19 @@ export async function serveTriad(
         return;
       }
       served.hellos.push({ rank, licenseHash: message.licenseHash });
-      void sign(rank, triad.welcome(rank, message)).then((welcome) => {
-        triad.connected(rank, fake);
-        fake.send(served.tamper(welcome));
-      });
+      const refusal = served.refuse(message);
+      if (refusal !== undefined) {
+        fake.send(refusal);
+        fake.close();
+        return;
+      }
+      const { certificateSha256 } = served;
+      void sign(rank, { ...triad.welcome(rank, message), ...(certificateSha256 && { certificateSha256 }) }).then(
+        (welcome) => {
+          triad.connected(rank, fake);
+          fake.send(served.tamper(welcome));
+        },
+      );
     });
   };
   for (const [at, name] of names.entries()) {

@@ -12,6 +12,8 @@ import type { SourceListParts } from './source-list.ts';
 /** The longest wait for the first record of the key in a variable, ms. The request itself ends sooner. */
 const firstRecordMsMax = 60_000;
 
+type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect'>;
+
 /** The client of one list of addresses. */
 interface Route {
   readonly client: ProductClient;
@@ -25,7 +27,7 @@ export class HostedSource implements HostedSeats {
   readonly #servers: ServersState = { wasReached: false };
   readonly source: Source = { name: { kind: 'server' }, calls: this, servers: this.#servers };
   readonly #key: HostedKey;
-  readonly #parts: SourceListParts;
+  readonly #parts: HostedSourceParts;
   /** The clients of earlier addresses stay open, because they may hold seats. */
   readonly #routes = new Map<string, Route>();
   /** For each running call, the function that ends it with the vendor's refusal. */
@@ -37,7 +39,7 @@ export class HostedSource implements HostedSeats {
   #pauseMs: number = hostedTiming.pauseMsMin;
   #isClosed = false;
 
-  constructor(key: HostedKey, parts: SourceListParts) {
+  constructor(key: HostedKey, parts: HostedSourceParts) {
     this.#key = key;
     this.#parts = parts;
   }

@@ -1,0 +1,126 @@
+import { once } from 'node:events';
+import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { ed25519Scheme, signLicense } from '@lic/core';
+import { errorCode } from '@lic/interfaces';
+import fc from 'fast-check';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { serveTriad } from '../../testing/served-triad.ts';
+import { testDirectory } from '../../testing/test-directory.ts';
+import { licenseDirectories } from '../setting-locations.ts';
+import { createClient } from '../sources/node-client.ts';
+import { listHostedActivations, presentRecord } from './hosted-lookup.ts';
+import { hostedAddressesMax, parseHostedRecord } from './hosted-record.ts';
+
+const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
+const transports = [(await serveTriad()).network.transport('desk')];
+const record = {
+  kind: 'hosted',
+  licenseId: 'H-1',
+  licensee: 'Ann',
+  token: 'token-1',
+  issuedAtMs: 1,
+  refreshAtMs: Number.MAX_SAFE_INTEGER,
+  addresses: ['tls://seats.example.com:443'],
+  access: { id: 'label.first', secret: 'secret' },
+};
+
+/** A new home, and a service on loopback that answers as the test says. The product has no transport for its seats. */
+async function desk() {
+  const home = testDirectory();
+  for (const name of ['HOME', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'APPDATA', 'LOCALAPPDATA']) vi.stubEnv(name, home);
+  const service = { answer: record as object, bodies: [] as unknown[] };
+  const server = createServer((request, response) => {
+    void json(request).then((body) => {
+      service.bodies.push(body);
+      response.writeHead('error' in service.answer ? 403 : 200).end(JSON.stringify(service.answer));
+    });
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => {
+    server.close();
+    vi.unstubAllEnvs();
+  });
+  const activation = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const open = (trial?: string) => createClient({ vendor: 'acme', vendorKey, transports, activation, trial });
+  return { service, open, activation, directory: licenseDirectories('acme')[0]! };
+}
+
+test('an activation is saved where 0.6.0 does not look, refreshed, and removed without the service', async () => {
+  const { open, service, directory } = await desk();
+  await using client = open();
+  expect(await client.activate('KEY')).toMatchObject({ licenseId: 'H-1', licensee: 'Ann', isHosted: true });
+  expect(service.bodies).toMatchObject([{ key: 'KEY', hosted: true }]);
+  expect(readdirSync(directory)).toEqual(['hosted-H-1.json']);
+  if (process.platform !== 'win32') expect(statSync(join(directory, 'hosted-H-1.json')).mode & 0o777).toBe(0o600);
+  writeFileSync(join(directory, 'hosted-damaged.json'), '{');
+
+  service.answer = { ...record, issuedAtMs: 2, addresses: ['tls://moved.example.com:443'] };
+  await client.refresh();
+  await using later = open();
+  await expect(later.checkout('compare')).rejects.toThrow('"tls://moved.example.com:443"');
+
+  await later.deactivate();
+  expect(await client.activations()).toEqual([]);
+  expect(readdirSync(directory)).toEqual(['hosted-damaged.json']);
+  expect(service.bodies).toHaveLength(2);
+});
+
+test('a replaced key is the problem of its activation, until the new one is typed', async () => {
+  const { open, service } = await desk();
+  await using client = open();
+  await client.activate('OLD');
+  service.answer = { error: { code: 'LICENSE_KEY_UNKNOWN', message: 'Unknown.' } };
+  expect(await client.refresh().catch(errorCode)).toBe('LICENSE_KEY_UNKNOWN');
+  expect(await client.activations()).toMatchObject([{ problem: 'LICENSE_KEY_UNKNOWN' }]);
+  const [choice] = await listHostedActivations();
+  await expect(presentRecord(choice!, undefined)).rejects.toThrow('has been replaced');
+
+  service.answer = { ...record, token: 'token-2' };
+  await client.activate('NEW');
+  expect(await client.activations()).toMatchObject([{ problem: undefined }]);
+  expect(await presentRecord(choice!, undefined)).toMatchObject({ token: 'token-2' });
+});
+
+test('the key in the variable sends no host id, and stores nothing', async () => {
+  const { open, service, directory } = await desk();
+  vi.stubEnv('ACME_LICENSE_KEY', ' KEY\n');
+  await using client = open();
+  await expect(client.checkout('compare')).rejects.toThrow('"tls://seats.example.com:443"');
+  expect(service.bodies).toMatchObject([{ key: 'KEY', hosted: true }]);
+  expect(service.bodies[0]).not.toHaveProperty('hostId');
+  expect(await client.activations()).toEqual([]);
+  expect(existsSync(directory)).toBe(false);
+});
+
+test('hosted seats that fail start no trial, and stop none that has begun', async () => {
+  const { open } = await desk();
+  const features = [{ name: 'compare', version: '1.0', count: 1, days: 30 }];
+  const terms = { vendor: 'acme', licensee: 'Trial', servers: [], features };
+  await using client = open(await signLicense({ terms, id: 'T-1', issuedAt: '2026-01-01T00:00:00Z', privateKeyPem }));
+  const source = () => client.withLicense('compare', (grant) => grant.source.kind).catch(errorCode);
+  await client.activate('KEY');
+  expect(await source()).toBe('ADDRESS_INVALID');
+  await client.deactivate();
+  expect(await source()).toBe('trial');
+  await client.activate('KEY');
+  expect(await source()).toBe('trial');
+});
+
+test('a record with any damaged field is refused, or still has safe ones', () => {
+  const parse = (change: object) => parseHostedRecord(JSON.stringify({ ...record, ...change }));
+  expect(parse({ access: undefined, unknown: 1 })).toMatchObject({ licenseId: 'H-1', access: undefined });
+  expect(parse({ licenseId: '../H-1' })).toBeUndefined();
+  expect(parse({ addresses: Array(hostedAddressesMax + 1).fill('tls://a:1') })).toBeUndefined();
+  const check = (name: string, value: unknown): void => {
+    const parsed = parse({ [name]: value });
+    if (parsed === undefined) return;
+    expect(parsed.licenseId).toMatch(/^[\w.-]+$/);
+    expect(parsed.addresses.map((one) => typeof one)).toContain('string');
+    if (parsed.access !== undefined) expect(typeof parsed.access.secret).toBe('string');
+  };
+  fc.assert(fc.property(fc.constantFrom(...Object.keys(record)), fc.jsonValue(), check), { seed: 1 });
+});

@@ -1,0 +1,174 @@
+import { readFileSync } from 'node:fs';
+import { type Access, accessProofOf } from '@lic/core/internal';
+import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
+import { expect, test } from 'vitest';
+import { createClient } from '../../client.ts';
+import { serveTriad } from '../../testing/served-triad.ts';
+import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
+import type { HostedRecord } from '../activation/hosted-record.ts';
+import { HostedSource } from './hosted-source.ts';
+
+const certificateSha256 = 'c'.repeat(64);
+const first = { id: 'label.first', secret: 'the-first-secret' };
+const second = { id: 'label.second', secret: 'the-second-secret' };
+
+/** A transport whose connections show this certificate. */
+function showing(factory: TransportFactory, shown: string | undefined): TransportFactory {
+  return (context) => {
+    const transport = factory(context);
+    return {
+      schemes: transport.schemes,
+      listen: (...args) => transport.listen(...args),
+      async dial(...args) {
+        const connection = await transport.dial(...args);
+        Object.assign(connection.remote, { certificateSha256: shown });
+        return connection;
+      },
+    };
+  };
+}
+
+/** A server that asks for a proof, a service whose answer the test sets, and one source of both. */
+async function hosted({ shown }: { shown: string | undefined } = { shown: certificateSha256 }) {
+  const served = await serveTriad();
+  served.triad.setLeader(1);
+  served.certificateSha256 = certificateSha256;
+  const runtime = served.world.runtime('laptop');
+  const record: HostedRecord = {
+    licenseId: 'H-1',
+    licensee: 'Test',
+    token: 'token',
+    issuedAtMs: 0,
+    refreshAtMs: Infinity,
+    addresses: served.addresses.slice(0, 1),
+    access: first,
+  };
+  const vendor = { valid: first as Access, requests: 0, answer: async () => record };
+  const proofs: string[] = [];
+  served.refuse = ({ access, nonce }) => {
+    if (access) proofs.push(access.proof);
+    if (access?.proof === accessProofOf(vendor.valid, { nonce, certificateSha256 })) return undefined;
+    return { t: 'error', code: 'ACCESS_REFUSED', message: `Forged, with ${access?.proof}.`, retryable: true };
+  };
+  const key = new VariableKey('ACME_LICENSE_KEY', runtime, () => {
+    vendor.requests += 1;
+    return vendor.answer();
+  });
+  key.record = record;
+  const logged: unknown[] = [];
+  const log = (...line: unknown[]): void => void logged.push(line);
+  const options = {
+    transports: [showing(served.network.transport('laptop'), shown)],
+    vendorKey: served.vendorKey,
+    identity: { user: 'ann', host: 'laptop' },
+    logger: { ...silentLogger, debug: log, warn: log, child: undefined },
+    runtime,
+  };
+  const source = new HostedSource(key, {
+    runtime,
+    schemes: ['mem'],
+    connect: ({ addresses, access }) => createClient({ ...options, servers: addresses, access }),
+  });
+  const checkout = () => served.run(source.run((client, signal) => client.checkout('compare', { signal }), undefined));
+  return { served, runtime, record, vendor, key, source, checkout, proofs, logged };
+}
+
+const failing = (code: string) => () => Promise.reject(new LicError(code, 'The service says so.'));
+
+test("the proof is that of the protocol's page", () => {
+  const page = readFileSync(new URL('../../../../../docs/reference/protocol.md', import.meta.url), 'utf8');
+  const found = (pattern: RegExp): string => pattern.exec(page)![1]!;
+  const access = { id: found(/"access":\{"id":"(.*?)"/), secret: found(/has the secret\s`(.*?)`/) };
+  const binding = {
+    nonce: found(/"nonce":"(.*?)".*"access"/),
+    certificateSha256: found(/"certificateSha256":"(.*?)"/),
+  };
+  expect(accessProofOf(access, binding)).toBe(found(/"access".*"proof":"(.*?)"/));
+});
+
+test('a checkout proves the secret, and needs no service', async () => {
+  const { checkout, vendor } = await hosted();
+  expect((await checkout()).feature).toBe('compare');
+  expect(vendor.requests).toBe(0);
+});
+
+test('no proof is sent without a certificate', async () => {
+  const { checkout, proofs } = await hosted({ shown: undefined });
+  await expect(checkout()).rejects.toThrow('Hosted seats need TLS');
+  expect(proofs).toEqual([]);
+});
+
+test('a proof for another certificate is refused, and no log or error has it', async () => {
+  const { checkout, proofs, logged } = await hosted({ shown: 'd'.repeat(64) });
+  const error = await checkout().catch((cause: unknown) => cause);
+  expect(errorMessage(error)).toContain("although the vendor's service has not refused it");
+  expect(logged).not.toEqual([]);
+  for (const secret of [first.secret, ...proofs]) expect(JSON.stringify([logged, error])).not.toContain(secret);
+});
+
+test("the welcome's addresses are not dialled", async () => {
+  const { served, checkout } = await hosted();
+  served.triad.setLeader(2);
+  await checkout().catch(() => {});
+  expect(new Set(served.hellos.map(({ rank }) => rank))).toEqual(new Set([1]));
+});
+
+test.each([
+  ['LICENSE_KEY_UNKNOWN', 'LICENSE_KEY_UNKNOWN', 'has been replaced', true],
+  ['SALE_ENDED', 'SALE_ENDED', 'have ended', true],
+  ['ACTIVATION_UNAVAILABLE', 'NO_SERVER', 'could not say why', false],
+])('after a refusal, the answer %s fails the call with %s', async (answer, code, text, isAtOnce) => {
+  const { checkout, vendor, runtime } = await hosted();
+  vendor.valid = second;
+  vendor.answer = failing(answer);
+  const beganMs = runtime.monotonic();
+  await expect(checkout()).rejects.toMatchObject({ code, message: expect.stringContaining(text) as string });
+  expect(runtime.monotonic() - beganMs < hostedTiming.waitMs).toBe(isAtOnce);
+  vendor.valid = first;
+  expect((await checkout()).feature).toBe('compare');
+});
+
+test('a refused call continues with the secret of the refreshed record', async () => {
+  const { checkout, vendor, record } = await hosted();
+  vendor.valid = second;
+  vendor.answer = async () => ({ ...record, access: second });
+  expect((await checkout()).feature).toBe('compare');
+});
+
+test('a call that reaches no address is repeated at the present ones', async () => {
+  const { checkout, key, record } = await hosted();
+  key.record = { ...record, addresses: ['wss://other:1', 'mem://gone:1'] };
+  expect((await checkout()).feature).toBe('compare');
+});
+
+test('a silent service delays one call, by a second', async () => {
+  const { checkout, vendor, key, record, runtime } = await hosted();
+  key.record = { ...record, refreshAtMs: 0 };
+  vendor.answer = () => new Promise(() => {});
+  const beganMs = runtime.monotonic();
+  await checkout();
+  await checkout();
+  expect(Math.floor((runtime.monotonic() - beganMs) / hostedTiming.waitMs)).toBe(1);
+  expect(vendor.requests).toBe(1);
+});
+
+test('lasting refusals ask the service ever more rarely', async () => {
+  const { checkout, vendor, runtime } = await hosted();
+  vendor.valid = second;
+  const untilMs = runtime.monotonic() + hostedTiming.pauseMsMax;
+  while (runtime.monotonic() < untilMs) expect(await checkout().catch(errorCode)).toBe('NO_SERVER');
+  expect(vendor.requests).toBeGreaterThan(2);
+  expect(vendor.requests).toBeLessThan(7);
+});
+
+test('the key in a variable needs the service once', async () => {
+  const { checkout, vendor, key, record, served } = await hosted();
+  key.record = undefined;
+  vendor.answer = failing('ACTIVATION_UNAVAILABLE');
+  await expect(checkout()).rejects.toThrow('the key in ACME_LICENSE_KEY');
+  vendor.answer = async () => record;
+  await served.world.run({ forMs: hostedTiming.pauseMsMin });
+  await checkout();
+  await checkout();
+  expect(vendor.requests).toBe(2);
+});
