@@ -1,5 +1,5 @@
 import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
-import type { Logger, Runtime, Timer } from '@lic/interfaces';
+import { LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import type { CustomerStorage, HostingStorage } from '../storage/hosting-storage.ts';
@@ -21,6 +21,8 @@ export interface HostedCustomerParts {
   readonly secret: HostingSecret;
   readonly office: OfficeLink;
   readonly version: string | undefined;
+  /** When the process began, or last stopped any server that had sessions, in monotonic ms. */
+  readonly silence: { sinceMs: number };
   readonly startServer: (options: CustomerServerOptions) => Promise<CustomerServer>;
   /** Called when the customer holds nothing any more. The object must get no further connection. */
   readonly onAsleep: (label: string) => void;
@@ -94,6 +96,37 @@ export class HostedCustomer {
     this.#sleepTimer?.cancel();
     await this.#lifecycle.run(() => this.#stopServer());
     await this.#opened?.pulls.settled();
+  }
+
+  /** Runs the vendor's work while the server is stopped. Afterwards even a failed server may start at once. */
+  whileStopped<Result>(work: (storage: CustomerStorage) => Promise<Result>): Promise<Result> {
+    return this.#forVendor(async () => {
+      await this.#stopServer();
+      const result = await work(this.#parts.storage.customer(this.#label));
+      this.#retryAtMs = Number.NEGATIVE_INFINITY;
+      return result;
+    });
+  }
+
+  /** Runs the vendor's work on the server, which wakes for it. */
+  withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
+    return this.#forVendor(async () => {
+      const opened = await this.#open();
+      if (opened !== undefined) await this.#startServer(opened);
+      if (this.#running === undefined)
+        throw new LicError('NOT_READY', `The server of ${this.#label} can't start. The process's log says why.`);
+      return work(this.#running.server);
+    });
+  }
+
+  async #forVendor<Result>(work: () => Promise<Result>): Promise<Result> {
+    this.#waitingCount++;
+    try {
+      return await this.#lifecycle.run(work);
+    } finally {
+      this.#waitingCount--;
+      this.#sleepLater();
+    }
   }
 
   /** Wakes the server if the id is valid. Returns a refusal if the id is not, or if the office is needed. */
@@ -178,6 +211,7 @@ export class HostedCustomer {
         license: sale.license.text,
         isFirstStart: start?.isConfirmed === true,
         lossNoticedAtMs: this.#parts.storage.lossNoticedAtMs,
+        silentSinceMs: this.#parts.silence.sinceMs,
         beforeDenial: () => pulls.pull('denial').endedOrOverdue,
         onIdle: () => this.#sleepLater(),
         onFailed: (error) => void this.#lifecycle.run(() => stopIfFailed(error)),
@@ -199,6 +233,8 @@ export class HostedCustomer {
     this.#running = undefined;
     this.#opened?.pulls.stopPeriodic();
     await running?.server.stop();
+    if (running !== undefined && running.server.sessions > 0)
+      this.#parts.silence.sinceMs = this.#parts.runtime.monotonic();
   }
 
   #noteFailure(kind: 'storage' | 'server', error: unknown): void {

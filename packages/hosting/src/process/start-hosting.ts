@@ -1,5 +1,5 @@
 import type { HostingSecret } from '@lic/core/internal';
-import type { Connection, Logger, Runtime } from '@lic/interfaces';
+import { type Connection, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import { startCustomerServer } from '../customer/customer-server.ts';
@@ -8,6 +8,7 @@ import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { Gate } from './gate.ts';
 import { HostedCustomer, type HostedCustomerParts } from './hosted-customer.ts';
 import { HostingCounts, type HostingProblem, hostingFamilies } from './hosting-metrics.ts';
+import { maintain } from './maintenance.ts';
 import { OfficeLink, type SendPull } from './office-link.ts';
 import { StorageProbe } from './storage-probe.ts';
 
@@ -41,6 +42,8 @@ export interface Hosting extends AsyncDisposable {
   health(): Promise<HostingHealth>;
   /** The metrics in Prometheus's text format. */
   metrics(): Promise<string>;
+  /** Carries out a request of `lic hosting recover` or `lic hosting time`, and returns its result. */
+  readonly maintain: (request: unknown) => Promise<unknown>;
   /** Closes all connections, and stops all servers. Their sessions stay in the logs. Idempotent. */
   stop(): Promise<void>;
 }
@@ -55,18 +58,29 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   const probe = new StorageProbe(storage, { runtime, logger });
   const customers = new Map<string, HostedCustomer>();
   const onAsleep = (label: string): void => void customers.delete(label);
-  const parts = { runtime, logger, counts, storage, secret, office, version, startServer, onAsleep };
+  const silence = { sinceMs: runtime.monotonic() };
+  const parts = { silence, runtime, logger, counts, storage, secret, office, version, startServer, onAsleep };
   const gate = new Gate({
     runtime,
     secret,
     counts,
     onProved(connection, { id, label }) {
-      const customer = customers.get(label) ?? new HostedCustomer(label, parts);
-      customers.set(label, customer);
-      void customer.admit(connection, id);
+      void customerOf(label).admit(connection, id);
     },
   });
   let stopped: Promise<void> | undefined;
+
+  function customerOf(label: string): HostedCustomer {
+    const customer = customers.get(label) ?? new HostedCustomer(label, parts);
+    customers.set(label, customer);
+    return customer;
+  }
+
+  /** A long request of the vendor must wake no server after the others were stopped. */
+  function customerUnlessStopped(label: string): HostedCustomer {
+    if (stopped !== undefined) throw new LicError('NOT_READY', 'The hosting process stops.');
+    return customerOf(label);
+  }
 
   async function stopAll(): Promise<void> {
     gate.close();
@@ -106,6 +120,8 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     get customersInMemory() {
       return customers.size;
     },
+    maintain: (request) =>
+      maintain({ runtime: options.runtime, logger, storage, clock, customerOf: customerUnlessStopped }, request),
     health,
     metrics,
     stop,

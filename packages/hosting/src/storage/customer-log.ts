@@ -49,6 +49,11 @@ export function endOf({ snapshot, entries }: LogContents): { readonly index: num
   return entries.at(-1) ?? snapshot ?? { index: 0, term: 0 };
 }
 
+/** The chunks in the form in which a state machine restores them. */
+export async function* chunksOf({ chunks }: LogSnapshot): AsyncGenerator<Uint8Array> {
+  yield* chunks;
+}
+
 export function logInUse(label: string): LicError {
   return new LicError('STORE_IN_USE', `The log of the customer ${label} is in use by its server.`, {
     retryable: true,

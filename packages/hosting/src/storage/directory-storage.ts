@@ -91,6 +91,7 @@ class DirectoryStorage implements HostingStorage {
       read: (document) => this.#read(layout.documents, document),
       write: (document, contents) => this.#write(layout.documents, document, contents),
       hasLog: async () => (await unlessMissing(stat(layout.log))) !== undefined,
+      log,
       consensus: () => singleServerConsensus(log),
       salvageLog: () => log.salvage(`${Math.floor(runtime.now())}`),
       usage: { fileSystem, folder: layout.usage },

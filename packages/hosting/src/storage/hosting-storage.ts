@@ -1,5 +1,5 @@
 import type { FileSystem, SharedConsensus } from '@lic/interfaces';
-import type { Salvage } from './customer-log.ts';
+import type { CustomerLog, Salvage } from './customer-log.ts';
 
 /** Where a hosting process keeps its customers. It holds no memory, timer or file descriptor for one that sleeps. */
 export interface HostingStorage {
@@ -31,6 +31,8 @@ export interface CustomerStorage {
   hasLog(): Promise<boolean>;
   /** The customer's log and snapshot, as the engine of a single server. Stopping the server releases its resources. */
   consensus(): SharedConsensus;
+  /** The same log, for work on it while the server is stopped. */
+  readonly log: CustomerLog;
   /** Cuts a damaged log back to its readable part. Throws `STORE_IN_USE` while the customer's server runs. */
   salvageLog(): Promise<Salvage>;
   /** Where the customer's usage record is. */

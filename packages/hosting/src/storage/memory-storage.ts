@@ -76,6 +76,7 @@ function memoryCustomer(customers: Map<string, CustomerData>, label: string, fil
       created().documents.set(name, new Uint8Array(contents));
     },
     hasLog: async () => customers.get(label)?.record !== undefined,
+    log,
     consensus: () => singleServerConsensus(log),
     async salvageLog() {
       const data = customers.get(label);

@@ -9,7 +9,7 @@ import {
 } from '@lic/interfaces';
 import { Applier, type Engine, type EngineEvents } from '@lic/replication';
 import { Compaction } from './compaction.ts';
-import { endOf, type LogContents, type LogSnapshot, type LogWriter } from './customer-log.ts';
+import { chunksOf, endOf, type LogContents, type LogSnapshot, type LogWriter } from './customer-log.ts';
 
 interface EngineParts<Result> {
   readonly context: ConsensusContext;
@@ -148,9 +148,9 @@ export class SingleServerEngine<Result> implements Engine {
     });
   }
 
-  async #restore({ index, chunks }: LogSnapshot): Promise<number> {
-    await this.#parts.machine.restore(streamOf(chunks));
-    return index;
+  async #restore(snapshot: LogSnapshot): Promise<number> {
+    await this.#parts.machine.restore(chunksOf(snapshot));
+    return snapshot.index;
   }
 
   /** Does what had to wait until the whole log is applied. */
@@ -221,8 +221,4 @@ export class SingleServerEngine<Result> implements Engine {
     this.#parts.context.logger.error('this server has stopped using its log', { why });
     this.#parts.events.onChange();
   }
-}
-
-async function* streamOf(chunks: readonly Uint8Array[]): AsyncGenerator<Uint8Array> {
-  yield* chunks;
 }

@@ -1,3 +1,4 @@
+import { Argument } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
 import { collect } from './options.ts';
 
@@ -17,4 +18,29 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--restored', "declare a restore that can't be noticed, such as a virtual machine's snapshot")
     .option('--json', 'one line of JSON once it listens')
     .action(runs(() => import('../hosting/serve.ts'), 'serve'));
+
+  const loadMaintenance = () => import('../hosting/maintenance.ts');
+  const onDirectory = (usage: string, description: string) =>
+    commands
+      .command(usage)
+      .description(description)
+      .requiredOption('--data <dir>', 'the directory of lic hosting serve')
+      .option('--json', 'one line of JSON');
+  onDirectory('recover', 'let one customer continue with the readable part of its damaged log')
+    .argument('<label>', "the customer's label, from the process's log or lic customers NAME")
+    .option('--yes', 'confirm the action; without this option, only the consequences are printed')
+    .action(runs(loadMaintenance, 'recover'));
+  onDirectory('time', 'show or correct the license time of the process and its customers')
+    .addArgument(
+      new Argument('[action]', 'let license time jump ahead to the clock, or set it back').choices(['accept', 'reset']),
+    )
+    .option(
+      '--customer <label>',
+      "show this customer's time too, and reset only it; lic customers NAME shows the label",
+    )
+    .option('--yes', 'confirm a reset; without this option, only the consequences are printed')
+    .action(runs(loadMaintenance, 'time'));
+  onDirectory('backup <target>', 'copy the directory into a new one, also while the process runs').action(
+    runs(loadMaintenance, 'backup'),
+  );
 }

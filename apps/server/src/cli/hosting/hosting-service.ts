@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import type { HostingSecret } from '@lic/core/internal';
-import { openDirectoryStorage, startHosting } from '@lic/hosting';
+import { openDirectoryStorage, serveRequests, startHosting } from '@lic/hosting';
 import type { Connection, Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tls } from '@lic/transport-tcp';
@@ -49,6 +49,8 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     const sendPull = officePulls(officeUrl, secret);
     const hosting = await startHosting({ ...context, storage, secret, sendPull, version: productVersion });
     opened.push(() => hosting.stop());
+    const requests = await serveRequests(data, { ...context, handle: hosting.maintain });
+    opened.push(() => requests.close());
 
     const transport = tls({ tls: { listen: certificate }, trustedProxies })(context);
     const clients = await transport.listen(`tls://${settings.listen}`, {

@@ -1,0 +1,93 @@
+import type { FileSystem } from '@lic/interfaces';
+import { SimulatedDisk, seededRandom } from '@lic/testkit';
+import { describe, expect, it } from 'vitest';
+import { memoryFileSystem } from '../memory-file-system.ts';
+import { singleServerConsensus } from '../single-server-consensus.ts';
+import { bytesOf, numbered, type RunningEngine, runEngine } from '../testing/running-engine.ts';
+import { FileLog } from './file-log.ts';
+import { readFile, replaceFile } from './files.ts';
+
+const path = '/a/log';
+const logOn = (fileSystem: FileSystem): FileLog => new FileLog({ fileSystem, path, label: 'a' }, new Set());
+const runOn = (fileSystem: FileSystem): Promise<RunningEngine> => runEngine(singleServerConsensus(logOn(fileSystem)));
+
+describe('the log in a file', () => {
+  it('loses no answered command in a power cut at any moment, and takes no torn tail for damage', async () => {
+    for (let seed = 0; seed < 12; seed++) {
+      const random = seededRandom(`power cut ${seed}`);
+      const disk = new SimulatedDisk(random);
+      let answered: string[] = [];
+      for (let life = 0; life < 6; life++) {
+        const { consensus, machine } = await runOn(disk.fileSystem());
+        expect(machine.list.slice(0, answered.length), `seed ${seed}`).toEqual(answered);
+        const propose = async (): Promise<void> => {
+          for (;;) await consensus.propose(bytesOf(`${life} `.repeat(1 + random.between(0, 600))));
+        };
+        void propose();
+        void propose();
+        for (let ticks = random.between(0, 1_500); ticks > 0; ticks--) await Promise.resolve();
+        disk.crash({ lose: random.chance(0.3) ? 'nothing' : () => random.chance(0.5) });
+        answered = [...machine.list];
+      }
+    }
+  });
+
+  it('reports a changed byte, or else has lost nothing, and salvages a prefix', async () => {
+    const fileSystem = memoryFileSystem();
+    const commands = numbered(120);
+    const engine = await runOn(fileSystem);
+    await engine.commit(commands);
+    await engine.consensus.stop();
+    const whole = (await readFile(fileSystem, path)) ?? expect.unreachable();
+    let reported = 0;
+    for (let offset = 0; offset < whole.length; offset += 29) {
+      await replaceFile(
+        fileSystem,
+        path,
+        whole.map((byte, at) => (at === offset ? byte ^ 0x40 : byte)),
+      );
+      const error: unknown = await logOn(fileSystem)
+        .found(bytesOf(''))
+        .then(
+          () => null,
+          (cause: unknown) => cause,
+        );
+      if (error !== null) {
+        reported += 1;
+        expect(error).toMatchObject({ code: 'STORE_FAILED' });
+        await logOn(fileSystem).salvage('1');
+      }
+      const { machine, consensus } = await runOn(fileSystem);
+      await consensus.stop();
+      expect(machine.list, `byte ${offset}`).toEqual(
+        error === null ? commands : commands.slice(0, machine.list.length),
+      );
+    }
+    expect(reported).toBeGreaterThan(50);
+  });
+
+  it('syncs once for commands that arrive together, and not at all for waking', async () => {
+    const disk = new SimulatedDisk();
+    const first = await runOn(disk.fileSystem());
+    const before = disk.syncs;
+    await Promise.all(numbered(20).map((command) => first.consensus.propose(bytesOf(command))));
+    await first.consensus.stop();
+    await runOn(disk.fileSystem());
+    expect(disk.syncs - before).toBe(1);
+    expect(disk.handles).toBe(0);
+  });
+
+  it('fences the server when a write fails, and continues at its next start', async () => {
+    const disk = new SimulatedDisk();
+    const first = await runOn(disk.fileSystem());
+    await first.commit(['kept']);
+    disk.isFull = true;
+    await expect(first.commit(['x'.repeat(10_000)])).rejects.toMatchObject({ code: 'UNKNOWN' });
+    expect(first.consensus.status()).toMatchObject({ state: 'fenced', trouble: expect.stringContaining('written') });
+    await first.consensus.stop();
+    disk.isFull = false;
+    const second = await runOn(disk.fileSystem());
+    await second.commit(['next']);
+    expect(second.machine.list).toEqual(['kept', 'next']);
+  });
+});
