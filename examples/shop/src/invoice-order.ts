@@ -1,10 +1,10 @@
 import type Stripe from 'stripe';
 import { dateOf, type EndOrder, type Item, instantOf, justAfter, type SubscriptionOrder } from './orders.ts';
 
-/** What a price sells. Its quantity counts either desktops, or floating seats on servers. */
+/** What a price sells. Its quantity counts desktops, or floating seats on the customer's servers or on yours. */
 interface Price {
   readonly product: string;
-  readonly counts: 'desktops' | 'seats';
+  readonly counts: 'desktops' | 'seats' | 'hostedSeats';
 }
 
 /** Your prices. Keep those that you no longer offer, since a credit names them. */
@@ -13,6 +13,7 @@ const prices: Readonly<Record<string, Price>> = {
   price_compare_floating: { product: 'compare', counts: 'seats' },
   price_studio_desktop: { product: 'studio', counts: 'desktops' },
   price_studio_floating: { product: 'studio', counts: 'seats' },
+  price_studio_hosted: { product: 'studio', counts: 'hostedSeats' },
 };
 
 /** The fields of an invoice's line that the webhook reads. */
@@ -149,15 +150,21 @@ function itemOf(line: Line): Item {
   return { id: line.parent?.subscription_item_details?.subscription_item, product: priceOf(line).product };
 }
 
-function quantitiesOf({ id }: Invoice, charges: readonly Line[]): Pick<SubscriptionOrder, 'products' | 'machines'> {
+function quantitiesOf(
+  { id }: Invoice,
+  charges: readonly Line[],
+): Pick<SubscriptionOrder, 'products' | 'machines' | 'hosted'> {
   const totals = new Map<string, number>();
   for (const line of charges) {
     const { product } = priceOf(line);
     totals.set(product, (totals.get(product) ?? 0) + (line.quantity ?? 1));
   }
   const kinds = new Set(charges.map((line) => priceOf(line).counts));
+  if (kinds.has('seats') && kinds.has('hostedSeats'))
+    throw new Error(`${id} has hosted and other seats, but a key is for one kind. Use a subscription for each.`);
   if (kinds.size > 1)
     throw new Error(`${id} has desktops and floating seats, but a key is for one kind. Use a subscription for each.`);
+  if (kinds.has('hostedSeats')) return { products: Object.fromEntries(totals), machines: undefined, hosted: true };
   if (kinds.has('seats')) return { products: Object.fromEntries(totals), machines: undefined };
 
   const [machines, other] = new Set(totals.values());

@@ -17,6 +17,8 @@ export interface SubscriptionOrder extends Names {
   readonly type: 'subscription';
   readonly products: Readonly<Record<string, number>>;
   readonly machines: number | undefined;
+  /** Present if you host the floating seats. */
+  readonly hosted?: true;
   readonly from: string;
   readonly until: string;
   readonly at: string;

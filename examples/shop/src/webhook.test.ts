@@ -30,6 +30,16 @@ it.each([
   expect(order).toMatchObject({ from: '2040-03-01', at });
 });
 
+it('orders hosted seats for their price, and refuses them beside other seats', () => {
+  const hosted = line('price_studio_hosted', 5, days(0, 30));
+  const own = line('price_compare_floating', 2, days(0, 30), 'si_2');
+  expect(orderOf(invoice('in_1', 'subscription_create', hosted))).toMatchObject({
+    products: { studio: 5 },
+    hosted: true,
+  });
+  expect(() => orderOf(invoice('in_1', 'subscription_create', hosted, own))).toThrow('hosted and other seats');
+});
+
 it('takes the last change of each item from an invoice that collects several', () => {
   const studio = (seats: number, first: number) => line('price_studio_floating', seats, days(first, 20));
   const second = line('price_compare_floating', 2, days(-5, 20), 'si_2');

@@ -120,7 +120,7 @@ export class Sales {
       products: describeProducts(customerOf(history, head, { editions, today: dayOf(places.at) })),
       paidUntil: paidUntil(head),
       hasEnded: whyEnded(sale, places.at) !== undefined,
-      needsApproval: (head.sale !== undefined || kind === 'hosted') && (await this.#restores.needsApproval(sale)),
+      needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
       servers: head.servers,
       places: places.count(),
       machines: kind === 'desktops' ? places.settle().list(await sharedPlaces(this.#store, customer)) : [],

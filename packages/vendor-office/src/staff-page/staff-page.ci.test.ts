@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { Shop } from '../shop/shop.ts';
 import type { Role } from '../staff/roles.ts';
 import { PageBrowser, type Shown } from '../testing/page-browser.ts';
+import { products } from '../testing/sample-office.ts';
 import { staffOffice } from '../testing/staff-office.ts';
 import { ViewStates } from './view-states.ts';
 
@@ -44,6 +45,20 @@ it('adds desktops once, also if the form is repeated or a second clerk adds as m
   await confirm(bob, changed);
   await confirm(ann, ofAnn);
   expect(await office.desktops()).toBe(14);
+});
+
+it('sells hosted seats once the catalog has their addresses', async () => {
+  await using office = await served();
+  const ann = await office.signIn('ann');
+  expect((await ann.open('/order?kind=sell')).text).not.toContain('Hosted seats');
+  await office.sample.sell(products, { hosting: { addresses: ['tls://seats.example.com:7443'] } });
+  expect((await ann.open('/order?kind=sell')).text).toContain('Hosted seats');
+  const sale = { kind: 'sell', formId: 'page-a', customer: 'team', for: '1y', hosted: 'yes', 'quantity:compare': '5' };
+  expect((await preview(ann, { ...sale, machines: '2' })).text).toContain('Leave “Desktops” empty');
+  const shown = await preview(ann, sale);
+  expect(shown.text).toContain('Seats on a server that you host');
+  await confirm(ann, shown);
+  expect((await ann.open('/customer?customer=team')).text).toMatch(/Runs on a server that you host Label \w{20}/);
 });
 
 it('takes desktops away under Reduce, but not the last one, and never under Add', async () => {

@@ -11,6 +11,8 @@ export interface DemoAccess {
   /** A token of the staff for each role, and the shop's. */
   readonly tokens: Readonly<Record<string, string>>;
   readonly licenseKey: string;
+  /** A key for hosted seats, once their process runs. */
+  readonly hostedKey?: string | undefined;
 }
 
 /** Makes an office with sample customers, and its key, in a directory that is removed when the process exits. */
@@ -33,13 +35,14 @@ export async function makeDemo(): Promise<{ office: string; keyFile: string; acc
 }
 
 /** The instructions that follow the service's URLs. */
-export function demoText({ tokens, licenseKey }: DemoAccess): string {
+export function demoText({ tokens, licenseKey, hostedKey }: DemoAccess): string {
   const { shop, ...staff } = tokens;
   return [
     "\nOpen the staff's URL in a browser, and sign in with the token of a role:",
     ...Object.entries(staff).map(([role, token]) => `  ${role.padEnd(9)}${token}`),
     `\nThe shop's token is ${shop}`,
     `A customer's license key is ${licenseKey}`,
+    `A key for two hosted seats is ${hostedKey}`,
     '\nCtrl-C stops the demo, and removes its office.',
   ].join('\n');
 }

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { keyIdOf } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Activations, Office } from '@lic/vendor';
@@ -82,4 +82,30 @@ it('warns of terms that only JavaScript supports, and lists a place that several
   await service.close();
   expect((await clerk('customers solo')).stdout).toMatch(/ vm .* active, used by at least 2 machines\n/);
   expect(JSON.parse((await clerk('customers solo --json')).stdout)).toMatchObject({ machines: [{ usedBy: 2 }] });
+});
+
+it('a clerk writes the hosting secret, and sells hosted seats', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const clerk = async (line: string): Promise<string> => {
+    const { code, stdout, stderr } = await lic(...line.split(' '), '--office', directory.path);
+    return `${stdout}${stderr}${code === 0 ? '' : `exit ${code}`}`;
+  };
+  await clerk('office init --vendor acme');
+  const path = directory.at('hosting.secret');
+  expect(await clerk(`office hosting-secret -o ${path}`)).toContain('no addresses for hosted seats');
+  appendFileSync(directory.at('catalog.yaml'), 'hosting: { addresses: ["tls://127.0.0.1:7443"] }\n');
+  expect(await clerk(`office hosting-secret -o ${directory.at('office.secret')}`)).toContain('is not a hosting secret');
+  expect(await clerk(`office hosting-secret -o ${path}`)).toContain('generation 1');
+  const secret = readFileSync(path, 'utf8');
+  expect(secret).toMatch(/^lic-hosting-1-[\da-f]{64}\n$/);
+  if (process.platform !== 'win32') expect(statSync(path).mode & 0o777).toBe(0o600);
+  expect(await clerk(`office hosting-secret -o ${path}`)).not.toContain('exit');
+  expect(readFileSync(path, 'utf8')).toBe(secret);
+
+  expect(await clerk('sell team --product studio=5 --for 1y --hosted')).toMatch(
+    /that you host.*any number of machines/s,
+  );
+  expect(await clerk('issue team --renew 1y')).toContain('the hosted server gets it');
+  expect(await clerk('customers team')).toMatch(/Runs on +a server that you host\nLabel +\w{20}\n/);
+  expect(await clerk('office key team --replace')).toContain('Every machine needs the new key');
 });

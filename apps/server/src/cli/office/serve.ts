@@ -108,10 +108,13 @@ async function serveOffice(
   const staffUrl = staffAddress && (await listen(staffAddress, service.handleStaff));
   for (const answer of early) answer();
   early = undefined;
-  if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl, ...demo?.access }));
-  else announce(url, staffUrl, demo?.access);
+  await using hosting = demo && (await (await import('./demo-hosting.ts')).hostDemo(office, url, logger));
+  const access = demo && { ...demo.access, hostedKey: hosting?.hostedKey };
+  if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl, ...access }));
+  else announce(url, staffUrl, access);
   notifyReady(logger.warn);
   logger.info('the service stops', { signal: await interrupted.first });
+  await hosting?.[Symbol.asyncDispose]();
   await service.close();
   await closeListeners();
   await store.close();
