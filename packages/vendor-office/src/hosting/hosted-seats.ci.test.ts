@@ -259,7 +259,7 @@ describe("a hosting process's pull", () => {
     const ids = [startId, 'b'.repeat(22)];
     const grants = () => Promise.all(ids.map(async (id) => (await office.pull({ startId: id })).body.isFirstStart));
     const first = await grants();
-    expect(first.toSorted()).toEqual([false, true]);
+    expect(first.filter(Boolean)).toHaveLength(1);
     await office.start();
     expect(await grants()).toEqual(first);
   });
