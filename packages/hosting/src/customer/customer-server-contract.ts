@@ -19,6 +19,11 @@ export interface CustomerServerOptions {
    * nothing new until one longest hold after that time.
    */
   readonly lossNoticedAtMs: number;
+  /**
+   * The monotonic time since which no client of this customer has reached a server. Sessions in the log whose holds have
+   * passed since then are reclaimed before the server serves. Default: their holds begin with this start.
+   */
+  readonly silentSinceMs?: number | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
   readonly beforeDenial: () => Promise<void>;
   /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */

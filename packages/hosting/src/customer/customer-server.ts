@@ -137,10 +137,12 @@ class RunningCustomer implements CustomerServer {
   }
 
   #hostOf({ recovery, openingWaitMs }: Opening): ServerHost {
-    const rules = new CustomerRules(this.#options.runtime, () => this.#server.inspect().ledger);
+    const { runtime, silentSinceMs } = this.#options;
+    const rules = new CustomerRules(runtime, () => this.#server.inspect().ledger);
     return {
       recovery,
       openingWaitMs,
+      silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
       refusalOf: (message) => rules.refusalOf(message),
       delayAfter: (message) => rules.delayAfter(message),
       checkPolicy: (document) => rules.checkPolicy(document),

@@ -11,6 +11,8 @@ export interface ServerHost {
   readonly recovery: { isDue(): boolean; done(): Promise<void> };
   /** How long checkouts have to stay closed from now on, if the log says that they are closed, ms. */
   openingWaitMs(longestHoldMs: number): number;
+  /** For how long no client of the log's sessions can have reached a server, ms; 0 if that is not known. */
+  silentForMs(): number;
   /** Why a client's message is not served; undefined if it is. Asked before the sender is authenticated. */
   refusalOf(
     message: ClientMessage,

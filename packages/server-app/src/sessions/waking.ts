@@ -14,6 +14,12 @@ interface WakingParts
   readonly signer: Pick<UsageSigner, 'dueAtMs' | 'signNow'>;
 }
 
+/** Something that a running server would have done at a license time that has passed. */
+interface Missed {
+  readonly atMs: number;
+  readonly run: () => Promise<unknown>;
+}
+
 /**
  * Brings the ledger of a hosted server up to the present. Each thing that a running server would have done meanwhile is
  * done at its own license time, so that verdicts and the usage record don't depend on whether the server slept.
@@ -33,11 +39,10 @@ export class Waking {
     const { max: ledgerVersion } = options.ledgerVersions ?? ledgerVersions;
     if (ledger.summary().ledgerVersion < ledgerVersion) await propose({ kind: 'raiseVersion', ledgerVersion });
 
-    // A renewal counts from when it was issued. Otherwise the old license would expire during the sleep.
-    const file = await license.read();
-    if (file.hash !== ledger.summary().licenseHash) {
-      await this.#passUntil(Math.min(Date.parse(file.license.issuedAt), runtime.now()));
-      await this.#install(file);
+    const missed = [...this.#missedInstall(await license.read()), ...this.#missedReclaims()];
+    for (const { atMs, run } of missed.sort((a, b) => a.atMs - b.atMs)) {
+      await this.#passUntil(atMs);
+      await run();
     }
     await this.#passUntil(runtime.now());
     clock.holdAt?.(Number.POSITIVE_INFINITY);
@@ -46,6 +51,24 @@ export class Waking {
   /** Puts the license file into force, unless it is. Throws why it is refused, and what `Propose` throws. */
   installLicense(): Promise<void> {
     return this.#installs.run(async () => this.#install(await this.#parts.license.read()));
+  }
+
+  /** A renewal counts from when it was issued. Otherwise the old license would expire during the sleep. */
+  #missedInstall(file: VerifiedLicense): Missed[] {
+    const { runtime, ledger } = this.#parts;
+    if (file.hash === ledger.summary().licenseHash) return [];
+    return [{ atMs: Math.min(Date.parse(file.license.issuedAt), runtime.now()), run: () => this.#install(file) }];
+  }
+
+  /** Sessions outlive a restart of the host. If none of their clients has returned, a running server reclaims them. */
+  #missedReclaims(): Missed[] {
+    const { options, runtime, ledger, propose } = this.#parts;
+    const silentMs = ledger.longestHoldMs();
+    const overdueMs = (options.host?.silentForMs() ?? 0) - silentMs;
+    if (overdueMs <= 0 || ledger.summary().sessions === 0) return [];
+    const run = () =>
+      Promise.all([...ledger.sessionIds()].map((session) => propose({ kind: 'reclaim', session, silentMs })));
+    return [{ atMs: runtime.now() - overdueMs, run }];
   }
 
   async #install(file: VerifiedLicense): Promise<void> {

@@ -47,12 +47,12 @@ export class UsageSigner {
 
   /** Called when commands were applied, and when the leader has changed. */
   schedule(): void {
-    const { ledger, runtime, options, status } = this.#parts;
+    const { ledger, runtime, status } = this.#parts;
     if (this.#isSigning || this.#isStopped || !status.isServing) return;
     const { unsigned } = ledger.usage();
     if (unsigned >= signRecords) void this.#sign();
     else if (unsigned > 0)
-      this.#timer ??= runtime.setTimer(options.usage?.signAfterMs ?? signAfterMsDefault, () => {
+      this.#timer ??= runtime.setTimer(this.#waitMs(), () => {
         this.#timer = undefined;
         if (status.isServing && ledger.usage().unsigned > 0) void this.#sign();
       });
@@ -89,18 +89,29 @@ export class UsageSigner {
     this.#timer?.cancel();
   }
 
+  /** A hosted server counts from the first unsigned line, so that its signatures don't depend on when it woke. */
+  #waitMs(): number {
+    const { options, clock } = this.#parts;
+    const longestMs = options.usage?.signAfterMs ?? signAfterMsDefault;
+    // That line is in the future if the host has set license time back.
+    return options.host === undefined ? longestMs : Math.min(longestMs, this.dueAtMs - clock.stampMs());
+  }
+
   async #sign(): Promise<void> {
+    let isSigned = false;
     this.#isSigning = true;
     this.#timer?.cancel();
     this.#timer = undefined;
     try {
-      await this.#signHead(this.#parts.propose);
+      isSigned = await this.signNow();
     } catch (error) {
       // The next leader signs the record, or this server does after the next line.
       this.#parts.logger.debug('the usage record was not signed', { code: errorCode(error) });
     } finally {
       this.#isSigning = false;
     }
+    // The signature's own command may have added lines, which a waking server would sign as well.
+    if (isSigned && this.#parts.options.host !== undefined) this.schedule();
   }
 
   async #serveWaiters(): Promise<void> {
