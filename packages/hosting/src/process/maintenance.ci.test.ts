@@ -1,0 +1,134 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { ed25519Scheme, signLicense } from '@lic/core';
+import { hostedIdentityOf } from '@lic/core/internal';
+import { dayMs, silentLogger as logger } from '@lic/interfaces';
+import { runtime as real } from '@lic/runtime';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { TestClient } from '../customer/customer.test.fixture.ts';
+import { startCustomerServer } from '../customer/customer-server.ts';
+import type { CustomerServer } from '../customer/customer-server-contract.ts';
+import { customerLayoutOf } from '../storage/directory/layout.ts';
+import { serveRequests } from '../storage/directory/requests.ts';
+import { openDirectoryStorage } from '../storage/directory-storage.ts';
+import { encodeRecord } from './customer-record.ts';
+import { requestRecovery, requestTime } from './maintenance.ts';
+import { startHosting } from './start-hosting.ts';
+
+const secret = { generation: 1, value: '1'.repeat(64) };
+const first = 'a'.repeat(20);
+const second = 'b'.repeat(20);
+const vendor = await ed25519Scheme.generate(new Uint8Array(32).fill(1));
+
+/** A process on a real directory, with two customers whose feature expires in a month. Its clock can be set. */
+async function runningProcess() {
+  const path = await mkdtemp(join(tmpdir(), 'lic-hosting-'));
+  const clock = { offsetMs: 0 };
+  const runtime = { ...real, now: () => real.now() + clock.offsetMs };
+  const storage = await openDirectoryStorage(path, { runtime, logger });
+  const vendorKeys = [vendor.publicKey];
+  for (const label of [first, second]) {
+    const identity = await hostedIdentityOf(secret, label);
+    const servers = [{ rank: 1, name: 'hosted', address: 'tls://seats.acme.example:443', key: identity.publicKey }];
+    const expiresAt = new Date(real.now() + 30 * dayMs).toISOString();
+    const license = await signLicense({
+      id: 'L-1',
+      issuedAt: new Date(real.now()).toISOString(),
+      privateKeyPem: vendor.privateKeyPem,
+      terms: {
+        vendor: 'acme',
+        licensee: 'Ex',
+        servers,
+        features: [{ name: 'cad', version: '1', count: 9, expiresAt }],
+      },
+    });
+    const sale = { revision: 1, accessIds: [], hasEnded: false, vendorKeys, license: { file: 1, text: license } };
+    await storage.customer(label).write('sale.json', encodeRecord({ sale }));
+    const server = await startCustomerServer({
+      runtime,
+      logger,
+      identity,
+      vendorKeys,
+      license,
+      storage: storage.customer(label),
+      isFirstStart: true,
+      lossNoticedAtMs: storage.lossNoticedAtMs,
+      beforeDenial: async () => {},
+      onIdle: () => {},
+      onFailed: () => {},
+    });
+    await server.stop();
+  }
+  const newest = new Map<string, CustomerServer>();
+  const hosting = await startHosting({
+    runtime,
+    logger,
+    storage,
+    secret,
+    sendPull: () => Promise.reject(new Error('The office is down.')),
+    async startServer(options) {
+      const server = await startCustomerServer(options);
+      newest.set(options.storage.usage.folder, server);
+      return server;
+    },
+  });
+  const requests = await serveRequests(path, { runtime, logger, handle: hosting.maintain });
+  onTestFinished(async () => {
+    await requests.close();
+    await hosting.stop();
+    await storage.close();
+    await rm(path, { recursive: true });
+  });
+  let clients = 0;
+  const checkout = async (label: string, user: string) => {
+    // This request wakes the server.
+    await hosting.maintain({ verb: 'time', label });
+    const client = new TestClient(runtime, user, ++clients);
+    newest.get(storage.customer(label).usage.folder)?.accept(client.connection);
+    await client.greet();
+    return client.request({ t: 'checkout', feature: 'cad', count: 1 });
+  };
+  return { path, clock, requests, checkout };
+}
+
+describe("the vendor's requests", () => {
+  it('recover one customer with the usual wait, while the other is served', async () => {
+    const { path, checkout } = await runningProcess();
+    expect(await checkout(first, 'kept')).toMatchObject({ t: 'granted' });
+    expect(await checkout(first, 'lost')).toMatchObject({ t: 'granted' });
+    const { log } = customerLayoutOf(path, first);
+    const bytes = await readFile(log);
+    bytes.write('?', bytes.indexOf('lost'));
+    await writeFile(log, bytes);
+
+    const { damage, lastIndex } = await requestRecovery(path, first, real);
+    expect(damage).toContain('was damaged');
+    expect(lastIndex).toBeGreaterThan(1);
+    expect(await checkout(first, 'ann')).toMatchObject({ t: 'denied', denial: { code: 'NOT_OPEN_YET' } });
+    expect(await checkout(second, 'ann')).toMatchObject({ t: 'granted' });
+  });
+
+  it('accept a leap of the clock, and undo it for all customers', async () => {
+    const { path, clock, checkout } = await runningProcess();
+    clock.offsetMs = 365 * dayMs;
+    expect((await requestTime(path, { verb: 'time' }, real)).pendingLeapMs).toBeGreaterThan(364 * dayMs);
+    expect(await checkout(first, 'ann')).toMatchObject({ t: 'granted' });
+    expect(await requestTime(path, { verb: 'timeAccept' }, real)).toMatchObject({ pendingLeapMs: null });
+    expect(await checkout(first, 'bob')).toMatchObject({ t: 'denied' });
+
+    clock.offsetMs = 0;
+    expect(await checkout(first, 'cy')).toMatchObject({ t: 'denied' });
+    expect(await requestTime(path, { verb: 'timeReset' }, real)).toMatchObject({ corrected: [first], failed: [] });
+    expect(await checkout(first, 'dee')).toMatchObject({ t: 'granted' });
+    const { customerTime } = await requestTime(path, { verb: 'time', label: first }, real);
+    expect(Date.parse(`${customerTime}`)).toBeLessThan(real.now() + dayMs);
+  });
+
+  it('name an unknown customer, and a process that does not run', async () => {
+    const { path, requests } = await runningProcess();
+    await expect(requestRecovery(path, 'c'.repeat(20), real)).rejects.toMatchObject({ code: 'UNKNOWN_CUSTOMER' });
+    await requests.close();
+    await expect(requestRecovery(path, first, real)).rejects.toThrow('No hosting process runs');
+  });
+});
