@@ -18,6 +18,7 @@ const layout = {
   'packaging/debian/lic.service': 'lib/systemd/system/lic.service',
   'packaging/debian/lic@.service': 'lib/systemd/system/lic@.service',
   'packaging/debian/lic-agent.service': 'lib/systemd/system/lic-agent.service',
+  'packaging/debian/lic-hosting.service': 'lib/systemd/system/lic-hosting.service',
   'packaging/debian/lic-office.service': 'lib/systemd/system/lic-office.service',
   'packaging/debian/lic-pull.service': 'lib/systemd/system/lic-pull.service',
   'packaging/debian/lic-pull.timer': 'lib/systemd/system/lic-pull.timer',

@@ -44,7 +44,7 @@ describe.skipIf(whyNoDebian !== undefined)(`the Debian package${whyNoDebian ? ` 
     expect(await system.sh('stat -c %a /usr/share/lic/slurm/lic-*')).toBe('755\n'.repeat(3));
   });
 
-  it.each(['lic', 'lic@acme', 'lic-agent', 'lic-office'])(
+  it.each(['lic', 'lic@acme', 'lic-agent', 'lic-office', 'lic-hosting'])(
     'has a unit %s that systemd accepts, with an exposure of at most 2 of 10',
     async (unit) => {
       expect(await system.sh(`systemd-analyze verify ${unit}.service 2>&1`)).toBe('');
