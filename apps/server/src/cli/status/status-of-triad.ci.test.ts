@@ -88,7 +88,7 @@ describe('on three servers', { timeout }, () => {
     [{ expiresAt: '2020-12-31' }, /^All features have expired.*is denied: compare 12\.0 \(2020-12-31 UTC\)/s],
     [
       { startsAt: '2999-01-01' },
-      /^The licensed period has not begun.*FEATURE_GAP.* no seats until 2998-12-31 UTC, then 40/s,
+      /^The licensed period has not begun.*FEATURE_GAP.* no seats until 2998-12-31, then 40/s,
     ],
   ])('status fails and has no free seats with %o', async (period, text) => {
     await load({ ...compare, ...period });

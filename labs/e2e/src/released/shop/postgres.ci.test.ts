@@ -4,7 +4,7 @@ import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { between } from '../releases.ts';
 import { ServedSample } from './served-sample.ts';
-import { testShopSample } from './shop-cases.ts';
+import { testShopSample, withLaterNotes } from './shop-cases.ts';
 import { shopSampleOf, staffRoles } from './shop-sample.ts';
 
 /**
@@ -65,7 +65,7 @@ describe.each(between('0.6.0'))('the office with a shop that $version has kept i
       const { staffTokens, orders } = sample.answers;
       for (const role of staffRoles) {
         const { stdout } = await sample.asMember(staffTokens[role], 'office', 'orders', '--json');
-        expect(JSON.parse(stdout), role).toMatchObject(orders);
+        expect(JSON.parse(stdout), role).toMatchObject(withLaterNotes(orders));
       }
       expect(await sample.asMember(staffTokens.removed, 'office', 'orders')).toMatchObject(refusal('UNAUTHORIZED'));
     });

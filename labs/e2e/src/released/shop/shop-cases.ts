@@ -21,7 +21,7 @@ async function waitingReferences(sample: ServedSample): Promise<string[]> {
 }
 
 /** A later release may add notes to a request for servers. */
-function withLaterNotes(orders: WaitingList): object {
+export function withLaterNotes(orders: WaitingList): object {
   const serverRequests = orders.serverRequests?.map((one) => ({
     ...one,
     reasons: expect.arrayContaining([...one.reasons]),
