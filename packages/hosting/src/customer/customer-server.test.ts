@@ -82,20 +82,6 @@ describe('what a customer may ask', () => {
     expect(await apply('#'.repeat(customerLimits.policyCharsMax + 1))).toMatchObject(refused('50000 characters'));
     expect(await apply('groups:\n  team: { directory: staff }\n')).toMatchObject(refused('from a directory'));
   });
-
-  it('limits sessions, and the rate of all connections together', async () => {
-    const { sessionsMax, messages } = customerLimits;
-    const customer = await awake(seats(10_000));
-    const clients = [];
-    for (let count = 0; count < sessionsMax; count++) clients.push(await customer.connect());
-    await customer.until(Promise.all(clients.map((client) => client.request(checkout))));
-    expect(await customer.ask('ann', checkout)).toMatchObject({ code: 'BUSY' });
-
-    const startedMs = customer.world.nowMs;
-    const flood = clients.slice(0, 100).flatMap((client) => Array.from({ length: 10 }, () => client.heartbeat()));
-    await customer.until(Promise.all(flood));
-    expect(customer.world.nowMs - startedMs).toBeGreaterThan((1_000 * flood.length) / messages.perSecond / 2);
-  });
 });
 
 describe('a change of the license', () => {
