@@ -16,6 +16,8 @@ import { listHostedActivations, presentRecord } from './hosted-lookup.ts';
 import { hostedAddressesMax, parseHostedRecord } from './hosted-record.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
+/** The machine's own license directory has nothing of this vendor. */
+const vendor = 'hosting-test';
 const transports = [(await serveTriad()).network.transport('desk')];
 const record = {
   kind: 'hosted',
@@ -45,8 +47,8 @@ async function desk() {
     vi.unstubAllEnvs();
   });
   const activation = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const open = (trial?: string) => createClient({ vendor: 'acme', vendorKey, transports, activation, trial });
-  return { service, open, activation, directory: licenseDirectories('acme')[0]! };
+  const open = (trial?: string) => createClient({ vendor, vendorKey, transports, activation, trial });
+  return { service, open, activation, directory: licenseDirectories(vendor)[0]! };
 }
 
 test('an activation is saved where 0.6.0 does not look, refreshed, and removed without the service', async () => {
@@ -76,7 +78,7 @@ test('a replaced key is the problem of its activation, until the new one is type
   service.answer = { error: { code: 'LICENSE_KEY_UNKNOWN', message: 'Unknown.' } };
   expect(await client.refresh().catch(errorCode)).toBe('LICENSE_KEY_UNKNOWN');
   expect(await client.activations()).toMatchObject([{ problem: 'LICENSE_KEY_UNKNOWN' }]);
-  const [choice] = await listHostedActivations();
+  const choice = (await listHostedActivations()).find((one) => one.vendor === vendor);
   await expect(presentRecord(choice!, undefined)).rejects.toThrow('has been replaced');
 
   service.answer = { ...record, token: 'token-2' };
@@ -87,7 +89,7 @@ test('a replaced key is the problem of its activation, until the new one is type
 
 test('the key in the variable sends no host id, and stores nothing', async () => {
   const { open, service, directory } = await desk();
-  vi.stubEnv('ACME_LICENSE_KEY', ' KEY\n');
+  vi.stubEnv('HOSTING_TEST_LICENSE_KEY', ' KEY\n');
   await using client = open();
   await expect(client.checkout('compare')).rejects.toThrow('"tls://seats.example.com:443"');
   expect(service.bodies).toMatchObject([{ key: 'KEY', hosted: true }]);
@@ -99,7 +101,7 @@ test('the key in the variable sends no host id, and stores nothing', async () =>
 test('hosted seats that fail start no trial, and stop none that has begun', async () => {
   const { open } = await desk();
   const features = [{ name: 'compare', version: '1.0', count: 1, days: 30 }];
-  const terms = { vendor: 'acme', licensee: 'Trial', servers: [], features };
+  const terms = { vendor, licensee: 'Trial', servers: [], features };
   await using client = open(await signLicense({ terms, id: 'T-1', issuedAt: '2026-01-01T00:00:00Z', privateKeyPem }));
   const source = () => client.withLicense('compare', (grant) => grant.source.kind).catch(errorCode);
   await client.activate('KEY');

@@ -3,7 +3,13 @@ import { serversVariable } from '@lic/protocol';
 import type { HostedRecord } from './hosted-record.ts';
 
 /** The waits and pauses of docs/reference/activation.md, Hosted seats. */
-export const hostedTiming = { waitMs: 1000, pauseMsMin: 10_000, pauseMsMax: 300_000 } as const;
+export const hostedTiming = {
+  waitMs: 1000,
+  /** The wait for the first record of the key in a variable. The request itself ends sooner. */
+  firstWaitMs: 60_000,
+  pauseMsMin: 10_000,
+  pauseMsMax: 300_000,
+} as const;
 
 /** What the vendor's service has last said about a key. */
 export interface Verdict {

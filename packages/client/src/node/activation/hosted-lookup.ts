@@ -54,7 +54,7 @@ export async function presentRecord(choice: HostedChoice, proxy: VendorProxy | u
     const flight = key.refresh(hostedTiming.pauseMsMin).then((result) => {
       verdict = result;
     });
-    await (key.record === undefined ? flight : waitAtMost(runtime, flight, hostedTiming.waitMs));
+    await waitAtMost(runtime, flight, key.record === undefined ? hostedTiming.firstWaitMs : hostedTiming.waitMs);
     if (key.record === undefined) throw missingRecord(key, verdict);
     const refusal = refusalOf(key, verdict);
     if (refusal !== undefined) throw refusal;

@@ -9,9 +9,6 @@ import { waitAtMost } from '../activation/wait-at-most.ts';
 import type { HostedSeats, ServersState, Source } from './source.ts';
 import type { SourceListParts } from './source-list.ts';
 
-/** The longest wait for the first record of the key in a variable, ms. The request itself ends sooner. */
-const firstRecordMsMax = 60_000;
-
 type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect'>;
 
 /** The client of one list of addresses. */
@@ -79,7 +76,7 @@ export class HostedSource implements HostedSeats {
     const { runtime } = this.#parts;
     const known = this.#key.record;
     if (known === undefined) {
-      await waitAtMost(runtime, this.#refresh(hostedTiming.pauseMsMin), firstRecordMsMax, signal);
+      await waitAtMost(runtime, this.#refresh(hostedTiming.pauseMsMin), hostedTiming.firstWaitMs, signal);
     } else if (runtime.now() >= known.refreshAtMs) {
       const flight = this.#refresh(refreshTiming.hourMs);
       const waitMs = this.#waitUntilMs - runtime.monotonic();
