@@ -12,7 +12,7 @@ import { usageError } from '../system/usage-error.ts';
 import { vendorAt } from './vendor-at.ts';
 
 /** The options that choose hosted seats. */
-export interface HostedOptions {
+interface HostedOptions {
   /** The URL of the vendor's service, or the id of an activation. */
   readonly activation?: string;
   readonly vendor?: string;
