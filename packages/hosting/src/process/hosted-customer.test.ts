@@ -34,6 +34,15 @@ describe('waking and sleeping', () => {
     expect(world.hosting.customersInMemory).toBe(1);
   });
 
+  it('keeps a customer whose client comes during the stop, also if no pull is allowed', async () => {
+    const world = await HostingWorld.start();
+    (await world.connect(1)).connection.close();
+    await world.pass(restMs + 50);
+    for (let count = 0; count < hostingLimits.pullRates.routine.burst; count++)
+      await world.dial(JSON.stringify(helloOf(accessIdOf(2 + count, 2))));
+    expect((await world.connect(1)).outcome).toBe('served');
+  });
+
   it('stops a server that is still starting when the process stops', async () => {
     const world = await HostingWorld.start();
     const caller = await world.dial(hello);
