@@ -28,7 +28,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
       .option('--json', 'one line of JSON');
   onDirectory('recover', 'let one customer continue with the readable part of its damaged log')
     .argument('<label>', "the customer's label, from the process's log or lic customers NAME")
-    .option('--yes', 'confirm the action; without this option, only the consequences are printed')
+    .option('--yes', 'confirm the recovery; without this option, only the consequences are printed')
     .action(runs(loadMaintenance, 'recover'));
   onDirectory('time', 'show or correct the license time of the process and its customers')
     .addArgument(
@@ -40,7 +40,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--yes', 'confirm a reset; without this option, only the consequences are printed')
     .action(runs(loadMaintenance, 'time'));
-  onDirectory('backup <target>', 'copy the directory into a new one, also while the process runs').action(
-    runs(loadMaintenance, 'backup'),
-  );
+  onDirectory('backup', 'copy the directory into a new one, also while the process runs')
+    .argument('<target>')
+    .action(runs(loadMaintenance, 'backup'));
 }
