@@ -10,6 +10,7 @@ import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
 import type { OfficeLink } from './office-link.ts';
 import { type Refusal, refuse } from './refusals.ts';
+import { markServed, noticeRemoval } from './served-mark.ts';
 
 /** What all customers of a process share. */
 export interface HostedCustomerParts {
@@ -201,6 +202,7 @@ export class HostedCustomer {
       this.#sleepLater();
     };
     try {
+      await noticeRemoval(this.#parts.storage, this.#label, runtime.now());
       server = await startServer({
         runtime,
         storage,
@@ -218,6 +220,7 @@ export class HostedCustomer {
       });
       // Until the first connection nothing is granted, so a crash before this write may use the claim again.
       await pulls.spendFirstStart();
+      await markServed(this.#parts.storage, this.#label);
     } catch (error) {
       this.#noteFailure('server', error);
       await server?.stop();

@@ -89,8 +89,19 @@ async function runningProcess() {
     await client.greet();
     return client.request({ t: 'checkout', feature: 'cad', count: 1 });
   };
-  return { path, clock, requests, checkout };
+  return { path, clock, hosting, requests, checkout };
 }
+
+it("waits after a customer's whole directory was removed, although the storage is old", async () => {
+  const { path, clock, hosting, checkout } = await runningProcess();
+  clock.offsetMs = 30 * 60_000;
+  expect(await checkout(first, 'ann')).toMatchObject({ t: 'granted' });
+  // A reset stops all servers.
+  await hosting.maintain({ verb: 'timeReset' });
+  await rm(customerLayoutOf(path, first).home, { recursive: true });
+  await hosting.administer(first, { verb: 'time' });
+  expect(await checkout(first, 'bob')).toMatchObject({ t: 'denied', denial: { code: 'NOT_OPEN_YET' } });
+});
 
 describe("the vendor's requests", () => {
   it('recover one customer with the usual wait, while the other is served', async () => {
