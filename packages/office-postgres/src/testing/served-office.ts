@@ -4,7 +4,7 @@ import { type ActivationRecord, Activations, Office } from '@lic/vendor';
 import { onTestFinished } from 'vitest';
 import { healthRoute } from '../../../vendor-office/src/service/monitoring.ts';
 import { requestOf, vendorKeys } from '../../../vendor-office/src/testing/sales-office.ts';
-import { SampleOffice, vendorKey } from '../../../vendor-office/src/testing/sample-office.ts';
+import { products, SampleOffice, vendorKey } from '../../../vendor-office/src/testing/sample-office.ts';
 import { PostgresStore } from '../index.ts';
 import { open } from './sample-store.ts';
 
@@ -20,9 +20,10 @@ interface ServiceOptions {
 }
 
 /** Makes an office in an empty database. The result starts a service on it, as a further process would. */
-export async function servedOffice(url: string) {
+export async function servedOffice(url: string, catalogSettings?: object) {
   const sample = await SampleOffice.make({ openStore: (clock) => new PostgresStore(url, { runtime: clock }) });
   onTestFinished(() => sample[Symbol.asyncDispose]());
+  if (catalogSettings !== undefined) await sample.sell(products, catalogSettings);
   await sample.office.store.close();
   return (options: ServiceOptions = {}) => serve({ url, secret: sample.office.secretPath, ...options });
 }

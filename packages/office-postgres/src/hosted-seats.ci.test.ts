@@ -1,0 +1,31 @@
+import { expect, it } from 'vitest';
+import { HostedKeys } from '../../vendor-office/src/hosting/hosted-keys.ts';
+import { HostingDesk } from '../../vendor-office/src/hosting/hosting-desk.ts';
+import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
+import { describePostgres } from './testing/describe-postgres.ts';
+import { servedOffice } from './testing/served-office.ts';
+
+describePostgres('hosted seats in PostgreSQL', (cluster) => {
+  it('are activated at one service and pulled from both, with one first start', async () => {
+    const hosting = { addresses: ['tls://127.0.0.1:7443'] };
+    const serve = await servedOffice(await cluster().createDatabase(), { hosting });
+    const first = await serve();
+    const second = await serve();
+    const { sales, context } = first.activations;
+    const { key } = await sales.sell({ customer: 'team', products: { compare: 5 }, for: '1y', hosted: true });
+    const record = await new HostedKeys(context).activate(requestOf(key, 'pc'));
+
+    const { label = '', servers } = await sales.sale('team');
+    const secret = (await context.startup.secret()).hostingSecret(1);
+    const body = { label, identity: `${servers[0]?.key}` };
+    const answers = await Promise.all([
+      new HostingDesk(context).pull({ ...body, startId: 'a'.repeat(22) }, secret),
+      new HostingDesk(second.activations.context).pull({ ...body, startId: 'b'.repeat(22) }, secret),
+    ]);
+    for (const answer of answers) {
+      expect(answer).toMatchObject({ accessIds: [record?.access?.id], hasEnded: false });
+      expect(answer.license).toContain('compare');
+    }
+    expect(answers.filter(({ isFirstStart }) => isFirstStart)).toHaveLength(1);
+  });
+});
