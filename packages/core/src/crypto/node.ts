@@ -1,4 +1,5 @@
 import {
+  createHmac,
   createPrivateKey,
   createPublicKey,
   constants as cryptoConstants,
@@ -19,6 +20,9 @@ import { algOf, isSignatureOf, publicKeyFromDer, publicKeyToDer } from './public
 
 /** SHA-256 as lower-case hexadecimal. A string is hashed as UTF-8. */
 export const sha256Hex = (data: Uint8Array | string): string => hashNow('sha256', data, 'hex');
+
+/** HMAC-SHA-256 of a text. The key and the text are read as UTF-8. */
+export const hmacSha256 = (key: string, text: string): Uint8Array => createHmac('sha256', key).update(text).digest();
 
 const publicKeyObject = cached((publicKey) =>
   createPublicKey({ key: Buffer.from(publicKeyToDer(publicKey)), format: 'der', type: 'spki' }),

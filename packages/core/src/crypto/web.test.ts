@@ -40,3 +40,7 @@ describe('a browser without the required Web Crypto support', () => {
     });
   });
 });
+
+it('a page has no HMAC, so that its bundle stays small', () => {
+  expect(() => web.hmacSha256('key', 'text')).toThrow(expect.objectContaining({ code: 'CRYPTO_UNSUPPORTED' }));
+});

@@ -39,6 +39,11 @@ const subtle = () => {
   return crypto.subtle;
 };
 
+/** Only the proof of hosted seats needs this. A page can't make that proof, because it sees no certificate. */
+export const hmacSha256 = (_key: string, _text: string): Uint8Array => {
+  throw unsupported('Node');
+};
+
 const schemeOf = (alg: SignatureScheme['alg']): SignatureScheme => {
   const { keyParameters, signatureParameters } = variants[alg];
 

@@ -1,5 +1,4 @@
-import { hmac } from '@noble/hashes/hmac.js';
-import { sha256 } from '@noble/hashes/sha2.js';
+import { hmacSha256 } from '#crypto';
 import { encodeBase64url } from '../crypto/base64.ts';
 
 /** What lets a client reach a customer's hosted server. */
@@ -19,7 +18,6 @@ export interface ProofBinding {
 
 /** Proves the secret of an access id for one connection, without revealing it. */
 export function accessProofOf({ id, secret }: Access, { nonce, certificateSha256 }: ProofBinding): string {
-  const encoder = new TextEncoder();
   const message = ['lic-access-v1', id, nonce, certificateSha256].join('\n');
-  return encodeBase64url(hmac(sha256, encoder.encode(secret), encoder.encode(message)));
+  return encodeBase64url(hmacSha256(secret, message));
 }
