@@ -5,6 +5,7 @@ import { closedError, orError } from '../../errors.ts';
 import { invalid, mustBe } from '../../options/arguments.ts';
 import type { Identity } from '../../options/options.ts';
 import { runSerially } from '../../run-serially.ts';
+import { reworded } from '../sources/key-advice.ts';
 import type { LicenseFile } from '../sources/license-files.ts';
 import { thisMachine } from '../this-machine.ts';
 import type { Activation, ActivationCalls } from './activation.ts';
@@ -145,14 +146,17 @@ export class Activations implements ActivationCalls {
     return this.schedule.close();
   }
 
-  /** Posts a key. A machine without a host id does so too, because a hosted key needs none. */
+  /** Posts a key, also without a host id, since a hosted key needs none. Every failure is then `HOST_ID_UNKNOWN`. */
   async #postActivation(key: string): Promise<string> {
     const request = this.#request(key);
     const facts = await thisMachine.hostFacts();
     const machine = orError(() => reported(facts));
     if (!isLicError(machine)) return this.#post('/v1/activate', { ...request, ...machine });
     return this.#post('/v1/activate', request).catch((error: unknown) => {
-      throw isLicError(error, 'LICENSE_KEY_WRONG_KIND') ? machine : error;
+      this.#closing.signal.throwIfAborted();
+      if (isLicError(error, 'LICENSE_KEY_WRONG_KIND')) throw machine;
+      // The key's kind is unknown, and no retry would help a desktop's key.
+      throw reworded(machine, `${machine.message} A key for hosted seats needs no host id. ${errorMessage(error)}`);
     });
   }
 

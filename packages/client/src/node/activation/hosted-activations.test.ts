@@ -12,6 +12,7 @@ import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
 import { licenseDirectories } from '../setting-locations.ts';
 import { createClient } from '../sources/node-client.ts';
+import { thisMachine } from '../this-machine.ts';
 import { listHostedActivations, presentRecord } from './hosted-lookup.ts';
 import { hostedAddressesMax, parseHostedRecord } from './hosted-record.ts';
 
@@ -96,6 +97,20 @@ test('the key in the variable sends no host id, and stores nothing', async () =>
   expect(service.bodies[0]).not.toHaveProperty('hostId');
   expect(await client.activations()).toEqual([]);
   expect(existsSync(directory)).toBe(false);
+});
+
+test('a machine without a host id activates only a hosted key', async () => {
+  const { open, service } = await desk();
+  const facts = vi.spyOn(thisMachine, 'hostFacts').mockResolvedValue({});
+  onTestFinished(() => facts.mockRestore());
+  await using client = open();
+  expect(await client.activate('KEY')).toMatchObject({ isHosted: true });
+  // A service of 0.6.0 answers BAD_REQUEST.
+  for (const code of ['LICENSE_KEY_WRONG_KIND', 'BAD_REQUEST', 'LICENSE_KEY_UNKNOWN']) {
+    service.answer = { error: { code, message: 'The service says so.' } };
+    expect(await client.activate('KEY').catch(errorCode)).toBe('HOST_ID_UNKNOWN');
+  }
+  await expect(client.activate('KEY')).rejects.toThrow('The service says so.');
 });
 
 test('hosted seats that fail start no trial, and stop none that has begun', async () => {

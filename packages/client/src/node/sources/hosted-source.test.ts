@@ -69,7 +69,8 @@ async function hosted({ shown }: { shown: string | undefined } = { shown: certif
     schemes: ['mem'],
     connect: ({ addresses, access }) => createClient({ ...options, servers: addresses, access }),
   });
-  const checkout = () => served.run(source.run((client, signal) => client.checkout('compare', { signal }), undefined));
+  const checkout = (beganMs = runtime.monotonic()) =>
+    served.run(source.run((client, signal) => client.checkout('compare', { signal }), { beganMs, signal: undefined }));
   return { served, runtime, record, vendor, key, source, checkout, proofs, logged };
 }
 
@@ -149,6 +150,16 @@ test('a silent service delays one call, by a second', async () => {
   await checkout();
   await checkout();
   expect(Math.floor((runtime.monotonic() - beganMs) / hostedTiming.waitMs)).toBe(1);
+  expect(vendor.requests).toBe(1);
+});
+
+test('a call that has spent its second at another source does not wait for a refresh again', async () => {
+  const { checkout, vendor, key, record, runtime } = await hosted();
+  key.record = { ...record, refreshAtMs: 0 };
+  vendor.answer = () => new Promise(() => {});
+  const arrivedMs = runtime.monotonic();
+  await checkout(arrivedMs - hostedTiming.waitMs);
+  expect(runtime.monotonic() - arrivedMs).toBeLessThan(hostedTiming.waitMs);
   expect(vendor.requests).toBe(1);
 });
 

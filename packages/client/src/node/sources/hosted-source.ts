@@ -6,7 +6,7 @@ import { type HostedKey, hostedTiming, missingRecord, refusalOf, type Verdict } 
 import type { HostedRecord } from '../activation/hosted-record.ts';
 import { refreshTiming } from '../activation/refresh-schedule.ts';
 import { waitAtMost } from '../activation/wait-at-most.ts';
-import type { HostedSeats, ServersState, Source } from './source.ts';
+import type { CallLimits, HostedSeats, ServersState, Source } from './source.ts';
 import type { SourceListParts } from './source-list.ts';
 
 type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect'>;
@@ -43,14 +43,14 @@ export class HostedSource implements HostedSeats {
 
   async run<Result>(
     call: (client: ProductClient, stop: AbortSignal) => Promise<Result>,
-    signal: AbortSignal | undefined,
+    limits: CallLimits,
   ): Promise<Result> {
-    const route = this.#routeOf(await this.#record(signal));
+    const route = this.#routeOf(await this.#record(limits));
     try {
       return await this.#untilRefused(route, call);
     } catch (error) {
       if (!isLicError(error, 'NO_SERVER')) throw error;
-      await waitAtMost(this.#parts.runtime, this.#askWhy(), hostedTiming.waitMs, signal);
+      await waitAtMost(this.#parts.runtime, this.#askWhy(), hostedTiming.waitMs, limits.signal);
       const next = this.#routeOf(this.#key.record!);
       // Servers that were reached may have carried out the call.
       if (next !== route && !route.wasReached) return this.#untilRefused(next, call);
@@ -72,14 +72,14 @@ export class HostedSource implements HostedSeats {
     await Promise.all([...clients, flight]);
   }
 
-  async #record(signal: AbortSignal | undefined): Promise<HostedRecord> {
+  async #record({ beganMs, signal }: CallLimits): Promise<HostedRecord> {
     const { runtime } = this.#parts;
     const known = this.#key.record;
     if (known === undefined) {
       await waitAtMost(runtime, this.#refresh(hostedTiming.pauseMsMin), hostedTiming.firstWaitMs, signal);
     } else if (runtime.now() >= known.refreshAtMs) {
       const flight = this.#refresh(refreshTiming.hourMs);
-      const waitMs = this.#waitUntilMs - runtime.monotonic();
+      const waitMs = Math.min(this.#waitUntilMs, beganMs + hostedTiming.waitMs) - runtime.monotonic();
       if (waitMs > 0) await waitAtMost(runtime, flight, waitMs, signal);
     }
     if (this.#isClosed) throw closedError();

@@ -168,6 +168,7 @@ export class SourceOrder implements AllSources {
   /** Yields the result of each source that serves the call, and fills `failures`. Throws if there is no result. */
   async *#results<Result>(round: Round<Result>, failures: Map<Source, LicError>): AsyncGenerator<Result> {
     const { runtime } = this.#parts;
+    const limits = { beganMs: runtime.monotonic(), signal: round.signal };
     let hasResult = false;
     for await (const source of this.#order(round, failures)) {
       const { calls, servers } = source;
@@ -175,7 +176,7 @@ export class SourceOrder implements AllSources {
         this.#list.checkOpen();
         if (isLicError(calls)) throw calls;
         yield await ('run' in calls
-          ? calls.run((client, stop) => round.call(client, source, { client, stop }), round.signal)
+          ? calls.run((client, stop) => round.call(client, source, { client, stop }), limits)
           : round.call(calls, source));
         hasResult = true;
       } catch (error) {

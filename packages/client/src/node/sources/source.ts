@@ -18,13 +18,17 @@ export interface Servers extends ServersState {
   readonly client: ProductClient;
 }
 
+/** What limits a call's waits for the vendor's service. */
+export interface CallLimits {
+  /** When the call began, monotonic ms. All its sources share one wait for the refreshes that are due. */
+  readonly beganMs: number;
+  readonly signal: AbortSignal | undefined;
+}
+
 /** The seats of a hosted key. Their client changes with the key's record. */
 export interface HostedSeats {
   /** Makes a call with the present client. `stop` aborts once the vendor has confirmed a refusal. */
-  run<Result>(
-    call: (client: ProductClient, stop: AbortSignal) => Promise<Result>,
-    signal: AbortSignal | undefined,
-  ): Promise<Result>;
+  run<Result>(call: (client: ProductClient, stop: AbortSignal) => Promise<Result>, limits: CallLimits): Promise<Result>;
 }
 
 /** A local license, hosted seats or a setting's servers, or the reason why a setting or one of its files can't be used. */
