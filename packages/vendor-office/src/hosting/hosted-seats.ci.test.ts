@@ -14,7 +14,7 @@ import { httpOffice } from '../testing/http-office.ts';
 import { requestOf, vendorKeys } from '../testing/sales-office.ts';
 import { machines, products, refusal } from '../testing/sample-office.ts';
 
-const addresses = ['tls://*.seats.example.com:443', 'wss://seats.example.com:443'];
+const addresses = ['tls://*.seats.example.com:443', 'tls://seats.example.com:443'];
 const startId = 'a'.repeat(22);
 const codeOf = ({ body }: { body: { error?: { code: string } } }) => body.error?.code;
 const licensesIn = (text: string) => splitLicenses(text).map((one) => parseLicense(one));
@@ -215,7 +215,14 @@ describe('orders for hosted seats', () => {
     await expect(office.sell('acme', { machines: undefined, hosted: true })).rejects.toMatchObject(
       refusal('ORDER_INVALID', 'no addresses for hosted seats'),
     );
-    const wrong = [['tcp://a.example:1'], ['tls://a.*.example:1'], ['tls://*.*.example:1'], ['tls://a.example'], []];
+    const wrong = [
+      ['tcp://a.example:1'],
+      ['tls://a.*.example:1'],
+      ['tls://*.*.example:1'],
+      ['tls://a.example'],
+      ['wss://a.example:1'],
+      [],
+    ];
     for (const list of wrong) {
       const text = JSON.stringify({ vendor: 'vendor', products: {}, hosting: { addresses: list } });
       expect(() => parseCatalog(text, 'catalog.yaml')).toThrow(/hosting\.addresses/);

@@ -45,15 +45,15 @@ const linkSchema = z
 /** The most addresses of hosted seats. */
 const hostingAddressesMax = 8;
 
-/** An address of hosted seats. Clients prove their access against the certificate, so it needs TLS. */
+/** An address of hosted seats. Clients prove their access against the certificate, and the process has no WebSocket port. */
 const hostingAddressSchema = z
   .string()
   .refine(
     (text) =>
-      /^(?:tls|wss):\/\//.test(text) &&
+      text.startsWith('tls://') &&
       licenseServerSchema.shape.address.safeParse(text.replace('://*.', `://${'x'.repeat(20)}.`)).success &&
       !text.replace('://*.', '').includes('*'),
-    'expected tls://HOST:PORT or wss://HOST:PORT, where the host may begin with "*."',
+    'expected tls://HOST:PORT, where the host may begin with "*."',
   );
 
 /** The fewest early moves that a share of the machines gives. */
