@@ -42,6 +42,18 @@ describe('changes arrive by themselves', () => {
     expect((await world.connect(999)).outcome).toBe('served');
   });
 
+  it('starts a new customer while the machines of many ended sales keep trying', async () => {
+    const world = await HostingWorld.start();
+    const ended = Array.from({ length: pullRates.routine.burst }, (_, index) => index + 1);
+    for (const customer of ended) {
+      world.change(customer, { hasEnded: true });
+      await world.connect(customer);
+    }
+    await world.pass(pullGapMs);
+    for (const customer of ended) await world.connect(customer);
+    expect((await world.connect(999)).outcome).toBe('served');
+  });
+
   it('takes neither an older revision nor an older file, also after sleep', async () => {
     const world = await HostingWorld.start();
     world.change(1, { revision: 5, file: 3, accessIds: [accessIdOf(1, 2)] });

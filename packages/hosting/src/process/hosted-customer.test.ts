@@ -43,6 +43,17 @@ describe('waking and sleeping', () => {
     expect((await world.connect(1)).outcome).toBe('served');
   });
 
+  it('lets a server sleep while the machines of a replaced key keep trying', async () => {
+    const world = await HostingWorld.start();
+    await world.connect(1);
+    world.change(1, { accessIds: [accessIdOf(1, 2)] });
+    for (let count = 0; count < 15; count++) {
+      await world.pass(3_000);
+      await world.connect(1, 3);
+    }
+    expect([world.server.isStopped, world.starts]).toEqual([true, 1]);
+  });
+
   it('stops a server that is still starting when the process stops', async () => {
     const world = await HostingWorld.start();
     const caller = await world.dial(hello);
@@ -68,6 +79,16 @@ describe('customers are apart', () => {
       await world.pass(400);
     }
     expect(world.starts).toBe(1);
+  });
+
+  it('forgets a customer whose server fails while it stops', async () => {
+    const world = await HostingWorld.start();
+    const caller = await world.connect(1);
+    world.server.stop = () => Promise.reject(new Error('The disk has failed.'));
+    caller.connection.close();
+    await world.pass(3 * restMs);
+    expect(world.hosting.customersInMemory).toBe(0);
+    expect(await world.finish(world.hosting.metrics())).toContain('lic_hosting_failures_total{kind="server"} 1\n');
   });
 
   it('stops only the customer whose server fails, and tries it again after a pause', async () => {

@@ -88,7 +88,8 @@ export class HostedCustomer {
     this.#parts.counts.connections.add(refusal ?? 'served', 1);
     this.#waiting.add(accessId, -1);
     this.#waitingCount--;
-    this.#sleepLater();
+    // The machines of a replaced key may try for ever, and must not keep the server awake.
+    if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
   }
 
   /** Stops the server for good. Its sessions stay in the log. */
@@ -136,8 +137,9 @@ export class HostedCustomer {
     if (opened === undefined) return this.#isStopped ? 'stopping' : 'failed';
     const { pulls } = opened;
 
+    if (pulls.record.sale === undefined) await pulls.pull('routine').ended;
     // An id that the record lacks may belong to a new key or a renewed sale, which only the office knows.
-    if (!admits(pulls.record, accessId)) await pulls.pull('routine').ended;
+    else if (!admits(pulls.record, accessId)) await pulls.pull('access').ended;
     else if (this.#running === undefined) await pulls.pull('routine').endedOrOverdue;
     else return undefined;
 
@@ -223,7 +225,7 @@ export class HostedCustomer {
       await markServed(this.#parts.storage, this.#label);
     } catch (error) {
       this.#noteFailure('server', error);
-      await server?.stop();
+      await this.#stopOrNote(server);
       return;
     }
     this.#running = { server, file: sale.license.file };
@@ -235,9 +237,18 @@ export class HostedCustomer {
     const running = this.#running;
     this.#running = undefined;
     this.#opened?.pulls.stopPeriodic();
-    await running?.server.stop();
+    await this.#stopOrNote(running?.server);
     if (running !== undefined && running.server.sessions > 0)
       this.#parts.silence.sinceMs = this.#parts.runtime.monotonic();
+  }
+
+  /** Never rejects, because a rejection that nobody awaits would end the process for all customers. */
+  async #stopOrNote(server: CustomerServer | undefined): Promise<void> {
+    try {
+      await server?.stop();
+    } catch (error) {
+      this.#noteFailure('server', error);
+    }
   }
 
   #noteFailure(kind: 'storage' | 'server', error: unknown): void {

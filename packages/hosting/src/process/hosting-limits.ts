@@ -23,12 +23,16 @@ export const hostingLimits = {
   pullWaitMsMax: 1_000,
   /** The time after which a pull is given up. */
   pullMsMax: 10_000,
-  /** Pulls before denials have a budget of their own, so that full pools can't keep other customers from starting. */
+  /**
+   * Pulls before denials, and those for an access id that the stored answer refuses, have budgets of their own. So
+   * neither full pools nor the machines of ended sales keep other customers from starting.
+   */
   pullRates: {
+    access: { perSecond: 10, burst: 50 },
     denial: { perSecond: 10, burst: 50 },
     routine: { perSecond: 50, burst: 200 },
   },
-  pullsInFlightMax: { denial: 50, routine: 200 },
+  pullsInFlightMax: { access: 50, denial: 50, routine: 200 },
   /** How long the result of a test write counts for the health check, and how long that write may take. */
   probeMs: 5_000,
 } as const;

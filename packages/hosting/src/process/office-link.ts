@@ -21,6 +21,7 @@ interface OfficeLinkParts {
 export class OfficeLink {
   readonly #parts: OfficeLinkParts;
   readonly #buckets = {
+    access: new TokenBucket(hostingLimits.pullRates.access),
     denial: new TokenBucket(hostingLimits.pullRates.denial),
     routine: new TokenBucket(hostingLimits.pullRates.routine),
   };
