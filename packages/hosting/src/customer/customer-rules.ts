@@ -30,6 +30,8 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #ledger: () => Pick<Ledger, 'summary' | 'session'>;
   readonly #messages = new TokenBucket(customerLimits.messages);
+  /** Counts only the status and admin requests that are served. */
+  readonly #reports = new TokenBucket(customerLimits.messages);
 
   constructor(runtime: Pick<Runtime, 'monotonic'>, ledger: () => Pick<Ledger, 'summary' | 'session'>) {
     this.#runtime = runtime;
@@ -37,7 +39,8 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   }
 
   refusalOf(message: ClientMessage): Refusal {
-    if (message.t === 'admin') return refusalOfVerb(message);
+    if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
+    if (message.t === 'status') return this.#refusalOfReport(message);
     if (!('opening' in message) || message.opening === undefined) return undefined;
     const ledger = this.#ledger();
     const { sessionsMax } = customerLimits;
@@ -55,6 +58,15 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   checkPolicy(document: PolicyDocument): void {
     const problem = problemOfPolicy(document);
     if (problem !== undefined) throw new LicError('POLICY_INVALID', `A policy for hosted seats ${problem}.`);
+  }
+
+  /** Delays alone don't limit costly requests: a delay has a maximum, and a new connection's first request has none. */
+  #refusalOfReport(message: ClientMessage): Refusal {
+    const nowMs = this.#runtime.monotonic();
+    if (this.#reports.repaidAtMs > nowMs + customerLimits.delayMsMax)
+      return { code: 'BUSY', message: 'These hosted seats get too many status and admin requests. Try again later.' };
+    this.#reports.charge(nowMs, weightOf(message), Number.POSITIVE_INFINITY);
+    return undefined;
   }
 }
 

@@ -19,6 +19,8 @@ export interface CustomerServerOptions {
    * nothing new until one longest hold after that time.
    */
   readonly lossNoticedAtMs: number;
+  /** The process clock's `markAtLossMs`. If it is later than `lossNoticedAtMs`, the wait counts from it. */
+  readonly markAtLossMs?: number | undefined;
   /**
    * The monotonic time since which no client of this customer has reached a server. Sessions in the log whose holds have
    * passed since then are reclaimed before the server serves. Default: their holds begin with this start.

@@ -1,10 +1,13 @@
 import type { LicenseFeature } from '@lic/core';
+import { silentLogger } from '@lic/interfaces';
 import { adminRequestSchema } from '@lic/protocol';
 import { describe, expect, it, vi } from 'vitest';
+import { memoryStorage } from '../storage/memory-storage.ts';
 import { holdMs, hourMs, identities, minuteMs, TestCustomer } from './customer.test.fixture.ts';
 import { customerLimits } from './customer-rules.ts';
 import { customerVerbs, withheldVerbs } from './customer-verbs.ts';
 import { requireRecovery } from './opening.ts';
+import { ProcessClock } from './process-clock.ts';
 
 const seats = (count: number, terms: Partial<LicenseFeature> = {}) => [{ name: 'cad', version: '1', count, ...terms }];
 const checkout = { t: 'checkout', feature: 'cad', count: 1 };
@@ -82,6 +85,23 @@ describe('what a customer may ask', () => {
     expect(await apply('#'.repeat(customerLimits.policyCharsMax + 1))).toMatchObject(refused('50000 characters'));
     expect(await apply('groups:\n  team: { directory: staff }\n')).toMatchObject(refused('from a directory'));
   });
+
+  it('limits costly requests that come over many connections, and still grants seats', async () => {
+    const customer = await awake();
+    await customer.administrator();
+    const request = { verb: 'policyCheck', text: 'policy: 1\n#'.padEnd(customerLimits.policyCharsMax, '#') };
+    const check = async () => {
+      const client = await customer.connect();
+      return customer.until(client.send({ t: 'admin', token: 'the-secret-of-the-administrator', request }));
+    };
+    const answers = [];
+    for (let count = 0; count < 8; count++) answers.push(await check());
+    expect(answers.at(0)).toMatchObject({ t: 'adminAnswer' });
+    expect(answers.at(-1)).toMatchObject({ code: 'BUSY' });
+    expect(await customer.ask('ann', checkout)).toMatchObject(granted);
+    await customer.pass(customerLimits.delayMsMax);
+    expect(await check()).toMatchObject({ t: 'adminAnswer' });
+  });
 });
 
 describe('a change of the license', () => {
@@ -139,6 +159,15 @@ describe('a change of the license', () => {
     expect(bob.frames.at(-1)).toContain('"grant"');
   });
 
+  it('queues racing checkouts at once, so that no later one overtakes them', async () => {
+    const { customer } = await afterPurchase(1);
+    const clients = [await customer.connect('bob'), await customer.connect('eve')];
+    const startedMs = customer.world.nowMs;
+    const answers = Promise.all(clients.map((client) => client.request({ ...checkout, waitMs: hourMs })));
+    expect(await customer.until(answers)).toMatchObject([{ t: 'queued' }, { t: 'queued' }]);
+    expect(customer.world.nowMs).toBe(startedMs);
+  });
+
   it("is in force before the first checkout after a sleep, also with a new server's key", async () => {
     const customer = await awake(seats(5));
     await customer.sleep();
@@ -186,6 +215,32 @@ describe('opening', () => {
     await customer.sleep();
     await customer.wake();
     expect((await customer.usage()).filter(({ kind }) => kind === 'recovered')).toHaveLength(1);
+  });
+
+  it('waits after a restore although license time is ahead of the clock that has dated the loss', async () => {
+    const customer = await awake();
+    await customer.sleep();
+    const { runtime } = customer;
+    const storage = memoryStorage({ runtime });
+    const openClock = () =>
+      ProcessClock.open(
+        {
+          read: (name) => storage.read(name),
+          write: (name, bytes) => storage.write(name, bytes),
+          lossNoticedAtMs: customer.lossNoticedAtMs,
+        },
+        { runtime, logger: silentLogger },
+      );
+    await (await openClock()).close();
+    runtime.stepWall(-hourMs);
+    customer.lossNoticedAtMs = runtime.now();
+    // A restart of the process must not forget it.
+    await (await openClock()).close();
+    const clock = await openClock();
+    await customer.wake({ runtime: clock.runtime, markAtLossMs: clock.markAtLossMs });
+    expect(await customer.ask('ann', checkout)).toMatchObject(denied('NOT_OPEN_YET', { leftMs: holdMs }));
+    await customer.pass(holdMs);
+    expect(await customer.ask('ann', checkout)).toMatchObject(granted);
   });
 
   it("waits after the vendor has recovered one customer's log", async () => {

@@ -33,9 +33,9 @@ export function requireRecovery(storage: Pick<CustomerStorage, 'write'>, noticed
  * time can't show that, because license time may be ahead of the clock that has dated the loss, or behind it.
  */
 export async function decideOpening(
-  options: Pick<CustomerServerOptions, 'runtime' | 'storage' | 'isFirstStart' | 'lossNoticedAtMs'>,
+  options: Pick<CustomerServerOptions, 'runtime' | 'storage' | 'isFirstStart' | 'lossNoticedAtMs' | 'markAtLossMs'>,
 ): Promise<Opening> {
-  const { runtime, storage, isFirstStart, lossNoticedAtMs } = options;
+  const { runtime, storage, isFirstStart, lossNoticedAtMs, markAtLossMs = 0 } = options;
   const [stored, hasLog] = await Promise.all([readDocument(storage, openingDocument, openingSchema), storage.hasLog()]);
   const isNew = isFirstStart && !hasLog && stored === undefined;
   const hasRecovered = stored?.recoveredFromMs === lossNoticedAtMs;
@@ -54,7 +54,7 @@ export async function decideOpening(
   if (isNew) await done();
 
   // No loss was noticed later than now, whatever a clock said then.
-  const waitsSinceMs = Math.min(Math.max(lossNoticedAtMs, ownLossAtMs), runtime.now());
+  const waitsSinceMs = Math.min(Math.max(lossNoticedAtMs, markAtLossMs, ownLossAtMs), runtime.now());
   return {
     isNew,
     recovery: { isDue: () => isDue, done },

@@ -4,7 +4,7 @@ import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';
 
-type MarkStorage = Pick<HostingStorage, 'read' | 'write'>;
+type MarkStorage = Pick<HostingStorage, 'read' | 'write' | 'lossNoticedAtMs'>;
 
 interface ProcessClockOptions {
   /** The machine's own clocks. */
@@ -13,7 +13,12 @@ interface ProcessClockOptions {
 }
 
 const markDocument = 'time';
-const markSchema = z.object({ licenseTimeMs: z.number().min(0) });
+const markSchema = z.object({
+  licenseTimeMs: z.number().min(0),
+  /** The storage's last loss, and the mark that the process found when it noticed that loss. */
+  loss: z.object({ noticedAtMs: z.number(), markMs: z.number() }).optional(),
+});
+type Mark = z.infer<typeof markSchema>;
 /** How often the mark is stored, ms. This is far below the step that rule T2 takes for a leap. */
 const markEveryMs = 60_000;
 
@@ -24,6 +29,11 @@ const markEveryMs = 60_000;
 export class ProcessClock {
   /** The machine's runtime, but its `now` is license time, which never runs back. */
   readonly runtime: Runtime;
+  /**
+   * The mark at the start that noticed the storage's last loss; 0 if there was none. The storage dates a loss by the
+   * machine's clock, which may be behind license time.
+   */
+  readonly markAtLossMs: number;
   readonly #storage: MarkStorage;
   readonly #options: ProcessClockOptions;
   /** The license time at the start. */
@@ -33,11 +43,13 @@ export class ProcessClock {
   #timer: Timer | undefined;
   #writing: Promise<void> = Promise.resolve();
 
-  private constructor(storage: MarkStorage, options: ProcessClockOptions, markMs: number) {
+  private constructor(storage: MarkStorage, options: ProcessClockOptions, mark: Mark | undefined) {
     const { runtime } = options;
     this.#storage = storage;
     this.#options = options;
-    this.#markMs = markMs;
+    this.#markMs = mark?.licenseTimeMs ?? runtime.now();
+    this.markAtLossMs =
+      mark?.loss?.noticedAtMs === storage.lossNoticedAtMs ? mark.loss.markMs : (mark?.licenseTimeMs ?? 0);
     this.runtime = {
       now: () => this.#decide().stampMs,
       monotonic: () => runtime.monotonic(),
@@ -49,7 +61,7 @@ export class ProcessClock {
   /** Reads the mark, and stores it from now on. Without a readable mark, the machine's clock counts. */
   static async open(storage: MarkStorage, options: ProcessClockOptions): Promise<ProcessClock> {
     const mark = await readDocument(storage, markDocument, markSchema);
-    const clock = new ProcessClock(storage, options, mark?.licenseTimeMs ?? options.runtime.now());
+    const clock = new ProcessClock(storage, options, mark);
     await clock.#keepMark();
     return clock;
   }
@@ -112,7 +124,8 @@ export class ProcessClock {
   }
 
   #store(): Promise<void> {
-    const write = () => writeDocument(this.#storage, markDocument, { licenseTimeMs: this.runtime.now() });
+    const loss = { noticedAtMs: this.#storage.lossNoticedAtMs, markMs: this.markAtLossMs };
+    const write = () => writeDocument(this.#storage, markDocument, { licenseTimeMs: this.runtime.now(), loss });
     this.#writing = this.#writing.then(write, write);
     return this.#writing;
   }

@@ -24,6 +24,8 @@ export interface HostedCustomerParts {
   readonly version: string | undefined;
   /** When the process began, or last stopped any server that had sessions, in monotonic ms. */
   readonly silence: { sinceMs: number };
+  /** The process clock's `markAtLossMs`. */
+  readonly markAtLossMs: number;
   readonly startServer: (options: CustomerServerOptions) => Promise<CustomerServer>;
   /** Called when the customer holds nothing any more. The object must get no further connection. */
   readonly onAsleep: (label: string) => void;
@@ -215,6 +217,7 @@ export class HostedCustomer {
         license: sale.license.text,
         isFirstStart: start?.isConfirmed === true,
         lossNoticedAtMs: this.#parts.storage.lossNoticedAtMs,
+        markAtLossMs: this.#parts.markAtLossMs,
         silentSinceMs: this.#parts.silence.sinceMs,
         beforeDenial: () => pulls.pull('denial').endedOrOverdue,
         onIdle: () => this.#sleepLater(),

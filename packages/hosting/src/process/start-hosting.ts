@@ -71,7 +71,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   let stopped: Promise<void> | undefined;
 
   function customerOf(label: string): HostedCustomer {
-    const customer = customers.get(label) ?? new HostedCustomer(label, parts);
+    const customer = customers.get(label) ?? new HostedCustomer(label, { ...parts, markAtLossMs: clock.markAtLossMs });
     customers.set(label, customer);
     return customer;
   }

@@ -68,9 +68,15 @@ export class LastChance {
     const code = this.#forecast(link, message, askedBefore);
     if (code === undefined || !mayPurchaseHelp(code)) return undefined;
     const chance = this.#parts.host.beforeDenial();
-    // A checkout that may wait takes its place in the queue at once, and a new license serves the queue.
-    const isQueued = message.t === 'checkout' && (message.waitMs ?? 0) > 0 && code === 'NO_SEATS';
-    return isQueued ? undefined : chance;
+    return this.#canQueue(link, message) ? undefined : chance;
+  }
+
+  /** A checkout that may wait takes its place in the queue at once, and a new license serves the queue. */
+  #canQueue(link: ClientLink, message: SeatRequest): boolean {
+    if (message.t !== 'checkout' || (message.waitMs ?? 0) === 0) return false;
+    // Together with the requests in flight, its count may exceed the license, although it can be queued by itself.
+    const code = this.#forecast(link, message, 0);
+    return code === undefined || code === 'NO_SEATS';
   }
 
   #forecast({ address }: ClientLink, message: SeatRequest, askedBefore: number): DenialCode | undefined {
