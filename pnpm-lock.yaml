@@ -367,12 +367,18 @@ importers:
       '@lic/core':
         specifier: workspace:*
         version: link:../../packages/core
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../../packages/hosting
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server

@@ -3,17 +3,11 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { DriverCommand } from '../clients/client-under-test.ts';
 import type { Fields } from '../driver-protocol.ts';
 import { Gate } from '../servers/gate.ts';
+import type { Target } from '../servers/servers.ts';
 import { TlsFake } from '../servers/tls-fake.ts';
 import { Driver } from './driver.ts';
 import { answerTo, type Channel, Product, Seat } from './product.ts';
 import type { Trace } from './trace.ts';
-
-/** Servers, and the keys that verify their license. */
-export interface Target {
-  /** Absent: the client finds them. */
-  readonly addresses?: readonly string[];
-  readonly vendorKeys: readonly string[];
-}
 
 /** What a product differs in. */
 export type ProductOptions = Partial<Omit<Fields<'open'>, 'client'>> & { readonly driver?: Driver };
@@ -39,10 +33,11 @@ export class Player {
   }
 
   /** Creates a client, of `ann` on `desk`. */
-  async open({ addresses, vendorKeys }: Target, options: ProductOptions = {}): Promise<Product> {
+  async open({ addresses, activation, vendorKeys }: Target, options: ProductOptions = {}): Promise<Product> {
     const { driver = this.#channel.driver, ...fields } = options;
     const { trace } = this;
-    const access = { vendor: 'acme', servers: addresses && [...addresses], vendorKeys: [...vendorKeys] };
+    const source = activation === undefined ? { servers: addresses && [...addresses] } : { activation };
+    const access = { vendor: 'acme', ...source, vendorKeys: [...vendorKeys] };
     const defaults = { ...access, user: 'ann', host: 'desk', controlWaitMs: Math.round(trace.timeoutMs * 0.75) };
     const product = await Product.open({ driver, trace }, { ...defaults, ...fields });
     this.#products.push({ product, driver });

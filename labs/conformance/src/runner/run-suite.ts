@@ -1,11 +1,12 @@
 import { errorMessage } from '@lic/interfaces';
 import { whyNotBuilt } from '@lic/support/build-release';
 import type { ClientUnderTest } from '../clients/client-under-test.ts';
+import type { NamedTerms, Servers } from '../servers/servers.ts';
 import { Triad, type TriadKind } from '../servers/triad.ts';
 import { Entrant } from './entrant.ts';
 import type { Player } from './player.ts';
 import { Rendezvous } from './rendezvous.ts';
-import type { Scenario, Subject, TriadScenario } from './scenario.ts';
+import type { Scenario, Site, Subject, TriadScenario } from './scenario.ts';
 import { Trace } from './trace.ts';
 
 /** How one client did in one scenario. */
@@ -23,6 +24,8 @@ export interface Result {
 export interface SuiteOptions {
   readonly clients: readonly ClientUnderTest[];
   readonly scenarios: readonly Scenario[];
+  /** Running servers that take the shared triad's place. Their license has the {@link termsFor} its scenarios. */
+  readonly shared?: Servers;
   /** The limit of each wait. */
   readonly timeoutMs?: number;
   /** Gets the results of all clients whenever a scenario has ended. */
@@ -49,6 +52,19 @@ export async function runSuite(options: SuiteOptions): Promise<readonly Result[]
   } finally {
     await run.stop();
   }
+}
+
+/** The features that servers need for these scenarios. Each player has its own in each scenario. */
+export function termsFor(scenarios: readonly TriadScenario[], players: number): NamedTerms[] {
+  return scenarios.flatMap(({ features }, scenario) =>
+    Object.entries(features).flatMap(([key, terms]) =>
+      namesOf(key, scenario, players).map((name) => ({ ...terms, name })),
+    ),
+  );
+}
+
+function namesOf(feature: string, scenario: number, players: number): string[] {
+  return Array.from({ length: players }, (_, player) => `${feature}-${scenario}-${player}`);
 }
 
 class Run {
@@ -104,25 +120,31 @@ class Run {
     const clients = this.#entrants.map(({ client }) => client);
     const missing = typeof kind === 'object' ? whyNotBuilt(kind.commit) : undefined;
     if (missing !== undefined) return this.#conclude(clients, scenarios, 'skipped', missing);
-    const namesOf = (scenario: TriadScenario, name: string): readonly string[] =>
-      clients.map((_, player) => `${name}-${scenarios.indexOf(scenario)}-${player}`);
-    const features = scenarios.flatMap((scenario) =>
-      Object.entries(scenario.features).flatMap(([key, terms]) =>
-        namesOf(scenario, key).map((name) => ({ ...terms, name })),
-      ),
-    );
+    const { shared } = this.#options;
+    const playOn = <Kind extends Servers>(
+      triad: Kind,
+      scenario: TriadScenario,
+      play: (player: Player, site: Site<Kind>) => Promise<void>,
+    ): Promise<void> => {
+      const features = (name: string) => namesOf(name, scenarios.indexOf(scenario), clients.length);
+      return this.#playAll(scenario, (player, at, rendezvous) =>
+        play(player, {
+          triad,
+          feature: (name) => features(name)[at] ?? name,
+          features,
+          together: (step) => rendezvous.together(step),
+        }),
+      );
+    };
     try {
-      await using triad = await Triad.start(kind, features);
+      if (kind === 'shared' && shared !== undefined) {
+        const sharing = scenarios.filter((scenario) => scenario.triad === 'shared');
+        return await inParallel(sharing, concurrency, (scenario) => playOn(shared, scenario, scenario.play));
+      }
+      await using triad = await Triad.start(kind, termsFor(scenarios, clients.length));
       await inParallel(scenarios, kind === 'shared' ? concurrency : 1, async (scenario) => {
         if (kind !== 'shared') await triad.restore();
-        await this.#playAll(scenario, (player, at, rendezvous) =>
-          scenario.play(player, {
-            triad,
-            feature: (name) => namesOf(scenario, name)[at] ?? name,
-            features: (name) => namesOf(scenario, name),
-            together: (step) => rendezvous.together(step),
-          }),
-        );
+        await playOn(triad, scenario, scenario.play);
       });
     } catch (error) {
       const played = this.results.filter(({ client }) => clients.includes(client)).map(({ scenario }) => scenario);

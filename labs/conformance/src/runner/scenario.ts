@@ -1,4 +1,5 @@
-import type { FeatureTerms, Triad, TriadKind } from '../servers/triad.ts';
+import type { FeatureTerms, Servers } from '../servers/servers.ts';
+import type { Triad, TriadKind } from '../servers/triad.ts';
 import type { Player } from './player.ts';
 
 interface Described {
@@ -14,8 +15,8 @@ export interface FakeScenario extends Described {
 }
 
 /** A player's view of the triad that all players share. */
-export interface Site {
-  readonly triad: Triad;
+export interface Site<Kind extends Servers = Triad> {
+  readonly triad: Kind;
   /** The player's own name for a feature, so that players don't compete for seats. */
   feature(name: string): string;
   /** The names that all players have for a feature. */
@@ -24,13 +25,15 @@ export interface Site {
   together(step: () => Promise<unknown>): Promise<void>;
 }
 
-/** A scenario against real servers. */
-export interface TriadScenario extends Described {
-  readonly triad: TriadKind;
-  /** What the triad's license has for each player. */
+interface OnServers<Kind extends TriadKind, Played extends Servers> extends Described {
+  readonly triad: Kind;
+  /** What the servers' license has for each player. */
   readonly features: Readonly<Record<string, FeatureTerms>>;
-  play(player: Player, site: Site): Promise<void>;
+  readonly play: (player: Player, site: Site<Played>) => Promise<void>;
 }
+
+/** A scenario against real servers. One that leaves the servers alone can also be played on hosted seats. */
+export type TriadScenario = OnServers<'shared', Servers> | OnServers<Exclude<TriadKind, 'shared'>, Triad>;
 
 /** What a result is about. */
 export type Subject = Pick<Described, 'name'> & Partial<Described>;

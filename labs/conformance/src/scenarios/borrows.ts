@@ -4,13 +4,14 @@ import { dayMs } from '@lic/interfaces';
 import { expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Scenario, Site } from '../runner/scenario.ts';
+import type { Servers } from '../servers/servers.ts';
 import { strangersKey } from '../servers/vendor-keys.ts';
 import { borrowFile, compare, evaluation, features } from './terms.ts';
 
 const lent = { longestSeconds: 7 * 86_400, countMax: 2 };
 
 /** Borrows, uses the borrow without a client, and returns it. The site has the feature `lent`. */
-export async function borrowAndReturn(player: Player, { triad, feature }: Site): Promise<void> {
+export async function borrowAndReturn(player: Player, { triad, feature }: Site<Servers>): Promise<void> {
   const borrow = { file: await player.file('a.borrow'), feature: feature('lent') };
   const online = await player.open(triad);
   await online.borrow({ ...borrow, count: 2, forMs: dayMs });

@@ -37,7 +37,7 @@ export const callScenarios: readonly Scenario[] = [
     features: { solve: { count: 2, leaseSeconds: shortLeaseSeconds } },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
-      const target = { addresses: gates.map(({ address }) => address), vendorKeys: triad.vendorKeys };
+      const target = triad.behind(gates);
       const seat = await (await player.open(target, { retake: true })).checkout(feature('solve'), { count: 2 });
       const setBlocked = (isBlocked: boolean): void => {
         for (const gate of gates) Object.assign(gate, { isBlocked }).cut();

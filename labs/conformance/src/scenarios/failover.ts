@@ -47,7 +47,7 @@ export const failoverScenarios: readonly Scenario[] = [
     features: { solve: { count: 5 }, render: { count: 10, metered: 'once' } },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
-      const product = await player.open({ addresses: gates.map((one) => one.address), vendorKeys: triad.vendorKeys });
+      const product = await player.open(triad.behind(gates));
       const first = await product.checkout(feature('solve'));
       for (const gate of gates) gate.dropAnswers();
       await product.checkout(feature('solve'));

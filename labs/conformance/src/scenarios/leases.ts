@@ -125,7 +125,7 @@ export const leaseScenarios: readonly Scenario[] = [
     features: { solve: { count: 1, leaseSeconds: shortLeaseSeconds } },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
-      const target = { addresses: gates.map(({ address }) => address), vendorKeys: triad.vendorKeys };
+      const target = triad.behind(gates);
       const seat = await player.checkout(target, feature('solve'));
       const setBlocked = (isBlocked: boolean): void => {
         for (const gate of gates) Object.assign(gate, { isBlocked }).cut();

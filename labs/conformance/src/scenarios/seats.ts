@@ -12,7 +12,7 @@ export const seatScenarios: readonly TriadScenario[] = [
       const solve = feature('solve');
       const [ann, bob] = [await player.open(triad, { user: 'Änn "😀"' }), await player.open(triad, { user: 'bob' })];
       const seat = await ann.checkout(solve, { version: '11.5' });
-      const license = { licensee: 'Test', licenseId: 'lic-test', vendorData: 'größe=XL "quoted" \\ 😀' };
+      const license = { licensee: 'Test', licenseId: triad.licenseId, vendorData: 'größe=XL "quoted" \\ 😀' };
       const terms = { feature: solve, version: '12.0', count: 1, expiresAtMs: Date.parse('2099-01-01') };
       expectFields('the seat', seat.facts, { ...terms, ...license });
       await expectError(bob.checkout(solve), 'NO_SEATS');
@@ -26,15 +26,22 @@ export const seatScenarios: readonly TriadScenario[] = [
   {
     name: 'a denial has its code, and leaves the other seats alone',
     triad: 'shared',
-    features: { solve: { count: 2, supportedUntil: '2025-12-31' }, old: { count: 1, expiresAt: '2020-12-31' } },
+    features: { solve: { count: 2, supportedUntil: '2025-12-31' } },
     async play(player, { triad, feature }) {
       const [solve, product] = [feature('solve'), await player.open(triad)];
       await expectError(product.checkout('unlicensed'), 'UNKNOWN_FEATURE');
       const seat = await product.checkout(solve, { releasedAt: '2025-12-31' });
       await expectError(product.checkout(solve, { releasedAt: '2026-01-01' }), 'RELEASE_NOT_COVERED');
       await expectError(product.checkout(solve, { releasedAt: '2025-01-01', version: '13' }), 'VERSION_NOT_LICENSED');
-      await expectError(product.checkout(feature('old')), 'EXPIRED');
       await seat.expectKept();
+    },
+  },
+  {
+    name: 'an expired feature is denied',
+    triad: 'shared',
+    features: { old: { count: 1, expiresAt: '2020-12-31' } },
+    async play(player, { triad, feature }) {
+      await expectError(player.checkout(triad, feature('old')), 'EXPIRED');
     },
   },
   {

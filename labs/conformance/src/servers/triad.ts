@@ -1,14 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type BookingClient, connectTo, createClient, type ServerConnection } from '@lic/client';
+import { connectTo } from '@lic/client';
 import { joinLicenses, type LicenseFeature, parseLicense, signLicense } from '@lic/core';
-import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { builtRelease } from '@lic/support/build-release';
 import type { Release } from '@lic/support/releases';
 import { adminTokenPath } from '@lic/support/triad-status';
 import { type ServersOptions, TriadUnderTest } from '@lic/support/triad-under-test';
-import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
+import { type Administrator, featuresOf, type NamedTerms, Servers, type Target } from './servers.ts';
 import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts';
 
 /**
@@ -18,27 +17,18 @@ import { nextKey, rsaKey, type SigningKey, strangersKey } from './vendor-keys.ts
  */
 export type TriadKind = 'shared' | 'exclusive' | Release;
 
-/** The terms of a feature, version 12.0 unless they differ, and its rules in the policy. */
-export type FeatureTerms = Partial<LicenseFeature> & Pick<LicenseFeature, 'count'> & { readonly policy?: object };
-
-type NamedTerms = FeatureTerms & { readonly name: string };
-
-interface Administrator {
-  readonly connection: ServerConnection;
-  readonly token: string;
-}
-
 /** Three real servers over TLS, and what their administrator and their vendor can do. */
-export class Triad implements AsyncDisposable {
+export class Triad extends Servers implements AsyncDisposable {
   /** The text of the license that the servers have started with. */
   readonly license: string;
+  readonly licenseId = 'lic-test';
   readonly #servers: TriadUnderTest;
   readonly #trusted: readonly string[];
-  #administrator: Promise<Administrator> | undefined;
   #paused: number | undefined;
   #hasOtherLicense = false;
 
   private constructor(servers: TriadUnderTest, otherKeys: readonly string[]) {
+    super();
     this.#servers = servers;
     this.#trusted = [servers.vendorKey, ...otherKeys];
     this.license = readFileSync(join(servers.triadPath, 'license.json'), 'utf8');
@@ -47,15 +37,13 @@ export class Triad implements AsyncDisposable {
   /** Starts the servers, and applies the features' rules as their policy. */
   static async start(kind: TriadKind, terms: readonly NamedTerms[]): Promise<Triad> {
     const otherKeys = kind === 'exclusive' ? [nextKey, strangersKey, await rsaKey()].map((key) => key.publicKey) : [];
-    const features = terms.map(({ policy: _, ...feature }) => ({ version: '12.0', ...feature }));
+    const features = featuresOf(terms);
     const triad = new Triad(
       await TriadUnderTest.startServers({ features, ...(await setUp(kind, otherKeys)) }),
       otherKeys,
     );
-    const rules = terms.flatMap(({ name, policy }) => (policy === undefined ? [] : [[name, policy] as const]));
-    const text = JSON.stringify({ policy: 1, features: Object.fromEntries(rules) });
     try {
-      if (rules.length > 0) await triad.#admin({ verb: 'policyApply', text });
+      await triad.applyPolicy(terms);
       return triad;
     } catch (error) {
       await triad[Symbol.asyncDispose]();
@@ -63,46 +51,16 @@ export class Triad implements AsyncDisposable {
     }
   }
 
-  /** By rank. */
   get addresses(): readonly string[] {
     return this.#servers.addresses('tls');
   }
 
-  /** The key that has signed {@link Triad.license}. */
   get vendorKeys(): readonly string[] {
     return [this.#servers.vendorKey];
   }
 
-  /** A JavaScript client of another user. */
-  colleague(): BookingClient {
-    const identity = { user: 'bob', host: 'lab' };
-    const access = { servers: this.addresses, transports: [tls()], vendorKey: this.#trusted };
-    return createClient({ ...access, identity, controlWaitMs: 60_000 });
-  }
-
-  /** The leader's position in {@link Triad.addresses}. */
-  async leader(): Promise<number> {
-    const { inControl } = await this.#until('a server in control', (status) => status.inControl !== null);
-    return (inControl ?? 0) - 1;
-  }
-
-  /** Waits until the servers count this many seats of a feature as taken. */
-  async untilTaken(feature: string, count: number): Promise<void> {
-    const isSo = ({ pools }: StatusReport) => pools.find((pool) => pool.feature === feature)?.inUse === count;
-    await this.#until(`the servers count ${count} seats of ${feature} as taken`, isSo);
-  }
-
-  /** Waits until this many checkouts of a feature are queued. */
-  async untilQueued(feature: string, count: number): Promise<void> {
-    const isSo = ({ pools }: StatusReport) => pools.find((pool) => pool.feature === feature)?.queued === count;
-    await this.#until(`the servers have ${count} checkouts of ${feature} in their queue`, isSo);
-  }
-
-  /** Revokes the grants of a feature. */
-  async revoke(feature: string): Promise<void> {
-    const idsIn = ({ grants }: StatusReport) => grants.filter((one) => one.feature === feature).map(({ id }) => id);
-    const status = await this.#until(`a grant of ${feature}`, (report) => idsIn(report).length > 0);
-    await this.#admin({ verb: 'revoke', grants: idsIn(status), reason: 'needed elsewhere' });
+  behind(gates: readonly { readonly address: string }[]): Target {
+    return { addresses: gates.map(({ address }) => address), vendorKeys: this.vendorKeys };
   }
 
   /** `kill -9` of the leader. */
@@ -114,12 +72,12 @@ export class Triad implements AsyncDisposable {
   async freezeLeader(): Promise<void> {
     this.#paused = (await this.leader()) + 1;
     this.#servers.pauseServer(this.#paused);
-    this.#disconnect();
+    this.disconnect();
   }
 
   /** Moves control to another server. */
   async handOver(): Promise<void> {
-    await this.#admin({ verb: 'transfer' });
+    await this.admin({ verb: 'transfer' });
   }
 
   /** Signs a license for these servers. By default it has the first license's features and key. */
@@ -133,20 +91,20 @@ export class Triad implements AsyncDisposable {
   /** Loads licenses in place of those in force. */
   async load(...licenses: readonly string[]): Promise<void> {
     this.#hasOtherLicense = true;
-    await this.#admin({ verb: 'reload', license: joinLicenses(licenses) });
+    await this.admin({ verb: 'reload', license: joinLicenses(licenses) });
   }
 
   /** Undoes what a scenario has done to the servers, and waits until all take part. */
   async restore(): Promise<void> {
     this.#resume();
     for (const { rank } of this.#servers.servers) if (!this.#servers.isUp(rank)) this.#servers.startServer(rank);
-    await this.#until('all servers take part', ({ open, degraded }) => open && !degraded);
+    await this.until('all servers take part', ({ open, degraded }) => open && !degraded);
     if (this.#hasOtherLicense) await this.load(this.license);
     this.#hasOtherLicense = false;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#disconnect();
+    this.disconnect();
     await this.#servers[Symbol.asyncDispose]();
   }
 
@@ -155,41 +113,16 @@ export class Triad implements AsyncDisposable {
     this.#paused = undefined;
   }
 
-  #until(what: string, isSo: (status: StatusReport) => boolean): Promise<StatusReport> {
-    return until(what, async () => {
-      const status = await this.#ask(({ connection, token }) => connection.status({ token }));
-      return status.quorum && isSo(status) && status;
-    });
+  protected get route() {
+    return { servers: this.addresses, vendorKey: this.#trusted };
   }
 
-  /** Repeats the request until it succeeds, because a busy machine may cause an election at any time. */
-  async #admin(request: AdminRequest): Promise<void> {
-    const send = () => this.#ask(({ connection, token }) => connection.admin(request, token));
-    await until(`the servers carry out ${request.verb}`, send);
-  }
-
-  async #ask<Answer>(ask: (administrator: Administrator) => Promise<Answer>): Promise<Answer> {
-    this.#administrator ??= this.#connect();
-    const asked = this.#administrator;
-    try {
-      return await ask(await asked);
-    } catch (error) {
-      if (this.#administrator === asked) this.#disconnect();
-      throw error;
-    }
-  }
-
-  async #connect(): Promise<Administrator> {
+  protected async connect(): Promise<Administrator> {
     const { servers } = this.#servers;
     const { name = '' } = servers.find(({ rank }) => rank !== this.#paused && this.#servers.isUp(rank)) ?? {};
     const token = readFileSync(adminTokenPath(this.#servers.dataOf(name)), 'utf8').trim();
     const [address = ''] = this.#servers.addresses('tls', name);
     return { token, connection: await connectTo(address, { transports: [tls()], vendorKey: this.#trusted }) };
-  }
-
-  #disconnect(): void {
-    this.#administrator?.then(({ connection }) => connection.close()).catch(() => {});
-    this.#administrator = undefined;
   }
 }
 

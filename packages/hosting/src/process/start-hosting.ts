@@ -3,6 +3,7 @@ import { type Connection, LicError, type Logger, type Runtime } from '@lic/inter
 import { writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import { startCustomerServer } from '../customer/customer-server.ts';
+import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import { ProcessClock } from '../customer/process-clock.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { Gate } from './gate.ts';
@@ -11,6 +12,8 @@ import { HostingCounts, type HostingProblem, hostingFamilies } from './hosting-m
 import { maintain } from './maintenance.ts';
 import { OfficeLink, type SendPull } from './office-link.ts';
 import { StorageProbe } from './storage-probe.ts';
+
+type Administer = CustomerServer['administer'];
 
 /** Options of {@link startHosting}. */
 export interface HostingOptions {
@@ -44,6 +47,8 @@ export interface Hosting extends AsyncDisposable {
   metrics(): Promise<string>;
   /** Carries out a request of `lic hosting recover` or `lic hosting time`, and returns its result. */
   readonly maintain: (request: unknown) => Promise<unknown>;
+  /** Carries out the vendor's admin request on the server of a customer who has been served before. */
+  administer(label: string, request: Parameters<Administer>[0]): ReturnType<Administer>;
   /** Closes all connections, and stops all servers. Their sessions stay in the logs. Idempotent. */
   stop(): Promise<void>;
 }
@@ -122,6 +127,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     },
     maintain: (request) =>
       maintain({ runtime: options.runtime, logger, storage, clock, customerOf: customerUnlessStopped }, request),
+    administer: (label, request) => customerUnlessStopped(label).withServer((server) => server.administer(request)),
     health,
     metrics,
     stop,

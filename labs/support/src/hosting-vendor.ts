@@ -1,0 +1,127 @@
+import { readFile, writeFile } from 'node:fs/promises';
+import { keyIdOf } from '@lic/core';
+import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
+import { askHttp } from './http-client.ts';
+import { LicProcess } from './lic-process.ts';
+import { runLic } from './run-lic.ts';
+import { TemporaryDirectory } from './temporary-directory.ts';
+
+/** What a client needs of the record that a hosted key is exchanged for. */
+export interface HostedRoute {
+  readonly addresses: readonly string[];
+  readonly access: { readonly id: string; readonly secret: string };
+}
+
+/** The vendor `acme` with a real `lic office serve` and a real `lic hosting serve`, on loopback. */
+export class HostingVendor implements AsyncDisposable {
+  readonly directory: TemporaryDirectory;
+  /** The paths of the office, and of the hosting process's directory. */
+  readonly office: string;
+  readonly data: string;
+  vendorKey = '';
+  /** Each service keeps the port of its first start. */
+  officeUrl = 'http://127.0.0.1:0';
+  address = 'tls://127.0.0.1:0';
+  monitoringUrl = '';
+  readonly #features: readonly object[];
+  #office: LicProcess | undefined;
+  #hosting: LicProcess | undefined;
+
+  private constructor(directory: TemporaryDirectory, features: readonly object[]) {
+    this.directory = directory;
+    this.office = directory.at('office');
+    this.data = directory.at('seats');
+    this.#features = features;
+  }
+
+  /** Starts both services. The catalog has the product `studio` with these features. */
+  static async start(features: readonly object[]): Promise<HostingVendor> {
+    const vendor = new HostingVendor(await TemporaryDirectory.make(), features);
+    try {
+      await vendor.#setUp();
+      return vendor;
+    } catch (error) {
+      await vendor[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  get hostingPid(): number {
+    return this.#hosting?.pid ?? 0;
+  }
+
+  async secret(): Promise<HostingSecret> {
+    const secret = parseHostingSecret(await readFile(this.directory.at('hosting.secret'), 'utf8'));
+    if (secret === undefined) throw new Error('lic has written no hosting secret.');
+    return secret;
+  }
+
+  /** Sells one hosted `studio` to the licensee `Test`, and returns the key. `term` is as for `lic sell --for`. */
+  async sell(customer: string, term: string): Promise<string> {
+    const order = ['--product', 'studio=1', '--licensee', 'Test', '--for', term, '--hosted'];
+    return JSON.parse(await this.#lic('sell', customer, ...order, '--json')).key;
+  }
+
+  /** Exchanges a key, as a product does. */
+  async redeem(key: string): Promise<HostedRoute> {
+    const request = { licActivation: 1, vendor: 'acme', vendorKeys: [keyIdOf(this.vendorKey)], hosted: true, key };
+    const { status, body } = await askHttp(`${this.officeUrl}/v1/activate`, { body: request });
+    if (status !== 200) throw new Error(`The office has refused the key: ${JSON.stringify(body)}`);
+    return body;
+  }
+
+  async startOffice(): Promise<void> {
+    const options = ['--office', this.office, '-k', this.directory.at('vendor.key')];
+    this.#office = new LicProcess('office', 'serve', ...options, '--listen', new URL(this.officeUrl).host, '--json');
+    this.officeUrl = JSON.parse(await this.#office.line('"ready"')).url;
+  }
+
+  async stopOffice(): Promise<void> {
+    await this.#office?.stop('SIGTERM');
+  }
+
+  async startHosting(): Promise<void> {
+    const files = ['--secret', this.directory.at('hosting.secret'), '--data', this.data];
+    const ports = ['--listen', new URL(this.address).host, '--http-listen', '127.0.0.1:0'];
+    this.#hosting = new LicProcess('hosting', 'serve', '--office-url', this.officeUrl, ...files, ...ports, '--json');
+    const ready = JSON.parse(await this.#hosting.line('"ready"'));
+    this.address = ready.address;
+    this.monitoringUrl = ready.httpUrl;
+  }
+
+  async stopHosting(): Promise<void> {
+    await this.#hosting?.stop('SIGTERM');
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#hosting?.[Symbol.asyncDispose]();
+    await this.#office?.[Symbol.asyncDispose]();
+    await this.directory[Symbol.asyncDispose]();
+  }
+
+  async #setUp(): Promise<void> {
+    await Promise.all([
+      this.#lic('keygen', '-o', this.directory.path),
+      this.#lic('office', 'init', '--vendor', 'acme'),
+    ]);
+    this.vendorKey = (await readFile(this.directory.at('vendor.pub'), 'utf8')).trim();
+    // The secret needs an address in the catalog, before the process has its port.
+    await this.#writeCatalog('tls://127.0.0.1:1');
+    await this.#lic('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
+    await this.startOffice();
+    await this.startHosting();
+    await this.#writeCatalog(this.address);
+  }
+
+  #writeCatalog(address: string): Promise<void> {
+    const products = { studio: { features: this.#features } };
+    const catalog = { vendor: 'acme', hosting: { addresses: [address] }, products };
+    return writeFile(`${this.office}/catalog.yaml`, JSON.stringify(catalog));
+  }
+
+  async #lic(...args: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await runLic(args, { LIC_OFFICE: this.office });
+    if (code !== 0) throw new Error(`lic ${args.join(' ')} has failed: ${stdout}${stderr}`);
+    return stdout;
+  }
+}
