@@ -779,28 +779,13 @@ importers:
       '@lic/server-app':
         specifier: workspace:*
         version: link:../server-app
-      '@lic/usage':
-        specifier: workspace:*
-        version: link:../usage
       zod:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@lic/client':
-        specifier: workspace:*
-        version: link:../client
-      '@lic/support':
-        specifier: workspace:*
-        version: link:../../labs/support
       '@lic/testkit':
         specifier: workspace:*
         version: link:../testkit
-      '@lic/vendor':
-        specifier: workspace:*
-        version: link:../vendor-office
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       pnpm:
         specifier: 10.34.9
         version: 10.34.9

@@ -39,7 +39,6 @@ export const mayImport = {
     'packages/replication',
     'packages/runtime',
     'packages/server-app',
-    'packages/usage',
   ],
   'packages/postgres': ['packages/interfaces', 'packages/runtime'],
   'packages/office-postgres': [

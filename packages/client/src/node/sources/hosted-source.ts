@@ -7,7 +7,7 @@ import type { HostedRecord } from '../activation/hosted-record.ts';
 import { refreshTiming } from '../activation/refresh-schedule.ts';
 import { waitAtMost } from '../activation/wait-at-most.ts';
 import type { CallLimits, HostedSeats, ServersState, Source } from './source.ts';
-import type { SourceListParts } from './source-list.ts';
+import type { SourceListParts } from './source-list-parts.ts';
 
 type HostedSourceParts = Pick<SourceListParts, 'runtime' | 'schemes' | 'connect'>;
 

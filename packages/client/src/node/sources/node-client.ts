@@ -20,7 +20,7 @@ import { findSettings } from './find-settings.ts';
 import { isActivatedFile } from './key-advice.ts';
 import { commonOptions, type NodeClientOptions } from './node-options.ts';
 import { type AllSources, type SourceCalls, withStop } from './source.ts';
-import type { SourceListParts } from './source-list.ts';
+import type { SourceListParts } from './source-list-parts.ts';
 
 /** A client that takes seats from license files, servers or the product's trial, and can install licenses. */
 export interface NodeClient extends ProductClient {

@@ -1,21 +1,13 @@
-import type { ProductClient } from '../../client-interface.ts';
 import { closedError } from '../../errors.ts';
-import type { ClientOptions } from '../../options/options.ts';
 import { runSerially } from '../../run-serially.ts';
 import type { Activations } from '../activation/activations.ts';
 import type { HostedKey } from '../activation/hosted-key.ts';
-import type { FoundSetting, SourcePlan } from './find-settings.ts';
+import type { FoundSetting } from './find-settings.ts';
 import { HostedSource } from './hosted-source.ts';
 import { type LicenseFile, readLicenseFiles } from './license-files.ts';
-import type { LocalLicenses, LocalLicensesParts, OpenedFile } from './local-licenses.ts';
+import type { LocalLicenses, OpenedFile } from './local-licenses.ts';
 import type { Servers, Source, Trial } from './source.ts';
-
-export interface SourceListParts extends SourcePlan, LocalLicensesParts {
-  /** Creates a client of these servers. */
-  readonly connect: (
-    setting: Pick<FoundSetting, 'addresses' | 'origin'> & Pick<ClientOptions, 'access'>,
-  ) => ProductClient;
-}
+import type { SourceListParts } from './source-list-parts.ts';
 
 /** Turns the license directories and settings into sources, and owns those. */
 export class SourceList {

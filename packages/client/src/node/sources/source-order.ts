@@ -22,7 +22,8 @@ import {
   mostTelling,
   trialUse,
 } from './source-failures.ts';
-import { SourceList, type SourceListParts } from './source-list.ts';
+import { SourceList } from './source-list.ts';
+import type { SourceListParts } from './source-list-parts.ts';
 
 /** How long servers that have failed are tried last, so that they don't delay the other sources again, ms. */
 const outageMs = 60_000;
