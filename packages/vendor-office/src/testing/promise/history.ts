@@ -1,6 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { featureGraceEndMs, parseLicense } from '@lic/core';
 import { errorCode } from '@lic/interfaces';
+import { seededRandom } from '@lic/testkit';
 import fc from 'fast-check';
 import { expect } from 'vitest';
 import { dateOf, dayAt, dayOf } from '../../input/calendar.ts';
@@ -192,14 +193,21 @@ class History {
   /** Sometimes the first attempt crashes. The caller repeats it, and must get what the model says without a crash. */
   async #expect<Result>(expected: string, call: () => Promise<Result>): Promise<Result | undefined> {
     const [{ crash }, { seen }] = [this.#run.store, this.#run];
+    // The number of a disk's steps depends on the file system's clock, so a crash may come before or after an id is
+    // generated. Both attempts get the same ids, so that the journal does not depend on that.
+    const attempt = (): Promise<Result> => {
+      const random = seededRandom(`${this.#step} ${this.answers.length}`);
+      this.#shop.sample.office.store.randomHex = (bytes) => Buffer.from(random.bytes(bytes)).toString('hex');
+      return call();
+    };
     if (this.#below(4) === 0) {
       crash.stepsLeft = this.#below(30);
-      await call().catch(() => {});
+      await attempt().catch(() => {});
       const hasCrashed = crash.stepsLeft < 0;
       crash.stepsLeft = Infinity;
       if (hasCrashed) await this.#shop.restart().then(() => seen.add('crash'));
     }
-    const [outcome, result] = await call().then(
+    const [outcome, result] = await attempt().then(
       (value) => ['ok', value] as const,
       (error: unknown) => [errorCode(error)] as const,
     );
