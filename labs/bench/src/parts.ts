@@ -17,6 +17,7 @@ import { reportFailovers } from './failover/report.ts';
 import { measureFloods } from './flood/flood.ts';
 import { floodKinds } from './flood/kinds.ts';
 import { measureDisk } from './floor/disk-rate.ts';
+import { measureHosting } from './hosting/hosted-seats.ts';
 import { measureFirstCheckouts } from './jobs/first-checkouts.ts';
 import { measureShortJobs } from './jobs/short-jobs.ts';
 import { measureLedgerCosts } from './ledger/report.ts';
@@ -113,4 +114,5 @@ export const parts: Readonly<Record<string, Part>> = {
   usage: ({ usage }, report) => measureUsageReports(usage, report),
   office: ({ office }, report) => measureOffice(office, report),
   activations: ({ office }, report) => measureActivations(office, report),
+  hosting: ({ hosting }, report) => measureHosting(hosting, report),
 };

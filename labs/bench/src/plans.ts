@@ -1,6 +1,7 @@
 import type { ClientsPlan } from './clients/client-costs.ts';
 import type { WorkersPlan } from './clients/many-workers.ts';
 import type { FailoverPlan } from './failover/failovers.ts';
+import type { HostingPlan } from './hosting/hosted-seats.ts';
 import type { LedgerPlan } from './ledger/report.ts';
 import type { OfficePlan } from './office/office-costs.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
@@ -32,6 +33,7 @@ export interface Plan {
   readonly ledger: LedgerPlan;
   readonly usage: UsagePlan;
   readonly office: OfficePlan;
+  readonly hosting: HostingPlan;
 }
 
 const full: Plan = {
@@ -54,6 +56,8 @@ const full: Plan = {
   ledger: { grants: [1_000, 100_000, 1_000_000], rounds: 5 },
   usage: { site: 'year', rounds: 5, coldViews: 1, seconds: 20 },
   office: { customers: 50_000, rounds: 5 },
+  // Each holder sends one heartbeat in 75 s.
+  hosting: { customers: 10_000, awake: 2_000, restMs: 75_000, rounds: 7, checkouts: 100, wakeUps: 9 },
 };
 
 const quick: Plan = {
@@ -74,6 +78,7 @@ const quick: Plan = {
   ledger: { grants: [1_000, 100_000], rounds: 3 },
   usage: { ...full.usage, site: 'full', rounds: 3, seconds: 3 },
   office: { customers: 5_000, rounds: 3 },
+  hosting: { ...full.hosting, customers: 1_000, awake: 200 },
 };
 
 /** The run for docs/internals/benchmarks.md and docs/operations/sizing.md. */
@@ -86,6 +91,7 @@ const docs: Plan = {
   grants: { ...full.grants, snapshots: 0 },
   ledger: { ...full.ledger, grants: [100_000, 1_000_000] },
   office: full.office,
+  hosting: full.hosting,
 };
 
 /** Only shows that every part works. Its figures mean nothing. */
@@ -109,6 +115,7 @@ const tiny: Plan = {
   ledger: { grants: [1_000], rounds: 1 },
   usage: { site: 'small', rounds: 1, coldViews: 1, seconds: 0.1 },
   office: { customers: 100, rounds: 1 },
+  hosting: { customers: 20, awake: 4, restMs: 100, rounds: 1, checkouts: 5, wakeUps: 3 },
 };
 
 export const plans = { full, quick, docs, tiny } as const;

@@ -9,13 +9,23 @@ function journalPath(office: string, customer: string): string {
   return join(office, 'journals', sha256(customer).digest('hex').slice(0, 2), `${customer}.jsonl`);
 }
 
+/** A customer's journal without the hashes that would be wrong in a copy. Each entry then follows the one before. */
+export function journalToCopy(office: string, customer: string): string {
+  return readFileSync(journalPath(office, customer), 'utf8').replaceAll(/"follows":\[.*?],/g, '');
+}
+
+export function writeJournal(office: string, customer: string, text: string): void {
+  const path = journalPath(office, customer);
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, text);
+}
+
 /**
  * Copies a customer's journal under other names, server keys and license keys, because all orders would take hours. The
  * copies get empty directories for their license files, which only their own orders would read.
  */
 export function copyCustomer(office: string, customer: string, copies: number): void {
-  // These hashes would be wrong in a copy. Without them, each entry follows the one before.
-  const journal = readFileSync(journalPath(office, customer), 'utf8').replaceAll(/"follows":\[.*?],/g, '');
+  const journal = journalToCopy(office, customer);
   const keyEnds = [...new Set(journal.match(/"(?:key|nonce":"\w+","hash)":"[^"]+/g))].map((key) => key.slice(-20));
   for (let number = 1; number <= copies; number++) {
     const name = `customer-${number}`;
@@ -23,9 +33,7 @@ export function copyCustomer(office: string, customer: string, copies: number): 
       (text, end) => text.replaceAll(end, sha256(`${name}${end}`).digest('hex').slice(-end.length)),
       journal.replaceAll(customer, name),
     );
-    const path = journalPath(office, name);
-    mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, copy);
+    writeJournal(office, name, copy);
     if (existsSync(join(office, 'licenses', customer))) mkdirSync(join(office, 'licenses', name));
   }
 }

@@ -1,6 +1,7 @@
 import { barePrograms } from '../clients/bare-programs.ts';
 import { loopback, regions } from '../failover/networks.ts';
 import { failoverName } from '../failover/report.ts';
+import { hostingFigures } from '../hosting/hosted-seats.ts';
 import { services } from '../office/activations.ts';
 import { plans } from '../plans.ts';
 import { contenders } from './charts.ts';
@@ -25,6 +26,7 @@ export function withTables(page: string, run: Run): string {
     ledger,
     office,
     service,
+    hosting,
   };
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
@@ -37,12 +39,14 @@ const compared = (run: Run, queries: readonly RowQuery[]): string[] =>
 const rowsFrom = (names: readonly string[], ...columns: readonly (readonly string[])[]): string[][] =>
   names.map((name, at) => [name, ...columns.map((column) => column[at] ?? '')]);
 
-function origin({ commit, failoverCommit, ledgerCommit, serviceCommit, plan, machine, tlsGroup }: Run): string {
+function origin(run: Run): string {
+  const { commit, failoverCommit, ledgerCommit, serviceCommit, hostingCommit, plan, machine, tlsGroup } = run;
   const { processors, model, memoryGiB, kernel, node, etcd } = machine;
   const parts = Object.entries({
     'kills and freezes': failoverCommit,
     'the ledger': ledgerCommit,
     'the service': serviceCommit,
+    'hosted seats': hostingCommit,
   });
   const commits = parts.flatMap(([part, one]) => (one === undefined ? [] : `${part}: ${one}`));
   const later = commits.length === 0 ? '' : ` (${commits.join('; ')})`;
@@ -218,4 +222,31 @@ function service(run: Run): string {
       row('peak memory', 'peak memory'),
     ],
   );
+}
+
+function hosting(run: Run): string {
+  const { customers, awake } = plans[run.plan].hosting;
+  const { memory: atRest, peakMemory, core, checkout, firstSeat } = hostingFigures;
+  const measured = (what: string): string => cell(rowOf(run, { of: 'hosting', what }));
+  const withGoal = (name: string, what: string): string[] => {
+    const row = rowOf(run, { what });
+    return [name, cell(row), `at most ${shownNumber(row.goal ?? Number.NaN)} ${row.unit}`.trimEnd()];
+  };
+  const comparison = ([first, second, ratio]: readonly [string, string, string]): string[][] => [
+    [first, measured(first), ''],
+    [second, measured(second), ''],
+    withGoal(ratio, ratio),
+  ];
+  const { processors, model, node } = run.hostingMachine ?? run.machine;
+  const figures = table(
+    [`With ${shownNumber(customers)} customers, ${shownNumber(awake)} of them awake`, 'measured', 'goal'],
+    [
+      withGoal('memory at rest', atRest),
+      ['peak memory', measured(peakMemory), ''],
+      withGoal('share of a CPU at rest', core),
+      ...comparison(checkout),
+      ...comparison(firstSeat),
+    ],
+  );
+  return `${figures}\n\nThis table is from ${processors} CPUs (${model}) and Node ${node}.`;
 }

@@ -14,6 +14,9 @@ export interface Run {
   readonly ledgerCommit?: string;
   /** The commit of the vendor's service, if it was measured in a later run. */
   readonly serviceCommit?: string;
+  /** The commit and the machine of hosted seats, if they were measured in a later run. */
+  readonly hostingCommit?: string;
+  readonly hostingMachine?: Machine;
   readonly plan: PlanName;
   readonly rows: readonly Result[];
 }
@@ -24,7 +27,7 @@ export function withFailoversOf(run: Run, later: Run): Run {
   return { ...run, failoverCommit: later.commit, rows: [...others, ...later.rows] };
 }
 
-/** Replaces the figures of the parts `ledger` and `activations` in a run with those that a later one has. */
+/** Replaces the figures of the parts `ledger`, `activations` and `hosting` in a run with those that a later one has. */
 export function withPartsOf(run: Run, later: Run, parts: readonly string[]): Run {
   const keyOf = (row: Result): string => `${row.of} ${subject(row)}`;
   const replaced = new Set(later.rows.map(keyOf));
@@ -32,6 +35,7 @@ export function withPartsOf(run: Run, later: Run, parts: readonly string[]): Run
     ...run,
     ...(parts.includes('ledger') && { ledgerCommit: later.commit }),
     ...(parts.includes('activations') && { serviceCommit: later.commit }),
+    ...(parts.includes('hosting') && { hostingCommit: later.commit, hostingMachine: later.machine }),
     rows: [...run.rows.filter((row) => !replaced.has(keyOf(row))), ...later.rows],
   };
 }
