@@ -30,9 +30,10 @@ export function queryOf<Row extends object>(
   { text, values }: Statement,
 ): postgres.PendingQuery<Row[]> {
   // With these types, the driver need not ask the server for them.
-  const typed = values.map((value) =>
-    value instanceof Uint8Array ? value : sql.typed(value, Array.isArray(value) ? textArrayOid : textOid),
-  );
+  const typed = values.map((value) => {
+    if (value instanceof Uint8Array) return value;
+    return sql.typed(value, Array.isArray(value) ? textArrayOid : textOid);
+  });
   return sql.unsafe<Row[]>(text, typed, { prepare: true, simple: false });
 }
 
