@@ -127,7 +127,12 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     const licenses = await trust.check(welcome, JSON.parse(text) as object, nonce);
     checkCertificate({ welcome, remote: connection.remote, dialled: address });
     limit.signal.throwIfAborted();
-    const send = sendSigned({ connection, welcome, isLicensed: trust.isByLicense });
+    const send = sendSigned({
+      connection,
+      welcome,
+      isLicensed: trust.isByLicense,
+      isHosted: parts.access !== undefined,
+    });
     return { connection, welcome, licenses, send, receive: (receiver) => inbox.receive(receiver) };
   } catch (error) {
     connection?.abort();

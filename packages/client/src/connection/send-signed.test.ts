@@ -12,7 +12,7 @@ function connected({ challenge, isLicensed }: { readonly challenge?: string; rea
   const connection = { send: (text: string) => void sent.push(text) } as unknown as Connection;
   const server = { key: 'ed25519:server', name: 'primary', rank: 1 };
   const welcome = { server, ...(challenge === undefined ? {} : { challenge }) } as WelcomeMessage;
-  return { sent, send: sendSigned({ connection, welcome, isLicensed }) };
+  return { sent, send: sendSigned({ connection, welcome, isLicensed, isHosted: false }) };
 }
 
 it('signs the requests of an administrator, keeps their order, and does not send the secret', async () => {

@@ -8,6 +8,8 @@ export interface VerifiedConnection {
   readonly welcome: WelcomeMessage;
   /** Whether a license that the vendor has signed names the server. */
   readonly isLicensed: boolean;
+  /** Whether the hello has proved an access to hosted seats. */
+  readonly isHosted: boolean;
 }
 
 /**
@@ -18,9 +20,10 @@ export type Send = (message: ClientMessage) => Promise<void> | undefined;
 /**
  * Sends messages on one connection. Admin requests are signed with the secret in `token`, which is not sent
  * (docs/reference/administration-requests.md, Administrators). A server of version 0.0.0 needs the secret itself, and
- * gets it only if a license names that server. Otherwise the send rejects with `SERVER_NOT_TRUSTED`.
+ * gets it only if a license names that server and the seats are not hosted. Otherwise the send rejects with
+ * `SERVER_NOT_TRUSTED`.
  */
-export function sendSigned({ connection, welcome, isLicensed }: VerifiedConnection): Send {
+export function sendSigned({ connection, welcome, isLicensed, isHosted }: VerifiedConnection): Send {
   const { challenge, server } = welcome;
   let last: Promise<void> = Promise.resolve();
   const send = (message: ClientMessage): undefined => {
@@ -28,7 +31,11 @@ export function sendSigned({ connection, welcome, isLicensed }: VerifiedConnecti
   };
   return (message) => {
     if ((message.t !== 'admin' && message.t !== 'status') || message.token === undefined) return send(message);
-    if (challenge === undefined) return isLicensed ? send(message) : Promise.reject(notLicensed(server));
+    if (challenge === undefined) {
+      // No hosted server has version 0.0.0, but a thief of the hosting secret could sign a welcome that claims it.
+      if (isHosted) return Promise.reject(notHosted(server));
+      return isLicensed ? send(message) : Promise.reject(notLicensed(server));
+    }
     const { token, ...unsigned } = message;
     const signed = withProof(unsigned, token, { server: server.key, challenge });
     // A server accepts only increasing ids, so signed requests are sent in order.
@@ -36,6 +43,14 @@ export function sendSigned({ connection, welcome, isLicensed }: VerifiedConnecti
     last = sent.catch(() => {});
     return sent;
   };
+}
+
+function notHosted({ name, key }: WelcomeMessage['server']): ClientError {
+  return new ClientError(
+    'SERVER_NOT_TRUSTED',
+    `The server "${name}" needs the admin token itself, which hosted seats never do. It was not sent.`,
+    { server: name, key },
+  );
 }
 
 function notLicensed({ name, key }: WelcomeMessage['server']): ClientError {

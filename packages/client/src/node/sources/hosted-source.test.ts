@@ -3,6 +3,7 @@ import { type Access, accessProofOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
 import { expect, test } from 'vitest';
 import { createClient } from '../../client.ts';
+import { connectTo } from '../../connection/direct.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
@@ -73,6 +74,19 @@ async function hosted({ shown }: { shown: string | undefined } = { shown: certif
     served.run(source.run((client, signal) => client.checkout('compare', { signal }), { beganMs, signal: undefined }));
   return { served, runtime, record, vendor, key, source, checkout, proofs, logged };
 }
+
+test("a hosted server that poses as version 0.0.0 does not get an administrator's secret", async () => {
+  const { served, runtime } = await hosted();
+  const transports = [showing(served.network.transport('laptop'), certificateSha256)];
+  const options = { transports, runtime, vendorKey: served.vendorKey, access: first };
+  await using connection = await served.run(connectTo('mem://primary:1', options));
+  expect(connection.welcome.challenge).toBeUndefined();
+
+  const refusal = { code: 'SERVER_NOT_TRUSTED', message: expect.stringContaining('hosted seats') };
+  await expect(served.run(connection.admin({ verb: 'undrain' }, 'secret'))).rejects.toMatchObject(refusal);
+  await expect(served.run(connection.status({ token: 'secret' }))).rejects.toMatchObject(refusal);
+  expect(await served.run(connection.status())).toMatchObject({ inControl: 1 });
+});
 
 const failing = (code: string) => () => Promise.reject(new LicError(code, 'The service says so.'));
 
