@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import { joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLoggedLicenses } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';
@@ -97,8 +97,12 @@ async function decisionIn(
   }
   // A single server admits nobody: it grows into a new triad.
   if (inForce.length === 1) return undefined;
-  const newServersIn = async (text: string): Promise<LicenseServer[]> =>
-    (await verifyLicenses(text, server.vendorKeys)).license.servers.filter(({ key }) => !inForce.includes(key));
+  const newServersIn = async (text: string): Promise<LicenseServer[]> => {
+    const checked = await verifyLoggedLicenses(text, server.vendorKeys);
+    // A file with an unknown vendor key proves no new server. It is no error either, because it must still be saved.
+    if (checked.refusal !== undefined) return [];
+    return checked.license.servers.filter(({ key }) => !inForce.includes(key));
+  };
   const joinsNext = await newServersIn(next ?? license);
   const isNext = ({ key }: LicenseServer): boolean => joinsNext.some((one) => one.key === key);
   const joining = (await newServersIn(license))

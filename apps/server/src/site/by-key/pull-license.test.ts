@@ -1,0 +1,64 @@
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { ed25519Scheme, signLicense } from '@lic/core';
+import type { AdminRequest } from '@lic/protocol';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { expect, it, vi } from 'vitest';
+import { pulledPath } from '../../daemon/pulled-license.ts';
+import { vendorDecisionPath } from '../../daemon/vendor-decision.ts';
+import type { SetupRecord } from './local-site.ts';
+import type { OwnServer } from './own-server.ts';
+import { pullLicense } from './pull-license.ts';
+import { callVendor } from './vendor-calls.ts';
+
+vi.mock('./vendor-calls.ts');
+
+const generate = () => ed25519Scheme.generate();
+const [knownKey, newKey] = await Promise.all([generate(), generate()]);
+const [own, second, third, newcomer] = await Promise.all([generate(), generate(), generate(), generate()]);
+
+/** The license of a triad with these identities, issued on this day of January. */
+function licenseOf(identities: readonly { readonly publicKey: string }[], privateKeyPem: string, day: number) {
+  const servers = identities.map(({ publicKey: key }, at) => {
+    const rank = at + 1;
+    return { rank, name: `lic${rank}`, address: `tls://lic${rank}.example:7411`, key };
+  });
+  const terms = { vendor: 'acme', licensee: 'Ex', servers, features: [{ name: 'cad', version: '1', count: 5 }] };
+  return signLicense({ terms, privateKeyPem, id: `L-${day}`, issuedAt: `2020-01-0${day}T00:00:00Z` });
+}
+
+/** A server of a triad that has only `knownKey`. It answers queries, and must not be asked to load anything. */
+async function triadServer(data: string): Promise<OwnServer> {
+  const results: Partial<Record<AdminRequest['verb'], object>> = {
+    licenseFiles: { files: [{ text: await licenseOf([own, second, third], knownKey.privateKeyPem, 1) }] },
+    time: { agreed: '2020-02-01T00:00:00Z' },
+  };
+  const server: Partial<Record<keyof OwnServer, unknown>> = {
+    config: { data },
+    identity: own,
+    vendorKeys: [knownKey.publicKey],
+    commandLine: (...words: string[]) => words.join(' '),
+    async ask({ verb }: AdminRequest) {
+      expect(Object.keys(results)).toContain(verb);
+      return { message: '', result: results[verb] };
+    },
+  };
+  return server as OwnServer;
+}
+
+it.for([
+  ['the same servers', [own, second, third]],
+  ['a new server, which it does not advise to admit', [own, second, newcomer]],
+] as const)('holds back a file with an unknown vendor key and %s', async ([, identities]) => {
+  await using data = await TemporaryDirectory.make();
+  const license = await licenseOf(identities, newKey.privateKeyPem, 2);
+  vi.mocked(callVendor).mockResolvedValue({ license });
+  const record = { url: 'https://keys.acme.example', customer: 'ex' } as SetupRecord;
+
+  await expect(pullLicense(await triadServer(data.path), 'acme', record)).rejects.toMatchObject({
+    code: 'NOT_CONFIRMED',
+    message: expect.stringContaining('saved, but not loaded. It is signed with another key of the vendor.'),
+  });
+  expect(await readFile(pulledPath(data.path), 'utf8')).toBe(license);
+  expect(existsSync(vendorDecisionPath(data.path))).toBe(false);
+});
