@@ -58,6 +58,11 @@ export function describeDirectoryOnlyService(define: DefineTests): void {
   describeReleases(between('0.5.0', '0.5.0'), define);
 }
 
+/** Defines tests of 0.6.0, the last release that knows no hosted seats. */
+export function describeLastWithoutHostedSeats(define: DefineTests): void {
+  describeReleases(between('0.6.0', '0.6.0'), define);
+}
+
 /** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
 function describeReleases(subjects: readonly Release[], define: DefineTests): void {
   const chosen = subjects.filter((release) => selectedReleases.includes(release));

@@ -1,0 +1,69 @@
+import { existsSync } from 'node:fs';
+import { readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { connectTo, createClient } from '@lic/client';
+import { labelOfAccessId } from '@lic/core/internal';
+import { HostingVendor } from '@lic/support/hosting-vendor';
+import { runLic } from '@lic/support/run-lic';
+import { tls } from '@lic/transport-tcp';
+import { expect, it } from 'vitest';
+
+/** Sells hosted seats, and redeems their key. */
+async function addCustomer(vendor: HostingVendor, name: string) {
+  const { access } = await vendor.redeem(await vendor.sell(name, '1y'));
+  const label = labelOfAccessId(access.id);
+  if (label === undefined) throw new Error(`${access.id} is no access id.`);
+  const route = { access, vendorKey: vendor.vendorKey, transports: [tls()], connectTimeoutMs: 60_000 };
+  return {
+    label,
+    log: join(vendor.data, 'customers', label.slice(0, 2), label, 'log'),
+    connect: () => connectTo(vendor.address, route),
+    /** Takes a seat, and gives it back. */
+    async useSeat(user: string): Promise<void> {
+      await using client = createClient({ ...route, servers: [vendor.address], identity: { user, host: 'desk' } });
+      await (await client.checkout('compare')).checkin();
+    },
+  };
+}
+
+it('the vendor backs up the directory, recovers one customer, reads the time, and serves the backup', async () => {
+  await using vendor = await HostingVendor.start([{ name: 'compare', version: '1' }]);
+  const hosting = async (...args: readonly string[]) => {
+    const { code, stdout, stderr } = await runLic(['hosting', ...args, '--data', vendor.data, '--json']);
+    expect(code, stdout + stderr).toBe(0);
+    return JSON.parse(stdout);
+  };
+  const damaged = await addCustomer(vendor, 'damaged');
+  const healthy = await addCustomer(vendor, 'healthy');
+  await Promise.all([damaged.useSeat('annabel'), healthy.useSeat('bob')]);
+  const backup = vendor.directory.at('backup');
+  expect(await hosting('backup', backup)).toMatchObject({ ok: true, customers: 2, damaged: [] });
+
+  // A server reads its log only when it starts.
+  await vendor.stopHosting();
+  const bytes = await readFile(damaged.log);
+  bytes.write('?', bytes.indexOf('annabel'));
+  await writeFile(damaged.log, bytes);
+  await vendor.startHosting();
+  await expect(damaged.connect()).rejects.toMatchObject({ details: { code: 'NOT_READY' } });
+  await healthy.useSeat('bob');
+
+  const salvage = await hosting('recover', damaged.label, '--yes');
+  expect(salvage).toMatchObject({ ok: true, label: damaged.label, damage: expect.stringContaining('damaged') });
+  expect(existsSync(salvage.keptAt)).toBe(true);
+  await expect(damaged.useSeat('annabel')).rejects.toMatchObject({ code: 'NOT_OPEN_YET' });
+  await healthy.useSeat('bob');
+
+  const time = await hosting('time', '--customer', healthy.label);
+  expect(time).toMatchObject({ ok: true, pendingLeapMs: null });
+  for (const shown of [time.licenseTime, time.customerTime])
+    expect(Math.abs(Date.parse(shown) - Date.parse(time.clock))).toBeLessThan(10 * 60_000);
+
+  // The backup lacks the grants that came after it, so even a free seat must wait until those have run out.
+  await vendor.stopHosting();
+  await rename(vendor.data, vendor.directory.at('lost'));
+  await rename(backup, vendor.data);
+  await vendor.startHosting();
+  for (const customer of [damaged, healthy])
+    await expect(customer.useSeat('cem')).rejects.toMatchObject({ code: 'NOT_OPEN_YET' });
+});
