@@ -9,13 +9,7 @@ export { inSlices, SharedWork } from '@lic/overload';
 export type { UsageReader } from '@lic/usage';
 export { actionDetails } from './admin/audit/action-details.ts';
 export { type Restored, type RestoreOptions, restoreDataFolder } from './admin/backup/restore-data-directory.ts';
-export {
-  acceptClock,
-  type ClockDecision,
-  clockAtStart,
-  clockRules,
-  decideClock,
-} from './cluster/clock/license-time.ts';
+export { clockRules } from './cluster/clock/license-time.ts';
 export { type FormFromLedgerOptions, formFromLedger } from './cluster/forming/form-from-ledger.ts';
 export { featureExpiryNotices } from './cluster/license/feature-expiries.ts';
 export type { ClientLimits } from './edge/client-limits.ts';

@@ -1,5 +1,5 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app';
+import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app/internal';
 import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';
