@@ -1,24 +1,20 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { linkSync, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { expect, it } from 'vitest';
 import { linksIn } from './link-files.ts';
 import { note, noted } from './notes.ts';
 
-vi.mock('node:fs', async (importOriginal) => {
-  const fs = await importOriginal<typeof import('node:fs')>();
-  return { ...fs, writeFileSync: vi.fn(fs.writeFileSync) };
-});
+it('never writes into the file of a note, which an interruption would leave unreadable', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const current = directory.at('current');
+  const earlier = directory.at('earlier');
+  for (const path of [current, earlier]) mkdirSync(path);
+  note(linksIn(current), 'refunds', 'sub_1', { in_1: 1 });
+  // A hard link shows whatever is written into the same file.
+  for (const name of readdirSync(current)) linkSync(join(current, name), join(earlier, name));
 
-it('keeps a note readable if its next write is interrupted', () => {
-  const directory = mkdtempSync(join(tmpdir(), 'shop-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const links = linksIn(directory);
-  note(links, 'refunds', 'sub_1', { in_1: 1 });
-  vi.mocked(writeFileSync).mockImplementationOnce((path) => {
-    writeFileSync(path, '');
-    throw new Error('The disk is full.');
-  });
-  expect(() => note(links, 'refunds', 'sub_1', { in_1: 1, in_2: 2 })).toThrow('The disk is full.');
-  expect(noted(links, 'refunds', 'sub_1')).toEqual({ in_1: 1 });
+  note(linksIn(current), 'refunds', 'sub_1', { in_1: 1, in_2: 2 });
+  expect(noted(linksIn(current), 'refunds', 'sub_1')).toEqual({ in_1: 1, in_2: 2 });
+  expect(noted(linksIn(earlier), 'refunds', 'sub_1')).toEqual({ in_1: 1 });
 });

@@ -1,17 +1,17 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import type { AdminRequest } from '@lic/protocol';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { pulledPath } from '../../daemon/pulled-license.ts';
 import { vendorDecisionPath } from '../../daemon/vendor-decision.ts';
 import type { SetupRecord } from './local-site.ts';
 import type { OwnServer } from './own-server.ts';
 import { pullLicense } from './pull-license.ts';
-import { callVendor } from './vendor-calls.ts';
-
-vi.mock('./vendor-calls.ts');
 
 const generate = () => ed25519Scheme.generate();
 const [knownKey, newKey] = await Promise.all([generate(), generate()]);
@@ -46,14 +46,26 @@ async function triadServer(data: string): Promise<OwnServer> {
   return server as OwnServer;
 }
 
+/** Starts a service that answers each pull with this license, and resolves to its URL. */
+async function vendorWith(license: string): Promise<string> {
+  const service = createServer((request, response) => {
+    request.resume();
+    response
+      .writeHead(200, { 'content-type': 'application/json', connection: 'close' })
+      .end(JSON.stringify({ license }));
+  });
+  await once(service.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void service.close());
+  return `http://127.0.0.1:${(service.address() as AddressInfo).port}`;
+}
+
 it.for([
   ['the same servers', [own, second, third]],
   ['a new server, which it does not advise to admit', [own, second, newcomer]],
 ] as const)('holds back a file with an unknown vendor key and %s', async ([, identities]) => {
   await using data = await TemporaryDirectory.make();
   const license = await licenseOf(identities, newKey.privateKeyPem, 2);
-  vi.mocked(callVendor).mockResolvedValue({ license });
-  const record = { url: 'https://keys.acme.example', customer: 'ex' } as SetupRecord;
+  const record = { url: await vendorWith(license), customer: 'ex' } as SetupRecord;
 
   await expect(pullLicense(await triadServer(data.path), 'acme', record)).rejects.toMatchObject({
     code: 'NOT_CONFIRMED',
