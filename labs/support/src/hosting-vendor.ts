@@ -36,6 +36,19 @@ export class HostingVendor implements AsyncDisposable {
 
   /** Starts both services. The catalog has the product `studio` with these features. */
   static async start(features: readonly object[]): Promise<HostingVendor> {
+    const vendor = await HostingVendor.withoutHosting(features);
+    try {
+      await vendor.startHosting();
+      await vendor.writeCatalog(vendor.address);
+      return vendor;
+    } catch (error) {
+      await vendor[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  /** Starts only the office. The caller names its own hosting processes with {@link writeCatalog}. */
+  static async withoutHosting(features: readonly object[]): Promise<HostingVendor> {
     const vendor = new HostingVendor(await TemporaryDirectory.make(), features);
     try {
       await vendor.#setUp();
@@ -68,6 +81,13 @@ export class HostingVendor implements AsyncDisposable {
     const { status, body } = await askHttp(`${this.officeUrl}/v1/activate`, { body: request });
     if (status !== 200) throw new Error(`The office has refused the key: ${JSON.stringify(body)}`);
     return body;
+  }
+
+  /** Writes the catalog, with these addresses for hosted seats. */
+  writeCatalog(...addresses: readonly string[]): Promise<void> {
+    const products = { studio: { features: this.#features } };
+    const catalog = { vendor: 'acme', hosting: { addresses }, products };
+    return writeFile(`${this.office}/catalog.yaml`, JSON.stringify(catalog));
   }
 
   async startOffice(): Promise<void> {
@@ -106,17 +126,9 @@ export class HostingVendor implements AsyncDisposable {
     ]);
     this.vendorKey = (await readFile(this.directory.at('vendor.pub'), 'utf8')).trim();
     // The secret needs an address in the catalog, before the process has its port.
-    await this.#writeCatalog('tls://127.0.0.1:1');
+    await this.writeCatalog('tls://127.0.0.1:1');
     await this.#lic('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
     await this.startOffice();
-    await this.startHosting();
-    await this.#writeCatalog(this.address);
-  }
-
-  #writeCatalog(address: string): Promise<void> {
-    const products = { studio: { features: this.#features } };
-    const catalog = { vendor: 'acme', hosting: { addresses: [address] }, products };
-    return writeFile(`${this.office}/catalog.yaml`, JSON.stringify(catalog));
   }
 
   async #lic(...args: readonly string[]): Promise<string> {

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { appendFile, chown, writeFile } from 'node:fs/promises';
+import { appendFile, chown, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { execFileAsync, execFileSync, exitCodeOf } from './children.ts';
 import { freeBasePort } from './free-ports.ts';
@@ -41,6 +41,11 @@ export class PostgresServer {
     this.programs = directory;
     this.port = port;
     this.path = path;
+  }
+
+  /** Whether the server was started, and not killed since. */
+  get isRunning(): boolean {
+    return this.#child !== undefined;
   }
 
   /** Runs a client such as `pg_dump` against this server, as the superuser, and resolves to its output. */
@@ -104,6 +109,13 @@ export class PostgresServer {
     await this.sql('select pg_reload_conf()');
   }
 
+  /** Replaces the data of this stopped server by a copy of the primary's, and starts it as a stand-by. */
+  async startAsStandbyOf(primary: PostgresServer): Promise<void> {
+    await rm(this.path, { recursive: true, force: true });
+    await primary.run('pg_basebackup', '-D', this.path, '--write-recovery-conf', '--checkpoint=fast', '--no-sync');
+    await this.start();
+  }
+
   /** Makes a stand-by the primary, which has no stand-by of its own. */
   async promote(): Promise<void> {
     await this.sql('select pg_promote()');
@@ -140,12 +152,14 @@ export class PostgresCluster implements AsyncDisposable {
   readonly primary: PostgresServer;
   readonly directory: TemporaryDirectory;
   readonly #servers: PostgresServer[];
+  #currentPrimary: PostgresServer;
   #databases = 0;
 
   private constructor(directory: TemporaryDirectory, port: number, options: PostgresOptions) {
     this.directory = directory;
     this.primary = new PostgresServer(port, directory.at('primary'), options.programs);
     this.#servers = [this.primary];
+    this.#currentPrimary = this.primary;
   }
 
   static async start(options: PostgresOptions = {}): Promise<PostgresCluster> {
@@ -155,6 +169,16 @@ export class PostgresCluster implements AsyncDisposable {
       throw error;
     });
     return cluster;
+  }
+
+  /** The primary after the last {@link failOver}. */
+  get currentPrimary(): PostgresServer {
+    return this.#currentPrimary;
+  }
+
+  /** All servers but the {@link currentPrimary}, also those that were killed. */
+  get standbys(): readonly PostgresServer[] {
+    return this.#servers.filter((server) => server !== this.#currentPrimary);
   }
 
   /** The URL of a database, with all servers so far. */
@@ -172,15 +196,7 @@ export class PostgresCluster implements AsyncDisposable {
   async addStandby({ isSynchronous = true } = {}): Promise<PostgresServer> {
     const standby = new PostgresServer(this.primary.port + 1, this.directory.at('standby'), this.primary.programs);
     this.#servers.push(standby);
-    await this.primary.run(
-      'pg_basebackup',
-      '-D',
-      standby.path,
-      '--write-recovery-conf',
-      '--checkpoint=fast',
-      '--no-sync',
-    );
-    await standby.start();
+    await standby.startAsStandbyOf(this.primary);
     if (isSynchronous) await this.primary.configure('synchronous_standby_names', '*');
     const state = isSynchronous ? 'sync' : 'async';
     await until(
@@ -188,6 +204,47 @@ export class PostgresCluster implements AsyncDisposable {
       async () => (await this.primary.sql('select sync_state from pg_stat_replication')) === state,
     );
     return standby;
+  }
+
+  /** Adds two stand-bys. Whichever server is the primary from then on answers a commit when one of the others has it. */
+  async addQuorum(): Promise<void> {
+    const { primary, directory } = this;
+    // The copies inherit both settings. The second lets a stand-by catch up after it was down.
+    await primary.configure('synchronous_standby_names', 'ANY 1 (*)');
+    await primary.configure('wal_keep_size', '256MB');
+    for (const offset of [10, 20]) {
+      const standby = new PostgresServer(primary.port + offset, directory.at(`standby${offset}`), primary.programs);
+      this.#servers.push(standby);
+      await standby.startAsStandbyOf(primary);
+    }
+    await this.untilReplicated();
+  }
+
+  /** Waits until all stand-bys of {@link addQuorum} that run have caught up with the primary. */
+  async untilReplicated(): Promise<void> {
+    const expected = this.standbys.filter(({ isRunning }) => isRunning).length;
+    const query = "select count(*) from pg_stat_replication where state = 'streaming' and sync_state = 'quorum'";
+    await until(`${expected} stand-bys stream`, async () => Number(await this.#currentPrimary.sql(query)) === expected);
+  }
+
+  /** After the primary was killed: promotes the stand-by that is furthest ahead, and lets the other follow it. */
+  async failOver(): Promise<void> {
+    const received = "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'";
+    const candidates = await Promise.all(
+      this.standbys.map(async (server) => {
+        // A receiver may still be writing what the primary sent last.
+        const receivers = "select count(*) from pg_stat_wal_receiver where status = 'streaming'";
+        await until('the stand-by has lost its primary', async () => (await server.sql(receivers)) === '0');
+        return { server, bytes: Number(await server.sql(received)) };
+      }),
+    );
+    const [furthest, ...others] = candidates.sort((one, other) => other.bytes - one.bytes);
+    if (furthest === undefined) throw new Error('The cluster has no stand-by.');
+    await furthest.server.promote();
+    this.#currentPrimary = furthest.server;
+    for (const { server } of others)
+      await server.configure('primary_conninfo', `host=127.0.0.1 port=${furthest.server.port} user=postgres`);
+    await this.untilReplicated();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -2,12 +2,12 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { PostgresStore } from '@lic/office-postgres';
 import { LicProcess } from '@lic/support/lic-process';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
+import { hasProxies, startProxy, withValues } from '@lic/support/proxy-programs';
 import { inRepository } from '@lic/support/repository';
 import { until } from '@lic/support/waiting';
 import { Office, Sales } from '@lic/vendor';
 import { expect, it } from 'vitest';
 import { freePorts, writeCertificates } from '../operations/haproxy.ts';
-import { hasProxies, startProxy, withValues } from '../operations/proxy-programs.ts';
 import { BusyVendor } from './busy-vendor.ts';
 import { ServedOffice } from './served-office.ts';
 

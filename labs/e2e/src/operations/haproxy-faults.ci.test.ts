@@ -5,6 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { type Client, createClient } from '@lic/client';
 import { InProcessTriad } from '@lic/server/src/testing/in-process-triad.ts';
 import { lic } from '@lic/server/src/testing/printed.ts';
+import { hasProxies } from '@lic/support/proxy-programs';
 import { outputOf } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
@@ -13,7 +14,6 @@ import { tls } from '@lic/transport-tcp';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { only, type RunningHaproxy, startManualHaproxy, writeCertificates } from './haproxy.ts';
 import { named } from './page.ts';
-import { hasProxies } from './proxy-programs.ts';
 
 /** Changes that give the configuration in the manual of 0.4.0, which sites still have. */
 const asReleased = { 'verify none': 'ca-file /etc/lic-proxy/servers.pem', ' on-marked-down shutdown-sessions': '' };

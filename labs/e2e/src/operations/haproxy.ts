@@ -8,10 +8,10 @@ import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import type { Tunnel } from '@lic/sockets/node';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp } from '@lic/support/http-client';
+import { startProxy, withValues } from '@lic/support/proxy-programs';
 import type { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { block } from './page.ts';
-import { startProxy, withValues } from './proxy-programs.ts';
 
 /** A proxy that runs, with its ports on 127.0.0.1. */
 interface RunningProxy extends AsyncDisposable {

@@ -9,6 +9,7 @@ import { lic } from '@lic/server/src/testing/printed.ts';
 import type { Tunnel } from '@lic/sockets/node';
 import { freeBasePort } from '@lic/support/free-ports';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';
+import { hasProxies, startProxy, withValues } from '@lic/support/proxy-programs';
 import { outputOf } from '@lic/support/shell';
 import { until } from '@lic/support/waiting';
 import { httpProxy, tls } from '@lic/transport-tcp';
@@ -16,7 +17,6 @@ import { wss } from '@lic/transport-ws';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts, only, startManualHaproxy, writeCertificates } from './haproxy.ts';
 import { block } from './page.ts';
-import { hasProxies, startProxy, withValues } from './proxy-programs.ts';
 
 const [allowed, excluded] = ['127.0.0.7', '127.0.0.66'];
 const policy = `policy: 1\nfeatures:\n  compare:\n    exclude:\n      - { address: ${excluded} }\n`;

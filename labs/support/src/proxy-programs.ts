@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { fromChild, spawnSync } from '@lic/support/children';
-import type { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { until } from '@lic/support/waiting';
+import { fromChild, spawnSync } from './children.ts';
+import type { TemporaryDirectory } from './temporary-directory.ts';
+import { until } from './waiting.ts';
 
 /** The arguments that keep each program in the foreground, in one process. */
 const argumentsOf = {
