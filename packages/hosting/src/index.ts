@@ -11,3 +11,5 @@ export { backUpDirectory } from './storage/directory/backup.ts';
 export { serveRequests } from './storage/directory/requests.ts';
 export { type DirectoryStorageOptions, openDirectoryStorage } from './storage/directory-storage.ts';
 export type { CustomerStorage, HostingStorage } from './storage/hosting-storage.ts';
+export { openSharedStorage, type SharedStorageOptions } from './storage/shared/shared-storage.ts';
+export type { SharedStore } from './storage/shared/shared-store.ts';

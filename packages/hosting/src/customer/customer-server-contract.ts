@@ -2,6 +2,12 @@ import type { Connection, Logger, Runtime } from '@lic/interfaces';
 import type { HostControls } from '@lic/server-app';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 
+/** The load of a whole process, which no single server can see. `ServerHost` describes the two values. */
+export interface SharedLoad {
+  readonly isOverloaded: boolean;
+  readonly returnMs: number;
+}
+
 /** What a hosting process gives the server of one customer. */
 export interface CustomerServerOptions {
   /** Its `now` is the process's license time, to which rule T2 No leaps has been applied already. */
@@ -26,6 +32,10 @@ export interface CustomerServerOptions {
    * passed since then are reclaimed before the server serves. Default: their holds begin with this start.
    */
   readonly silentSinceMs?: number | undefined;
+  /** Default: the server is alone in its process. */
+  readonly load?: SharedLoad | undefined;
+  /** The highest ledger version that the server may use. Default: the highest that it knows. */
+  readonly ledgerVersionMax?: number | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
   readonly beforeDenial: () => Promise<void>;
   /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */
@@ -41,6 +51,7 @@ export interface CustomerServer {
   /** Whether the condition of `onIdle` holds now. */
   readonly isIdle: boolean;
   readonly sessions: number;
+  readonly longestHoldMs: number;
   /** Takes a connection whose access is proved. Its first frame must be the client's hello. */
   accept(connection: Connection): void;
   /**

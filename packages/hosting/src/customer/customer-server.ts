@@ -1,4 +1,4 @@
-import { ed25519Scheme } from '@lic/core';
+import { ed25519Scheme, ledgerVersions } from '@lic/core';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import { createServer, type HostControls, type Server, type ServerHost } from '@lic/server-app';
@@ -58,6 +58,10 @@ class RunningCustomer implements CustomerServer {
     return this.#server.inspect().ledger.summary().sessions;
   }
 
+  get longestHoldMs(): number {
+    return this.#server.inspect().ledger.longestHoldMs();
+  }
+
   async start(): Promise<void> {
     const { reject } = this.#settleStart;
     const limit = this.#options.runtime.setTimer(startMsMax, () =>
@@ -110,7 +114,7 @@ class RunningCustomer implements CustomerServer {
   }
 
   #createServer(opening: Opening): Server {
-    const { runtime, logger, storage, identity, version } = this.#options;
+    const { runtime, logger, storage, identity, version, ledgerVersionMax } = this.#options;
     const file = () => this.#file;
     return createServer({
       runtime,
@@ -132,6 +136,7 @@ class RunningCustomer implements CustomerServer {
       retriesStart: false,
       timing,
       settings,
+      ...(ledgerVersionMax !== undefined && { ledgerVersions: { min: ledgerVersions.min, max: ledgerVersionMax } }),
       ...(version !== undefined && { version }),
     });
   }
@@ -143,6 +148,8 @@ class RunningCustomer implements CustomerServer {
       recovery,
       openingWaitMs,
       silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
+      isOverloaded: () => this.#options.load?.isOverloaded ?? false,
+      returnMs: () => this.#options.load?.returnMs ?? 0,
       refusalOf: (message) => rules.refusalOf(message),
       delayAfter: (message) => rules.delayAfter(message),
       checkPolicy: (document) => rules.checkPolicy(document),

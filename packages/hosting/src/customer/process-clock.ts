@@ -4,7 +4,7 @@ import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';
 
-type MarkStorage = Pick<HostingStorage, 'read' | 'write' | 'lossNoticedAtMs'>;
+type MarkStorage = Pick<HostingStorage, 'read' | 'write' | 'lossNoticedAtMs' | 'sharing'>;
 
 interface ProcessClockOptions {
   /** The machine's own clocks. */
@@ -50,12 +50,7 @@ export class ProcessClock {
     this.#markMs = mark?.licenseTimeMs ?? runtime.now();
     this.markAtLossMs =
       mark?.loss?.noticedAtMs === storage.lossNoticedAtMs ? mark.loss.markMs : (mark?.licenseTimeMs ?? 0);
-    this.runtime = {
-      now: () => this.#decide().stampMs,
-      monotonic: () => runtime.monotonic(),
-      setTimer: (delayMs, callback, timerOptions) => runtime.setTimer(delayMs, callback, timerOptions),
-      random: (byteCount) => runtime.random(byteCount),
-    };
+    this.runtime = withNow(runtime, () => this.#decide().stampMs);
   }
 
   /** Reads the mark, and stores it from now on. Without a readable mark, the machine's clock counts. */
@@ -117,8 +112,10 @@ export class ProcessClock {
   }
 
   /** An old mark only makes the next start more careful, so a full disk stops nobody. */
-  #storeOrWarn(): Promise<void> {
-    return this.#store().catch((error: unknown) =>
+  async #storeOrWarn(): Promise<void> {
+    // Other processes start from the mark, so one whose clock is in doubt leaves it alone.
+    if (this.#storage.sharing?.isReady === false) return;
+    await this.#store().catch((error: unknown) =>
       this.#options.logger.warn('the mark of license time could not be stored', { reason: errorMessage(error) }),
     );
   }
@@ -129,4 +126,14 @@ export class ProcessClock {
     this.#writing = this.#writing.then(write, write);
     return this.#writing;
   }
+}
+
+/** A runtime with another wall clock. */
+export function withNow(runtime: Runtime, now: () => number): Runtime {
+  return {
+    now,
+    monotonic: () => runtime.monotonic(),
+    setTimer: (delayMs, callback, timerOptions) => runtime.setTimer(delayMs, callback, timerOptions),
+    random: (byteCount) => runtime.random(byteCount),
+  };
 }

@@ -2,8 +2,15 @@ import { encodeBase64url } from '@lic/core';
 import type { HostingPullAnswer } from '@lic/core/internal';
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
-import type { CustomerStorage } from '../storage/hosting-storage.ts';
-import { type CustomerRecord, decodeRecord, encodeRecord, isOutdated, withAnswer } from './customer-record.ts';
+import type { StoredCustomer } from '../storage/hosting-storage.ts';
+import {
+  type CustomerRecord,
+  decodeRecord,
+  encodeRecord,
+  isOutdated,
+  withAnswer,
+  withStored,
+} from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
 import type { OfficeLink, PullKind } from './office-link.ts';
@@ -16,8 +23,8 @@ interface CustomerPullsParts {
   readonly logger: Logger;
   readonly counts: HostingCounts;
   readonly office: OfficeLink;
-  readonly storage: CustomerStorage;
-  readonly lossNoticedAtMs: number;
+  readonly storage: StoredCustomer;
+  readonly lossNoticedAtMs: () => number;
   readonly label: string;
   /** The public identity key of the customer's server. */
   readonly identity: string;
@@ -53,7 +60,8 @@ export class CustomerPulls {
 
   /** Reads the record. For a customer without any data, it stores a claim to the first start. */
   static async open(parts: CustomerPullsParts): Promise<CustomerPulls> {
-    const { runtime, logger, storage, lossNoticedAtMs } = parts;
+    const { runtime, logger, storage } = parts;
+    const lossNoticedAtMs = parts.lossNoticedAtMs();
     const bytes = await storage.read(recordName);
     const stored = bytes && decodeRecord(bytes);
     if (bytes !== undefined && stored === undefined)
@@ -66,7 +74,7 @@ export class CustomerPulls {
     if (await storage.hasLog()) return pulls;
     // The id is stored before the office sees it, so that a pull after a crash or a lost answer repeats it.
     const start = { id: encodeBase64url(runtime.random(startIdBytes)), lossNoticedAtMs, isConfirmed: false };
-    await pulls.#update((record) => ({ ...record, start }));
+    await pulls.#update((record) => ({ ...record, start: record.start ?? start }));
     return pulls;
   }
 
@@ -124,9 +132,14 @@ export class CustomerPulls {
     this.#periodic = undefined;
   }
 
+  /** Takes in what other processes have stored. */
+  reread(): Promise<void> {
+    return this.#update((record) => record);
+  }
+
   /** Removes the claim to the first start, so that a later loss of the log can't pass for one. */
-  spendFirstStart(): Promise<void> {
-    return this.#update(({ sale }) => ({ sale }));
+  async spendFirstStart(): Promise<void> {
+    if (this.#record.start !== undefined) await this.#update(({ sale }) => ({ sale }));
   }
 
   /** Resolves once no pull writes to the storage. */
@@ -145,7 +158,7 @@ export class CustomerPulls {
       return;
     }
     try {
-      await this.#update((record) => withAnswer(record, answer));
+      await this.#update((record) => (isOutdated(answer, record) ? record : withAnswer(record, answer)));
     } catch (error) {
       counts.failures.add('storage', 1);
       logger.error("the office's answer could not be stored", { err: error });
@@ -158,11 +171,20 @@ export class CustomerPulls {
   /** A change counts only once it is stored. Otherwise a restart could bring an older license file back. */
   #update(change: (record: CustomerRecord) => CustomerRecord): Promise<void> {
     return this.#writes.run(async () => {
-      const record = change(this.#record);
-      const bytes = encodeRecord(record);
-      if (Buffer.compare(bytes, encodeRecord(this.#record)) === 0) return;
-      await this.#parts.storage.write(recordName, bytes);
+      let record = this.#record;
+      await this.#parts.storage.update(recordName, (stored) => {
+        record = change(this.#joinedWith(stored));
+        const bytes = encodeRecord(record);
+        return stored !== undefined && Buffer.compare(bytes, stored) === 0 ? undefined : bytes;
+      });
       this.#record = record;
     });
+  }
+
+  #joinedWith(bytes: Uint8Array | undefined): CustomerRecord {
+    const stored = bytes && decodeRecord(bytes);
+    const { sale, start } = stored === undefined ? this.#record : withStored(this.#record, stored);
+    // A claim from before a restore may have been used since.
+    return { sale, start: start?.lossNoticedAtMs === this.#parts.lossNoticedAtMs() ? start : undefined };
   }
 }

@@ -58,6 +58,14 @@ export function withAnswer({ sale, start }: CustomerRecord, answer: HostingPullA
   };
 }
 
+/** Joins the stored record with a process's own, either of which may be newer: other processes store answers too. */
+export function withStored(own: CustomerRecord, stored: CustomerRecord): CustomerRecord {
+  if (own.sale === undefined || stored.sale === undefined) return { ...stored, sale: stored.sale ?? own.sale };
+  const isOwnNewer =
+    own.sale.revision > stored.sale.revision || (own.sale.license?.file ?? 0) > (stored.sale.license?.file ?? 0);
+  return isOwnNewer ? { ...stored, sale: own.sale } : stored;
+}
+
 /** Whether the holder of this access id may reach the customer's server. */
 export function admits({ sale }: CustomerRecord, accessId: string): boolean {
   return sale !== undefined && !sale.hasEnded && sale.accessIds.includes(accessId);

@@ -1,8 +1,8 @@
 import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
-import { LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
-import type { CustomerStorage, HostingStorage } from '../storage/hosting-storage.ts';
+import type { CustomerStorage, HostingStorage, TakeRefusal, Tenure } from '../storage/hosting-storage.ts';
 import { CustomerPulls } from './customer-pulls.ts';
 import { admits } from './customer-record.ts';
 import type { HeldConnection } from './held-connection.ts';
@@ -33,13 +33,13 @@ export interface HostedCustomerParts {
 
 /** What is read once, at the first proved connection. */
 interface Opened {
-  readonly storage: CustomerStorage;
   readonly identity: CustomerServerOptions['identity'];
   readonly pulls: CustomerPulls;
 }
 
 interface Running {
   readonly server: CustomerServer;
+  readonly tenure: Tenure;
   /** The number of the license file in force. */
   file: number;
 }
@@ -94,6 +94,17 @@ export class HostedCustomer {
     if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
   }
 
+  /** Wakes the server without a connection, so that it frees the seats of clients that are gone. Never rejects. */
+  adopt(): Promise<void> {
+    return this.#forVendor(async () => {
+      const opened = await this.#open();
+      if (opened === undefined || this.#running !== undefined) return;
+      // The answer may install a license, which runs in this queue, so only the bounded wait is safe here.
+      await opened.pulls.pull('routine').endedOrOverdue;
+      await this.#startServer(opened);
+    });
+  }
+
   /** Stops the server for good. Its sessions stay in the log. */
   async stop(): Promise<void> {
     this.#isStopped = true;
@@ -106,7 +117,9 @@ export class HostedCustomer {
   whileStopped<Result>(work: (storage: CustomerStorage) => Promise<Result>): Promise<Result> {
     return this.#forVendor(async () => {
       await this.#stopServer();
-      const result = await work(this.#parts.storage.customer(this.#label));
+      const tenure = await this.#take();
+      if (typeof tenure === 'string') throw this.#notTaken(tenure);
+      const result = await work(tenure.storage).finally(() => tenure.release(undefined));
       this.#retryAtMs = Number.NEGATIVE_INFINITY;
       return result;
     });
@@ -116,10 +129,18 @@ export class HostedCustomer {
   withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
     return this.#forVendor(async () => {
       const opened = await this.#open();
-      if (opened !== undefined) await this.#startServer(opened);
+      const refusal = opened && (await this.#startServer(opened));
+      if (refusal !== undefined) throw this.#notTaken(refusal);
       if (this.#running === undefined)
         throw new LicError('NOT_READY', `The server of ${this.#label} can't start. The process's log says why.`);
       return work(this.#running.server);
+    });
+  }
+
+  #notTaken(refusal: TakeRefusal): LicError {
+    const why = refusal === 'elsewhere' ? 'Another process has just taken it.' : "See the process's health check.";
+    return new LicError('NOT_READY', `The process can't take the customer ${this.#label} now. ${why}`, {
+      retryable: true,
     });
   }
 
@@ -135,6 +156,7 @@ export class HostedCustomer {
 
   /** Wakes the server if the id is valid. Returns a refusal if the id is not, or if the office is needed. */
   async #prepare(accessId: string): Promise<Refusal | undefined> {
+    if (this.#running === undefined && this.#parts.storage.sharing?.isReady === false) return 'unready';
     const opened = this.#opened ?? (await this.#lifecycle.run(() => this.#open()));
     if (opened === undefined) return this.#isStopped ? 'stopping' : 'failed';
     const { pulls } = opened;
@@ -149,8 +171,7 @@ export class HostedCustomer {
     if (sale === undefined) return 'office';
     if (!admits(pulls.record, accessId)) return 'access';
     if (sale.license === undefined) return 'office';
-    await this.#lifecycle.run(() => this.#startServer(opened));
-    return undefined;
+    return this.#lifecycle.run(() => this.#startServer(opened));
   }
 
   /** Checks everything again without waiting, because an answer or a failure may have come during the start. */
@@ -182,67 +203,109 @@ export class HostedCustomer {
         office,
         storage,
         logger: this.#logger,
-        lossNoticedAtMs: this.#parts.storage.lossNoticedAtMs,
+        lossNoticedAtMs: () => this.#parts.storage.lossNoticedAtMs,
         label: this.#label,
         identity: identity.publicKey,
         onAnswer: () => this.#enforceRecord(),
       });
-      this.#opened = { storage, identity, pulls };
+      this.#opened = { identity, pulls };
     } catch (error) {
       this.#noteFailure('storage', error);
     }
     return this.#opened;
   }
 
-  async #startServer({ storage, identity, pulls }: Opened): Promise<void> {
-    const { sale, start } = pulls.record;
-    if (this.#running !== undefined || !this.#mayStart || sale?.license === undefined) return;
-    const { runtime, counts, version, startServer } = this.#parts;
-    let server: CustomerServer | undefined;
-    const stopIfFailed = async (error: unknown): Promise<void> => {
-      if (server === undefined || this.#running?.server !== server) return;
-      this.#noteFailure('server', error);
-      await this.#stopServer();
-      this.#sleepLater();
-    };
+  #take(): Promise<Tenure | TakeRefusal> {
+    return this.#parts.storage.take(this.#label, {
+      holdMs: () => this.#running?.server.longestHoldMs,
+      onEnded: () => void this.#lifecycle.run(() => this.#stopIfDeposed()),
+    });
+  }
+
+  /** Takes the customer, and starts its server. A failure is noted, and leaves the server stopped. */
+  async #startServer(opened: Opened): Promise<TakeRefusal | undefined> {
+    const { pulls } = opened;
+    if (this.#running !== undefined || !this.#mayStart || pulls.record.sale?.license === undefined) return undefined;
+    const { runtime, storage, counts } = this.#parts;
+    const tenure = await this.#take().catch((error: unknown): TakeRefusal => {
+      this.#logger.warn('a customer could not be taken', { why: errorMessage(error) });
+      return 'unready';
+    });
+    if (typeof tenure === 'string') return tenure;
+
+    let running: Running | undefined;
     try {
-      await noticeRemoval(this.#parts.storage, this.#label, runtime.now());
-      server = await startServer({
-        runtime,
-        storage,
-        identity,
-        version,
-        logger: this.#logger,
-        vendorKeys: sale.vendorKeys,
-        license: sale.license.text,
-        isFirstStart: start?.isConfirmed === true,
-        lossNoticedAtMs: this.#parts.storage.lossNoticedAtMs,
-        markAtLossMs: this.#parts.markAtLossMs,
-        silentSinceMs: this.#parts.silence.sinceMs,
-        beforeDenial: () => pulls.pull('denial').endedOrOverdue,
-        onIdle: () => this.#sleepLater(),
-        onFailed: (error) => void this.#lifecycle.run(() => stopIfFailed(error)),
-      });
+      if (storage.sharing !== undefined) await pulls.reread();
+      await noticeRemoval(storage, { label: this.#label, tenure, nowMs: runtime.now() });
+      running = await this.#run(opened, tenure);
       // Until the first connection nothing is granted, so a crash before this write may use the claim again.
       await pulls.spendFirstStart();
-      await markServed(this.#parts.storage, this.#label);
+      await markServed(storage, this.#label);
     } catch (error) {
-      this.#noteFailure('server', error);
-      await this.#stopOrNote(server);
-      return;
+      const isDeposed = tenure.hasEnded;
+      if (!isDeposed) this.#noteFailure('server', error);
+      await this.#stopOrNote(running?.server);
+      await tenure.release(undefined);
+      return isDeposed ? 'unready' : undefined;
     }
-    this.#running = { server, file: sale.license.file };
+    this.#running = running;
     counts.wakeUps++;
     pulls.startPeriodic();
+    return undefined;
+  }
+
+  async #run({ identity, pulls }: Opened, tenure: Tenure): Promise<Running> {
+    const { runtime, storage, silence, version, startServer } = this.#parts;
+    const { sale, start } = pulls.record;
+    if (sale?.license === undefined) throw new LicError('NOT_READY', 'The storage has no license of the customer.');
+    const { lossNoticedAtMs, lossAgeMs, ledgerVersionMax } = tenure;
+    const server = await startServer({
+      runtime,
+      identity,
+      version,
+      lossNoticedAtMs,
+      ledgerVersionMax,
+      storage: tenure.storage,
+      logger: this.#logger,
+      vendorKeys: sale.vendorKeys,
+      license: sale.license.text,
+      isFirstStart: start?.isConfirmed === true && start.lossNoticedAtMs === lossNoticedAtMs,
+      // A shared storage has dated the loss by a clock that is not this machine's.
+      markAtLossMs: lossAgeMs === undefined ? this.#parts.markAtLossMs : runtime.now() - lossAgeMs,
+      // In a shared storage, another process may have confirmed a heartbeat just before the takeover.
+      silentSinceMs: storage.sharing === undefined ? silence.sinceMs : undefined,
+      beforeDenial: () => pulls.pull('denial').endedOrOverdue,
+      onIdle: () => this.#sleepLater(),
+      onFailed: (error) => void this.#lifecycle.run(() => this.#stopIfFailed(tenure, error)),
+    });
+    return { server, tenure, file: sale.license.file };
+  }
+
+  /** Closing the connections makes the clients look for the process that has the customer now. */
+  async #stopIfDeposed(): Promise<void> {
+    if (this.#running?.tenure.hasEnded !== true) return;
+    this.#parts.counts.depositions++;
+    await this.#stopServer();
+    this.#sleepLater();
+  }
+
+  async #stopIfFailed(tenure: Tenure, error: unknown): Promise<void> {
+    if (this.#running?.tenure !== tenure || tenure.hasEnded) return;
+    this.#noteFailure('server', error);
+    await this.#stopServer();
+    this.#sleepLater();
   }
 
   async #stopServer(): Promise<void> {
     const running = this.#running;
+    if (running === undefined) return;
     this.#running = undefined;
     this.#opened?.pulls.stopPeriodic();
-    await this.#stopOrNote(running?.server);
-    if (running !== undefined && running.server.sessions > 0)
-      this.#parts.silence.sinceMs = this.#parts.runtime.monotonic();
+    // A server that is not idle may have a first request in flight, whose session its ledger does not show yet.
+    const mayHaveSessions = !running.server.isIdle;
+    await this.#stopOrNote(running.server);
+    await running.tenure.release(mayHaveSessions);
+    if (running.server.sessions > 0) this.#parts.silence.sinceMs = this.#parts.runtime.monotonic();
   }
 
   /** Never rejects, because a rejection that nobody awaits would end the process for all customers. */

@@ -7,9 +7,19 @@ export class HostingCounts {
   readonly pulls = new KeyedCounter();
   readonly failures = new KeyedCounter();
   wakeUps = 0;
+  depositions = 0;
 }
 
-const problemKinds = ['stopping', 'storage', 'office', 'clock'] as const;
+const problemKinds = [
+  'stopping',
+  'storage',
+  'office',
+  'clock',
+  'lostCommits',
+  'version',
+  'clockDiffers',
+  'spread',
+] as const;
 
 /** What does not work in a hosting process. docs/reference/hosting.md explains each kind. */
 export type HostingProblem = (typeof problemKinds)[number];
@@ -41,10 +51,15 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
   single('lic_hosting_open_connections', "Connections of customers' servers.", ({ connections }) => connections),
   single('lic_hosting_sessions', 'Sessions of the servers that run.', ({ sessions }) => sessions),
   single('lic_hosting_wake_ups_total', "Starts of customers' servers.", ({ counts }) => counts.wakeUps),
+  single(
+    'lic_hosting_depositions_total',
+    'Servers that were stopped because another process took the customer, or the database did not confirm that none had.',
+    ({ counts }) => counts.depositions,
+  ),
   countedBy('connections', {
     help: 'New connections, by whether they were served or why they were refused.',
     label: 'outcome',
-    values: ['served', 'stranger', 'access', 'connections', 'office', 'failed', 'stopping'],
+    values: ['served', 'stranger', 'access', 'connections', 'office', 'failed', 'elsewhere', 'unready', 'stopping'],
   }),
   countedBy('pulls', { help: 'Pulls from the office.', label: 'outcome', values: ['answered', 'failed', 'limited'] }),
   countedBy('failures', {

@@ -20,6 +20,14 @@ const refusals = {
     code: 'NOT_READY',
     message: 'The server of your hosted seats has failed. Tell the vendor if this lasts.',
   },
+  elsewhere: {
+    code: 'NOT_READY',
+    message: "Your hosted seats have just moved to another of the vendor's machines. Try again shortly.",
+  },
+  unready: {
+    code: 'NOT_READY',
+    message: "The vendor's hosting can't start the server of your seats now. Tell the vendor if this lasts.",
+  },
   stopping: { code: 'NOT_READY', message: 'The server of your hosted seats is stopping. Try again shortly.' },
 } as const satisfies Record<string, { readonly code: ErrorCode; readonly message: string }>;
 

@@ -1,5 +1,5 @@
 import { requireRecovery } from '../customer/opening.ts';
-import type { HostingStorage } from '../storage/hosting-storage.ts';
+import type { HostingStorage, Tenure } from '../storage/hosting-storage.ts';
 
 // A customer without data may have lost it with an earlier storage, long ago, or just now, when somebody removed it
 // from this one. Only a mark outside the customer's own data tells the two apart.
@@ -12,8 +12,11 @@ export async function markServed(storage: HostingStorage, label: string): Promis
 }
 
 /** Makes a customer wait from `nowMs` on if its server has run on this storage, and its log is gone. */
-export async function noticeRemoval(storage: HostingStorage, label: string, nowMs: number): Promise<void> {
-  const customer = storage.customer(label);
+export async function noticeRemoval(
+  storage: HostingStorage,
+  { label, tenure, nowMs }: { readonly label: string; readonly tenure: Tenure; readonly nowMs: number },
+): Promise<void> {
+  const customer = tenure.storage;
   if (await customer.hasLog()) return;
   if ((await storage.read(markOf(label))) !== undefined) await requireRecovery(customer, nowMs);
 }

@@ -4,13 +4,14 @@ import { writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
-import { ProcessClock } from '../customer/process-clock.ts';
+import { ProcessClock, withNow } from '../customer/process-clock.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { Gate } from './gate.ts';
 import { HostedCustomer, type HostedCustomerParts } from './hosted-customer.ts';
 import { HostingCounts, type HostingProblem, hostingFamilies } from './hosting-metrics.ts';
 import { maintain } from './maintenance.ts';
 import { OfficeLink, type SendPull } from './office-link.ts';
+import { OrphanWatch } from './orphan-watch.ts';
 import { StorageProbe } from './storage-probe.ts';
 
 type Administer = CustomerServer['administer'];
@@ -56,7 +57,9 @@ export interface Hosting extends AsyncDisposable {
 /** Starts a hosting process, which runs a customer's license server from its first connection until it is idle. */
 export async function startHosting(options: HostingOptions): Promise<Hosting> {
   const { logger, storage, secret, sendPull, version, startServer = startCustomerServer } = options;
-  const clock = await ProcessClock.open(storage, { runtime: options.runtime, logger });
+  const { sharing } = storage;
+  const checkedRuntime = sharing === undefined ? options.runtime : withNow(options.runtime, () => sharing.now());
+  const clock = await ProcessClock.open(storage, { runtime: checkedRuntime, logger });
   const { runtime } = clock;
   const counts = new HostingCounts();
   const office = new OfficeLink({ runtime, logger, counts, sendPull });
@@ -73,6 +76,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
       void customerOf(label).admit(connection, id);
     },
   });
+  const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt: (label) => customerOf(label).adopt() });
   let stopped: Promise<void> | undefined;
 
   function customerOf(label: string): HostedCustomer {
@@ -89,6 +93,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
 
   async function stopAll(): Promise<void> {
     gate.close();
+    orphans?.stop();
     office.close();
     await Promise.all([...customers.values()].map((customer) => customer.stop()));
     await clock.close();
@@ -101,9 +106,10 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
 
   async function health(): Promise<HostingHealth> {
     if (stopped !== undefined) return { ok: false, problems: ['stopping'] };
-    const ok = await probe.isWritable();
-    const problems: HostingProblem[] = [];
-    if (!ok) problems.push('storage');
+    // A process on a shared storage writes each second anyway.
+    const ok = sharing?.isHealthy ?? (await probe.isWritable());
+    const problems: HostingProblem[] = [...(sharing?.problems ?? [])];
+    if (!ok && sharing === undefined) problems.push('storage');
     if (office.isFailing) problems.push('office');
     if (clock.pendingLeapMs) problems.push('clock');
     return { ok, problems };

@@ -26,6 +26,13 @@ export interface LogContents {
 
 /** Writes a log. Its owner makes one call at a time, and after a failed one only calls `close`. */
 export interface LogWriter {
+  /** In a shared storage: the term of the takeover, which is above those of all former owners. */
+  readonly term?: number;
+  /**
+   * In a shared storage: resolves if no other process had taken the log when the call was made. It may be called at
+   * any time, and does not wait for the other calls.
+   */
+  confirm?(): Promise<void>;
   /** Resolves once the entries are durable. */
   append(entries: readonly LogEntry[]): Promise<void>;
   /** Atomically replaces the contents by shorter ones that lead to the same state. */

@@ -7,7 +7,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { backUpDirectory } from './directory/backup.ts';
 import { customerLayoutOf } from './directory/layout.ts';
 import { openDirectoryStorage } from './directory-storage.ts';
-import type { HostingStorage } from './hosting-storage.ts';
+import type { ExclusiveStorage } from './hosting-storage.ts';
 import { bytesOf, runEngine, textOf } from './testing/running-engine.ts';
 import { testHostingStorage } from './testing/storage-suite.ts';
 
@@ -17,7 +17,7 @@ async function newPath(): Promise<string> {
   return join(parent, 'seats');
 }
 
-async function openAt(path: string, nowMs: number, isRestored = false): Promise<HostingStorage> {
+async function openAt(path: string, nowMs: number, isRestored = false): Promise<ExclusiveStorage> {
   const runtime = { ...real, now: () => nowMs };
   const storage = await openDirectoryStorage(path, { runtime, logger: silentLogger, isRestored });
   onTestFinished(() => storage.close());
@@ -30,7 +30,7 @@ async function lossNoticedAt(path: string, nowMs: number, isRestored = false): P
   return storage.lossNoticedAtMs;
 }
 
-async function commit(storage: HostingStorage, label: string, commands: readonly string[]): Promise<string[]> {
+async function commit(storage: ExclusiveStorage, label: string, commands: readonly string[]): Promise<string[]> {
   const engine = await runEngine(storage.customer(label).consensus());
   await engine.commit(commands);
   await engine.consensus.stop();

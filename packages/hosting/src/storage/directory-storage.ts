@@ -1,13 +1,15 @@
-import { stat } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { rm, stat } from 'node:fs/promises';
+import { dirname, join, resolve } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { currentProcess, lockDirectory } from '@lic/consensus/internal';
 import { errorMessage, type FileSystem, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { logInUse } from './customer-log.ts';
 import { FileLog } from './directory/file-log.ts';
 import { readFile, replaceFile, unlessMissing } from './directory/files.ts';
 import { customerLayoutOf, labelsIn, layoutOf } from './directory/layout.ts';
 import { readContinuity, renewAnchor } from './directory/restore-watch.ts';
-import type { CustomerStorage, HostingStorage } from './hosting-storage.ts';
+import { exclusiveTenure, updateAlone } from './exclusive-tenure.ts';
+import type { CustomerStorage, ExclusiveStorage, Tenure } from './hosting-storage.ts';
 import { checkedName } from './names.ts';
 import { singleServerConsensus } from './single-server-consensus.ts';
 
@@ -24,7 +26,7 @@ interface DirectoryParts extends DirectoryStorageOptions {
 }
 
 /** Opens a directory as a storage, and creates it if necessary. Throws `STORE_IN_USE` if another process has it. */
-export async function openDirectoryStorage(path: string, options: DirectoryStorageOptions): Promise<HostingStorage> {
+export async function openDirectoryStorage(path: string, options: DirectoryStorageOptions): Promise<ExclusiveStorage> {
   const parts = { ...options, root: resolve(path), fileSystem: nodeFileSystem(options.runtime) };
   await parts.fileSystem.makeFolder(parts.root);
   const unlock = await lock(parts);
@@ -58,7 +60,7 @@ async function noticeLoss({ fileSystem, root, runtime, logger, isRestored }: Dir
   return runtime.now();
 }
 
-class DirectoryStorage implements HostingStorage {
+class DirectoryStorage implements ExclusiveStorage {
   readonly name: string;
   readonly lossNoticedAtMs: number;
   readonly #parts: DirectoryParts;
@@ -87,15 +89,26 @@ class DirectoryStorage implements HostingStorage {
     const { fileSystem, root, runtime } = this.#parts;
     const layout = customerLayoutOf(root, label);
     const log = new FileLog({ fileSystem, path: layout.log, label }, this.#logsInUse);
-    return {
+    const storage: CustomerStorage = {
       read: (document) => this.#read(layout.documents, document),
       write: (document, contents) => this.#write(layout.documents, document, contents),
+      update: (document, change) => updateAlone(storage, document, change),
       hasLog: async () => (await unlessMissing(stat(layout.log))) !== undefined,
       log,
       consensus: () => singleServerConsensus(log),
       salvageLog: () => log.salvage(`${Math.floor(runtime.now())}`),
+      erase: async () => {
+        if (this.#logsInUse.has(label)) throw logInUse(label);
+        await rm(layout.home, { recursive: true, force: true });
+        await unlessMissing(fileSystem.syncFolder(dirname(layout.home)));
+      },
       usage: { fileSystem, folder: layout.usage },
     };
+    return storage;
+  }
+
+  async take(label: string): Promise<Tenure> {
+    return exclusiveTenure(this, label);
   }
 
   labels(): AsyncIterable<string> {

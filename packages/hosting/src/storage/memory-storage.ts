@@ -1,6 +1,7 @@
 import type { FileSystem, Runtime } from '@lic/interfaces';
 import { type CustomerLog, endOf, type LogContents, logInUse, logMissing } from './customer-log.ts';
-import type { CustomerStorage, HostingStorage } from './hosting-storage.ts';
+import { exclusiveTenure, updateAlone } from './exclusive-tenure.ts';
+import type { CustomerStorage, ExclusiveStorage } from './hosting-storage.ts';
 import { memoryFileSystem } from './memory-file-system.ts';
 import { checkedName } from './names.ts';
 import { singleServerConsensus } from './single-server-consensus.ts';
@@ -16,11 +17,11 @@ interface CustomerData {
  * The reference implementation of a storage. It waits for nothing, so it works on virtual time. Its data outlives
  * `close`, so a test can start another process on it.
  */
-export function memoryStorage({ runtime }: { readonly runtime: Pick<Runtime, 'now'> }): HostingStorage {
+export function memoryStorage({ runtime }: { readonly runtime: Pick<Runtime, 'now'> }): ExclusiveStorage {
   const documents = new Map<string, Uint8Array>();
   const customers = new Map<string, CustomerData>();
   const fileSystem = memoryFileSystem();
-  return {
+  const storage: ExclusiveStorage = {
     name: 'memory',
     lossNoticedAtMs: runtime.now(),
     read: async (document) => documents.get(checkedName(document))?.slice(),
@@ -28,11 +29,13 @@ export function memoryStorage({ runtime }: { readonly runtime: Pick<Runtime, 'no
       documents.set(checkedName(document), new Uint8Array(contents));
     },
     customer: (label) => memoryCustomer(customers, checkedName(label), fileSystem),
+    take: async (label) => exclusiveTenure(storage, label),
     async *labels() {
       yield* [...customers.keys()];
     },
     close: async () => {},
   };
+  return storage;
 }
 
 function memoryCustomer(customers: Map<string, CustomerData>, label: string, fileSystem: FileSystem): CustomerStorage {
@@ -69,12 +72,14 @@ function memoryCustomer(customers: Map<string, CustomerData>, label: string, fil
       };
     },
   };
-  return {
+  const folder = `/${label}/usage`;
+  const storage: CustomerStorage = {
     read: async (document) => customers.get(label)?.documents.get(checkedName(document))?.slice(),
     async write(document, contents) {
       const name = checkedName(document);
       created().documents.set(name, new Uint8Array(contents));
     },
+    update: (document, change) => updateAlone(storage, document, change),
     hasLog: async () => customers.get(label)?.record !== undefined,
     log,
     consensus: () => singleServerConsensus(log),
@@ -83,6 +88,12 @@ function memoryCustomer(customers: Map<string, CustomerData>, label: string, fil
       if (data?.hasWriter) throw logInUse(label);
       return { damage: null, lastIndex: data === undefined ? 0 : endOf(data.contents).index, keptAt: null };
     },
-    usage: { fileSystem, folder: `/${label}/usage` },
+    async erase() {
+      if (customers.get(label)?.hasWriter) throw logInUse(label);
+      customers.delete(label);
+      for (const name of await fileSystem.list(folder)) await fileSystem.remove(`${folder}/${name}`);
+    },
+    usage: { fileSystem, folder },
   };
+  return storage;
 }

@@ -40,6 +40,8 @@ export class SingleServerEngine<Result> implements Engine {
   #inFlight: readonly LogEntry[] = [];
   #commitIndex: number;
   #readRound = 0;
+  /** The last round at whose beginning this server is known to have had the log. */
+  #ownedRound = 0;
   #confirmedRound = 0;
   #failure: string | null = null;
   #suspension: string | null = null;
@@ -49,7 +51,7 @@ export class SingleServerEngine<Result> implements Engine {
     const { context, machine, events } = parts;
     this.#parts = parts;
     this.members = [{ ...context.self, voter: true }];
-    this.term = endOf(contents).term;
+    this.term = Math.max(endOf(contents).term, (parts.writer.term ?? 1) - 1);
     this.#commitIndex = endOf(contents).index;
     this.#compaction = new Compaction({ machine, logger: context.logger, onReady: () => this.#write() }, contents);
     this.#applier = new Applier(machine, context.runtime, {
@@ -97,11 +99,11 @@ export class SingleServerEngine<Result> implements Engine {
     return true;
   }
 
-  /** No other server can take the log from its writer, so a read only waits until the log is applied. */
+  /** A read waits until the log is applied and, if another process could have taken it, until none is known to have. */
   read(): number {
     if (this.controlTerm === 0) return 0;
     this.#readRound += 1;
-    queueMicrotask(() => this.#advance());
+    void this.#confirm(this.#readRound);
     return this.#readRound;
   }
 
@@ -153,6 +155,17 @@ export class SingleServerEngine<Result> implements Engine {
     return snapshot.index;
   }
 
+  async #confirm(round: number): Promise<void> {
+    try {
+      await this.#parts.writer.confirm?.();
+    } catch (error) {
+      this.#fail(`The log can't be confirmed: ${errorMessage(error)}`);
+      return;
+    }
+    this.#ownedRound = Math.max(this.#ownedRound, round);
+    this.#advance();
+  }
+
   /** Does what had to wait until the whole log is applied. */
   #advance(): void {
     if (this.#isStopped || this.trouble !== null || this.#applier.index < this.#commitIndex) return;
@@ -164,9 +177,9 @@ export class SingleServerEngine<Result> implements Engine {
       events.onChange();
       return;
     }
-    if (this.#confirmedRound < this.#readRound) {
-      this.#confirmedRound = this.#readRound;
-      events.onReads(this.#readRound);
+    if (this.#confirmedRound < this.#ownedRound) {
+      this.#confirmedRound = this.#ownedRound;
+      events.onReads(this.#ownedRound);
     }
     this.#compaction.beginIfDue();
   }

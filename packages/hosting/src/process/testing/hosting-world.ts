@@ -8,7 +8,7 @@ import {
 import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import type { CustomerServer, CustomerServerOptions } from '../../customer/customer-server-contract.ts';
-import type { HostingStorage } from '../../storage/hosting-storage.ts';
+import type { ExclusiveStorage } from '../../storage/hosting-storage.ts';
 import { memoryStorage } from '../../storage/memory-storage.ts';
 import { type Hosting, startHosting } from '../start-hosting.ts';
 
@@ -32,6 +32,7 @@ class EchoServer implements CustomerServer {
   readonly licenses: string[];
   readonly #connections = new Set<Connection>();
   sessions = 0;
+  readonly longestHoldMs = 361_000;
   isStopped = false;
 
   constructor(options: CustomerServerOptions) {
@@ -100,10 +101,12 @@ export class HostingWorld {
   readonly #clients: Transport = this.#network.transport('clients')(this.#context);
   readonly #sales = new Map<string, Sale>();
   readonly #firstStarts = new Map<string, string>();
-  storage: HostingStorage = memoryStorage(this.#context);
+  storage: ExclusiveStorage = memoryStorage(this.#context);
   /** With `forgetful`, the office handles a pull, and its answer is lost. */
   office: 'up' | 'down' | 'silent' | 'forgetful' = 'up';
   hasTls = true;
+  /** What the next connections name in their TLS handshake. */
+  tlsName: string | undefined;
   /** The labels of the customers whose data the process has looked at. */
   readonly touched: string[] = [];
   readonly pulls: (HostingPullBody & { readonly atMs: number })[] = [];
@@ -120,7 +123,7 @@ export class HostingWorld {
       .transport('process')(made.#context)
       .listen('mem://process:1', {
         onConnection: (connection) =>
-          made.hosting.accept(made.hasTls ? Object.assign(connection, { certificateSha256 }) : connection),
+          made.hosting.accept(made.hasTls ? Object.assign(connection, { certificateSha256, tlsName: made.tlsName }) : connection),
       });
     await made.finish(listening);
     return made;
@@ -178,7 +181,7 @@ export class HostingWorld {
 
   async #startProcess(): Promise<void> {
     const { storage } = this;
-    const customer: HostingStorage['customer'] = (label) => {
+    const customer: ExclusiveStorage['customer'] = (label) => {
       this.touched.push(label);
       return storage.customer(label);
     };

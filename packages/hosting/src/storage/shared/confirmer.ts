@@ -1,0 +1,201 @@
+import { dayMs, errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import type { SharingProblem } from '../hosting-storage.ts';
+import { ClockCheck } from './clock-check.ts';
+import { sharedLimits } from './shared-limits.ts';
+import type { Confirmation, SharedStore, StoreState } from './shared-store.ts';
+import type { TenureCheck, Tenures } from './tenures.ts';
+
+interface ConfirmerParts {
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly store: SharedStore;
+  readonly tenures: Tenures;
+  readonly processId: string;
+  readonly ledgerVersionMax: number;
+}
+
+/** After a silence of this length, a missing row is no sign of lost commits: the store may have forgotten it. */
+const rememberedMs = 7 * dayMs;
+
+/**
+ * Writes the process's row at least once a second. That one write confirms the heartbeats of all its customers, shows
+ * the other processes that this one is alive, and tells this one whether it was deposed or the store has lost commits.
+ *
+ * A read would not do. A primary that was deposed still answers reads with the old tokens, but it can't commit.
+ */
+export class Confirmer {
+  readonly clock: ClockCheck;
+  readonly #parts: ConfirmerParts;
+  #state: StoreState = { nowMs: 0, epoch: 0, hasLostCommits: false, ledgerVersion: 0, others: [] };
+  #beat = 0;
+  /** Whether this process has found commits of the present epoch missing. */
+  #hasFoundLoss = false;
+  /** Monotonic times. */
+  #sentAtMs = Number.NEGATIVE_INFINITY;
+  #answeredAtMs = Number.NEGATIVE_INFINITY;
+  #checkedAllAtMs = Number.NEGATIVE_INFINITY;
+  #steadySinceMs = 0;
+  #next: { readonly atMs: number; readonly timer: Timer } | undefined;
+  #giveUp: Timer | undefined;
+  #isFailing = false;
+  #wasClockWrong = false;
+  #isStopped = false;
+
+  constructor(parts: ConfirmerParts) {
+    this.#parts = parts;
+    this.clock = new ClockCheck(parts.runtime);
+  }
+
+  /** What the last confirming write has read. */
+  get state(): StoreState {
+    return this.#state;
+  }
+
+  /** What keeps the process from taking customers. */
+  get problems(): SharingProblem[] {
+    const { runtime, ledgerVersionMax } = this.#parts;
+    const problems: SharingProblem[] = [];
+    if (runtime.monotonic() - this.#answeredAtMs > sharedLimits.unhealthyAfterMs) problems.push('storage');
+    if (this.#hasFoundLoss || this.#state.hasLostCommits) problems.push('lostCommits');
+    if (this.#state.ledgerVersion > ledgerVersionMax) problems.push('version');
+    if (this.clock.differenceMs !== 0) problems.push('clockDiffers');
+    return problems;
+  }
+
+  /** For how long the process's writes have succeeded without a gap, ms. */
+  get steadyMs(): number {
+    return this.#answeredAtMs - this.#steadySinceMs;
+  }
+
+  /** Makes the first write. Throws the store's errors, and `STORE_VERSION`. */
+  async start(): Promise<void> {
+    const { store, ledgerVersionMax } = this.#parts;
+    try {
+      await this.#confirm();
+      await this.#raiseLedgerVersion();
+      const { ledgerVersion } = this.#state;
+      if (ledgerVersion > ledgerVersionMax)
+        throw new LicError(
+          'STORE_VERSION',
+          `The customers in ${store.name} use ledger version ${ledgerVersion}, and this lic knows only ${ledgerVersionMax}. Upgrade lic.`,
+        );
+    } catch (error) {
+      this.stop();
+      throw error;
+    }
+    this.#schedule();
+  }
+
+  /** Begins the next write as soon as the limit on their rate allows it. */
+  hurry(): void {
+    // The end of a write that is in flight schedules the next one.
+    if (this.#next !== undefined) this.#schedule();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#next?.timer.cancel();
+    this.#giveUp?.cancel();
+  }
+
+  #schedule(): void {
+    if (this.#isStopped) return;
+    const { runtime, tenures } = this.#parts;
+    const isUrgent = tenures.isCheckWanted && !this.#isFailing;
+    const atMs = this.#sentAtMs + (isUrgent ? sharedLimits.confirmGapMs : sharedLimits.confirmEveryMs);
+    if (this.#next?.atMs === atMs) return;
+    this.#next?.timer.cancel();
+    const timer = runtime.setTimer(Math.max(0, atMs - runtime.monotonic()), () => void this.#round());
+    this.#next = { atMs, timer };
+  }
+
+  async #round(): Promise<void> {
+    const { store, logger } = this.#parts;
+    this.#next = undefined;
+    try {
+      await this.#confirm();
+      // The other processes may have lost nothing that they could notice.
+      if (this.#hasFoundLoss && !this.#state.hasLostCommits) await store.reportLoss(this.#state.epoch);
+      await this.#raiseLedgerVersion();
+      if (this.#isFailing) logger.info('the storage takes writes again', { storage: store.name });
+      this.#isFailing = false;
+    } catch (error) {
+      if (!this.#isFailing && !this.#isStopped)
+        logger.error('the storage takes no writes', { storage: store.name, why: errorMessage(error) });
+      this.#isFailing = true;
+    }
+    this.#schedule();
+  }
+
+  async #confirm(): Promise<void> {
+    const { runtime, store, tenures, processId, ledgerVersionMax } = this.#parts;
+    this.#sentAtMs = runtime.monotonic();
+    if (this.#sentAtMs - this.#answeredAtMs > rememberedMs) this.#beat = 0;
+    const isOfAll = this.#isFailing || this.#sentAtMs - this.#checkedAllAtMs >= sharedLimits.checkAllEveryMs;
+    const check = tenures.beginCheck(isOfAll);
+    const process = { id: processId, ledgerVersionMax, isReady: this.problems.length === 0 };
+    const answer = await store.confirm({ process, knownBeat: this.#beat, labels: check.labels });
+    if (this.#isStopped) return;
+    if (isOfAll) this.#checkedAllAtMs = this.#sentAtMs;
+    this.#noteAnswer(answer.state);
+    if (answer.state.epoch === this.#state.epoch) this.#judge(answer, check);
+    else this.#beginEpoch(answer.state);
+    this.#state = answer.state;
+  }
+
+  #noteAnswer({ nowMs }: StoreState): void {
+    const { runtime, logger, tenures } = this.#parts;
+    const answeredAtMs = runtime.monotonic();
+    if (answeredAtMs - this.#answeredAtMs > sharedLimits.unhealthyAfterMs) this.#steadySinceMs = answeredAtMs;
+    this.#answeredAtMs = answeredAtMs;
+    this.#giveUp?.cancel();
+    this.#giveUp = runtime.setTimer(sharedLimits.giveUpAfterMs, () => {
+      logger.error('the storage has confirmed no write for too long, so all servers stop until it does');
+      tenures.giveUpAll();
+    });
+
+    this.clock.compareWith({ storeMs: nowMs, sentAtMs: this.#sentAtMs, answeredAtMs });
+    const aheadMs = Math.round(this.clock.differenceMs);
+    if (aheadMs !== 0 && !this.#wasClockWrong)
+      logger.error("this machine's clock differs from the database's, so it takes no further customer", { aheadMs });
+    this.#wasClockWrong = aheadMs !== 0;
+  }
+
+  #judge({ beat, state, customers }: Confirmation, check: TenureCheck): void {
+    const { logger, tenures } = this.#parts;
+    const wasLossKnown = this.#hasFoundLoss || this.#state.hasLostCommits;
+    const customer = check.findLoss(customers);
+    if (beat <= this.#beat || customer !== undefined) this.#hasFoundLoss = true;
+    if (!this.#hasFoundLoss && !state.hasLostCommits) {
+      this.#beat = beat;
+      check.conclude(customers);
+      return;
+    }
+    if (!wasLossKnown)
+      logger.error('the database has lost commits, so nothing is granted until a process is started with --restored', {
+        customer,
+      });
+    tenures.endAll();
+  }
+
+  /** The process's memory concerns the data before the restore, so it proves nothing any more. */
+  #beginEpoch({ hasLostCommits }: StoreState): void {
+    const { logger, tenures } = this.#parts;
+    if (hasLostCommits)
+      logger.error('the database has lost commits, so nothing is granted until a process is started with --restored');
+    else if (this.#state.epoch !== 0)
+      logger.warn('the database was restored, so new checkouts wait until older leases have ended');
+    tenures.endAll();
+    this.#beat = 0;
+    this.#hasFoundLoss = false;
+  }
+
+  /** Servers may use a ledger version once all running processes know it (guarantee M8 Ledger versions). */
+  async #raiseLedgerVersion(): Promise<void> {
+    const { store, ledgerVersionMax } = this.#parts;
+    const ledgerVersion = Math.min(ledgerVersionMax, ...this.#state.others.map((other) => other.ledgerVersionMax));
+    if (ledgerVersion <= this.#state.ledgerVersion) return;
+    await store.raiseLedgerVersion(ledgerVersion);
+    this.#state = { ...this.#state, ledgerVersion };
+  }
+}

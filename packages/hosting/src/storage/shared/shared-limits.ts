@@ -1,0 +1,28 @@
+/** The times and limits of a process on a shared storage. docs/reference/hosting.md lists them. */
+export const sharedLimits = {
+  /** The shortest and the longest pause between two confirming writes. */
+  confirmGapMs: 100,
+  confirmEveryMs: 1_000,
+  /** How often a confirming write checks all tenures, and not only those with a heartbeat. */
+  checkAllEveryMs: 2_000,
+  /** After this time without a confirmed write, the process fails its health check and takes no customer. */
+  unhealthyAfterMs: 5_000,
+  /** After this time it stops all servers, so that their clients look elsewhere and no hold runs out unseen. */
+  giveUpAfterMs: 20_000,
+  /** An owner that has written within this time counts as alive. */
+  aliveMs: 3_000,
+  /** The shortest time for which a process that is alive keeps a customer. */
+  takeoverGapMs: 10_000,
+  /** So many takeovers from processes that were alive, each within `spreadWithinMs` of the last, raise the alarm. */
+  spreadContests: 3,
+  spreadWithinMs: 600_000,
+  /** How far a process's clock may be from the storage's. */
+  clockDifferenceMsMax: 60_000,
+  orphansEveryMs: 5_000,
+  orphansAtOnceMax: 200,
+  /** The changes of all customers share transactions, so that a slow commit limits the rate of none of them. */
+  writes: { itemsMax: 500, bytesMax: 4 * 1_048_576, inFlightMax: 3 },
+  takeovers: { itemsMax: 500, inFlightMax: 2 },
+  descriptions: { itemsMax: 500, inFlightMax: 1 },
+  loads: { itemsMax: 25, inFlightMax: 2 },
+} as const;

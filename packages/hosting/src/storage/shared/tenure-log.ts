@@ -1,0 +1,103 @@
+import { LicError } from '@lic/interfaces';
+import {
+  type CustomerLog,
+  endOf,
+  type LogContents,
+  type LogWriter,
+  logInUse,
+  logMissing,
+  type Salvage,
+} from '../customer-log.ts';
+import type { LoadedCustomer } from './shared-store.ts';
+import type { TenureWriter } from './tenure-writer.ts';
+
+type LoadedLog = Pick<LoadedCustomer, 'contents' | 'lastIndex'>;
+
+/** A customer's log in a shared store, for the process that has taken it. */
+export class TenureLog implements CustomerLog {
+  readonly #writer: TenureWriter;
+  readonly #reload: () => Promise<LoadedLog>;
+  #record: Uint8Array | undefined;
+  /** What the takeover has read. It is dropped at its first use, so that an awake customer does not keep it in memory. */
+  #loaded: LoadedLog | undefined;
+  #isOpen = false;
+
+  constructor(writer: TenureWriter, loaded: LoadedCustomer, reload: () => Promise<LoadedLog>) {
+    this.#writer = writer;
+    this.#reload = reload;
+    this.#record = loaded.record;
+    this.#loaded = loaded;
+  }
+
+  get exists(): boolean {
+    return this.#record !== undefined;
+  }
+
+  async found(proposal: Uint8Array): Promise<Uint8Array> {
+    if (this.#record !== undefined) return this.#record;
+    await this.#writer.write({ kind: 'found', record: proposal });
+    this.#record = proposal;
+    return proposal;
+  }
+
+  async open(): Promise<{ readonly contents: LogContents; readonly writer: LogWriter }> {
+    const writer = this.#writer;
+    const { label, term } = writer.mark;
+    if (this.#record === undefined) throw logMissing(label);
+    const { contents, damage } = readablePartOf(await this.#read());
+    this.#assertClosed();
+    if (damage !== null)
+      throw new LicError('STORE_FAILED', `${damage} Run lic hosting recover ${label}.`, { details: { label } });
+    this.#isOpen = true;
+    return {
+      contents,
+      writer: {
+        term,
+        confirm: () => writer.confirm(),
+        append: (entries) => writer.write({ kind: 'append', entries }),
+        // The entries after the snapshot are in the store already.
+        compact: async ({ snapshot }) => snapshot && writer.write({ kind: 'compact', snapshot }),
+        close: async () => {
+          this.#isOpen = false;
+        },
+      },
+    };
+  }
+
+  async salvage(): Promise<Salvage> {
+    this.#assertClosed();
+    const { contents, damage } = readablePartOf(await this.#read());
+    const lastIndex = endOf(contents).index;
+    if (damage !== null) await this.#writer.write({ kind: 'cutLog', lastIndex });
+    return { damage, lastIndex, keptAt: null };
+  }
+
+  /** Erases the log with all other data of the customer. */
+  async erase(): Promise<void> {
+    this.#assertClosed();
+    await this.#writer.write({ kind: 'erase' });
+    this.#record = undefined;
+    this.#loaded = undefined;
+  }
+
+  #assertClosed(): void {
+    if (this.#isOpen) throw logInUse(this.#writer.mark.label);
+  }
+
+  async #read(): Promise<LoadedLog> {
+    const loaded = this.#loaded ?? (await this.#reload());
+    this.#loaded = undefined;
+    return loaded;
+  }
+}
+
+/** The database guards the bytes, but somebody may have deleted rows. */
+function readablePartOf({ contents, lastIndex }: LoadedLog): { contents: LogContents; damage: string | null } {
+  const { snapshot } = contents;
+  const firstIndex = (snapshot?.index ?? 0) + 1;
+  const gapAt = contents.entries.findIndex(({ index }, at) => index !== firstIndex + at);
+  const readable = gapAt < 0 ? contents : { snapshot, entries: contents.entries.slice(0, gapAt) };
+  const endIndex = endOf(readable).index;
+  const isWhole = gapAt < 0 && endIndex === lastIndex;
+  return { contents: readable, damage: isWhole ? null : `The log is damaged after entry ${endIndex} of ${lastIndex}.` };
+}
