@@ -6,6 +6,7 @@ export {
   type HostingPullBody,
   hostingPull,
   labelOfAccessId,
+  labelOfTlsName,
   labelSchema,
 } from './hosting/hosting-pull.ts';
 export {

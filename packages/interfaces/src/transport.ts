@@ -68,6 +68,11 @@ export interface Connection {
    */
   readonly sourcePort?: number | undefined;
   /**
+   * The host that the side that has dialled has named in the TLS handshake (SNI), as it was sent. Nothing has verified
+   * it. Only an accepted connection has it, and only if a name was sent: clients send none for an IP address.
+   */
+  readonly tlsName?: string | undefined;
+  /**
    * Sends one frame. Returns `false` once more than the high-water mark is buffered: then await
    * {@link Connection.drained} before sending more. Also returns `false` after the end, when the frame is dropped. The
    * only method that throws: `FRAME_TOO_LARGE` for a frame above the transport's `frameBytesMax`. The caller must not

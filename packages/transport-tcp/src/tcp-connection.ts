@@ -52,6 +52,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
   readonly sourcePort: number | undefined;
+  readonly tlsName: string | undefined;
   readonly #socket: Socket;
   readonly #runtime: Runtime;
   readonly #limits: SocketLimits;
@@ -88,6 +89,7 @@ export class TcpConnection implements Connection, Watched, UnfinishedFrame, Fram
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
     this.sourcePort = ends.sourcePort;
+    this.tlsName = ends.tlsName;
     this.#socket = socket;
     if (isForwarded || !isTls) this.#isFinOrderly = !isForwarded;
     this.#runtime = runtime;

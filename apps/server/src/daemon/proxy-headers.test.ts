@@ -60,8 +60,9 @@ async function listen(scheme: string, options: SocketOptions = {}) {
     return socket;
   };
   /** Resolves to both ends once a frame has come back. */
-  const dial = async (proxy?: Tunnel) => {
-    const dialled = await transport({ proxy })(context).dial(listener.address, { takesAnyCertificate: true });
+  const dial = async (proxy?: Tunnel, host = '127.0.0.1') => {
+    const address = listener.address.replace('127.0.0.1', host);
+    const dialled = await transport({ proxy })(context).dial(address, { takesAnyCertificate: true });
     onTestFinished(() => dialled.abort());
     await new Promise((resolve, reject) => {
       dialled.onClose(reject);
@@ -93,6 +94,15 @@ describe.each(['tcp', 'tls', 'ws', 'wss'])('a listener on %s', (scheme) => {
     expect(direct.dialled.sourcePort).toBe(direct.accepted.sourcePort);
     const { dialled, accepted } = await dial(() => open(headerOf('192.0.2.7')));
     expect([dialled.sourcePort, accepted.sourcePort]).toEqual([undefined, undefined]);
+  });
+
+  it("reports the address's host as the TLS name, also behind a header and through a tunnel", async () => {
+    const { dial, open } = await listen(scheme);
+    const hasTls = scheme === 'tls' || scheme === 'wss';
+    const forwarded = await dial(() => open(headerOf('192.0.2.7')), 'seats.example');
+    expect(forwarded.accepted.tlsName).toBe(hasTls ? 'seats.example' : undefined);
+    expect((await dial(undefined, 'localhost')).accepted.tlsName).toBe(hasTls ? 'localhost' : undefined);
+    expect((await dial()).accepted.tlsName).toBeUndefined();
   });
 
   it('limits the connections of each client, not those of the proxy', async () => {

@@ -11,6 +11,11 @@ export function labelOfAccessId(accessId: string): string | undefined {
   return /^([\da-z]{20})\.[\w-]{1,64}$/.exec(accessId)?.[1];
 }
 
+/** The label with which a TLS name begins, in place of the `*` of an address. Undefined if it begins with none. */
+export function labelOfTlsName(tlsName: string): string | undefined {
+  return /^([\da-z]{20})(?:\.|$)/.exec(tlsName.toLowerCase())?.[1];
+}
+
 /** The request by which a hosting process learns what the vendor has sold to a customer. It carries the pull token. */
 export const hostingPull = {
   path: '/v1/hosting/pull',

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { hostingLimits } from './hosting-limits.ts';
-import { accessIdOf, HostingWorld, helloOf } from './testing/hosting-world.ts';
+import { accessIdOf, HostingWorld, helloOf, labelOf } from './testing/hosting-world.ts';
 
 const id = accessIdOf(1);
 
@@ -27,6 +27,27 @@ it('gives every stranger the refusal of a replaced key, and reads nothing for th
   for (const stranger of strangers) expect(stranger).toMatchObject({ frames: replaced.frames, isClosed: true });
   expect(world.starts).toBe(0);
 });
+
+it("refuses a TLS name that is another customer's as it refuses a stranger, and reads nothing", async () => {
+  const world = await HostingWorld.start();
+  const stranger = await world.dial('{');
+  for (const name of [`${labelOf(2)}.seats.example.com`, 'ABCDEFGHIJ0123456789.example.com', labelOf(2)]) {
+    world.tlsName = name;
+    const caller = await world.connect(1);
+    expect(caller.outcome).toBe('ACCESS_REFUSED');
+    expect(caller.frames).toEqual(stranger.frames);
+  }
+  expect([world.touched, world.pulls]).toEqual([[], []]);
+});
+
+it.each([undefined, 'seats.example.com', `${labelOf(1)}.seats.example.com`, `${labelOf(2)}0.example.com`])(
+  'serves a client whose TLS name is %s',
+  async (name) => {
+    const world = await HostingWorld.start();
+    world.tlsName = name;
+    expect((await world.connect(1)).outcome).toBe('served');
+  },
+);
 
 it('refuses a connection without TLS', async () => {
   const world = await HostingWorld.start();

@@ -1,5 +1,5 @@
 import { timingSafeEqual } from 'node:crypto';
-import { accessProofOf, accessSecretOf, type HostingSecret, labelOfAccessId } from '@lic/core/internal';
+import { accessProofOf, accessSecretOf, type HostingSecret, labelOfAccessId, labelOfTlsName } from '@lic/core/internal';
 import type { Connection, Runtime, Timer } from '@lic/interfaces';
 import { decodeClientMessage, type HelloMessage } from '@lic/protocol';
 import { HeldConnection } from './held-connection.ts';
@@ -11,6 +11,8 @@ import { refuse } from './refusals.ts';
 export interface ProvedAccess {
   readonly id: string;
   readonly label: string;
+  /** Whether the client says that it has had a server before. It only decides the order of wake-ups. */
+  readonly isReturning: boolean;
 }
 
 interface GateParts {
@@ -73,7 +75,7 @@ export class Gate {
 }
 
 function provedAccess(text: string, connection: Connection, secret: HostingSecret): ProvedAccess | undefined {
-  const { certificateSha256 } = connection;
+  const { certificateSha256, tlsName } = connection;
   // Without TLS, a man in the middle could pass the proof on.
   if (certificateSha256 === undefined) return undefined;
   const hello = helloIn(text);
@@ -81,11 +83,15 @@ function provedAccess(text: string, connection: Connection, secret: HostingSecre
   const { id, proof } = hello.access;
   const label = labelOfAccessId(id);
   if (label === undefined) return undefined;
+  // A balancer routes by this name, so a false one would pull the customer's server from one process to another.
+  const named = tlsName === undefined ? undefined : labelOfTlsName(tlsName);
+  if (named !== undefined && named !== label) return undefined;
 
   const access = { id, secret: accessSecretOf(secret, id) };
   const expected = Buffer.from(accessProofOf(access, { nonce: hello.nonce, certificateSha256 }));
   const shown = Buffer.from(proof);
-  return shown.length === expected.length && timingSafeEqual(shown, expected) ? { id, label } : undefined;
+  if (shown.length !== expected.length || !timingSafeEqual(shown, expected)) return undefined;
+  return { id, label, isReturning: hello.licenseHash !== undefined };
 }
 
 function helloIn(text: string): HelloMessage | undefined {

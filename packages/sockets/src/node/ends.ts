@@ -4,7 +4,7 @@ import { TLSSocket } from 'node:tls';
 import type { Connection } from '@lic/interfaces';
 import { formatAddress } from '../address.ts';
 
-export type ConnectionEnds = Pick<Connection, 'remote' | 'certificateSha256' | 'sourcePort'>;
+export type ConnectionEnds = Pick<Connection, 'remote' | 'certificateSha256' | 'sourcePort' | 'tlsName'>;
 
 /** Describes an open socket. A closed one has no addresses any more. */
 export function endsOf(

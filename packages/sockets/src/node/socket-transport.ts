@@ -169,7 +169,9 @@ function listen(
     const isForwarded = proxied?.isForwarded(socket) === true;
     const sourcePort = isForwarded ? undefined : socket.remotePort;
     const seen = endsOf(isTls ? schemes.secure : schemes.plain, socket);
-    const ends = { ...seen, sourcePort, remote: isForwarded ? { ...seen.remote, isProxied: true } : seen.remote };
+    const remote = isForwarded ? { ...seen.remote, isProxied: true } : seen.remote;
+    const tlsName = isTls && typeof socket.servername === 'string' ? socket.servername : undefined;
+    const ends = { ...seen, sourcePort, remote, tlsName };
     return { socket, ends, isTls, isForwarded, runtime: context.runtime, limits, silence, unfinished, reads };
   };
   return listenOnSocket({

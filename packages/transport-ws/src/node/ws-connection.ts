@@ -43,6 +43,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
   readonly sourcePort: number | undefined;
+  readonly tlsName: string | undefined;
   readonly #webSocket: WebSocket;
   readonly #socket: Socket;
   readonly #isAccepted: boolean;
@@ -73,6 +74,7 @@ export class WsConnection implements Connection, Watched, UnfinishedFrame {
     this.remote = ends.remote;
     this.certificateSha256 = ends.certificateSha256;
     this.sourcePort = ends.sourcePort;
+    this.tlsName = ends.tlsName;
     this.#webSocket = webSocket;
     this.#socket = socket;
     // Frames of the side that dials are masked.

@@ -7,6 +7,7 @@ import {
   sha256Hex,
   termsSchema,
 } from '@lic/core';
+import { labelOfTlsName } from '@lic/core/internal';
 import { parseYaml, yamlProblem } from '@lic/core/yaml';
 import { type DecodedText, errorMessage, LicError, unicodeText } from '@lic/interfaces';
 import * as z from 'zod';
@@ -54,6 +55,10 @@ const hostingAddressSchema = z
       licenseServerSchema.shape.address.safeParse(text.replace('://*.', `://${'x'.repeat(20)}.`)).success &&
       !text.replace('://*.', '').includes('*'),
     'expected tls://HOST:PORT, where the host may begin with "*."',
+  )
+  .refine(
+    (text) => labelOfTlsName(text.replace(/^tls:\/\/|:\d+$/g, '')) === undefined,
+    "expected a host that does not begin with exactly 20 letters and digits, since that is taken for a customer's label",
   );
 
 /** The fewest early moves that a share of the machines gives. */

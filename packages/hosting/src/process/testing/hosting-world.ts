@@ -123,7 +123,9 @@ export class HostingWorld {
       .transport('process')(made.#context)
       .listen('mem://process:1', {
         onConnection: (connection) =>
-          made.hosting.accept(made.hasTls ? Object.assign(connection, { certificateSha256, tlsName: made.tlsName }) : connection),
+          made.hosting.accept(
+            made.hasTls ? Object.assign(connection, { certificateSha256, tlsName: made.tlsName }) : connection,
+          ),
       });
     await made.finish(listening);
     return made;
