@@ -14,7 +14,7 @@ export const hourMs = 60 * minuteMs;
 export const holdMs = 361_000;
 
 const keyOf = (seed: number) => ed25519Scheme.generate(new Uint8Array(32).fill(seed));
-const vendor = await keyOf(1);
+export const vendor = await keyOf(1);
 export const identities = { first: await keyOf(2), second: await keyOf(3) };
 
 /** One customer on virtual time, with its storage and the vendor's newest file. */

@@ -1,5 +1,6 @@
-import type { LicenseSigner } from '@lic/core';
+import { keyIdOf, type LicenseSigner } from '@lic/core';
 import { hostedIdentityOf } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
 import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
 import { planIssue } from '../issuing/plan-issue.ts';
@@ -12,7 +13,7 @@ import { addressFor, type HostedSale, hostingIn } from './hosted-sale.ts';
  * Issues a file that names a customer's hosted server with its present identity key, unless the last file does. That is
  * the first file, or the first after the hosting secret was replaced.
  *
- * @throws `SALE_ENDED`, `NEEDS_CLERK`, or an error of the signer.
+ * @throws `SALE_ENDED`, `NEEDS_CLERK`, `CATALOG_INVALID` if the generation was lowered, or an error of the signer.
  */
 export async function issueHostedFile(
   context: ServiceContext,
@@ -31,6 +32,12 @@ export async function issueHostedFile(
       const [named] = sale.head.servers;
       if (sale.kind !== 'hosted' || named?.key === publicKey) return { entries: [], result: undefined };
       assertRunning(sale, state.at);
+      // An older catalog, as from a revert, must not license a leaked key again.
+      if (sale.history.licenses.some(({ replaced }) => replaced?.some(({ key }) => key === publicKey)))
+        throw new LicError(
+          'CATALOG_INVALID',
+          `The hosting secret of generation ${generation} was replaced. Raise hosting.generation in the catalog again.`,
+        );
       await context.assertApproved(sale);
 
       const server = { name: 'hosted', address: addressFor(addresses[0], label), key: publicKey };
@@ -46,5 +53,13 @@ export async function issueHostedFile(
       return { ...change, result: undefined, afterwards };
     },
     { customers: [customer] },
+  );
+}
+
+/** As {@link issueHostedFile}, with the vendor key of the sale's last file, which the customer's products know. */
+export async function issueForPresentKey(context: ServiceContext, sale: HostedSale): Promise<void> {
+  const lastSigner = context.signers.find(({ publicKey }) => keyIdOf(publicKey) === sale.head.keyId);
+  await issueHostedFile(context, sale, lastSigner ?? context.signerFor()).catch((error: unknown) =>
+    context.problems.rethrow(sale.customer, error),
   );
 }

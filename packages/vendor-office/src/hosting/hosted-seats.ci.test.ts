@@ -3,9 +3,12 @@ import { parseLicense, splitLicenses } from '@lic/core';
 import { accessSecretOf, hostedIdentityOf, labelOfAccessId, parseHostingSecret, pullTokenOf } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it, vi } from 'vitest';
+import { revokedList } from '../customers/revocations.ts';
+import { dayOf } from '../input/calendar.ts';
 import { parseCatalog } from '../input/catalog.ts';
 import type { Order } from '../input/order.ts';
 import { Office } from '../office/office.ts';
+import { saleIn } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
 import { serviceLimits } from '../service/admission.ts';
 import { Shop } from '../shop/shop.ts';
@@ -220,6 +223,7 @@ describe('orders for hosted seats', () => {
       ['tls://a.*.example:1'],
       ['tls://*.*.example:1'],
       ['tls://a.example'],
+      ['tls://hostedseatsofacme123.example:1'],
       ['wss://a.example:1'],
       [],
     ];
@@ -246,6 +250,37 @@ describe("a hosting process's pull", () => {
     const { access } = (await office.refresh(record.token)).body;
     expect(access).toEqual({ id: record.access.id, secret: accessSecretOf(secret, record.access.id) });
     await expect(office.order({ undo: 'acme-0003' })).rejects.toMatchObject({ code: 'ORDER_INVALID' });
+  });
+
+  it('with a new secret supersedes the files of customers who sleep, so that their old keys get revoked', async () => {
+    await using office = await hostingOffice();
+    await office.served.sell('asleep', { machines: undefined, hosted: true });
+    await office.served.sell('desktops');
+    const { label = '' } = await new Sales(office.clerk).sale('asleep');
+    const [old] = licensesIn((await office.pull({ label })).body.license);
+
+    await office.sample.sell(products, { hosting: { addresses, generation: 2 } });
+    const secret = await office.readSecret();
+    await office.pull({ secret });
+    await vi.waitFor(() => expect(office.log.at(-1)).toMatchObject({ generation: 2, replaced: 1, left: 0 }), 10_000);
+    const journal = await office.clerk.store.journal();
+    const { head } = saleIn(journal, 'asleep');
+    const [next] = licensesIn(await office.clerk.store.readFile(head.file));
+    expect(next?.servers[0]?.key).toBe((await hostedIdentityOf(secret, label)).publicKey);
+    expect(next).toMatchObject({ supersedes: [old?.id], features: old?.features });
+    expect(revokedList(journal, dayOf(head.at)).serverKeys).toEqual([]);
+    expect(revokedList(journal, dayOf(head.at) + 365).serverKeys).toEqual([old?.servers[0]?.key]);
+  });
+
+  it('gets no file for a leaked key if the generation is lowered again', async () => {
+    await using office = await hostingOffice();
+    await office.pull();
+    await office.sample.sell(products, { hosting: { addresses, generation: 2 } });
+    await office.pull({ secret: await office.readSecret() });
+    await office.sample.sell(products, { hosting: { addresses } });
+    const { status, body } = await office.pull();
+    expect(status).toBe(503);
+    expect(body.license).toBeUndefined();
   });
 
   it("takes no lock, writes nothing, and is not held to an address's limit", async () => {

@@ -1,4 +1,4 @@
-import { keyIdOf, sha256Hex } from '@lic/core';
+import { sha256Hex } from '@lic/core';
 import {
   type HostingPullAnswer,
   type HostingPullBody,
@@ -12,12 +12,14 @@ import { saleIn, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { folders } from '../store/documents.ts';
-import { issueHostedFile } from './hosted-file.ts';
+import { FileReplacement } from './file-replacement.ts';
+import { issueForPresentKey } from './hosted-file.ts';
 import { accessIdOf, type HostedSale, isHostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
 
 /** Answers the pulls of the vendor's hosting processes. */
 export class HostingDesk {
   readonly #context: ServiceContext;
+  readonly #replacement: FileReplacement;
   /** The customer of each label that was found, which saves a search of the index. */
   readonly #customers = new Map<string, string>();
   /** The hash of the token that the last call of {@link authenticate} expected. */
@@ -25,6 +27,12 @@ export class HostingDesk {
 
   constructor(context: ServiceContext) {
     this.#context = context;
+    this.#replacement = new FileReplacement(context);
+  }
+
+  /** Ends the work that pulls have started in the background. */
+  close(): Promise<void> {
+    return this.#replacement.close();
   }
 
   /** Returns the hosting secret in force, if this is its pull token. Throws `UNAUTHORIZED`. */
@@ -49,7 +57,7 @@ export class HostingDesk {
    * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, and
    * once after the hosting secret was replaced.
    *
-   * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, or `NEEDS_CLERK`.
+   * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
   async pull(body: HostingPullBody, secret: HostingSecret): Promise<HostingPullAnswer> {
     const { label, identity, knownFile, startId } = body;
@@ -58,6 +66,7 @@ export class HostingDesk {
       throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
     const at = await reachedNow(office.store);
     const sale = await this.#withFileFor(await this.#find(label), identity, at);
+    this.#replacement.ensure(secret);
     const file = sequenceNumberOf(sale.history.licenses);
     return {
       revision: revisionOf(sale.history),
@@ -89,13 +98,9 @@ export class HostingDesk {
 
   /** Makes sure that the sale's last file names this identity key. A sale that has ended keeps its file. */
   async #withFileFor(sale: HostedSale, identity: string, at: string): Promise<HostedSale> {
-    const context = this.#context;
     const [server] = sale.head.servers;
     if (server !== undefined && (server.key === identity || whyEnded(sale, at) !== undefined)) return sale;
-    const lastSigner = context.signers.find(({ publicKey }) => keyIdOf(publicKey) === sale.head.keyId);
-    await issueHostedFile(context, sale, lastSigner ?? context.signerFor()).catch((error: unknown) =>
-      context.problems.rethrow(sale.customer, error),
-    );
+    await issueForPresentKey(this.#context, sale);
     return this.#find(sale.label);
   }
 

@@ -52,6 +52,7 @@ export class OfficeService implements AsyncDisposable {
   /** Answers one of the staff's calls. Give it a listener of its own, which the public can't reach. */
   readonly handleStaff: HttpHandler;
   readonly #activations: Activations;
+  readonly #hosting: HostingDesk;
   readonly #logger: Logger;
   readonly #port: HttpPort;
   readonly #staffPort: StaffPort;
@@ -66,6 +67,7 @@ export class OfficeService implements AsyncDisposable {
     const desk = new ServerDesk(activations);
     const shop = new Shop(office, { signers: activations.signers });
     const hosting = new HostingDesk(activations.context);
+    this.#hosting = hosting;
     const routes = [
       ...productRoutes(activations),
       ...serverRoutes(desk),
@@ -123,6 +125,7 @@ export class OfficeService implements AsyncDisposable {
 
   async #close(): Promise<void> {
     await Promise.all([this.#port.close(), this.#staffPort.close()]);
+    await this.#hosting.close();
     await this.#activations.close();
   }
 }

@@ -1,0 +1,93 @@
+import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import { errorMessage } from '@lic/interfaces';
+import { saleIn, whyEnded } from '../sales/sale.ts';
+import type { ServiceContext } from '../sales/service-context.ts';
+import { reachedNow } from '../store/clocks.ts';
+import { issueForPresentKey } from './hosted-file.ts';
+import { type HostedSale, isHostedSale } from './hosted-sale.ts';
+
+/** The time after which a pull repeats a pass that has left something out, ms. */
+const retryMs = 600_000;
+
+/**
+ * Issues a superseding file to each running hosted sale after the hosting secret was replaced. A pull does that only for
+ * its own customer, and the leaked key of one who sleeps would never reach the list of revoked keys.
+ */
+export class FileReplacement {
+  readonly #context: ServiceContext;
+  /** The last generation whose pass has left nothing out. The first one has nothing to replace. */
+  #completeGeneration = 1;
+  #retry: { readonly generation: number; readonly atMs: number } | undefined;
+  #pass: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(context: ServiceContext) {
+    this.#context = context;
+  }
+
+  /** Starts a pass in the background, unless one runs, or this service has completed one for this secret. */
+  ensure(secret: HostingSecret): void {
+    const { generation } = secret;
+    if (this.#isClosed || this.#pass !== undefined || generation <= this.#completeGeneration) return;
+    const { runtime } = this.#context.office.store;
+    if (this.#retry?.generation === generation && runtime.monotonic() < this.#retry.atMs) return;
+    this.#pass = this.#replaceAll(secret).then((isComplete) => {
+      this.#pass = undefined;
+      if (isComplete) this.#completeGeneration = generation;
+      else this.#retry = { generation, atMs: runtime.monotonic() + retryMs };
+    });
+  }
+
+  /** Ends a running pass after its present customer. The next service continues it. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#pass;
+  }
+
+  /** Returns whether no sale is left. Never rejects. */
+  async #replaceAll(secret: HostingSecret): Promise<boolean> {
+    const { logger } = this.#context;
+    const counts = { replaced: 0, left: 0 };
+    const outdated = await this.#findOutdated(secret).catch((error: unknown) => {
+      logger.warn('the hosted sales could not be read to replace their files', { reason: errorMessage(error) });
+    });
+    if (outdated === undefined) return false;
+
+    for (const sale of outdated) {
+      if (this.#isClosed) return false;
+      try {
+        await issueForPresentKey(this.#context, sale);
+        counts.replaced++;
+      } catch (error) {
+        counts.left++;
+        logger.warn("a hosted customer's file still names an old server key", {
+          customer: sale.customer,
+          reason: errorMessage(error),
+        });
+      }
+    }
+    logger.info('the hosted files were checked against the hosting secret', {
+      generation: secret.generation,
+      ...counts,
+    });
+    return counts.left === 0;
+  }
+
+  /** The running sales whose last file names another key than this secret gives. */
+  async #findOutdated(secret: HostingSecret): Promise<readonly HostedSale[]> {
+    const { store } = this.#context.office;
+    const at = await reachedNow(store);
+    const outdated: HostedSale[] = [];
+    for await (const part of store.journalParts()) {
+      if (this.#isClosed) break;
+      for (const customer of part.customers.keys()) {
+        const sale = saleIn(part, customer);
+        if (!isHostedSale(sale) || whyEnded(sale, at) !== undefined) continue;
+        const [server] = sale.head.servers;
+        if (server === undefined) continue;
+        if (server.key !== (await hostedIdentityOf(secret, sale.label)).publicKey) outdated.push(sale);
+      }
+    }
+    return outdated;
+  }
+}
