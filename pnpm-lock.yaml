@@ -121,6 +121,9 @@ importers:
       '@lic/hosting':
         specifier: workspace:*
         version: link:../../packages/hosting
+      '@lic/hosting-postgres':
+        specifier: workspace:*
+        version: link:../../packages/hosting-postgres
       '@lic/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api
@@ -790,6 +793,31 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
+  packages/hosting-postgres:
+    dependencies:
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../hosting
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../interfaces
+      '@lic/postgres':
+        specifier: workspace:*
+        version: link:../postgres
+    devDependencies:
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../labs/support
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
+
   packages/http-api:
     dependencies:
       '@lic/core':
@@ -990,6 +1018,9 @@ importers:
       '@lic/core':
         specifier: workspace:*
         version: link:../core
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../hosting
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../interfaces

@@ -11,6 +11,7 @@ const conditions = ['@lic/source', 'module', 'node', 'development|production'];
 const endToEnd = [
   'labs/e2e/src/**',
   'packages/consensus-etcd/**',
+  'packages/hosting-postgres/**',
   'packages/office-postgres/**',
   'packages/postgres/**',
   'labs/conformance/**',

@@ -41,6 +41,7 @@ export const mayImport = {
     'packages/server-app',
   ],
   'packages/postgres': ['packages/interfaces', 'packages/runtime'],
+  'packages/hosting-postgres': ['packages/hosting', 'packages/interfaces', 'packages/postgres'],
   'packages/office-postgres': [
     'packages/interfaces',
     'packages/postgres',

@@ -1,4 +1,5 @@
 import { runtime } from '@lic/runtime';
+import type postgres from 'postgres';
 import { Fault } from './faults.ts';
 import type { Comparison, Guard } from './guard.ts';
 import { connectionWaitMs, type Pools } from './pools.ts';
@@ -44,6 +45,24 @@ export class Connections {
     }
   }
 
+  /** Takes a connection for one transaction. The caller releases it. */
+  async reserve(pools: Pools, { isChange }: Pick<PendingCall, 'isChange'>): Promise<postgres.ReservedSql> {
+    // A commit that stalls would keep its backend and its locks even after this process has ended.
+    if (isChange && pools.mayBeStalled && (await this.watchdog.watch(pools.isStalled(), { isChange })))
+      throw standbyMissing();
+    const reserving = pools.changes.reserve();
+    return this.watchdog.watch(reserving, { isChange }).catch((fault: unknown) => {
+      // A call that was abandoned may still get its connection.
+      reserving.then((late) => late.release()).catch(() => {});
+      throw fault;
+    });
+  }
+
+  /** Makes the next call search for the primary. */
+  doubtPrimary(): void {
+    this.#isInDoubt = true;
+  }
+
   /** Throws unless an answer has come from the chosen server. A pooler or a changed DNS name can lead to another. */
   assertSameRun(pools: Pools, run: string | undefined): void {
     if (run === pools.server.run) return;
@@ -66,7 +85,7 @@ export class Connections {
       return await work(pools);
     } catch (error) {
       if (!(error instanceof Fault) || error.kind !== 'unavailable') throw error;
-      this.#isInDoubt = true;
+      this.doubtPrimary();
       return work(await this.#pools());
     }
   }

@@ -6,6 +6,7 @@ import { Fault } from './faults.ts';
 import type { Comparison, Guard } from './guard.ts';
 import { connectionWaitMs, type Pools } from './pools.ts';
 import type { Settings } from './settings.ts';
+import { writeOnce } from './single-write.ts';
 import { queryOf, type Statement, selectRun, type Value } from './statements.ts';
 import { Transaction } from './transaction.ts';
 
@@ -85,6 +86,16 @@ export class Database {
   read<Row extends object>(text: string, ...values: readonly Value[]): Promise<Row[]> {
     if (this.isInTransaction) return this.query(text, ...values);
     return this.#converted(this.#use((pools) => this.#readGuarded<Row>(pools, { text, values })));
+  }
+
+  /**
+   * Runs a statement that writes, without the guard. Outside a transaction it commits by itself in one round trip, so a
+   * process that freezes holds no lock. That commit waits for a synchronous stand-by even if `synchronous_commit` is
+   * `off` or `local`. The statement is never repeated, and may have taken effect although the call rejects.
+   */
+  write<Row extends object>(text: string, ...values: readonly Value[]): Promise<Row[]> {
+    if (this.isInTransaction) return this.query(text, ...values);
+    return this.#converted(writeOnce<Row>(this.#connections, { text, values }, this.#options.waitMs));
   }
 
   /** Throws unless the server has all that this process has seen. A transaction calls it after taking its locks. */

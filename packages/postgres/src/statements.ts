@@ -1,7 +1,7 @@
 import postgres from 'postgres';
 
 /** A statement's parameter: `text`, `text[]` or `bytea`. */
-export type Value = string | readonly string[] | Uint8Array;
+export type Value = string | readonly (string | null)[] | Uint8Array;
 
 /** SQL with its parameters. */
 export interface Statement {

@@ -34,15 +34,7 @@ export class Transaction {
   static begin(connections: Connections, beginning: Beginning): Promise<Transaction> {
     const isChange = !beginning.isReadOnly;
     return connections.use(async (pools) => {
-      // A commit that stalls would keep its backend and its locks even after this process has ended.
-      if (isChange && pools.mayBeStalled && (await connections.watchdog.watch(pools.isStalled(), { isChange })))
-        throw standbyMissing();
-      const reserving = pools.changes.reserve();
-      const sql = await connections.watchdog.watch(reserving, { isChange }).catch((fault: unknown) => {
-        // A call that was abandoned may still get its connection.
-        reserving.then((late) => late.release(), ignore);
-        throw fault;
-      });
+      const sql = await connections.reserve(pools, { isChange });
       const transaction = new Transaction(connections, pools, sql, isChange);
       await transaction.#begin(beginning).catch(async (fault: unknown) => {
         await transaction.rollBack();

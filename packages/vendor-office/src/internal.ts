@@ -3,7 +3,7 @@
 export { inWords as causeInWords } from './causes/cause.ts';
 export { productLines } from './customers/customer-list.ts';
 export { secretName } from './directory/layout.ts';
-export { looksLikeSecret } from './directory/local-path.ts';
+export { looksLikeSecret, looksRemote } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { withPaidStart } from './issuing/first-days.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';

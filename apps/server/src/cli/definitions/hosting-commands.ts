@@ -7,10 +7,10 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
   const commands = addCommand('hosting', "run the license servers of a vendor's hosted customers");
   commands
     .command('serve')
-    .description('serve the hosted seats of all customers in one process')
+    .description('serve the hosted seats of all customers, alone or beside other processes')
     .requiredOption('--office-url <url>', 'the URL of lic office serve')
     .requiredOption('--secret <file>', 'the file of lic office hosting-secret')
-    .requiredOption('--data <dir>', "the directory for the customers' logs and usage records")
+    .requiredOption('--data <place>', "a directory for the customers' data, or a postgres:// URL that processes share")
     .option('--listen <host:port>', 'the address for clients, with TLS; port 0 selects a free one', '127.0.0.1:7443')
     .option('--http-listen <host:port>', 'also serve /health and /metrics, on this address')
     .option('--trusted-proxy <range>', 'a balancer whose PROXY header names the client (repeatable)', collect)
@@ -20,17 +20,17 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .action(runs(() => import('../hosting/serve.ts'), 'serve'));
 
   const loadMaintenance = () => import('../hosting/maintenance.ts');
-  const onDirectory = (usage: string, description: string) =>
+  const onStorage = (usage: string, description: string) =>
     commands
       .command(usage)
       .description(description)
-      .requiredOption('--data <dir>', 'the directory of lic hosting serve')
+      .requiredOption('--data <place>', 'the directory or the database of lic hosting serve')
       .option('--json', 'one line of JSON');
-  onDirectory('recover', 'let one customer continue with the readable part of its damaged log')
+  onStorage('recover', 'let one customer continue with the readable part of its damaged log')
     .argument('<label>', "the customer's label, from the process's log or lic customers NAME")
     .option('--yes', 'confirm the recovery; without this option, only the consequences are printed')
     .action(runs(loadMaintenance, 'recover'));
-  onDirectory('time', 'show or correct the license time of the process and its customers')
+  onStorage('time', 'show or correct the license time of the processes and their customers')
     .addArgument(
       new Argument('[action]', 'let license time jump ahead to the clock, or set it back').choices(['accept', 'reset']),
     )
@@ -40,7 +40,16 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--yes', 'confirm a reset; without this option, only the consequences are printed')
     .action(runs(loadMaintenance, 'time'));
-  onDirectory('backup', 'copy the directory into a new one, also while the process runs')
-    .argument('<target>')
-    .action(runs(loadMaintenance, 'backup'));
+  onStorage('erase', 'remove the log, documents and usage record of a customer whose sale has ended')
+    .argument('<label>', "the customer's label, from lic customers NAME")
+    .option('--yes', 'confirm the erasure; without this option, only the consequences are printed')
+    .action(runs(loadMaintenance, 'erase'));
+  commands
+    .command('copy')
+    .description('back up all hosted seats while they are served, or move them to a directory or a database')
+    .argument('<source>', 'a directory, or a URL that begins with postgres://')
+    .argument('<target>', 'a directory or a database without hosted seats, or the source of an earlier move')
+    .option('--move', 'retire the source, whose processes must be stopped, so that the target needs no recovery')
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../hosting/copy.ts'), 'copy'));
 }

@@ -1,22 +1,24 @@
 import { hostname } from 'node:os';
 import type { HostingSecret } from '@lic/core/internal';
-import { openDirectoryStorage, serveRequests, startHosting } from '@lic/hosting';
+import { openDirectoryInbox, serveRequests, startHosting } from '@lic/hosting';
 import type { Connection, Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { boundedLogger } from '@lic/vendor/internal';
 import type { rangesOf } from '../../config/address-ranges.ts';
-import { loadOrMakeCertificate } from '../../keys/certificate.ts';
+import { loadOrMakeCertificate, makeCertificate } from '../../keys/certificate.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { monitoringPort } from './monitoring-port.ts';
 import { officePulls } from './office-pulls.ts';
+import { isDatabase, openStorage } from './open-storage.ts';
 
 type AddressRanges = ReturnType<typeof rangesOf>;
 
 interface HostingSettings {
   readonly officeUrl: string;
   readonly secret: HostingSecret;
+  /** A directory, or a database's URL. */
   readonly data: string;
   /** `HOST:PORT` for clients. */
   readonly listen: string;
@@ -28,13 +30,13 @@ interface HostingSettings {
   readonly logger: Logger;
 }
 
-/** A hosting process with its directory and its ports. Disposing of it is a graceful stop. */
+/** A hosting process with its storage and its ports. Disposing of it is a graceful stop. */
 interface HostingService extends AsyncDisposable {
   readonly address: string;
   readonly httpUrl: string | undefined;
 }
 
-/** Opens the directory, and serves its customers. If a step fails, the earlier ones are undone. */
+/** Opens the storage, and serves its customers. If a step fails, the earlier ones are undone. */
 export async function openHostingService(settings: HostingSettings): Promise<HostingService> {
   const { officeUrl, secret, data, trustedProxies, isRestored } = settings;
   const context = { runtime, logger: boundedLogger(settings.logger, runtime) };
@@ -43,14 +45,19 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     for (const closeOne of opened.splice(0).reverse()) await closeOne();
   };
   try {
-    const storage = await openDirectoryStorage(data, { ...context, isRestored });
+    const storage = await openStorage(data, { ...context, isRestored });
     opened.push(() => storage.close());
-    const certificate = await loadOrMakeCertificate(data, [hostname()]);
+    // Each customer's server signs whichever certificate its process has, so processes need not share or keep one.
+    const certificate = isDatabase(data)
+      ? await makeCertificate([hostname()], runtime.now())
+      : await loadOrMakeCertificate(data, [hostname()]);
     const sendPull = officePulls(officeUrl, secret);
     const hosting = await startHosting({ ...context, storage, secret, sendPull, version: productVersion });
     opened.push(() => hosting.stop());
-    const requests = await serveRequests(data, { ...context, handle: hosting.maintain });
-    opened.push(() => requests.close());
+    if (!isDatabase(data)) {
+      const requests = serveRequests(await openDirectoryInbox(data), { ...context, handle: hosting.maintain });
+      opened.push(() => requests.close());
+    }
 
     const transport = tls({ tls: { listen: certificate }, trustedProxies })(context);
     const clients = await transport.listen(`tls://${settings.listen}`, {

@@ -1,7 +1,7 @@
 import { commandBytesMax } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { snapshotEntries } from '../compaction.ts';
-import type { HostingStorage } from '../hosting-storage.ts';
+import type { CustomerStorage, HostingStorage, Tenure } from '../hosting-storage.ts';
 import { bytesOf, numbered, runEngine, textOf } from './running-engine.ts';
 
 /** An empty storage, and the way in which the next process gets it. */
@@ -15,7 +15,49 @@ export function testHostingStorage(name: string, makeWorld: () => Promise<Storag
   describe(`hosting storage: ${name}`, () => {
     documentCases(makeWorld);
     logCases(makeWorld);
+    eraseCases(makeWorld);
   });
+}
+
+async function take(storage: HostingStorage, label: string): Promise<Tenure> {
+  const tenure = await storage.take(label, { holdMs: () => undefined, onEnded() {} });
+  if (typeof tenure === 'string') throw new Error(`The takeover of ${label} was refused: ${tenure}.`);
+  return tenure;
+}
+
+/** Takes a customer for the time of `work`. */
+async function withCustomer<Result>(
+  storage: HostingStorage,
+  label: string,
+  work: (customer: CustomerStorage) => Promise<Result>,
+): Promise<Result> {
+  const tenure = await take(storage, label);
+  const result = await work(tenure.storage);
+  expect(tenure.hasEnded).toBe(false);
+  await tenure.release(false);
+  return result;
+}
+
+/** Runs a server that commits these commands, and resolves to all that its log has. */
+async function commitOn(customer: CustomerStorage, commands: readonly string[]): Promise<string[]> {
+  const { consensus, machine, commit } = await runEngine(customer.consensus());
+  await commit(commands);
+  await consensus.stop();
+  return machine.list;
+}
+
+async function writeUsage({ usage }: CustomerStorage): Promise<void> {
+  const { fileSystem, folder } = usage;
+  await fileSystem.makeFolder(folder);
+  const file = await fileSystem.open(`${folder}/draft`, 'create');
+  await file.write(bytesOf('line'), 0, 4, 0);
+  await file.close();
+  await fileSystem.rename(`${folder}/draft`, `${folder}/day`);
+}
+
+async function usageFilesOf({ usage }: CustomerStorage): Promise<readonly string[]> {
+  await usage.fileSystem.makeFolder(usage.folder);
+  return usage.fileSystem.list(usage.folder);
 }
 
 async function labelsOf(storage: HostingStorage): Promise<string[]> {
@@ -27,7 +69,9 @@ async function labelsOf(storage: HostingStorage): Promise<string[]> {
 function documentCases(makeWorld: () => Promise<StorageWorld>): void {
   it('keeps the last write of each document, apart for the process and each customer', async () => {
     const { storage, reopen } = await makeWorld();
-    await Promise.all(['old', 'older', 'of a'].map((text) => storage.customer('a').write('doc', bytesOf(text))));
+    await withCustomer(storage, 'a', (customer) =>
+      Promise.all(['old', 'older', 'of a'].map((text) => customer.write('doc', bytesOf(text)))),
+    );
     await storage.write('doc', bytesOf('of the process'));
     const next = await reopen();
     expect(textOf(await next.read('doc'))).toBe('of the process');
@@ -36,12 +80,28 @@ function documentCases(makeWorld: () => Promise<StorageWorld>): void {
     expect(next.lossNoticedAtMs).toBe(storage.lossNoticedAtMs);
   });
 
+  it('updates a document from its stored contents, with or without a takeover', async () => {
+    const { storage, reopen } = await makeWorld();
+    const adding = (text: string) => (stored: Uint8Array | undefined) => bytesOf(`${textOf(stored) ?? 'none'} ${text}`);
+    await storage.customer('a').update('doc', adding('before'));
+    await withCustomer(storage, 'a', async (customer) => {
+      await customer.update('doc', adding('during'));
+      await customer.update('doc', () => undefined);
+      expect(textOf(await customer.read('doc'))).toBe('none before during');
+    });
+    await storage.customer('b').update('doc', () => undefined);
+    const next = await reopen();
+    expect(textOf(await next.customer('a').read('doc'))).toBe('none before during');
+    expect(await labelsOf(next)).toEqual(['a']);
+  });
+
   it('lists the customers that have data, and creates none by reading', async () => {
     const { storage } = await makeWorld();
-    await storage.customer('aa1').write('doc', bytesOf(''));
-    await (await runEngine(storage.customer('aa2').consensus())).consensus.stop();
+    await withCustomer(storage, 'aa1', (customer) => customer.write('doc', bytesOf('')));
+    await withCustomer(storage, 'aa2', (customer) => commitOn(customer, []));
     await storage.customer('stranger').read('doc');
-    expect(await storage.customer('stranger').salvageLog()).toEqual({ damage: null, lastIndex: 0, keptAt: null });
+    const salvage = await withCustomer(storage, 'stranger', (customer) => customer.salvageLog());
+    expect(salvage).toEqual({ damage: null, lastIndex: 0, keptAt: null });
     expect(await storage.customer('aa1').hasLog()).toBe(false);
     expect(await storage.customer('aa2').hasLog()).toBe(true);
     expect(await labelsOf(storage)).toEqual(['aa1', 'aa2']);
@@ -55,18 +115,18 @@ function documentCases(makeWorld: () => Promise<StorageWorld>): void {
 
   it("keeps each customer's usage files apart", async () => {
     const { storage, reopen } = await makeWorld();
-    const { fileSystem, folder } = storage.customer('a').usage;
-    await fileSystem.makeFolder(folder);
-    const file = await fileSystem.open(`${folder}/draft`, 'create');
-    await file.write(bytesOf('line'), 0, 4, 0);
-    await file.close();
-    await fileSystem.rename(`${folder}/draft`, `${folder}/day`);
+    await withCustomer(storage, 'a', writeUsage);
     const next = await reopen();
-    const own = next.customer('a').usage;
-    const other = next.customer('b').usage;
-    await other.fileSystem.makeFolder(other.folder);
-    expect(await own.fileSystem.list(own.folder)).toEqual(['day']);
-    expect(await other.fileSystem.list(other.folder)).toEqual([]);
+    const { storage: own } = await take(next, 'a');
+    const { storage: neighbor } = await take(next, 'b');
+    expect(await usageFilesOf(own)).toEqual(['day']);
+    expect(await usageFilesOf(neighbor)).toEqual([]);
+    const file = await own.usage.fileSystem.open(`${own.usage.folder}/day`, 'read');
+    const bytes = new Uint8Array(4);
+    await file.read(bytes, bytes.length, 0);
+    await file.close();
+    expect(textOf(bytes)).toBe('line');
+    const other = neighbor.usage;
     await expect(other.fileSystem.open(`${other.folder}/day`, 'read')).rejects.toMatchObject({ code: 'ENOENT' });
   });
 }
@@ -74,10 +134,13 @@ function documentCases(makeWorld: () => Promise<StorageWorld>): void {
 function logCases(makeWorld: () => Promise<StorageWorld>): void {
   it('lets a server with another key continue the log in a higher term, without a timer', async () => {
     const { storage, reopen } = await makeWorld();
-    const first = await runEngine(storage.customer('a').consensus(), 'old key');
+    const tenure = await take(storage, 'a');
+    const first = await runEngine(tenure.storage.consensus(), 'old key');
     await first.commit(['one', 'x'.repeat(commandBytesMax)]);
     await first.consensus.stop();
-    const second = await runEngine((await reopen()).customer('a').consensus(), 'new key');
+    await tenure.release(true);
+    const { storage: next } = await take(await reopen(), 'a');
+    const second = await runEngine(next.consensus(), 'new key');
     expect(second.record).toBe('old key');
     expect(second.machine.list).toEqual(first.machine.list);
     expect(await second.consensus.propose(bytesOf('three'))).toEqual({ index: 3, result: 3 });
@@ -90,11 +153,14 @@ function logCases(makeWorld: () => Promise<StorageWorld>): void {
   it('compacts while commands arrive, so that waking applies few entries', async () => {
     const { storage, reopen } = await makeWorld();
     const commands = numbered(5 * snapshotEntries);
-    const first = await runEngine(storage.customer('a').consensus());
+    const tenure = await take(storage, 'a');
+    const first = await runEngine(tenure.storage.consensus());
     for (let at = 0; at < commands.length; at += 4)
       await Promise.all(commands.slice(at, at + 4).map((command) => first.consensus.propose(bytesOf(command))));
     await first.consensus.stop();
-    const second = await runEngine((await reopen()).customer('a').consensus());
+    await tenure.release(true);
+    const { storage: next } = await take(await reopen(), 'a');
+    const second = await runEngine(next.consensus());
     expect(second.machine.list).toEqual(commands);
     expect(second.machine.applied).toBeLessThan(commands.length);
     await second.consensus.stop();
@@ -102,19 +168,21 @@ function logCases(makeWorld: () => Promise<StorageWorld>): void {
 
   it('has one writer for each log, and keeps logs apart', async () => {
     const { storage } = await makeWorld();
-    const running = await runEngine(storage.customer('a').consensus());
+    const { storage: customer } = await take(storage, 'a');
+    const running = await runEngine(customer.consensus());
     await running.commit(['one']);
-    await expect(runEngine(storage.customer('a').consensus())).rejects.toMatchObject({ code: 'STORE_IN_USE' });
-    await expect(storage.customer('a').salvageLog()).rejects.toMatchObject({ code: 'STORE_IN_USE' });
-    const other = await runEngine(storage.customer('b').consensus());
+    await expect(runEngine(customer.consensus())).rejects.toMatchObject({ code: 'STORE_IN_USE' });
+    await expect(customer.salvageLog()).rejects.toMatchObject({ code: 'STORE_IN_USE' });
+    const other = await runEngine((await take(storage, 'b')).storage.consensus());
     expect(other.machine.list).toEqual([]);
     await Promise.all([running.consensus.stop(), other.consensus.stop()]);
-    expect(await storage.customer('a').salvageLog()).toEqual({ damage: null, lastIndex: 1, keptAt: null });
+    expect(await customer.salvageLog()).toEqual({ damage: null, lastIndex: 1, keptAt: null });
   });
 
   it('takes no command while it is suspended, and leads a new term afterwards', async () => {
     const { storage } = await makeWorld();
-    const { consensus, machine, commit } = await runEngine(storage.customer('a').consensus());
+    const { storage: customer } = await take(storage, 'a');
+    const { consensus, machine, commit } = await runEngine(customer.consensus());
     const dropped = consensus.propose(bytesOf('dropped'));
     consensus.suspend('a reason');
     await expect(dropped).rejects.toMatchObject({ code: 'NOT_IN_CONTROL' });
@@ -124,5 +192,46 @@ function logCases(makeWorld: () => Promise<StorageWorld>): void {
     expect(machine.list).toEqual(['one']);
     expect(consensus.status().term).toBe(2);
     await consensus.stop();
+  });
+}
+
+function eraseCases(makeWorld: () => Promise<StorageWorld>): void {
+  it("erases one customer's log, documents and usage record", async () => {
+    const { storage, reopen } = await makeWorld();
+    for (const label of ['a', 'b'])
+      await withCustomer(storage, label, async (customer) => {
+        await commitOn(customer, ['one']);
+        await customer.write('doc', bytesOf('text'));
+        await writeUsage(customer);
+      });
+    await withCustomer(storage, 'a', async (customer) => {
+      await customer.erase();
+      expect(await customer.read('doc')).toBeUndefined();
+      expect(await customer.hasLog()).toBe(false);
+    });
+
+    const next = await reopen();
+    expect(await labelsOf(next)).toEqual(['b']);
+    const contentsOf = async (customer: CustomerStorage) => ({
+      document: textOf(await customer.read('doc')),
+      files: await usageFilesOf(customer),
+      log: await commitOn(customer, ['two']),
+    });
+    expect(await withCustomer(next, 'a', contentsOf)).toEqual({ document: undefined, files: [], log: ['two'] });
+    expect(await withCustomer(next, 'b', contentsOf)).toEqual({
+      document: 'text',
+      files: ['day'],
+      log: ['one', 'two'],
+    });
+  });
+
+  it('erases nothing while the server runs', async () => {
+    const { storage } = await makeWorld();
+    const { storage: customer } = await take(storage, 'a');
+    const running = await runEngine(customer.consensus());
+    await running.commit(['one']);
+    await expect(customer.erase()).rejects.toMatchObject({ code: 'STORE_IN_USE' });
+    await running.consensus.stop();
+    expect(await commitOn(customer, [])).toEqual(['one']);
   });
 }

@@ -1,0 +1,34 @@
+import { LicError } from '@lic/interfaces';
+import type { Fault } from '@lic/postgres';
+
+/** Puts a fault of the database `name` into the words and codes of a storage. */
+export function errorOf(name: string, { kind, message, codes }: Fault): LicError {
+  const failed = (text: string): LicError =>
+    new LicError('STORE_FAILED', text, { retryable: true, details: { kind, codes } });
+  const cause = `The database ${name} can't be used: ${message}.`;
+
+  switch (kind) {
+    case 'noDatabase':
+      return failed(`The database ${name} does not exist. Create it with createdb.`);
+    case 'noTable':
+      return tablesIncomplete(name);
+    case 'standbyMissing':
+      return failed(`The database ${name} can't record changes: ${message}. Start a stand-by.`);
+    case 'behind':
+      return failed(`${cause} Start the newer primary. If there is none, start one process with --restored.`);
+    case 'severalPrimaries':
+      return failed(`${cause} Stop the one that should not be a primary.`);
+    case 'full':
+      return failed(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
+    case 'contended':
+    case 'unavailable':
+      return failed(cause);
+  }
+}
+
+export function tablesIncomplete(name: string): LicError {
+  const advice = 'If a restore is running, wait for its end.';
+  return new LicError('STORE_FAILED', `${name} lacks some tables or rows of hosted seats. ${advice}`, {
+    retryable: true,
+  });
+}

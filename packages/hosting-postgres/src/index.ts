@@ -1,0 +1,8 @@
+/**
+ * Keeps hosted customers in PostgreSQL, for any number of hosting processes.
+ *
+ * @packageDocumentation
+ */
+export { openPostgresStore, type PostgresStoreOptions } from './postgres-store.ts';
+export { postgresPlace } from './copy/postgres-place.ts';
+export { postgresMailboxes } from './mailboxes.ts';
