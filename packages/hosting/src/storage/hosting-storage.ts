@@ -94,7 +94,7 @@ export type SharingProblem = 'storage' | 'lostCommits' | 'version' | 'clockDiffe
 
 /** What a storage adds if several processes have it at once. */
 export interface Sharing {
-  /** This process among the others. */
+  /** This process among the others. It changes when the storage is restored. */
   readonly processId: string;
   readonly problems: readonly SharingProblem[];
   /** Whether this process takes further customers. */

@@ -10,10 +10,10 @@ interface ConfirmerParts {
   readonly logger: Logger;
   readonly store: SharedStore;
   readonly tenures: Tenures;
-  readonly processId: string;
   readonly ledgerVersionMax: number;
 }
 
+const processIdBytes = 12;
 /** After a silence of this length, a missing row is no sign of lost commits: the store may have forgotten it. */
 const rememberedMs = 7 * dayMs;
 
@@ -27,6 +27,7 @@ export class Confirmer {
   readonly clock: ClockCheck;
   readonly #parts: ConfirmerParts;
   #state: StoreState = { nowMs: 0, epoch: 0, hasLostCommits: false, ledgerVersion: 0, others: [] };
+  #processId: string;
   #beat = 0;
   /** Whether this process has found commits of the present epoch missing. */
   #hasFoundLoss = false;
@@ -44,6 +45,11 @@ export class Confirmer {
   constructor(parts: ConfirmerParts) {
     this.#parts = parts;
     this.clock = new ClockCheck(parts.runtime);
+    this.#processId = newProcessId(parts.runtime);
+  }
+
+  get processId(): string {
+    return this.#processId;
   }
 
   /** What the last confirming write has read. */
@@ -128,12 +134,12 @@ export class Confirmer {
   }
 
   async #confirm(): Promise<void> {
-    const { runtime, store, tenures, processId, ledgerVersionMax } = this.#parts;
+    const { runtime, store, tenures, ledgerVersionMax } = this.#parts;
     this.#sentAtMs = runtime.monotonic();
     if (this.#sentAtMs - this.#answeredAtMs > rememberedMs) this.#beat = 0;
     const isOfAll = this.#isFailing || this.#sentAtMs - this.#checkedAllAtMs >= sharedLimits.checkAllEveryMs;
     const check = tenures.beginCheck(isOfAll);
-    const process = { id: processId, ledgerVersionMax, isReady: this.problems.length === 0 };
+    const process = { id: this.#processId, ledgerVersionMax, isReady: this.problems.length === 0 };
     const answer = await store.confirm({ process, knownBeat: this.#beat, labels: check.labels });
     if (this.#isStopped) return;
     if (isOfAll) this.#checkedAllAtMs = this.#sentAtMs;
@@ -179,15 +185,18 @@ export class Confirmer {
   }
 
   /** The process's memory concerns the data before the restore, so it proves nothing any more. */
-  #beginEpoch({ hasLostCommits }: StoreState): void {
-    const { logger, tenures } = this.#parts;
-    if (hasLostCommits)
+  #beginEpoch({ epoch, hasLostCommits }: StoreState): void {
+    const { runtime, logger, tenures } = this.#parts;
+    // Epochs only grow, so an earlier one is from a backup that was made before the last restore.
+    this.#hasFoundLoss = epoch < this.#state.epoch;
+    if (hasLostCommits || this.#hasFoundLoss)
       logger.error('the database has lost commits, so nothing is granted until a process is started with --restored');
     else if (this.#state.epoch !== 0)
       logger.warn('the database was restored, so new checkouts wait until older leases have ended');
     tenures.endAll();
+    // Restored rows may name this process as their owner. They become orphans only if that id falls silent.
+    if (this.#state.epoch !== 0) this.#processId = newProcessId(runtime);
     this.#beat = 0;
-    this.#hasFoundLoss = false;
   }
 
   /** Servers may use a ledger version once all running processes know it (guarantee M8 Ledger versions). */
@@ -198,4 +207,8 @@ export class Confirmer {
     await store.raiseLedgerVersion(ledgerVersion);
     this.#state = { ...this.#state, ledgerVersion };
   }
+}
+
+function newProcessId(runtime: Runtime): string {
+  return Buffer.from(runtime.random(processIdBytes)).toString('hex');
 }

@@ -58,7 +58,6 @@ export async function openSharedStorage(
 
 class SharedStorage implements HostingStorage, Sharing {
   readonly name: string;
-  readonly processId: string;
   readonly sharing: Sharing = this;
   readonly #store: SharedStore;
   readonly #options: SharedStorageOptions;
@@ -72,12 +71,14 @@ class SharedStorage implements HostingStorage, Sharing {
   constructor(store: SharedStore, options: SharedStorageOptions) {
     const { runtime, logger, ledgerVersionMax = ledgerVersions.max } = options;
     this.name = store.name;
-    this.processId = Buffer.from(runtime.random(tokenBytes)).toString('hex');
     this.#store = store;
     this.#options = options;
     this.#batches = batchesOf(store);
-    const { processId } = this;
-    this.#confirmer = new Confirmer({ runtime, logger, store, tenures: this.#tenures, processId, ledgerVersionMax });
+    this.#confirmer = new Confirmer({ runtime, logger, store, tenures: this.#tenures, ledgerVersionMax });
+  }
+
+  get processId(): string {
+    return this.#confirmer.processId;
   }
 
   get lossNoticedAtMs(): number {

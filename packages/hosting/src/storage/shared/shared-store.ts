@@ -69,7 +69,7 @@ export interface DocumentKey {
 
 /** What one run of a hosting process says about itself. */
 export interface ProcessFacts {
-  /** Random, and new at each start. */
+  /** Random, and new at each start and in each epoch. */
   readonly id: string;
   readonly ledgerVersionMax: number;
   /** Whether it takes further customers. */
