@@ -13,6 +13,15 @@ export const hostingLimits = {
    * wake-up in this time, and the process needs no rate limiter for a customer who sleeps.
    */
   restMs: 10_000,
+  /** How many wake-ups may be in flight, and for how long one counts as in flight. */
+  wakeUps: { inFlightMax: 32, countedMsMax: 250 },
+  load: {
+    measureEveryMs: 500,
+    /** How long the process counts as overloaded after a sign of it. That spans two of each server's own checks. */
+    overloadLastsMs: 5_000,
+    /** The estimate of the time that another process takes to wake one customer's server. */
+    wakeUpMs: 10,
+  },
   /** The longest time between two successful pulls of a customer who is awake. Jitter shortens it by up to a fifth. */
   pullEveryMs: 600_000,
   /** The same after a pull that has failed, or that a limit has prevented. */

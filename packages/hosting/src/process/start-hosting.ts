@@ -1,9 +1,9 @@
 import type { HostingSecret } from '@lic/core/internal';
-import { type Connection, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { type Connection, LicError, type Listener, type Logger, type Runtime } from '@lic/interfaces';
 import { writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import { startCustomerServer } from '../customer/customer-server.ts';
-import type { CustomerServer } from '../customer/customer-server-contract.ts';
+import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import { ProcessClock, withNow } from '../customer/process-clock.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { Gate } from './gate.ts';
@@ -12,7 +12,9 @@ import { HostingCounts, type HostingProblem, hostingFamilies } from './hosting-m
 import { maintain } from './maintenance.ts';
 import { OfficeLink, type SendPull } from './office-link.ts';
 import { OrphanWatch } from './orphan-watch.ts';
+import { ProcessLoad } from './process-load.ts';
 import { StorageProbe } from './storage-probe.ts';
+import { type WakeCause, WakeQueue } from './wake-queue.ts';
 
 type Administer = CustomerServer['administer'];
 
@@ -41,12 +43,14 @@ export interface HostingHealth {
 export interface Hosting extends AsyncDisposable {
   /** Takes a new connection. It is the `onConnection` of a listener with TLS. */
   readonly accept: (connection: Connection) => void;
+  /** Names that listener, so that the clients who wait in it count as the process's load. */
+  watch(listener: Pick<Listener, 'longestWaitMs'>): void;
   /** The number of customers that the process has in memory. */
   readonly customersInMemory: number;
   health(): Promise<HostingHealth>;
   /** The metrics in Prometheus's text format. */
   metrics(): Promise<string>;
-  /** Carries out a request of `lic hosting recover` or `lic hosting time`, and returns its result. */
+  /** Carries out a request of `lic hosting recover`, `erase` or `time`, and returns its result. */
   readonly maintain: (request: unknown) => Promise<unknown>;
   /** Carries out the vendor's admin request on the server of a customer who has been served before. */
   administer(label: string, request: Parameters<Administer>[0]): ReturnType<Administer>;
@@ -56,7 +60,7 @@ export interface Hosting extends AsyncDisposable {
 
 /** Starts a hosting process, which runs a customer's license server from its first connection until it is idle. */
 export async function startHosting(options: HostingOptions): Promise<Hosting> {
-  const { logger, storage, secret, sendPull, version, startServer = startCustomerServer } = options;
+  const { logger, storage, secret, sendPull, version } = options;
   const { sharing } = storage;
   const checkedRuntime = sharing === undefined ? options.runtime : withNow(options.runtime, () => sharing.now());
   const clock = await ProcessClock.open(storage, { runtime: checkedRuntime, logger });
@@ -66,23 +70,38 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   const probe = new StorageProbe(storage, { runtime, logger });
   const customers = new Map<string, HostedCustomer>();
   const onAsleep = (label: string): void => void customers.delete(label);
+  const wakeUps = new WakeQueue(runtime);
+  const load = new ProcessLoad({ runtime, customers, wakeUps });
   const silence = { sinceMs: runtime.monotonic() };
   const parts = { silence, runtime, logger, counts, storage, secret, office, version, startServer, onAsleep };
   const gate = new Gate({
     runtime,
     secret,
     counts,
-    onProved(connection, { id, label }) {
-      void customerOf(label).admit(connection, id);
+    onProved(connection, { id, label, isReturning }) {
+      void inTurn(label, isReturning ? 'returningClient' : 'newClient', (customer) => customer.admit(connection, id));
     },
   });
-  const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt: (label) => customerOf(label).adopt() });
+  const adopt = (label: string): Promise<void> => inTurn(label, 'orphan', (customer) => customer.adopt());
+  const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt });
   let stopped: Promise<void> | undefined;
 
   function customerOf(label: string): HostedCustomer {
     const customer = customers.get(label) ?? new HostedCustomer(label, { ...parts, markAtLossMs: clock.markAtLossMs });
     customers.set(label, customer);
     return customer;
+  }
+
+  /** Runs work at once for a customer who is awake, and otherwise when its turn to wake has come. */
+  function inTurn(label: string, cause: WakeCause, work: (customer: HostedCustomer) => Promise<void>): Promise<void> {
+    const task = (): Promise<void> => work(customerOf(label));
+    return customers.get(label)?.isAwake === true ? task() : wakeUps.run(label, cause, task);
+  }
+
+  async function startServer(serverOptions: CustomerServerOptions): Promise<CustomerServer> {
+    const server = await (options.startServer ?? startCustomerServer)({ ...serverOptions, load });
+    load.serverStarted(server.sessions);
+    return server;
   }
 
   /** A long request of the vendor must wake no server after the others were stopped. */
@@ -95,7 +114,9 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     gate.close();
     orphans?.stop();
     office.close();
+    wakeUps.flush();
     await Promise.all([...customers.values()].map((customer) => customer.stop()));
+    load.stop();
     await clock.close();
   }
 
@@ -128,6 +149,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
 
   return {
     accept: (connection) => gate.accept(connection),
+    watch: (listener) => load.watch(listener),
     get customersInMemory() {
       return customers.size;
     },

@@ -13,6 +13,10 @@ export interface ServerHost {
   openingWaitMs(longestHoldMs: number): number;
   /** For how long no client of the log's sessions can have reached a server, ms; 0 if that is not known. */
   silentForMs(): number;
+  /** Whether the process is too busy to receive all heartbeats in time (guarantee B3 Seats outlast overload). */
+  isOverloaded(): boolean;
+  /** How long it takes until the clients of all its servers have reconnected if the process is lost, ms. */
+  returnMs(): number;
   /** Why a client's message is not served; undefined if it is. Asked before the sender is authenticated. */
   refusalOf(
     message: ClientMessage,

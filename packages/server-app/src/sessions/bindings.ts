@@ -2,6 +2,7 @@ import { SmallMap } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { isOverHttp } from '../edge/clients/over-http.ts';
+import type { ServerHost } from '../options/server-host.ts';
 
 /** The connection that a session is bound to. A session has one at a time (guarantee Q2 One connection). */
 export interface Binding {
@@ -16,24 +17,28 @@ export class Bindings {
   /** The sessions of HTTP callers that are between two requests, and so have no connection. */
   readonly #idleOverHttp = new Set<string>();
   readonly #costMs: (link: ClientLink) => number;
+  readonly #host: Pick<ServerHost, 'returnMs'> | undefined;
   #returnMs = 0;
 
   /**
    * `returnMsOfClient` is the time that a server takes for each client that reconnects, ms. Default: `limits.storm`.
+   * The clients of a server with a `host` reconnect together with those of the host's other servers.
    */
-  constructor(returnMsOfClient?: number) {
+  constructor(returnMsOfClient?: number, host?: Pick<ServerHost, 'returnMs'>) {
+    this.#host = host;
     this.#costMs = ({ isEncrypted }) =>
       returnMsOfClient ?? (isEncrypted ? limits.storm.tlsReconnectMs : limits.storm.reconnectMs);
   }
 
   /** How long it takes until all clients have reconnected if this server is lost, ms. */
   get returnMs(): number {
-    return this.#returnMs;
+    return Math.max(this.#returnMs, this.#host?.returnMs() ?? 0);
   }
 
   /** {@link Bindings.returnMs} if it is long enough to be announced to clients, else undefined. */
   get returnOverMs(): number | undefined {
-    return this.#returnMs < limits.storm.announcedMsMin ? undefined : this.#returnMs;
+    const { returnMs } = this;
+    return returnMs < limits.storm.announcedMsMin ? undefined : returnMs;
   }
 
   /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */

@@ -23,6 +23,7 @@ export class LeaseExtender extends PeriodicTask {
   readonly #parts: LeaseExtenderParts;
   /** A shorter extension that would suffice, and the monotonic time since which it would have sufficed. */
   #lowering: { readonly toMs: number; readonly sinceMs: number } | undefined;
+  #isExtending = false;
 
   constructor(parts: LeaseExtenderParts) {
     super(parts.runtime, checkMs);
@@ -38,18 +39,23 @@ export class LeaseExtender extends PeriodicTask {
   }
 
   protected run(): number {
+    this.check();
+    return checkMs;
+  }
+
+  /** Makes the extension suit this lease, or else the default one. It stays while any call needs it. */
+  check(leaseMs?: number): void {
     const { ledger, runtime } = this.#parts;
     const { settings, ledgerVersion } = ledger.summary();
-    if (settings === null || ledgerVersion < leaseExtensionVersion) return checkMs;
+    if (settings === null || ledgerVersion < leaseExtensionVersion || this.#isExtending) return;
     const inForceMs = ledger.leaseExtensionMs();
-    const neededMs = extensionFor(this.#parts.returnMs(), settings.leaseMs);
+    const neededMs = extensionFor(this.#parts.returnMs(), leaseMs ?? settings.leaseMs);
     if (neededMs >= inForceMs) {
       this.#lowering = undefined;
       if (neededMs > inForceMs) void this.#extend(neededMs);
     } else if (this.#lowering === undefined || neededMs > this.#lowering.toMs) {
       this.#lowering = { toMs: neededMs, sinceMs: runtime.monotonic() };
     } else if (this.#loweredForMs() >= 2 * ledger.longestHoldMs()) void this.#extend(this.#lowering.toMs);
-    return checkMs;
   }
 
   #loweredForMs(): number {
@@ -58,12 +64,14 @@ export class LeaseExtender extends PeriodicTask {
 
   async #extend(byMs: number): Promise<void> {
     const { propose, logger } = this.#parts;
+    this.#isExtending = true;
     try {
       await propose({ kind: 'extendLeases', byMs });
       logger.info('leases are extended because many clients are connected', { byMs });
     } catch (error) {
       logger.debug('leases could not be extended yet', { code: errorCode(error) });
     }
+    this.#isExtending = false;
   }
 }
 

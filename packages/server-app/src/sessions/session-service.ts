@@ -78,7 +78,7 @@ export class SessionService {
   constructor(parts: SessionServiceParts) {
     const { options, runtime, logger, ledger, signerGuard, peers } = parts;
     const { clock, status, isOverloaded, propose, isHalted, activeClock } = parts;
-    const bindings = new Bindings(options.returnMsOfClient);
+    const bindings = new Bindings(options.returnMsOfClient, options.host);
     this.#bindings = bindings;
     this.#parts = parts;
     this.#holds = new HoldTimers({
@@ -99,7 +99,7 @@ export class SessionService {
     this.#disconnects = new Disconnects({ logger, ledger, propose });
     this.#storm = new StormDetector(runtime);
     this.#leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
-    // A hosted server has too few sessions to need longer leases.
+    // A host would pay for this timer thousands of times, so its servers check when they answer.
     if (options.host === undefined) this.#leases.start();
     this.#receipts = new ReceiptSigner({ options, runtime, logger, ledger, peers });
     this.#proposer = new RequestProposer({
@@ -165,7 +165,10 @@ export class SessionService {
     if (message.t === 'checkout' && this.#refusesReusedKey(link, message)) return;
     // The new grant or queue entry may have the session's shortest lease.
     if (reply.kind === 'granted' || reply.kind === 'queued') this.#holds.changed(session);
-    if (reply.kind === 'granted') this.#disconnects.granted(session);
+    if (reply.kind === 'granted') {
+      this.#disconnects.granted(session);
+      this.#checkHostedLease(session);
+    }
     if (isOpening && 'epoch' in reply && reply.kind !== 'refused') this.#bind(session, link, reply.epoch ?? 0);
     if (message.t === 'borrow' && reply.kind === 'borrowed') {
       this.#answer(link, await this.#parts.borrows.borrowed(message, reply.epoch, reply.borrow));
@@ -255,6 +258,7 @@ export class SessionService {
     if (this.#isStopped || view === undefined || !this.#bindings.isBoundTo(session, link, epoch)) {
       return this.#refuseHeartbeat(link, message);
     }
+    this.#checkHostedLease(session);
     const ending = [...this.#endings.of(session)];
     const { returnOverMs } = this;
     this.#answer(link, { t: 'heartbeatAnswer', number, epoch, leaseMs: view.leaseMsMin, ending, returnOverMs });
@@ -318,6 +322,12 @@ export class SessionService {
       if (receipt !== undefined) message.receipt = receipt;
     }
     link.send(message);
+  }
+
+  /** A hosted customer can't size the process, so even a feature's own short lease has to outlast its clients' return. */
+  #checkHostedLease(session: string): void {
+    const { options, ledger } = this.#parts;
+    if (options.host !== undefined) this.#leases.check(ledger.session(session)?.leaseMsMin);
   }
 
   #isBound(link: ClientLink, { session, epoch, id }: SessionMessage): boolean {

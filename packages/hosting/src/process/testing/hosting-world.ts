@@ -12,7 +12,7 @@ import type { ExclusiveStorage } from '../../storage/hosting-storage.ts';
 import { memoryStorage } from '../../storage/memory-storage.ts';
 import { type Hosting, startHosting } from '../start-hosting.ts';
 
-const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };
+export const secretOf = (generation: number): HostingSecret => ({ generation, value: String(generation).repeat(64) });
 const certificateSha256 = 'c'.repeat(64);
 const nonce = 'n'.repeat(43);
 
@@ -21,7 +21,7 @@ export const accessIdOf = (customer: number, key = 1): string => `${labelOf(cust
 
 /** A hello with a valid proof, unless `proved` changes what the proof is made of. */
 export function helloOf(id: string, proved: { secret?: string; nonce?: string; certificateSha256?: string } = {}) {
-  const access = { id, secret: proved.secret ?? accessSecretOf(secret, id) };
+  const access = { id, secret: proved.secret ?? accessSecretOf(secretOf(1), id) };
   const proof = accessProofOf(access, { nonce, certificateSha256, ...proved });
   return { t: 'hello', protocol: { min: 1, max: 3 }, nonce, agent: 'test', access: { id, proof } };
 }
@@ -104,6 +104,12 @@ export class HostingWorld {
   storage: ExclusiveStorage = memoryStorage(this.#context);
   /** With `forgetful`, the office handles a pull, and its answer is lost. */
   office: 'up' | 'down' | 'silent' | 'forgetful' = 'up';
+  /** The time that the office takes for an answer, ms. */
+  officeMs = 0;
+  /** Makes the text of a license file. */
+  licenseOf = async ({ label }: HostingPullBody, file: number): Promise<string> => `${label} file ${file}`;
+  /** The secret of the next process, and of the proofs of {@link connect}. */
+  secret = secretOf(1);
   hasTls = true;
   /** What the next connections name in their TLS handshake. */
   tlsName: string | undefined;
@@ -114,6 +120,8 @@ export class HostingWorld {
   /** The customers whose servers fail to start. */
   readonly damaged = new Set<number>();
   starts = 0;
+  /** How long a server takes to start. */
+  startMs = 5;
   hosting!: Hosting;
 
   static async start(): Promise<HostingWorld> {
@@ -170,7 +178,8 @@ export class HostingWorld {
 
   /** Connects with a valid proof, and waits for the answer. */
   async connect(customer: number, key = 1): Promise<Caller> {
-    const caller = await this.dial(JSON.stringify(helloOf(accessIdOf(customer, key))));
+    const id = accessIdOf(customer, key);
+    const caller = await this.dial(JSON.stringify(helloOf(id, { secret: accessSecretOf(this.secret, id) })));
     await this.world.run({ until: () => caller.outcome !== 'waiting', forMs: 60_000 });
     return caller;
   }
@@ -189,7 +198,7 @@ export class HostingWorld {
     };
     this.hosting = await startHosting({
       ...this.#context,
-      secret,
+      secret: this.secret,
       storage: { ...storage, customer },
       sendPull: (body) => this.#answer(body),
       startServer: (options) => this.#startServer(options),
@@ -201,7 +210,7 @@ export class HostingWorld {
     const isOwn = (server: EchoServer) => server.options.identity.publicKey === options.identity.publicKey;
     if (this.servers.some((server) => isOwn(server) && !server.isStopped)) throw new Error('The log is in use.');
     if ([...this.damaged].some((one) => options.license.startsWith(labelOf(one)))) throw new Error('Damaged log.');
-    await new Promise<void>((resolve) => this.runtime.setTimer(5, resolve));
+    await new Promise<void>((resolve) => this.runtime.setTimer(this.startMs, resolve));
     this.servers.push(new EchoServer(options));
     return this.server;
   }
@@ -217,10 +226,11 @@ export class HostingWorld {
     if (this.office === 'silent') return new Promise(() => {});
     if (startId !== undefined && !this.#firstStarts.has(label)) this.#firstStarts.set(label, startId);
     if (this.office === 'forgetful') throw new Error('The answer was lost.');
+    if (this.officeMs > 0) await new Promise<void>((resolve) => this.runtime.setTimer(this.officeMs, resolve));
     const sale = this.#saleOf(label);
     return {
       ...sale,
-      ...(sale.file !== knownFile && { license: `${label} file ${sale.file}` }),
+      ...(sale.file !== knownFile && { license: await this.licenseOf(body, sale.file) }),
       vendorKeys: ['vendor'],
       isFirstStart: startId !== undefined && this.#firstStarts.get(label) === startId,
     };

@@ -89,8 +89,9 @@ export function composeEdge(
   return { hub, router, pages, counts };
 }
 
-/** Whether clients wait for the server to read their messages, or many clients reconnect after a failover. */
-export function isOverloaded({ hub, member }: ComposedServer, supervisor: SupervisorHandle): boolean {
+/** Whether clients wait for the server or its host to read their messages, or many reconnect after a failover. */
+export function isOverloaded({ options, hub, member }: ComposedServer, supervisor: SupervisorHandle): boolean {
+  if (options.host?.isOverloaded() === true) return true;
   const longestWaitMs = Math.max(hub.longestWaitMs, supervisor.longestWaitMs());
   return longestWaitMs > limits.storm.waitMsMin || member?.term.sessions?.isReconnectStorm === true;
 }
