@@ -35,3 +35,30 @@ tests:
           - { labels: '{alertname="LicHostingOfficeFailing"}', value: 1 }
           - { labels: '{alertname="LicHostingOfficeOutdated"}', value: 1 }
           - { labels: '{alertname="LicHostingClockLeapt"}', value: 1 }
+
+  - name: each problem of processes on PostgreSQL has its own alert, which names the cause
+    interval: 1m
+    input_series:
+      - { series: 'lic_hosting_problems{job="hosting", instance="a", kind="lostCommits"}', values: "0 1 0" }
+      - { series: 'lic_hosting_problems{job="hosting", instance="b", kind="version"}', values: "0 1 0" }
+      - { series: 'lic_hosting_problems{job="hosting", instance="c", kind="clockDiffers"}', values: "0 1 0" }
+      - { series: 'lic_hosting_problems{job="hosting", instance="d", kind="spread"}', values: "0 1 0" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples:
+          - { labels: '{alertname="LicHostingCommitsLost", instance="a"}', value: 1 }
+          - { labels: '{alertname="LicHostingVersionTooOld", instance="b"}', value: 1 }
+          - { labels: '{alertname="LicHostingClockDiffers", instance="c"}', value: 1 }
+          - { labels: '{alertname="LicHostingCustomerSpread", instance="d"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples: []
+    alert_rule_test:
+      - alertname: LicHostingCustomerSpread
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { severity: warning, job: hosting, instance: d, kind: spread }
+            exp_annotations:
+              summary: A balancer spreads one customer over d and other processes, which disconnects its clients.
+              description: Let each balancer hash by the TLS name, with the same list of processes. The log has the customer's label.

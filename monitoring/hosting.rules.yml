@@ -1,4 +1,4 @@
-# Rules for a vendor's hosting process, lic hosting serve --http-listen. Name its job "hosting".
+# Rules for a vendor's hosting processes, lic hosting serve --http-listen. Name their job "hosting".
 # No rule counts refused connections, because anybody can cause those.
 groups:
   - name: lic-hosting
@@ -9,7 +9,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: The hosting process {{ $labels.instance }} does not answer.
-          description: Holders lose their seats when their leases end, by default after five minutes. Read its log.
+          description: Unless another process serves them, holders lose their seats when their leases end, by default after five minutes. Read its log.
 
       - alert: LicHostingStorageFailing
         expr: lic_hosting_problems{kind="storage"} > 0
@@ -17,7 +17,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} can't write to its storage, so it grants no seats."
-          description: Its log has the cause, such as a full disk.
+          description: Its log has the cause, such as a full disk, or a database without a primary or a stand-by.
 
       - alert: LicHostingCustomerFailing
         expr: increase(lic_hosting_failures_total{kind=~"server|storage|license"}[10m]) > 0
@@ -50,3 +50,31 @@ groups:
         annotations:
           summary: The clock of {{ $labels.instance }} has leapt.
           description: If it is wrong, correct it now, because license time follows after ten minutes.
+
+      - alert: LicHostingCommitsLost
+        expr: lic_hosting_problems{kind="lostCommits"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The database of {{ $labels.instance }} has lost commits or was restored, so no process serves seats."
+          description: Start one process with --restored now, before the holders' leases end.
+
+      - alert: LicHostingVersionTooOld
+        expr: lic_hosting_problems{kind="version"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} lacks the ledger version of the other processes, so it takes no customer."
+          description: Upgrade lic on that machine.
+
+      - alert: LicHostingClockDiffers
+        expr: lic_hosting_problems{kind="clockDiffers"} > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from the database's, so it takes no further customer."
+          description: Correct that machine's clock. If all processes say this, correct the database's.
+
+      - alert: LicHostingCustomerSpread
+        expr: lic_hosting_problems{kind="spread"} > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A balancer spreads one customer over {{ $labels.instance }} and other processes, which disconnects its clients."
+          description: Let each balancer hash by the TLS name, with the same list of processes. The log has the customer's label.

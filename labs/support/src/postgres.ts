@@ -20,6 +20,12 @@ export const whyNoPostgres: string | undefined = programs === undefined ? "needs
 /** The password of `lic`, an ordinary role that owns each database. */
 export const postgresPassword = 'open-sesame';
 
+/** The manual's `synchronous_standby_names` for three nodes. */
+export const quorumOfStandbys = 'ANY 1 (*)';
+
+/** The manual's query for how much of the write-ahead log a stand-by has. */
+export const selectReceived = 'select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn())';
+
 /** The user for PostgreSQL and PgBouncer, which refuse to run as root. */
 export function account(): { uid?: number; gid?: number } {
   const id = (flag: string): number => Number(execFileSync('id', [flag, 'nobody'], { encoding: 'utf8' }));
@@ -210,7 +216,7 @@ export class PostgresCluster implements AsyncDisposable {
   async addQuorum(): Promise<void> {
     const { primary, directory } = this;
     // The copies inherit both settings. The second lets a stand-by catch up after it was down.
-    await primary.configure('synchronous_standby_names', 'ANY 1 (*)');
+    await primary.configure('synchronous_standby_names', quorumOfStandbys);
     await primary.configure('wal_keep_size', '256MB');
     for (const offset of [10, 20]) {
       const standby = new PostgresServer(primary.port + offset, directory.at(`standby${offset}`), primary.programs);
@@ -229,13 +235,12 @@ export class PostgresCluster implements AsyncDisposable {
 
   /** After the primary was killed: promotes the stand-by that is furthest ahead, and lets the other follow it. */
   async failOver(): Promise<void> {
-    const received = "select greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0'";
     const candidates = await Promise.all(
       this.standbys.map(async (server) => {
         // A receiver may still be writing what the primary sent last.
         const receivers = "select count(*) from pg_stat_wal_receiver where status = 'streaming'";
         await until('the stand-by has lost its primary', async () => (await server.sql(receivers)) === '0');
-        return { server, bytes: Number(await server.sql(received)) };
+        return { server, bytes: Number(await server.sql(`${selectReceived} - '0/0'`)) };
       }),
     );
     const [furthest, ...others] = candidates.sort((one, other) => other.bytes - one.bytes);

@@ -2,9 +2,12 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 const directory = new URL('../../../../docs/operations/', import.meta.url);
 
-/** The text of docs/operations, the notices' page and the chart's README. The tests in `../installed` cover install.md. */
+/** The tests in `../installed` and `../hosting` cover these. */
+const otherPages = ['install.md', 'hosting-cluster.md'];
+
+/** The text of docs/operations, the notices' page and the chart's README. */
 export const page = [...readdirSync(directory), '../reference/notices.md', '../../packaging/helm/lic/README.md']
-  .filter((name) => name !== 'install.md')
+  .filter((name) => !otherPages.includes(name))
   .map((name) => readFileSync(new URL(name, directory), 'utf8'))
   .join('\n');
 
