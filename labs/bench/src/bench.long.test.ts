@@ -1,4 +1,5 @@
 import { whyNoLocalCluster } from '@lic/consensus-etcd/local-cluster';
+import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { RunningProcess } from '@lic/support/lic-process';
 import { labProgram } from '@lic/support/repository';
 import { expect, it } from 'vitest';
@@ -11,6 +12,7 @@ it.for(Object.keys(parts))('the part %s runs, and prints figures', { timeout: 30
   const missing =
     (needEtcd.includes(part) ? whyNoLocalCluster() : undefined) ?? (part === 'regions' ? whyNoDelay() : undefined);
   skip(missing !== undefined, missing);
+  skip(part === 'hosting-failover' && whyNoHostingCluster !== undefined, whyNoHostingCluster);
   await using bench = new RunningProcess(process.execPath, labProgram('bench', 'main'), '--tiny', '--only', part);
   expect(await bench.ended(), bench.lines.join('\n')).toBe(0);
   const figures = bench.lines.slice(2).join('\n');

@@ -35,7 +35,8 @@ async function main(): Promise<void> {
     return writeJson({ pairs: await compareWith(against, { quick: isQuick, only }, console.log) });
 
   const loads = clients === undefined ? undefined : parseLoads(clients);
-  const sizes = { ...plans[plan], ...(loads && { peakLoads: loads, coldStarts: loads }) };
+  const hosting = { ...plans[plan].hosting, ...options.hosting };
+  const sizes = { ...plans[plan], hosting, ...(loads && { peakLoads: loads, coldStarts: loads }) };
   const report = new Report(console.log);
   for (const measure of choose(parts, only)) {
     await measure(sizes, report, clientModules(clientBuild));

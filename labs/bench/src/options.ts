@@ -10,6 +10,9 @@ export const benchOptions = {
   against: { type: 'string' },
   clients: { type: 'string' },
   'client-build': { type: 'string' },
+  customers: { type: 'string' },
+  awake: { type: 'string' },
+  lease: { type: 'string' },
   'write-docs': { type: 'boolean' },
   render: { type: 'boolean' },
 } as const;
@@ -45,7 +48,17 @@ export function parseOptions(args: readonly string[]) {
     against: values.against,
     clients: values.clients,
     clientBuild: values['client-build'],
+    hosting: {
+      ...(values.customers !== undefined && { customers: countOf('customers', values.customers) }),
+      ...(values.awake !== undefined && { awake: countOf('awake', values.awake) }),
+      ...(values.lease !== undefined && { leaseSeconds: countOf('lease', values.lease) }),
+    },
   };
+}
+
+function countOf(option: string, text: string): number {
+  if (!/^[1-9]\d*$/.test(text)) throw new Error(`--${option} needs a whole number above 0, not ${text}`);
+  return Number(text);
 }
 
 /** The parts that `--only` names, or all. Throws if a name is unknown. */

@@ -1,5 +1,6 @@
 import { startLocalCluster } from '@lic/consensus-etcd/local-cluster';
 import { runtime } from '@lic/runtime';
+import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { quantile, shownMs } from '@lic/support/quantiles';
 import { startTriad } from './build.ts';
 import { clientFeature, measureClients } from './clients/client-costs.ts';
@@ -17,6 +18,7 @@ import { reportFailovers } from './failover/report.ts';
 import { measureFloods } from './flood/flood.ts';
 import { floodKinds } from './flood/kinds.ts';
 import { measureDisk } from './floor/disk-rate.ts';
+import { measureHostingFailover } from './hosting/failover.ts';
 import { measureHosting } from './hosting/hosted-seats.ts';
 import { measureFirstCheckouts } from './jobs/first-checkouts.ts';
 import { measureShortJobs } from './jobs/short-jobs.ts';
@@ -115,4 +117,8 @@ export const parts: Readonly<Record<string, Part>> = {
   office: ({ office }, report) => measureOffice(office, report),
   activations: ({ office }, report) => measureActivations(office, report),
   hosting: ({ hosting }, report) => measureHosting(hosting, report),
+  'hosting-failover': async ({ hosting }, report) => {
+    if (whyNoHostingCluster === undefined) await measureHostingFailover(hosting, report);
+    else report.note(`hosting-failover left out: ${whyNoHostingCluster}`);
+  },
 };

@@ -22,6 +22,7 @@ function saleOf(journal: string): string {
  * sale with other names and labels. The first `served` get their own server key and license file, and are returned.
  */
 export async function generateCustomers(vendor: HostingVendor, count: number, served: number): Promise<Access[]> {
+  if (served >= count) throw new Error(`This run serves ${served} customers, so --customers must be higher.`);
   const { access } = await vendor.redeem(await vendor.sell(original, '1y'));
   await vendor.stopOffice();
   const secret = await vendor.secret();
