@@ -24,6 +24,8 @@ export class HostingVendor implements AsyncDisposable {
   address = 'tls://127.0.0.1:0';
   monitoringUrl = '';
   readonly #features: readonly object[];
+  #addresses: readonly string[] = [];
+  #generation = 1;
   #office: LicProcess | undefined;
   #hosting: LicProcess | undefined;
 
@@ -69,6 +71,13 @@ export class HostingVendor implements AsyncDisposable {
     return secret;
   }
 
+  /** Raises the generation in the catalog, and writes the next secret. The hosting process takes it at its next start. */
+  async replaceSecret(): Promise<void> {
+    this.#generation++;
+    await this.writeCatalog(...this.#addresses);
+    await this.#lic('office', 'hosting-secret', '-o', this.directory.at('hosting.secret'));
+  }
+
   /** Sells one hosted `studio` to the licensee `Test`, and returns the key. `term` is as for `lic sell --for`. */
   async sell(customer: string, term: string): Promise<string> {
     const order = ['--product', 'studio=1', '--licensee', 'Test', '--for', term, '--hosted'];
@@ -85,8 +94,9 @@ export class HostingVendor implements AsyncDisposable {
 
   /** Writes the catalog, with these addresses for hosted seats. */
   writeCatalog(...addresses: readonly string[]): Promise<void> {
+    this.#addresses = addresses;
     const products = { studio: { features: this.#features } };
-    const catalog = { vendor: 'acme', hosting: { addresses }, products };
+    const catalog = { vendor: 'acme', hosting: { addresses, generation: this.#generation }, products };
     return writeFile(`${this.office}/catalog.yaml`, JSON.stringify(catalog));
   }
 
@@ -100,8 +110,8 @@ export class HostingVendor implements AsyncDisposable {
     await this.#office?.stop('SIGTERM');
   }
 
-  async startHosting(): Promise<void> {
-    const files = ['--secret', this.directory.at('hosting.secret'), '--data', this.data];
+  async startHosting(data = this.data): Promise<void> {
+    const files = ['--secret', this.directory.at('hosting.secret'), '--data', data];
     const ports = ['--listen', new URL(this.address).host, '--http-listen', '127.0.0.1:0'];
     this.#hosting = new LicProcess('hosting', 'serve', '--office-url', this.officeUrl, ...files, ...ports, '--json');
     const ready = JSON.parse(await this.#hosting.line('"ready"'));

@@ -9,7 +9,11 @@ import {
 import type { VendorProxy } from '@lic/client/node';
 import { readVendorKey } from '../keys/key-files.ts';
 import { usageError } from '../system/usage-error.ts';
+import { refreshableAccess } from './follow-access.ts';
 import { vendorAt } from './vendor-at.ts';
+
+/** How long a refresh after a refusal may take, ms. All clients ask at once after the hosting secret was replaced. */
+const refreshWaitMs = 10_000;
 
 /** The options that choose hosted seats. */
 interface HostedOptions {
@@ -56,7 +60,8 @@ export async function findHostedSeats(
   const fetchRoute = async (): Promise<Route> => {
     if (others.length > 0) throw ambiguous(found);
     const { addresses, access } = await presentRecord(first, proxy);
-    return { servers: addresses, access };
+    const fetchAccess = async () => (await presentRecord(first, proxy, refreshWaitMs)).access;
+    return { servers: addresses, access: access && refreshableAccess(access, fetchAccess) };
   };
   return {
     vendor: first.vendor,

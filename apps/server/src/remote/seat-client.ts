@@ -3,6 +3,7 @@ import { createClient, type NodeClientOptions } from '@lic/client/node';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readAnyText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
+import { followAccess } from './follow-access.ts';
 import {
   accessAs,
   type ConnectOptions,
@@ -74,5 +75,6 @@ async function readTrial({ trial }: SeatClientOptions, hasOtherSource: boolean):
 }
 
 export async function seatClient(options: SeatClientOptions): Promise<ProductClient> {
-  return createClient(await seatClientOptions(options));
+  const toServers = await seatClientOptions(options);
+  return followAccess(createClient(toServers), toServers);
 }

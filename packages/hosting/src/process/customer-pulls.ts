@@ -13,9 +13,10 @@ import {
 } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
+import { namesOtherKey } from './licensed-key.ts';
 import type { OfficeLink, PullKind } from './office-link.ts';
 
-const recordName = 'sale.json';
+export const recordName = 'sale.json';
 const startIdBytes = 18;
 
 interface CustomerPullsParts {
@@ -83,6 +84,11 @@ export class CustomerPulls {
     return this.#record;
   }
 
+  /** Whether the record's file belongs to another generation of the hosting secret, so that no server can start with it. */
+  get hasForeignFile(): boolean {
+    return namesOtherKey(this.#record, this.#parts.identity);
+  }
+
   /** Whether a pull would be allowed now, so that forgetting this object lifts no limit. */
   get isAtRest(): boolean {
     return this.#inFlight === undefined && this.#parts.runtime.monotonic() >= this.#nextAllowedAtMs;
@@ -111,6 +117,15 @@ export class CustomerPulls {
     });
     this.#inFlight = { ended, endedOrOverdue };
     return this.#inFlight;
+  }
+
+  /** Pulls for the vendor, however recent the last pull is. Resolves to whether the answer is stored and in force. */
+  async refresh(): Promise<boolean> {
+    await this.settled();
+    this.#nextAllowedAtMs = Number.NEGATIVE_INFINITY;
+    this.#isCurrent = false;
+    await this.pull('routine').ended;
+    return this.#isCurrent;
   }
 
   /** Pulls regularly from now on. */

@@ -4,7 +4,7 @@ import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import type { CustomerStorage, HostingStorage, TakeRefusal, Tenure } from '../storage/hosting-storage.ts';
 import { CustomerPulls } from './customer-pulls.ts';
-import { admits } from './customer-record.ts';
+import { admits, type CustomerRecord } from './customer-record.ts';
 import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
@@ -44,6 +44,15 @@ interface Running {
   file: number;
 }
 
+type StartRefusal = TakeRefusal | 'office';
+
+/** Why a server does not start, for the vendor. */
+const startRefusalTexts: Record<StartRefusal, string> = {
+  elsewhere: 'Another process has just taken it.',
+  unready: "See the process's health check.",
+  office: 'Its license file belongs to another generation of the hosting secret, and the office has sent no new one.',
+};
+
 /** One customer, from a proved connection until it sleeps again. It wakes and stops the server, and admits clients. */
 export class HostedCustomer {
   readonly #label: string;
@@ -61,6 +70,8 @@ export class HostedCustomer {
   #retryAtMs = Number.NEGATIVE_INFINITY;
   #sleepTimer: Timer | undefined;
   #isStopped = false;
+  /** Whether a start was tried since the record was first read. */
+  #hasTriedStart = false;
 
   constructor(label: string, parts: HostedCustomerParts) {
     this.#label = label;
@@ -126,7 +137,9 @@ export class HostedCustomer {
   }
 
   /** Runs the vendor's work on the server, which wakes for it. */
-  withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
+  async withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
+    const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
+    if (pulls?.hasForeignFile === true) await pulls.pull('routine').ended;
     return this.#forVendor(async () => {
       const opened = await this.#open();
       const refusal = opened && (await this.#startServer(opened));
@@ -137,8 +150,22 @@ export class HostedCustomer {
     });
   }
 
-  #notTaken(refusal: TakeRefusal): LicError {
-    const why = refusal === 'elsewhere' ? 'Another process has just taken it.' : "See the process's health check.";
+  /** Asks the office for the sale now. Undefined if it gives no answer, or an outdated one. */
+  async pullSale(): Promise<CustomerRecord['sale']> {
+    const opened = await this.#forVendor(() => this.#open());
+    return (await opened?.pulls.refresh()) === true ? opened?.pulls.record.sale : undefined;
+  }
+
+  /** Removes the customer's data. The record in memory goes too, or its next change would store all of it again. */
+  erase(): Promise<void> {
+    return this.whileStopped((storage) => {
+      this.#opened = undefined;
+      return storage.erase();
+    });
+  }
+
+  #notTaken(refusal: StartRefusal): LicError {
+    const why = startRefusalTexts[refusal];
     return new LicError('NOT_READY', `The process can't take the customer ${this.#label} now. ${why}`, {
       retryable: true,
     });
@@ -164,8 +191,10 @@ export class HostedCustomer {
     if (pulls.record.sale === undefined) await pulls.pull('routine').ended;
     // An id that the record lacks may belong to a new key or a renewed sale, which only the office knows.
     else if (!admits(pulls.record, accessId)) await pulls.pull('access').ended;
-    else if (this.#running === undefined) await pulls.pull('routine').endedOrOverdue;
-    else return undefined;
+    else if (this.#running !== undefined) return undefined;
+    // After the hosting secret was replaced, the stored file is of no use while the office is slow.
+    else if (pulls.hasForeignFile) await pulls.pull('routine').ended;
+    else await pulls.pull('routine').endedOrOverdue;
 
     const { sale } = pulls.record;
     if (sale === undefined) return 'office';
@@ -223,10 +252,15 @@ export class HostedCustomer {
   }
 
   /** Takes the customer, and starts its server. A failure is noted, and leaves the server stopped. */
-  async #startServer(opened: Opened): Promise<TakeRefusal | undefined> {
+  async #startServer(opened: Opened): Promise<StartRefusal | undefined> {
     const { pulls } = opened;
     if (this.#running !== undefined || !this.#mayStart || pulls.record.sale?.license === undefined) return undefined;
     const { runtime, storage, counts } = this.#parts;
+    // A process with the old secret must not take a customer back from one with the new secret, which has deposed it.
+    // If this read fails, the one after the takeover decides.
+    if (storage.sharing !== undefined && this.#hasTriedStart) await pulls.reread().catch(() => {});
+    this.#hasTriedStart = true;
+    if (pulls.hasForeignFile) return 'office';
     const tenure = await this.#take().catch((error: unknown): TakeRefusal => {
       this.#logger.warn('a customer could not be taken', { why: errorMessage(error) });
       return 'unready';
@@ -236,6 +270,10 @@ export class HostedCustomer {
     let running: Running | undefined;
     try {
       if (storage.sharing !== undefined) await pulls.reread();
+      if (pulls.hasForeignFile) {
+        await tenure.release(undefined);
+        return 'office';
+      }
       await noticeRemoval(storage, { label: this.#label, tenure, nowMs: runtime.now() });
       running = await this.#run(opened, tenure);
       // Until the first connection nothing is granted, so a crash before this write may use the claim again.

@@ -38,10 +38,14 @@ async function vendorsHere(): Promise<readonly string[]> {
 }
 
 /**
- * Returns the present addresses and access of hosted seats. An activation waits for the service at most a second.
+ * Returns the present addresses and access of hosted seats. An activation waits for the service at most `waitMs`.
  * Rejects with the service's final refusal, and with any failure for the key in the variable.
  */
-export async function presentRecord(choice: HostedChoice, proxy: VendorProxy | undefined): Promise<HostedRecord> {
+export async function presentRecord(
+  choice: HostedChoice,
+  proxy: VendorProxy | undefined,
+  waitMs: number = hostedTiming.waitMs,
+): Promise<HostedRecord> {
   const { url, vendor, vendorKeys, licenseId } = choice;
   const product = { vendor, vendorKey: vendorKeys, revoked: {}, localLicenses: true, url, proxy };
   const machine = { directories: licenseDirectories(vendor), identity: thisMachine.identity() };
@@ -54,7 +58,7 @@ export async function presentRecord(choice: HostedChoice, proxy: VendorProxy | u
     const flight = key.refresh(hostedTiming.pauseMsMin).then((result) => {
       verdict = result;
     });
-    await waitAtMost(runtime, flight, key.record === undefined ? hostedTiming.firstWaitMs : hostedTiming.waitMs);
+    await waitAtMost(runtime, flight, key.record === undefined ? hostedTiming.firstWaitMs : waitMs);
     if (key.record === undefined) throw missingRecord(key, verdict);
     const refusal = refusalOf(key, verdict);
     if (refusal !== undefined) throw refusal;
