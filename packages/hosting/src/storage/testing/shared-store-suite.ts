@@ -186,7 +186,7 @@ function takeoverCases(makeScene: MakeScene): void {
       const answers = await Promise.all(
         [one, two].map((user) => user.store.take([user.takeover('a', { expectedTerm })])),
       );
-      expect(answers.flat().sort()).toEqual([false, true]);
+      expect(answers.flat().filter(Boolean)).toHaveLength(1);
       expect(await one.describe('a')).toMatchObject({ term: expectedTerm + 1, owner: answers[0]?.[0] ? 'one' : 'two' });
     }
   });
@@ -437,7 +437,7 @@ function documentCases(makeScene: MakeScene): void {
     for (let round = 0; round < 3; round++) {
       const expected = await store.readDocument(key);
       const swaps = [store, other].map((each, at) => each.swapDocument(key, expected, bytesOf(`${round} ${at}`)));
-      expect((await Promise.all(swaps)).sort()).toEqual([false, true]);
+      expect((await Promise.all(swaps)).filter(Boolean)).toHaveLength(1);
     }
   });
 
