@@ -3,6 +3,7 @@
  *
  * @packageDocumentation
  */
-export { openPostgresStore, type PostgresStoreOptions } from './postgres-store.ts';
+
 export { postgresPlace } from './copy/postgres-place.ts';
 export { postgresMailboxes } from './mailboxes.ts';
+export { openPostgresStore, type PostgresStoreOptions } from './postgres-store.ts';

@@ -27,7 +27,7 @@ const connectionsMin = 3;
  * Opens the store at a `postgres://` URL, and creates its tables if it has none. If the tables are a copy, as from
  * `pg_restore`, the first process that opens them declares a restore.
  *
- * @throws `USAGE` for a wrong URL, `STORE_CLOSED` if the store was moved, `STORE_VERSION` if a newer lic has changed
+ * @throws `USAGE` for a wrong URL, `STORE_MOVED` if the store was moved, `STORE_VERSION` if a newer lic has changed
  * its tables, and `STORE_FAILED` if the database can't be used.
  */
 export async function openPostgresStore(url: string, options: PostgresStoreOptions): Promise<SharedStore> {

@@ -4,11 +4,8 @@
  * @packageDocumentation
  */
 export type { HostingProblem } from './process/hosting-metrics.ts';
-export { type HostingTime, requestRecovery, requestTime } from './process/maintenance.ts';
 export type { SendPull } from './process/office-link.ts';
 export { type Hosting, type HostingHealth, type HostingOptions, startHosting } from './process/start-hosting.ts';
-export { backUpDirectory } from './storage/directory/backup.ts';
-export { serveRequests } from './storage/directory/requests.ts';
 export { type DirectoryStorageOptions, openDirectoryStorage } from './storage/directory-storage.ts';
 export type { CustomerStorage, HostingStorage } from './storage/hosting-storage.ts';
 export { openSharedStorage, type SharedStorageOptions } from './storage/shared/shared-storage.ts';

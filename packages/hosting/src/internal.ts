@@ -1,4 +1,25 @@
 /** What other packages of lic need of this one. It may change in any version. */
+
+export { type HostingTime, requestErasure, requestRecovery, requestTime } from './process/vendor-requests.ts';
+export { copyStorage } from './storage/copy/copy-storage.ts';
+export {
+  assertLive,
+  type CopyRecord,
+  copyRecordSchema,
+  movedAway,
+  notLive,
+  type PlaceState,
+  type ReadPlace,
+  type StoragePlace,
+  type StoredItem,
+} from './storage/copy/storage-place.ts';
+export { endOf } from './storage/customer-log.ts';
+export { directoryPlace } from './storage/directory/directory-place.ts';
+export { directoryMailboxes, openDirectoryInbox } from './storage/directory/requests.ts';
+export { summarizeLog } from './storage/replay-log.ts';
+export { type Inbox, type Mailboxes, serveRequests } from './storage/requests.ts';
+export { type RunningProcess, sharedInbox, sharedMailboxes } from './storage/shared/requests.ts';
+export { sharedLimits } from './storage/shared/shared-limits.ts';
 export {
   type Confirmation,
   type ConfirmRequest,

@@ -37,7 +37,8 @@ it('the vendor backs up the directory, recovers one customer, reads the time, an
   const healthy = await addCustomer(vendor, 'healthy');
   await Promise.all([damaged.useSeat('annabel'), healthy.useSeat('bob')]);
   const backup = vendor.directory.at('backup');
-  expect(await hosting('backup', backup)).toMatchObject({ ok: true, customers: 2, damaged: [] });
+  const copied = await runLic(['hosting', 'copy', vendor.data, backup, '--json']);
+  expect(JSON.parse(copied.stdout)).toMatchObject({ ok: true, customers: 2, damaged: [], isRestore: true });
 
   // A server reads its log only when it starts.
   await vendor.stopHosting();

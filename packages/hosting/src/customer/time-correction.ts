@@ -1,12 +1,13 @@
-import { createLedger, type Ledger } from '@lic/core';
-import { type CustomerLog, chunksOf, endOf, type LogContents } from '../storage/customer-log.ts';
+import { createLedger } from '@lic/core';
+import { type CustomerLog, endOf } from '../storage/customer-log.ts';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
+import { replayLog } from '../storage/replay-log.ts';
 
 /** The license time in the log of a server that is stopped. */
 export async function loggedTimeMs(log: CustomerLog): Promise<number> {
   const { contents, writer } = await log.open();
   try {
-    return (await replay(contents)).summary().licenseTimeMs;
+    return (await replayLog(contents)).summary().licenseTimeMs;
   } finally {
     await writer.close();
   }
@@ -21,7 +22,7 @@ export async function setTimeBack({ log, usage }: CustomerStorage, timeMs: numbe
   const { contents, writer } = await log.open();
   try {
     const corrected = createLedger({ verifyLicense: () => {}, restoredTimeMsMax: Math.floor(timeMs) });
-    await corrected.restore((await replay(contents)).snapshot());
+    await corrected.restore((await replayLog(contents)).snapshot());
     const chunks: Uint8Array[] = [];
     for await (const chunk of corrected.snapshot()) chunks.push(chunk);
     const { index, term } = endOf(contents);
@@ -37,15 +38,4 @@ async function syncUsage({ fileSystem, folder }: CustomerStorage['usage']): Prom
     const file = await fileSystem.open(`${folder}/${name}`, 'update');
     await file.sync().finally(() => file.close());
   }
-}
-
-async function replay({ snapshot, entries }: LogContents): Promise<Ledger> {
-  // The server verifies the licenses when it starts.
-  const ledger = createLedger({ verifyLicense: () => {} });
-  if (snapshot !== undefined) await ledger.restore(chunksOf(snapshot));
-  for (const { index, data } of entries) {
-    await ledger.prepare(data);
-    ledger.apply(index, data);
-  }
-  return ledger;
 }

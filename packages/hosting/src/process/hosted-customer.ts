@@ -126,11 +126,16 @@ export class HostedCustomer {
 
   /** Runs the vendor's work while the server is stopped. Afterwards even a failed server may start at once. */
   whileStopped<Result>(work: (storage: CustomerStorage) => Promise<Result>): Promise<Result> {
+    return this.#withTenure((tenure) => work(tenure.storage).finally(() => tenure.release(undefined)));
+  }
+
+  /** `work` releases the tenure. */
+  #withTenure<Result>(work: (tenure: Tenure) => Promise<Result>): Promise<Result> {
     return this.#forVendor(async () => {
       await this.#stopServer();
       const tenure = await this.#take();
       if (typeof tenure === 'string') throw this.#notTaken(tenure);
-      const result = await work(tenure.storage).finally(() => tenure.release(undefined));
+      const result = await work(tenure);
       this.#retryAtMs = Number.NEGATIVE_INFINITY;
       return result;
     });
@@ -158,9 +163,10 @@ export class HostedCustomer {
 
   /** Removes the customer's data. The record in memory goes too, or its next change would store all of it again. */
   erase(): Promise<void> {
-    return this.whileStopped((storage) => {
+    return this.#withTenure((tenure) => {
       this.#opened = undefined;
-      return storage.erase();
+      // No process must wake the customer later for the sake of its sessions.
+      return tenure.storage.erase().finally(() => tenure.release(false));
     });
   }
 

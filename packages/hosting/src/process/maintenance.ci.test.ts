@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,11 +11,12 @@ import { TestClient } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import { customerLayoutOf } from '../storage/directory/layout.ts';
-import { serveRequests } from '../storage/directory/requests.ts';
+import { directoryMailboxes, openDirectoryInbox } from '../storage/directory/requests.ts';
 import { openDirectoryStorage } from '../storage/directory-storage.ts';
+import { serveRequests } from '../storage/requests.ts';
 import { encodeRecord } from './customer-record.ts';
-import { requestRecovery, requestTime } from './maintenance.ts';
 import { startHosting } from './start-hosting.ts';
+import { requestErasure, requestRecovery, requestTime } from './vendor-requests.ts';
 
 const secret = { generation: 1, value: '1'.repeat(64) };
 const first = 'a'.repeat(20);
@@ -28,6 +30,7 @@ async function runningProcess() {
   const runtime = { ...real, now: () => real.now() + clock.offsetMs };
   const storage = await openDirectoryStorage(path, { runtime, logger });
   const vendorKeys = [vendor.publicKey];
+  const licenses = new Map<string, string>();
   for (const label of [first, second]) {
     const identity = await hostedIdentityOf(secret, label);
     const servers = [{ rank: 1, name: 'hosted', address: 'tls://seats.acme.example:443', key: identity.publicKey }];
@@ -43,6 +46,7 @@ async function runningProcess() {
         features: [{ name: 'cad', version: '1', count: 9, expiresAt }],
       },
     });
+    licenses.set(label, license);
     const sale = { revision: 1, accessIds: [], hasEnded: false, vendorKeys, license: { file: 1, text: license } };
     await storage.customer(label).write('sale.json', encodeRecord({ sale }));
     const server = await startCustomerServer({
@@ -60,20 +64,33 @@ async function runningProcess() {
     });
     await server.stop();
   }
+  const office = { isUp: false, hasEnded: false, revision: 1 };
   const newest = new Map<string, CustomerServer>();
   const hosting = await startHosting({
     runtime,
     logger,
     storage,
     secret,
-    sendPull: () => Promise.reject(new Error('The office is down.')),
+    async sendPull({ label }) {
+      if (!office.isUp) throw new Error('The office is down.');
+      const { hasEnded, revision } = office;
+      return {
+        revision,
+        hasEnded,
+        vendorKeys,
+        file: 1,
+        license: licenses.get(label),
+        accessIds: [],
+        isFirstStart: false,
+      };
+    },
     async startServer(options) {
       const server = await startCustomerServer(options);
       newest.set(options.storage.usage.folder, server);
       return server;
     },
   });
-  const requests = await serveRequests(path, { runtime, logger, handle: hosting.maintain });
+  const requests = serveRequests(await openDirectoryInbox(path), { runtime, logger, handle: hosting.maintain });
   onTestFinished(async () => {
     await requests.close();
     await hosting.stop();
@@ -89,7 +106,7 @@ async function runningProcess() {
     await client.greet();
     return client.request({ t: 'checkout', feature: 'cad', count: 1 });
   };
-  return { path, clock, hosting, requests, checkout };
+  return { path, mailboxes: directoryMailboxes(path), office, clock, hosting, requests, checkout };
 }
 
 it("waits after a customer's whole directory was removed, although the storage is old", async () => {
@@ -105,7 +122,7 @@ it("waits after a customer's whole directory was removed, although the storage i
 
 describe("the vendor's requests", () => {
   it('recover one customer with the usual wait, while the other is served', async () => {
-    const { path, checkout } = await runningProcess();
+    const { path, mailboxes, checkout } = await runningProcess();
     expect(await checkout(first, 'kept')).toMatchObject({ t: 'granted' });
     expect(await checkout(first, 'lost')).toMatchObject({ t: 'granted' });
     const { log } = customerLayoutOf(path, first);
@@ -113,7 +130,7 @@ describe("the vendor's requests", () => {
     bytes.write('?', bytes.indexOf('lost'));
     await writeFile(log, bytes);
 
-    const { damage, lastIndex } = await requestRecovery(path, first, real);
+    const { damage, lastIndex } = await requestRecovery(mailboxes, first, real);
     expect(damage).toContain('was damaged');
     expect(lastIndex).toBeGreaterThan(1);
     expect(await checkout(first, 'ann')).toMatchObject({ t: 'denied', denial: { code: 'NOT_OPEN_YET' } });
@@ -121,25 +138,63 @@ describe("the vendor's requests", () => {
   });
 
   it('accept a leap of the clock, and undo it for all customers', async () => {
-    const { path, clock, checkout } = await runningProcess();
+    const { mailboxes, clock, checkout } = await runningProcess();
     clock.offsetMs = 365 * dayMs;
-    expect((await requestTime(path, { verb: 'time' }, real)).pendingLeapMs).toBeGreaterThan(364 * dayMs);
+    expect((await requestTime(mailboxes, { verb: 'time' }, real)).pendingLeapMs).toBeGreaterThan(364 * dayMs);
     expect(await checkout(first, 'ann')).toMatchObject({ t: 'granted' });
-    expect(await requestTime(path, { verb: 'timeAccept' }, real)).toMatchObject({ pendingLeapMs: null });
+    expect(await requestTime(mailboxes, { verb: 'timeAccept' }, real)).toMatchObject({ pendingLeapMs: null });
     expect(await checkout(first, 'bob')).toMatchObject({ t: 'denied' });
 
     clock.offsetMs = 0;
     expect(await checkout(first, 'cy')).toMatchObject({ t: 'denied' });
-    expect(await requestTime(path, { verb: 'timeReset' }, real)).toMatchObject({ corrected: [first], failed: [] });
+    expect(await requestTime(mailboxes, { verb: 'timeReset' }, real)).toMatchObject({ corrected: [first], failed: [] });
     expect(await checkout(first, 'dee')).toMatchObject({ t: 'granted' });
-    const { customerTime } = await requestTime(path, { verb: 'time', label: first }, real);
+    const { customerTime } = await requestTime(mailboxes, { verb: 'time', label: first }, real);
     expect(Date.parse(`${customerTime}`)).toBeLessThan(real.now() + dayMs);
   });
 
+  it('erase a customer only if the office says now that its sale has ended', async () => {
+    const { path, mailboxes, office, checkout } = await runningProcess();
+    const { home, log } = customerLayoutOf(path, first);
+    const erase = (label: string) => requestErasure(mailboxes, label, real);
+    expect(await checkout(first, 'ann')).toMatchObject({ t: 'granted' });
+    await writeFile(`${log}.damaged-1`, 'ann');
+    await expect(erase('c'.repeat(20))).rejects.toMatchObject({ code: 'UNKNOWN_CUSTOMER' });
+    await expect(erase(first)).rejects.toMatchObject({ code: 'NOT_READY' });
+    Object.assign(office, { isUp: true, revision: 2 });
+    await expect(erase(first)).rejects.toMatchObject({ code: 'SALE_NOT_ENDED' });
+    // An office that was restored may have forgotten a renewal.
+    Object.assign(office, { hasEnded: true, revision: 1 });
+    await expect(erase(first)).rejects.toMatchObject({ code: 'NOT_READY' });
+    expect(existsSync(log)).toBe(true);
+
+    office.revision = 3;
+    await erase(first);
+    expect(existsSync(home)).toBe(false);
+    await erase(first);
+    expect(existsSync(home)).toBe(false);
+    expect(await checkout(second, 'bob')).toMatchObject({ t: 'granted' });
+  });
+
+  it('make an erased customer wait for its old leases after a renewal', async () => {
+    const { mailboxes, office, clock, hosting, checkout } = await runningProcess();
+    clock.offsetMs = 30 * 60_000;
+    expect(await checkout(first, 'ann')).toMatchObject({ t: 'granted' });
+    Object.assign(office, { isUp: true, hasEnded: true });
+    await requestErasure(mailboxes, first, real);
+    // Only a pull brings the license back.
+    await expect(hosting.administer(first, { verb: 'time' })).rejects.toMatchObject({ code: 'NOT_READY' });
+
+    Object.assign(office, { hasEnded: false, revision: 2 });
+    await expect(requestErasure(mailboxes, first, real)).rejects.toMatchObject({ code: 'SALE_NOT_ENDED' });
+    await hosting.administer(first, { verb: 'time' });
+    expect(await checkout(first, 'bob')).toMatchObject({ t: 'denied', denial: { code: 'NOT_OPEN_YET' } });
+  });
+
   it('name an unknown customer, and a process that does not run', async () => {
-    const { path, requests } = await runningProcess();
-    await expect(requestRecovery(path, 'c'.repeat(20), real)).rejects.toMatchObject({ code: 'UNKNOWN_CUSTOMER' });
+    const { mailboxes, requests } = await runningProcess();
+    await expect(requestRecovery(mailboxes, 'c'.repeat(20), real)).rejects.toMatchObject({ code: 'UNKNOWN_CUSTOMER' });
     await requests.close();
-    await expect(requestRecovery(path, first, real)).rejects.toThrow('No hosting process runs');
+    await expect(requestRecovery(mailboxes, first, real)).rejects.toThrow('No hosting process runs');
   });
 });

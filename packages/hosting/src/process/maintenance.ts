@@ -5,18 +5,30 @@ import { requireRecovery } from '../customer/opening.ts';
 import type { ProcessClock } from '../customer/process-clock.ts';
 import { loggedTimeMs, setTimeBack } from '../customer/time-correction.ts';
 import type { Salvage } from '../storage/customer-log.ts';
-import { sendRequest } from '../storage/directory/requests.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
+import { recordName } from './customer-pulls.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
+import { markServed, wasServed } from './served-mark.ts';
 
+const timeRequestSchema = z.object({
+  verb: z.enum(['time', 'timeReset']),
+  label: labelSchema.optional(),
+});
 const requestSchema = z.discriminatedUnion('verb', [
-  z.object({ verb: z.literal('recover'), label: labelSchema }),
-  z.object({ verb: z.enum(['time', 'timeAccept', 'timeReset']), label: labelSchema.optional() }),
+  z.object({ verb: z.enum(['recover', 'erase']), label: labelSchema }),
+  // These correct only the process's own time. Each process of a storage gets one before any customer is corrected.
+  z.object({ verb: z.enum(['clockAccept', 'clockReset']) }),
+  timeRequestSchema,
 ]);
-type TimeRequest = Exclude<z.infer<typeof requestSchema>, { readonly verb: 'recover' }>;
+export type VendorRequest = z.infer<typeof requestSchema>;
+type TimeRequest = z.infer<typeof timeRequestSchema>;
 
-const salvageSchema = z.object({ damage: z.string().nullable(), lastIndex: z.int(), keptAt: z.string().nullable() });
-const timeSchema = z.object({
+export const salvageSchema = z.object({
+  damage: z.string().nullable(),
+  lastIndex: z.int(),
+  keptAt: z.string().nullable(),
+});
+export const timeSchema = z.object({
   /** The machine's clock. */
   clock: z.string(),
   /** The process's license time. */
@@ -30,7 +42,7 @@ const timeSchema = z.object({
 });
 
 /** The times of a hosting process after a request. */
-export type HostingTime = z.infer<typeof timeSchema>;
+export type ProcessTime = z.infer<typeof timeSchema>;
 
 interface MaintenanceParts {
   /** The machine's own clocks. */
@@ -39,28 +51,57 @@ interface MaintenanceParts {
   readonly storage: HostingStorage;
   readonly clock: ProcessClock;
   /** Its result is valid only until the next `await`, since a customer that falls asleep is replaced. */
-  readonly customerOf: (label: string) => Pick<HostedCustomer, 'whileStopped' | 'withServer'>;
-}
-
-/** Asks the process that has a directory to recover one customer. */
-export async function requestRecovery(directory: string, label: string, runtime: Runtime): Promise<Salvage> {
-  return salvageSchema.parse(await sendRequest(directory, { verb: 'recover', label }, runtime));
-}
-
-/** Asks the process that has a directory for its license time, or to correct it. */
-export async function requestTime(directory: string, request: TimeRequest, runtime: Runtime): Promise<HostingTime> {
-  return timeSchema.parse(await sendRequest(directory, request, runtime));
+  readonly customerOf: (label: string) => Pick<HostedCustomer, 'whileStopped' | 'withServer' | 'pullSale' | 'erase'>;
 }
 
 /** Carries out a request of the vendor in the process, while the other customers are served. */
-export async function maintain(parts: MaintenanceParts, input: unknown): Promise<Salvage | HostingTime> {
+export async function maintain(parts: MaintenanceParts, input: unknown): Promise<Salvage | ProcessTime | null> {
   const request = requestSchema.safeParse(input).data;
   if (request === undefined)
     throw new LicError('BAD_COMMAND', 'The hosting process does not know this request. Use the same version of lic.');
-  const { label } = request;
-  if (label !== undefined && !(await parts.storage.customer(label).hasLog()))
-    throw new LicError('UNKNOWN_CUSTOMER', `${parts.storage.name} has no log of a customer with the label ${label}.`);
-  return request.verb === 'recover' ? recover(parts, request.label) : time(parts, request);
+  switch (request.verb) {
+    case 'recover':
+      await requireLog(parts.storage, request.label);
+      return recover(parts, request.label);
+    case 'erase':
+      await erase(parts, request.label);
+      return null;
+    case 'clockAccept':
+    case 'clockReset':
+      parts.logger.warn('the vendor corrects license time', { verb: request.verb });
+      await (request.verb === 'clockAccept' ? parts.clock.accept() : parts.clock.reset());
+      return null;
+    case 'time':
+    case 'timeReset':
+      if (request.label !== undefined) await requireLog(parts.storage, request.label);
+      return time(parts, request);
+  }
+}
+
+async function requireLog(storage: HostingStorage, label: string): Promise<void> {
+  if (await storage.customer(label).hasLog()) return;
+  throw new LicError('UNKNOWN_CUSTOMER', `${storage.name} has no log of a customer with the label ${label}.`);
+}
+
+async function erase({ storage, customerOf, logger }: MaintenanceParts, label: string): Promise<void> {
+  const stored = storage.customer(label);
+  const hasLog = await stored.hasLog();
+  // An erasure that was interrupted may have left anything, so the mark is reason enough to repeat it.
+  const isKnown = hasLog || (await wasServed(storage, label)) || (await stored.read(recordName)) !== undefined;
+  if (!isKnown) throw new LicError('UNKNOWN_CUSTOMER', `${storage.name} has no customer with the label ${label}.`);
+
+  const sale = await customerOf(label).pullSale();
+  if (sale === undefined) {
+    const message = `Nothing was erased, because the office has given no current answer about ${label}. The process's log says why.`;
+    throw new LicError('NOT_READY', message);
+  }
+  if (!sale.hasEnded)
+    throw new LicError('SALE_NOT_ENDED', `Nothing was erased, because the sale of ${label} has not ended.`);
+
+  // With this mark, a server that starts after a renewal waits for the leases of the erased log.
+  if (hasLog) await markServed(storage, label);
+  await customerOf(label).erase();
+  logger.warn('the vendor has erased a customer', { customer: label });
 }
 
 function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<Salvage> {
@@ -73,10 +114,9 @@ function recover({ customerOf, clock, logger }: MaintenanceParts, label: string)
   });
 }
 
-async function time(parts: MaintenanceParts, { verb, label }: TimeRequest): Promise<HostingTime> {
+async function time(parts: MaintenanceParts, { verb, label }: TimeRequest): Promise<ProcessTime> {
   const { runtime, clock, logger, customerOf } = parts;
-  if (verb !== 'time') logger.warn('the vendor corrects license time', { verb, customer: label });
-  if (verb === 'timeAccept') await clock.accept();
+  if (verb === 'timeReset') logger.warn('the vendor sets customers back', { customer: label });
   const outcome = verb === 'timeReset' ? await reset(parts, label) : { corrected: [], failed: [] };
   const answer =
     label === undefined
@@ -91,11 +131,10 @@ async function time(parts: MaintenanceParts, { verb, label }: TimeRequest): Prom
   };
 }
 
-/** Sets one customer back to the process's time, or the process and all customers to the machine's clock. */
+/** Sets one customer, or all of them, back to the process's time. */
 async function reset(parts: MaintenanceParts, only: string | undefined) {
-  const { clock, storage } = parts;
-  if (only === undefined) await clock.reset();
-  const outcome: Pick<HostingTime, 'corrected' | 'failed'> = { corrected: [], failed: [] };
+  const { storage } = parts;
+  const outcome: Pick<ProcessTime, 'corrected' | 'failed'> = { corrected: [], failed: [] };
   for await (const label of only === undefined ? storage.labels() : [only]) {
     try {
       if (await setBackIfAhead(parts, label)) outcome.corrected.push(label);

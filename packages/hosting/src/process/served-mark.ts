@@ -6,9 +6,13 @@ import type { HostingStorage, Tenure } from '../storage/hosting-storage.ts';
 
 const markOf = (label: string): string => `served-${label}`;
 
+export async function wasServed(storage: HostingStorage, label: string): Promise<boolean> {
+  return (await storage.read(markOf(label))) !== undefined;
+}
+
 /** Records that a customer's server has run on this storage. It is called before that server gets a connection. */
 export async function markServed(storage: HostingStorage, label: string): Promise<void> {
-  if ((await storage.read(markOf(label))) === undefined) await storage.write(markOf(label), new Uint8Array(0));
+  if (!(await wasServed(storage, label))) await storage.write(markOf(label), new Uint8Array(0));
 }
 
 /** Makes a customer wait from `nowMs` on if its server has run on this storage, and its log is gone. */
@@ -18,5 +22,5 @@ export async function noticeRemoval(
 ): Promise<void> {
   const customer = tenure.storage;
   if (await customer.hasLog()) return;
-  if ((await storage.read(markOf(label))) !== undefined) await requireRecovery(customer, nowMs);
+  if (await wasServed(storage, label)) await requireRecovery(customer, nowMs);
 }

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { silentLogger } from '@lic/interfaces';
 import { runtime as real } from '@lic/runtime';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { backUpDirectory } from './directory/backup.ts';
+import { copyStorage } from './copy/copy-storage.ts';
+import { directoryPlace } from './directory/directory-place.ts';
 import { customerLayoutOf } from './directory/layout.ts';
 import { openDirectoryStorage } from './directory-storage.ts';
 import type { ExclusiveStorage } from './hosting-storage.ts';
@@ -42,6 +43,10 @@ async function damage(path: string, label: string, text: string): Promise<void> 
   const bytes = await readFile(log);
   bytes.write('?', bytes.indexOf(text));
   await writeFile(log, bytes);
+}
+
+function backUpDirectory(from: string, to: string) {
+  return copyStorage(directoryPlace(from, real), directoryPlace(to, real), { runtime: real, isMove: false });
 }
 
 testHostingStorage('directory', async () => {
@@ -123,13 +128,11 @@ describe('a backup', () => {
     expect(await readFile(join(folder, 'day'), 'utf8')).toBe('usage');
   });
 
-  it('names damaged logs, and overwrites nothing', async () => {
+  it('names damaged logs, and has their readable parts', async () => {
     const path = await newPath();
-    await commit(await openAt(path, 1), 'a', ['first']);
-    await damage(path, 'a', 'first');
+    await commit(await openAt(path, 1), 'a', ['first', 'second', 'third']);
+    await damage(path, 'a', 'second');
     expect(await backUpDirectory(path, `${path}-backup`)).toMatchObject({ customers: 1, damaged: ['a'] });
-    await expect(backUpDirectory(path, `${path}-backup`)).rejects.toThrow('exists');
-    await expect(backUpDirectory(path, join(path, 'inside'))).rejects.toThrow('is inside');
-    await expect(backUpDirectory(`${path}-typo`, `${path}-other`)).rejects.toThrow('has no hosted seats');
+    expect(await commit(await openAt(`${path}-backup`, 2), 'a', [])).toEqual(['first']);
   });
 });

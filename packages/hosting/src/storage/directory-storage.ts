@@ -3,11 +3,12 @@ import { dirname, join, resolve } from 'node:path';
 import { nodeFileSystem } from '@lic/consensus';
 import { currentProcess, lockDirectory } from '@lic/consensus/internal';
 import { errorMessage, type FileSystem, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { assertLive } from './copy/storage-place.ts';
 import { logInUse } from './customer-log.ts';
 import { FileLog } from './directory/file-log.ts';
 import { readFile, replaceFile, unlessMissing } from './directory/files.ts';
 import { customerLayoutOf, labelsIn, layoutOf } from './directory/layout.ts';
-import { readContinuity, renewAnchor } from './directory/restore-watch.ts';
+import { readPlaceState, renewAnchor } from './directory/restore-watch.ts';
 import { exclusiveTenure, updateAlone } from './exclusive-tenure.ts';
 import type { CustomerStorage, ExclusiveStorage, Tenure } from './hosting-storage.ts';
 import { checkedName } from './names.ts';
@@ -51,12 +52,13 @@ async function lock({ fileSystem, root }: DirectoryParts): Promise<() => Promise
 }
 
 async function noticeLoss({ fileSystem, root, runtime, logger, isRestored }: DirectoryParts): Promise<number> {
-  const continuity = await readContinuity(fileSystem, root);
-  if (continuity.kind === 'original' && !isRestored) return continuity.lossNoticedAtMs;
-  if (continuity.kind !== 'new')
-    logger.warn('the directory is a copy or was restored, so new checkouts wait until older leases have ended', {
-      directory: root,
-    });
+  const state = await readPlaceState(fileSystem, root);
+  if (state === undefined) return runtime.now();
+  assertLive(root, state);
+  if (state.lossNoticedAtMs !== undefined && !isRestored) return state.lossNoticedAtMs;
+  logger.warn('the directory is a copy or was restored, so new checkouts wait until older leases have ended', {
+    directory: root,
+  });
   return runtime.now();
 }
 

@@ -1,6 +1,7 @@
 import { hostname } from 'node:os';
 import type { HostingSecret } from '@lic/core/internal';
-import { openDirectoryInbox, serveRequests, startHosting } from '@lic/hosting';
+import { startHosting } from '@lic/hosting';
+import { serveRequests } from '@lic/hosting/internal';
 import type { Connection, Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { tls } from '@lic/transport-tcp';
@@ -45,7 +46,7 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     for (const closeOne of opened.splice(0).reverse()) await closeOne();
   };
   try {
-    const storage = await openStorage(data, { ...context, isRestored });
+    const { storage, openInbox } = await openStorage(data, { ...context, isRestored });
     opened.push(() => storage.close());
     // Each customer's server signs whichever certificate its process has, so processes need not share or keep one.
     const certificate = isDatabase(data)
@@ -55,7 +56,7 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     const hosting = await startHosting({ ...context, storage, secret, sendPull, version: productVersion });
     opened.push(() => hosting.stop());
     if (!isDatabase(data)) {
-      const requests = serveRequests(await openDirectoryInbox(data), { ...context, handle: hosting.maintain });
+      const requests = serveRequests(await openInbox(), { ...context, handle: hosting.maintain });
       opened.push(() => requests.close());
     }
 
@@ -65,6 +66,7 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
       expectsFloods: true,
     });
     opened.push(() => clients.close());
+    hosting.watch(clients);
     if (settings.httpListen === undefined)
       return { address: clients.address, httpUrl: undefined, [Symbol.asyncDispose]: close };
 

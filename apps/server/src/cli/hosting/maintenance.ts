@@ -1,19 +1,20 @@
 import { labelSchema } from '@lic/core/internal';
-import { backUpDirectory, type HostingTime, requestRecovery, requestTime } from '@lic/hosting';
+import { type HostingTime, requestErasure, requestRecovery, requestTime } from '@lic/hosting/internal';
 import { runtime } from '@lic/runtime';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
+import { mailboxesAt } from './places.ts';
 
-interface DirectoryOptions {
+interface StorageOptions {
   readonly data: string;
   readonly json?: boolean;
 }
 
-interface RecoverOptions extends DirectoryOptions {
+interface ConfirmedOptions extends StorageOptions {
   readonly yes?: boolean;
 }
 
-interface TimeOptions extends RecoverOptions {
+interface TimeOptions extends ConfirmedOptions {
   readonly customer?: string;
 }
 
@@ -24,6 +25,10 @@ const recoveryConsequences = [
   'Grants, borrows, used units and changes of policy or administrators after that point are lost.',
   'New checkouts open after the longest hold, so that no seat is granted twice.',
 ];
+const erasureConsequences = [
+  "If the office says that the customer's sale has ended, its log, documents and usage record are removed for good.",
+  'After a renewal it begins without its policy, borrows and used units. Backups keep their copies of the data.',
+];
 const resetConsequences = [
   'Each server concerned restarts, and its clients resume their sessions.',
   'License time is set back where it is ahead, so features that have expired by mistake are valid again.',
@@ -31,10 +36,11 @@ const resetConsequences = [
 ];
 
 /** `lic hosting recover LABEL`: lets a customer continue with the readable part of its log. */
-export async function recover(label: string, options: RecoverOptions): Promise<number> {
+export async function recover(label: string, options: ConfirmedOptions): Promise<number> {
   checkLabel(label);
   if (options.yes !== true) return printUnconfirmed(recoveryConsequences, options);
-  const salvage = await requestRecovery(options.data, label, runtime);
+  await using mailboxes = await mailboxesAt(options.data);
+  const salvage = await requestRecovery(mailboxes, label, runtime);
   if (options.json === true) {
     print(JSON.stringify({ ok: true, label, ...salvage }));
     return 0;
@@ -47,33 +53,36 @@ export async function recover(label: string, options: RecoverOptions): Promise<n
   return 0;
 }
 
+/** `lic hosting erase LABEL`: removes the data of a customer whose sale has ended. */
+export async function erase(label: string, options: ConfirmedOptions): Promise<number> {
+  checkLabel(label);
+  if (options.yes !== true) return printUnconfirmed(erasureConsequences, options);
+  await using mailboxes = await mailboxesAt(options.data);
+  await requestErasure(mailboxes, label, runtime);
+  if (options.json === true) print(JSON.stringify({ ok: true, label }));
+  else print(`Erased the log, the documents and the usage record of ${label}. Earlier backups still have them.`);
+  return 0;
+}
+
 /** `lic hosting time [accept|reset]`. Exits with 1 if a customer's time could not be set back. */
 export async function time(action: 'accept' | 'reset' | undefined, options: TimeOptions): Promise<number> {
   const label = options.customer;
   if (label !== undefined) checkLabel(label);
   if (action === 'reset' && options.yes !== true) return printUnconfirmed(resetConsequences, options);
-  const result = await requestTime(options.data, { verb: timeVerbs[action ?? 'show'], label }, runtime);
+  await using mailboxes = await mailboxesAt(options.data);
+  const result = await requestTime(mailboxes, { verb: timeVerbs[action ?? 'show'], label }, runtime);
   const ok = result.failed.length === 0;
   if (options.json === true) print(JSON.stringify({ ok, ...result }));
   else {
+    if (result.processes > 1) print(`Processes whose time was corrected: ${result.processes}.`);
     if (action === 'reset') print(`Customers whose time was set back: ${result.corrected.length}.`);
     printTime(result);
   }
-  for (const failure of result.failed) printError(plain(`${failure.label} is not corrected: ${failure.reason}`));
-  return ok ? 0 : 1;
-}
-
-/** `lic hosting backup DIR`. Exits with 1 if a customer's log is damaged. */
-export async function backup(target: string, options: DirectoryOptions): Promise<number> {
-  const copy = await backUpDirectory(options.data, target);
-  const ok = copy.damaged.length === 0;
-  if (options.json === true) print(JSON.stringify({ ok, ...copy }));
-  else {
-    print(`Wrote ${plain(copy.path)} with ${copy.customers} ${copy.customers === 1 ? 'customer' : 'customers'}.`);
-    print('It contains user names, and not the hosting secret. To restore it, serve a copy of it with --data.');
+  if (result.silentProcesses > 0) {
+    const advice = 'If any of them is only cut off from the database, restart it.';
+    printError(`Processes that have lately stopped or are silent: ${result.silentProcesses}. ${advice}`);
   }
-  for (const label of copy.damaged)
-    printError(`The log of ${label} is damaged, and was copied as it is. See lic hosting recover ${label}.`);
+  for (const failure of result.failed) printError(plain(`${failure.label} is not corrected: ${failure.reason}`));
   return ok ? 0 : 1;
 }
 
@@ -83,7 +92,7 @@ function checkLabel(label: string): void {
   throw usageError(`${plain(label)} is not a customer's label, which has 20 lower-case letters and digits. ${where}`);
 }
 
-function printUnconfirmed(consequences: readonly string[], { json }: DirectoryOptions): number {
+function printUnconfirmed(consequences: readonly string[], { json }: StorageOptions): number {
   if (json === true) print(JSON.stringify({ ok: false, code: 'NOT_CONFIRMED', consequences }));
   else {
     for (const consequence of consequences) print(consequence);

@@ -1,4 +1,5 @@
 import { type HostingStorage, openDirectoryStorage, openSharedStorage } from '@lic/hosting';
+import { type Inbox, openDirectoryInbox, sharedInbox } from '@lic/hosting/internal';
 import type { Logger, Runtime } from '@lic/interfaces';
 import { looksRemote } from '@lic/vendor/internal';
 import { usageError } from '../../system/usage-error.ts';
@@ -8,6 +9,12 @@ interface StorageOptions {
   readonly logger: Logger;
   /** Says that the data was restored, so that every customer's server recovers. */
   readonly isRestored?: boolean | undefined;
+}
+
+interface OpenedStorage {
+  readonly storage: HostingStorage;
+  /** Opens the place where the vendor's commands leave their requests for this process. */
+  readonly openInbox: () => Promise<Inbox>;
 }
 
 /**
@@ -25,8 +32,11 @@ export function isDatabase(place: string): boolean {
 }
 
 /** Opens the directory or the database that `--data` names. The caller closes the storage. */
-export async function openStorage(place: string, options: StorageOptions): Promise<HostingStorage> {
-  if (!isDatabase(place)) return openDirectoryStorage(place, options);
+export async function openStorage(place: string, options: StorageOptions): Promise<OpenedStorage> {
+  if (!isDatabase(place))
+    return { storage: await openDirectoryStorage(place, options), openInbox: () => openDirectoryInbox(place) };
   const { openPostgresStore } = await import('@lic/hosting-postgres');
-  return openSharedStorage(await openPostgresStore(place, options), options);
+  const store = await openPostgresStore(place, options);
+  const storage = await openSharedStorage(store, options);
+  return { storage, openInbox: async () => sharedInbox(store, storage.sharing) };
 }

@@ -1,6 +1,5 @@
-import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type FileSystem, LicError } from '@lic/interfaces';
+import type { FileSystem } from '@lic/interfaces';
 import { checkedName, isStorageName } from '../names.ts';
 import { unlessMissing } from './files.ts';
 
@@ -29,13 +28,4 @@ export async function* labelsIn(fileSystem: FileSystem, root: string): AsyncGene
     const names = await fileSystem.list(join(customers, group));
     yield* names.filter(isStorageName);
   }
-}
-
-/** Throws `STORE_MISUSE` unless a hosting process has used the directory. */
-export async function requireStorage(root: string): Promise<void> {
-  if ((await unlessMissing(stat(layoutOf(root).state))) !== undefined) return;
-  throw new LicError(
-    'STORE_MISUSE',
-    `${root} has no hosted seats. Name the directory of \`lic hosting serve --data\`.`,
-  );
 }

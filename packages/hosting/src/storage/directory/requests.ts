@@ -1,104 +1,68 @@
 import { chmod, mkdir, readdir, readFile, rename, rm, unlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { errorCode, errorMessage, LicError, type Logger, type Runtime, type Timer } from '@lic/interfaces';
-import * as z from 'zod';
+import { nodeFileSystem } from '@lic/consensus';
+import { assertLive } from '../copy/storage-place.ts';
+import type { Inbox, Mailbox, Mailboxes } from '../requests.ts';
 import { unlessMissing } from './files.ts';
-import { layoutOf, requireStorage } from './layout.ts';
+import { layoutOf } from './layout.ts';
+import { readPlaceState } from './restore-watch.ts';
 
-// Only the process that has a directory writes to it, so the vendor's commands leave their requests there as files.
-// Whoever may write to the directory may send one, and the process needs no port or token for them.
-
-const serveEveryMs = 500;
-const lookEveryMs = 100;
-/** A request that no process has taken in this time is withdrawn. */
-const takeMsMax = 10_000;
-const answerMsMax = 600_000;
 const requestSuffix = '.request';
+const answerSuffix = '.answer';
 
-const answerSchema = z.union([
-  z.object({ error: z.object({ code: z.string(), message: z.string() }) }),
-  z.object({ result: z.unknown() }),
-]);
-
-interface RequestServerParts {
-  readonly runtime: Runtime;
-  readonly logger: Logger;
-  /** Its result or error is the answer. */
-  readonly handle: (request: unknown) => Promise<unknown>;
-}
-
-/** Answers the requests in a storage's directory, one at a time. The caller has opened that storage. */
-export async function serveRequests(root: string, parts: RequestServerParts): Promise<{ close(): Promise<void> }> {
+/** The requests in a storage's directory, each in a file. The caller has opened that storage. */
+export async function openDirectoryInbox(root: string): Promise<Inbox> {
   const directory = layoutOf(resolve(root)).requests;
   // The sender of a request to an earlier process has given up.
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { mode: 0o700 });
-  let isClosed = false;
-  let timer: Timer | undefined;
-  const serve = async (): Promise<void> => {
-    try {
-      for (const name of await readdir(directory))
-        if (name.endsWith(requestSuffix) && !isClosed) await answer(join(directory, name), parts);
-    } catch (error) {
-      if (!isClosed) parts.logger.warn("a command's request could not be answered", { why: errorMessage(error) });
-    }
-    if (!isClosed) timer = parts.runtime.setTimer(serveEveryMs, () => void serve(), { keepAlive: false });
-  };
-  void serve();
   return {
-    async close() {
-      isClosed = true;
-      timer?.cancel();
-      await rm(directory, { recursive: true, force: true, maxRetries: 3 });
+    async take() {
+      const name = (await readdir(directory)).find((found) => found.endsWith(requestSuffix));
+      if (name === undefined) return undefined;
+      const text = await takeFile(join(directory, name));
+      return text === undefined ? undefined : { id: name.slice(0, -requestSuffix.length), text };
     },
+    answer: (id, text) => publish(join(directory, `${id}${answerSuffix}`), text),
+    close: () => rm(directory, { recursive: true, force: true, maxRetries: 3 }),
   };
 }
 
-/** Sends a request to the process that has a directory. Returns its result, or throws its error. */
-export async function sendRequest(root: string, request: unknown, runtime: Runtime): Promise<unknown> {
-  await requireStorage(root);
+/** The way to the process that has a directory. */
+export function directoryMailboxes(path: string): Mailboxes {
+  const root = resolve(path);
   const directory = layoutOf(root).requests;
-  const path = join(directory, `${Buffer.from(runtime.random(8)).toString('hex')}${requestSuffix}`);
-  const noProcess = new LicError('NOT_READY', `No hosting process runs on ${root}. Start lic hosting serve first.`);
-  if ((await unlessMissing(readdir(directory))) === undefined) throw noProcess;
-  await publish(path, request);
-  const sentMs = runtime.monotonic();
-  for (;;) {
-    await new Promise<void>((resume) => runtime.setTimer(lookEveryMs, resume));
-    const text = await unlessMissing(readFile(`${path}.answer`, 'utf8'));
-    if (text !== undefined) {
-      await rm(`${path}.answer`, { force: true });
-      const answered = answerSchema.parse(JSON.parse(text));
-      if ('error' in answered) throw new LicError(answered.error.code, answered.error.message);
-      return answered.result;
-    }
-    const waitedMs = runtime.monotonic() - sentMs;
-    if (waitedMs > takeMsMax && (await take(path))) throw noProcess;
-    if (waitedMs > answerMsMax || (await unlessMissing(readdir(directory))) === undefined)
-      throw new LicError('UNKNOWN', 'The hosting process has not answered. See its log, and repeat the command.');
-  }
+  const mailbox: Mailbox = {
+    name: `The hosting process of ${root}`,
+    post: ({ id, text }) => succeeds(publish(join(directory, `${id}${requestSuffix}`), text)),
+    withdraw: ({ id }) => succeeds(unlink(join(directory, `${id}${requestSuffix}`))),
+    collect: (id) => takeFile(join(directory, `${id}${answerSuffix}`)),
+    isServed: () => succeeds(readdir(directory)),
+  };
+  return {
+    name: root,
+    async list() {
+      assertLive(root, await readPlaceState(nodeFileSystem(), root));
+      return [mailbox];
+    },
+    [Symbol.asyncDispose]: async () => {},
+  };
 }
 
-async function answer(path: string, { handle }: RequestServerParts): Promise<void> {
+/** Reads a file, and removes it. If a request's sender and the process both try to remove it, only one succeeds. */
+async function takeFile(path: string): Promise<string | undefined> {
   const text = await unlessMissing(readFile(path, 'utf8'));
-  if (text === undefined || !(await take(path))) return;
-  let answered: z.infer<typeof answerSchema>;
-  try {
-    answered = { result: await handle(JSON.parse(text)) };
-  } catch (error) {
-    answered = { error: { code: errorCode(error), message: errorMessage(error) } };
-  }
-  await publish(`${path}.answer`, answered);
+  return text !== undefined && (await succeeds(unlink(path))) ? text : undefined;
 }
 
-/** Removes a request. If its sender and the process both try that, only one gets true. */
-async function take(path: string): Promise<boolean> {
-  return (await unlessMissing(unlink(path).then(() => true))) ?? false;
+/** False if the call's file or directory does not exist. */
+async function succeeds(call: Promise<unknown>): Promise<boolean> {
+  return (await unlessMissing(call.then(() => true))) ?? false;
 }
 
-async function publish(path: string, value: unknown): Promise<void> {
+async function publish(path: string, text: string): Promise<void> {
   const draft = `${path}.tmp`;
-  await writeFile(draft, JSON.stringify(value));
+  await writeFile(draft, text);
   // The service's user has to read a request of root. The directory keeps all others out.
   await chmod(draft, 0o644);
   await rename(draft, path);

@@ -2,6 +2,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type FileSystem, LicError, type Runtime } from '@lic/interfaces';
 import * as z from 'zod';
+import { copyRecordSchema, type PlaceState } from '../copy/storage-place.ts';
 import { readFile, replaceFile, unlessMissing } from './files.ts';
 import { layoutOf } from './layout.ts';
 
@@ -11,33 +12,43 @@ import { layoutOf } from './layout.ts';
 const format = 1;
 const formatSchema = z.object({ format: z.number() });
 const stateSchema = z.object({ anchor: z.string().regex(/^\w+$/), stamp: z.string(), lossNoticedAtMs: z.number() });
+const closedSchema = z.object({ kind: z.enum(['unfinished', 'retired']), copy: copyRecordSchema });
 
-/** The state of a backup. It names no anchor, so the directory counts as restored, even if it is only renamed. */
-export const stateOfBackup = new TextEncoder().encode(`${JSON.stringify({ format })}\n`);
+interface AnchorParts {
+  readonly fileSystem: FileSystem;
+  readonly runtime: Pick<Runtime, 'random'>;
+}
 
-/** What the anchor says about a directory. */
-export type Continuity =
-  | { readonly kind: 'new' | 'copy' }
-  | { readonly kind: 'original'; readonly lossNoticedAtMs: number };
-
-/** Throws `STORE_VERSION` for the directory of a newer version. A damaged state counts as a copy. */
-export async function readContinuity(fileSystem: FileSystem, root: string): Promise<Continuity> {
+/**
+ * Undefined for a new directory. One that is a copy, or whose state is damaged, has no `lossNoticedAtMs`. Throws
+ * `STORE_VERSION` for the directory of a newer version.
+ */
+export async function readPlaceState(fileSystem: FileSystem, root: string): Promise<PlaceState | undefined> {
   const layout = layoutOf(root);
   const bytes = await readFile(fileSystem, layout.state);
-  if (bytes === undefined) return { kind: 'new' };
+  if (bytes === undefined) return undefined;
   const json = parseJson(bytes);
   const found = formatSchema.safeParse(json).data?.format ?? format;
   if (found !== format)
     throw new LicError('STORE_VERSION', `${root} has format version ${found}. Start the version of lic that wrote it.`);
+  const closed = closedSchema.safeParse(json).data;
+  if (closed !== undefined) return closed;
   const state = stateSchema.safeParse(json).data;
   if (state === undefined || state.stamp !== (await stampOf(join(layout.anchors, state.anchor))))
-    return { kind: 'copy' };
-  return { kind: 'original', lossNoticedAtMs: state.lossNoticedAtMs };
+    return { kind: 'live' };
+  return { kind: 'live', lossNoticedAtMs: state.lossNoticedAtMs };
+}
+
+/** Replaces the state durably. That of a backup names no anchor, so it counts as restored even if it is only renamed. */
+export function writePlaceState(parts: AnchorParts, root: string, state: PlaceState): Promise<void> {
+  if (state.kind !== 'live') return writeState(parts.fileSystem, root, state);
+  if (state.lossNoticedAtMs === undefined) return writeState(parts.fileSystem, root, {});
+  return renewAnchor(parts, root, state.lossNoticedAtMs);
 }
 
 /** Replaces the anchor, so that all copies made so far are recognized. */
 export async function renewAnchor(
-  { fileSystem, runtime }: { readonly fileSystem: FileSystem; readonly runtime: Pick<Runtime, 'random'> },
+  { fileSystem, runtime }: AnchorParts,
   root: string,
   lossNoticedAtMs: number,
 ): Promise<void> {
@@ -45,10 +56,14 @@ export async function renewAnchor(
   const anchor = Buffer.from(runtime.random(8)).toString('hex');
   const path = join(layout.anchors, anchor);
   await replaceFile(fileSystem, path, new Uint8Array(0));
-  const state = { format, anchor, stamp: await stampOf(path), lossNoticedAtMs };
-  await replaceFile(fileSystem, layout.state, new TextEncoder().encode(`${JSON.stringify(state)}\n`));
+  await writeState(fileSystem, root, { anchor, stamp: await stampOf(path), lossNoticedAtMs });
   for (const name of await fileSystem.list(layout.anchors))
     if (name !== anchor) await fileSystem.remove(join(layout.anchors, name));
+}
+
+function writeState(fileSystem: FileSystem, root: string, state: object): Promise<void> {
+  const text = `${JSON.stringify({ format, ...state })}\n`;
+  return replaceFile(fileSystem, layoutOf(root).state, new TextEncoder().encode(text));
 }
 
 async function stampOf(path: string): Promise<string | undefined> {
