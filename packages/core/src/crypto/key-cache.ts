@@ -1,11 +1,8 @@
-/** The maximum number of parsed keys in each cache. */
-const keysMax = 64;
-
 /**
- * Wraps `parse` with a cache of the 64 most recently used keys, because parsing a key takes as long as verifying a
- * signature with it. Nothing is cached if `parse` throws.
+ * Wraps `parse` with a cache of the `keysMax` most recently used keys, because parsing a key takes as long as
+ * verifying a signature with it. Nothing is cached if `parse` throws.
  */
-export const cached = <Key>(parse: (text: string) => Key): ((text: string) => Key) => {
+export const cached = <Key>(parse: (text: string) => Key, keysMax = 64): ((text: string) => Key) => {
   const keys = new Map<string, Key>();
   return (text) => {
     let key = keys.get(text);

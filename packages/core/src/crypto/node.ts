@@ -28,6 +28,9 @@ const publicKeyObject = cached((publicKey) =>
   createPublicKey({ key: Buffer.from(publicKeyToDer(publicKey)), format: 'der', type: 'spki' }),
 );
 
+/** A hosting process signs with a key of each customer who is awake, and parsing one takes ten times as long as that. */
+const privateKeysMax = 8_192;
+
 const privateKeyObject = cached((pem) => {
   const key = Buffer.from(decodePem('PRIVATE KEY', pem));
   try {
@@ -35,7 +38,7 @@ const privateKeyObject = cached((pem) => {
   } catch (cause) {
     throw notAPrivateKey('Ed25519 or RSA', cause);
   }
-});
+}, privateKeysMax);
 
 /** Node's name for the key type of each algorithm, and the digest and padding to pass with it. */
 const variants = {
