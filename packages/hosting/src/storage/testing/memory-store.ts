@@ -33,7 +33,11 @@ export function memoryStore(send: Send, plantedFault: PlantedFault | undefined):
         awaitsCommit: plantedFault !== 'confirmIsRead',
         begin(tables, nowMs) {
           const seen = tables.readConfirmation(request, nowMs);
-          return () => ({ ...seen, beat: tables.beat(request, nowMs) });
+          return () => {
+            const beat = tables.beat(request, nowMs);
+            // A read counts nothing, so it must not cause an alarm about lost commits that would hide the fault.
+            return { ...seen, beat: plantedFault === 'confirmIsRead' ? request.knownBeat + 1 : beat };
+          };
         },
       }),
     reportLoss: (epoch) =>

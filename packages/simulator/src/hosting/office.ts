@@ -1,0 +1,61 @@
+import { ed25519Scheme, signLicense } from '@lic/core';
+import { type Access, accessSecretOf, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import type { SendPull } from '@lic/hosting';
+import { virtualEpochMs } from '@lic/testkit';
+
+export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };
+export const feature = 'studio';
+/** The hold of a hosted server's default lease. */
+export const holdMs = 361_000;
+
+const vendor = await ed25519Scheme.generate(new Uint8Array(32).fill(1));
+export const vendorKey = vendor.publicKey;
+
+export interface Customer {
+  readonly label: string;
+  readonly seats: number;
+  readonly access: Access;
+  readonly license: string;
+}
+
+/** The vendor's office, which signs real licenses and never fails. */
+export class Office {
+  readonly customers: Customer[] = [];
+  readonly #firstStarts = new Map<string, string>();
+  #sales = 0;
+
+  async sell(seats: number): Promise<Customer> {
+    const label = String(++this.#sales).padStart(20, '0');
+    const { publicKey: key } = await hostedIdentityOf(secret, label);
+    const license = await signLicense({
+      id: `L-${label}`,
+      issuedAt: new Date(virtualEpochMs).toISOString(),
+      privateKeyPem: vendor.privateKeyPem,
+      terms: {
+        vendor: 'acme',
+        licensee: 'Example',
+        servers: [{ rank: 1, name: 'hosted', address: 'tls://seats.acme.example:443', key }],
+        features: [{ name: feature, version: '1', count: seats }],
+      },
+    });
+    const id = `${label}.key1`;
+    const customer = { label, seats, license, access: { id, secret: accessSecretOf(secret, id) } };
+    this.customers.push(customer);
+    return customer;
+  }
+
+  readonly answer: SendPull = async ({ label, knownFile, startId }) => {
+    const customer = this.customers.find((one) => one.label === label);
+    if (customer === undefined) throw new Error(`Nothing was sold to ${label}.`);
+    if (startId !== undefined && !this.#firstStarts.has(label)) this.#firstStarts.set(label, startId);
+    return {
+      revision: 1,
+      file: 1,
+      accessIds: [customer.access.id],
+      hasEnded: false,
+      ...(knownFile !== 1 && { license: customer.license }),
+      vendorKeys: [vendorKey],
+      isFirstStart: startId !== undefined && this.#firstStarts.get(label) === startId,
+    };
+  };
+}

@@ -1,0 +1,25 @@
+import { generatedInput } from '@lic/testkit';
+import { describe, expect, it } from 'vitest';
+import { playSeed } from './search.ts';
+
+const { seed: first, numRuns } = generatedInput({ ...process.env, LIC_LONG: undefined }, 10);
+
+describe('the search on hosting processes that share a database', () => {
+  it.for(Array.from({ length: numRuns }, (_, at) => first + at))('finds no broken promise, seed %i', async (seed) => {
+    const { violations, episodes, grants } = await playSeed(seed);
+    expect(violations, episodes.join('; ')).toEqual([]);
+    expect(grants).toBeGreaterThan(3);
+  });
+
+  it.for([
+    { plantedFault: 'writeIgnoresToken', fault: 'spread', rule: 'oneWriter' },
+    { plantedFault: 'confirmIsRead', fault: 'deposePrimary', rule: 'count' },
+  ] as const)('finds the planted fault $plantedFault by the rule $rule', async ({ plantedFault, fault, rule }) => {
+    const broken = new Set<string>();
+    for (let seed = 1; seed <= 40 && !broken.has(rule); seed++) {
+      const { violations } = await playSeed(seed, { plantedFault, only: fault });
+      for (const violation of violations) broken.add(violation.rule);
+    }
+    expect(broken).toContain(rule);
+  });
+});

@@ -1,0 +1,109 @@
+import { ledgerVersions } from '@lic/core';
+import type { SeededRandom } from '@lic/testkit';
+import type { PlantedFault } from '../../../hosting/src/storage/testing/memory-store.ts';
+import type { Promised, Violation } from './checker.ts';
+import { HostingCluster } from './cluster.ts';
+import { checkSeatIsFree, type FaultName, faultNames, faults, freeingMsMax, type Scene } from './faults.ts';
+import { Workload } from './workload.ts';
+
+interface SearchOptions {
+  readonly plantedFault?: PlantedFault;
+  /** Makes this the story's one fault, in its long form. */
+  readonly only?: FaultName;
+  readonly trace?: ((line: string) => void) | undefined;
+}
+
+export interface Outcome {
+  readonly violations: readonly Violation[];
+  /** The faults of each episode. */
+  readonly episodes: readonly (readonly FaultName[])[];
+  readonly grants: number;
+}
+
+/** The time after a fault in which all clients reconnect, and learn what they have lost. */
+const calmMs = 45_000;
+
+/** Plays the story of a seed: users come and go, faults strike, and at the end everybody leaves. */
+export async function playSeed(seed: number, options: SearchOptions = {}): Promise<Outcome> {
+  const cluster = new HostingCluster({ seed, machines: 2 + (seed % 2), ...options });
+  const workload = new Workload(cluster);
+  const random = cluster.world.random.fork('faults');
+  const { only } = options;
+  const episodes = only === undefined ? episodesOf(seed, random) : [[only]];
+  cluster.balancers.balancing = random.pick(['hash', 'hash', 'standBy']);
+  if (episodes.flat().includes('upgrade'))
+    for (const machine of cluster.machines) machine.ledgerVersionMax = ledgerVersions.max - 1;
+
+  await cluster.play(async () => {
+    await cluster.start();
+    for (const kind of ['steady', 'busy', 'rare'] as const) await workload.addCustomer(kind);
+    await cluster.pass(random.between(1_000, 30_000));
+    for (const names of episodes) {
+      const isLong = only !== undefined || (names.length === 1 && random.chance(0.3));
+      await playEpisode(names, { cluster, workload, random, isLong });
+    }
+    await checkEnd(cluster, workload);
+  });
+  return { violations: cluster.checker.violations, episodes, grants: cluster.checker.grants };
+}
+
+/** Any five seeds in a row have all faults. One further fault and the order are random, so each may follow any other. */
+function episodesOf(seed: number, random: SeededRandom): FaultName[][] {
+  const episodes = [[random.pick(faultNames)]];
+  for (const name of faultNames.filter((_name, at) => at % 5 === seed % 5)) {
+    const partners = faultNames.filter((other) => other !== name && faults[other].combines);
+    const names = faults[name].combines && random.chance(0.4) ? [name, random.pick(partners)] : [name];
+    episodes.splice(random.between(0, episodes.length), 0, names);
+  }
+  return episodes;
+}
+
+function promisedUnder(names: readonly FaultName[]): Promised {
+  const promises = names.map((name) => faults[name].promised);
+  if (promises.includes('count')) return 'count';
+  // Two faults together may leave no process that can be reached.
+  return promises.includes('seats') || names.length > 1 ? 'seats' : 'service';
+}
+
+async function playEpisode(names: readonly FaultName[], scene: Omit<Scene, 'machine' | 'isAlone'>): Promise<void> {
+  const { cluster, random } = scene;
+  const { checker, machines, logger } = cluster;
+  const spared = new Set(machines);
+  checker.promised = promisedUnder(names);
+  await Promise.all(
+    names.map(async (name) => {
+      const machine = random.pick([...spared]);
+      spared.delete(machine);
+      await cluster.pass(random.between(0, 10_000));
+      logger.info('a fault begins', { name, machine: machine.name });
+      await faults[name].strike({ ...scene, machine, isAlone: names.length === 1 });
+      logger.info('a fault ends', { name });
+    }),
+  );
+  await cluster.pass(calmMs);
+}
+
+async function checkEnd(cluster: HostingCluster, workload: Workload): Promise<void> {
+  const { checker, office, machines } = cluster;
+  for (const customer of office.customers) workload.end(customer);
+  await Promise.all(office.customers.flatMap((customer) => cluster.usersOf(customer).map((user) => user.leave())));
+
+  // Users who left during a fault could not check in. Their seats are free once no customer is in use.
+  const labels = office.customers.map(({ label }) => label);
+  const isUnused = (): boolean => cluster.database.tables.describe(labels, 0).every(({ isInUse }) => !isInUse);
+  if (!(await cluster.within(freeingMsMax, isUnused)))
+    checker.report('seatsFreed', 'a customer without users stays in use');
+  for (const customer of office.customers) {
+    const holders = await checker.recordedHolders(customer);
+    if (holders.length > 0) checker.report('usage', `the record lacks the end of the grants of ${holders.join(', ')}`);
+    await checker.checkUsageRecord(customer);
+    await checkSeatIsFree(cluster, customer);
+  }
+
+  for (const machine of machines) {
+    const health = await machine.health();
+    // The alarm about spreading lasts for a while.
+    if (!health?.ok || health.problems.some((problem) => problem !== 'spread'))
+      checker.report('alarm', `${machine.name} still reports ${JSON.stringify(health)}`);
+  }
+}

@@ -1,0 +1,103 @@
+import { type Client, createClient, type Grant } from '@lic/client';
+import { dayMs, errorCode, type TransportFactory } from '@lic/interfaces';
+import type { VirtualRuntime } from '@lic/testkit';
+import { type BalancerName, balancerNames } from './balancers.ts';
+import { type Customer, feature, vendorKey } from './office.ts';
+
+/** Who is told what happens to users. */
+export interface UserObserver {
+  onGranted(user: User): void;
+  /** The user has lost a seat or a place in the queue. */
+  onSetback(user: User, what: string): void;
+  /** The client has left the queue, because it found no server within the default `controlWaitMs`. */
+  onGaveUp(user: User): void;
+}
+
+interface UserParts {
+  readonly runtime: VirtualRuntime;
+  readonly customer: Customer;
+  readonly transport: TransportFactory;
+  readonly preferred: BalancerName;
+  /** Whether its calls look for a server for a whole lease, instead of the default 10 s. */
+  readonly isPatient: boolean;
+  readonly observer: UserObserver;
+}
+
+/** One run of a product with the real client, which checks out one seat. */
+export class User {
+  readonly name: string;
+  readonly customer: Customer;
+  readonly runtime: VirtualRuntime;
+  readonly client: Client;
+  grant: Grant | undefined;
+  /** The last place in the queue that the client has reported. */
+  position: number | undefined;
+  readonly #observer: UserObserver;
+  readonly #isPatient: boolean;
+  #isLeaving = false;
+
+  constructor({ runtime, customer, transport, preferred, isPatient, observer }: UserParts) {
+    this.name = runtime.name;
+    this.customer = customer;
+    this.runtime = runtime;
+    this.#observer = observer;
+    this.#isPatient = isPatient;
+    const balancers = [preferred, ...balancerNames.filter((name) => name !== preferred)];
+    this.client = createClient({
+      runtime,
+      vendorKey,
+      servers: balancers.map((name) => `mem://${name}:1`),
+      transports: [transport],
+      access: customer.access,
+      identity: { user: this.name, host: 'pc' },
+      booking: false,
+      ...(isPatient && { controlWaitMs: 300_000 }),
+    });
+  }
+
+  /** Whether the product believes that it may use its seat. */
+  get holds(): boolean {
+    return this.runtime.isAlive && this.grant?.holds === true;
+  }
+
+  /** Resolves to `granted`, or to the code of the error. */
+  async checkout({ queues } = { queues: false }): Promise<string> {
+    try {
+      const onQueued = ({ position }: { readonly position: number }): void => this.#moveTo(position);
+      this.grant = await this.client.checkout(feature, queues ? { wait: dayMs, onQueued } : {});
+    } catch (error) {
+      const code = errorCode(error) ?? 'failed';
+      if (this.position !== undefined) this.#leaveQueue(code);
+      return code;
+    }
+    this.grant.on('lost', () => this.#setBack('reports lost'));
+    this.grant.on('ended', ({ code }) => {
+      if (code !== 'checkedIn') this.#setBack(`has lost its seat: ${code}`);
+    });
+    this.#observer.onGranted(this);
+    return 'granted';
+  }
+
+  /** Closes the client, and ends its process. */
+  async leave(): Promise<void> {
+    this.#isLeaving = true;
+    await this.client.close();
+    this.runtime.kill();
+  }
+
+  #moveTo(position: number): void {
+    if (this.position !== undefined && position > this.position)
+      this.#setBack(`has fallen from place ${this.position} to ${position}`);
+    this.position = position;
+  }
+
+  #leaveQueue(code: string): void {
+    const hasFoundNoServer = code === 'NO_SERVER' || code === 'NO_QUORUM';
+    if (hasFoundNoServer && !this.#isPatient) this.#observer.onGaveUp(this);
+    else this.#setBack(`has lost its place in the queue: ${code}`);
+  }
+
+  #setBack(what: string): void {
+    if (!this.#isLeaving && this.runtime.isAlive) this.#observer.onSetback(this, what);
+  }
+}
