@@ -3,7 +3,7 @@ import { type MemoryNetwork, type SeededRandom, seededRandom, type VirtualWorld 
 import { certificateSha256, type Machine } from './machine.ts';
 
 /** `standBy` sends everybody to the first healthy process. `spread` is a mistake: it ignores the customer. */
-export type Balancing = 'hash' | 'standBy' | 'spread';
+type Balancing = 'hash' | 'standBy' | 'spread';
 
 export const balancerNames = ['east', 'west'] as const;
 export type BalancerName = (typeof balancerNames)[number];

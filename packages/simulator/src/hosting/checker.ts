@@ -8,16 +8,7 @@ import type { Machine } from './machine.ts';
 import { type Customer, holdMs, vendorKey } from './office.ts';
 import type { User, UserObserver } from './user.ts';
 
-export type Rule =
-  | 'count'
-  | 'seatsKept'
-  | 'seatsFreed'
-  | 'oneWriter'
-  | 'version'
-  | 'clock'
-  | 'alarm'
-  | 'recovery'
-  | 'usage';
+type Rule = 'count' | 'seatsKept' | 'seatsFreed' | 'oneWriter' | 'version' | 'clock' | 'alarm' | 'recovery' | 'usage';
 
 /**
  * What survives a fault. Each level includes those before it.
@@ -34,7 +25,7 @@ export interface Violation {
 }
 
 /** A loss of commits, in true time. What has not happened yet is at infinity. */
-export interface Loss {
+interface Loss {
   /** The commits after this instant are lost. */
   readonly keptUntilMs: number;
   readonly lostAtMs: number;

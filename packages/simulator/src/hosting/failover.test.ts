@@ -19,7 +19,10 @@ describe('hosting processes on one database', () => {
 
       await ann.leave();
       await cluster.pass(3_000);
-      expect([bob.holds, eve.holds, eve.position]).toEqual([true, false, 1]);
+      expect([bob.holds, eve.holds]).toEqual([true, false]);
+      await bob.leave();
+      await cluster.pass(3_000);
+      expect(eve.holds).toBe(true);
     }));
 
   it('fail the health check without the database, and pass it again afterwards', () =>

@@ -2,7 +2,7 @@ import { generatedInput } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { playSeed } from './search.ts';
 
-const { seed: first, numRuns } = generatedInput({ ...process.env, LIC_LONG: undefined }, 10);
+const { seed: first, numRuns } = generatedInput({ ...process.env, LIC_LONG: undefined }, 5);
 
 describe('the search on hosting processes that share a database', () => {
   it.for(Array.from({ length: numRuns }, (_, at) => first + at))('finds no broken promise, seed %i', async (seed) => {

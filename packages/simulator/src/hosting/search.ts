@@ -13,7 +13,7 @@ interface SearchOptions {
   readonly trace?: ((line: string) => void) | undefined;
 }
 
-export interface Outcome {
+interface Outcome {
   readonly violations: readonly Violation[];
   /** The faults of each episode. */
   readonly episodes: readonly (readonly FaultName[])[];

@@ -1,4 +1,4 @@
-import { type Client, createClient, type Grant } from '@lic/client';
+import { type CheckoutOptions, type Client, createClient, type Grant } from '@lic/client';
 import { dayMs, errorCode, type TransportFactory } from '@lic/interfaces';
 import type { VirtualRuntime } from '@lic/testkit';
 import { type BalancerName, balancerNames } from './balancers.ts';
@@ -63,7 +63,10 @@ export class User {
   /** Resolves to `granted`, or to the code of the error. */
   async checkout({ queues } = { queues: false }): Promise<string> {
     try {
-      const onQueued = ({ position }: { readonly position: number }): void => this.#moveTo(position);
+      // Until a server opens for checkouts, a new request has no place yet, and every client reports the first.
+      const onQueued: CheckoutOptions['onQueued'] = ({ position, opensInMs }) => {
+        if (opensInMs === undefined) this.#moveTo(position);
+      };
       this.grant = await this.client.checkout(feature, queues ? { wait: dayMs, onQueued } : {});
     } catch (error) {
       const code = errorCode(error) ?? 'failed';
