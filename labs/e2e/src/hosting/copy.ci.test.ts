@@ -10,7 +10,6 @@ import { expect, it } from 'vitest';
 async function hosting(exitCode: number, ...args: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await runLic(['hosting', ...args]);
   const output = stdout + stderr;
-  console.log(`$ ${args.join(' ')}\n${output}`); // SHOW
   expect(code, output).toBe(exitCode);
   expect(output).not.toContain(postgresPassword);
   return output;
@@ -69,7 +68,7 @@ it('a held seat survives a move to PostgreSQL and back, and a restored backup wa
   await expect(useSeat('view')).rejects.toMatchObject({ code: 'NOT_OPEN_YET' });
 
   const office = ['--office', vendor.office, '-k', vendor.directory.at('vendor.key')];
-  expect(await runLic(['sell', 'example', '--cancel', '--yes', ...office])).toMatchObject({ code: 0 });
+  expect(await runLic(['issue', 'example', '--cancel', '--yes', ...office])).toMatchObject({ code: 0 });
   const rowsWithNames = `select count(*) from (
     select label from lic_hosting_entries union all select label from lic_hosting_snapshots
     union all select label from lic_hosting_file_parts) as all_rows`;

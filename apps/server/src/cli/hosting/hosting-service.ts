@@ -55,10 +55,8 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     const sendPull = officePulls(officeUrl, secret);
     const hosting = await startHosting({ ...context, storage, secret, sendPull, version: productVersion });
     opened.push(() => hosting.stop());
-    if (!isDatabase(data)) {
-      const requests = serveRequests(await openInbox(), { ...context, handle: hosting.maintain });
-      opened.push(() => requests.close());
-    }
+    const requests = serveRequests(await openInbox(), { ...context, handle: hosting.maintain });
+    opened.push(() => requests.close());
 
     const transport = tls({ tls: { listen: certificate }, trustedProxies })(context);
     const clients = await transport.listen(`tls://${settings.listen}`, {

@@ -104,7 +104,7 @@ function printUnconfirmed(consequences: readonly string[], { json }: StorageOpti
 function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingTime): void {
   const minutesAhead = (later: string, earlier: string): number =>
     Math.trunc((Date.parse(later) - Date.parse(earlier)) / 60_000);
-  print(`License time is ${licenseTime}, and this machine's clock says ${clock}.`);
+  print(`License time is ${licenseTime}, and the clock of the process's machine says ${clock}.`);
   if (pendingLeapMs !== null)
     print(`The clock is ${minutesAhead(clock, licenseTime)} min ahead. If it is correct, run lic hosting time accept.`);
   if (minutesAhead(licenseTime, clock) > 0)
