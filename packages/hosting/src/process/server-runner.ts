@@ -1,0 +1,248 @@
+import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import type { SerialQueue } from '@lic/overload';
+import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
+import type { HostingStorage, TakeRefusal, Tenure } from '../storage/hosting-storage.ts';
+import type { CustomerPulls } from './customer-pulls.ts';
+import { hostingLimits } from './hosting-limits.ts';
+import type { HostingCounts } from './hosting-metrics.ts';
+import { markServed, noticeRemoval } from './served-mark.ts';
+
+/** What the servers of all customers of a process share. */
+export interface ServerRunnerParts {
+  /** Its `now` is license time. */
+  readonly runtime: Runtime;
+  readonly logger: Logger;
+  readonly counts: HostingCounts;
+  readonly storage: HostingStorage;
+  readonly version: string | undefined;
+  /** When the process began, or last stopped any server that had sessions, in monotonic ms. */
+  readonly silence: { sinceMs: number };
+  /** The process clock's `markAtLossMs`. */
+  readonly markAtLossMs: number;
+  readonly startServer: (options: CustomerServerOptions) => Promise<CustomerServer>;
+}
+
+/** What is read once, at the first proved connection. */
+export interface Opened {
+  readonly identity: CustomerServerOptions['identity'];
+  readonly pulls: CustomerPulls;
+}
+
+/** The customer whose server runs. */
+interface Owner {
+  readonly label: string;
+  readonly logger: Logger;
+  /** The queue in which the customer calls the runner. */
+  readonly lifecycle: SerialQueue;
+  /** Called when the server has become idle, or has stopped by itself. */
+  readonly onIdle: () => void;
+}
+
+interface Running {
+  readonly pulls: CustomerPulls;
+  readonly server: CustomerServer;
+  readonly tenure: Tenure;
+  /** The number of the license file in force. */
+  file: number;
+}
+
+type StartRefusal = TakeRefusal | 'office';
+
+/** Why a server does not start, for the vendor. */
+const startRefusalTexts: Record<StartRefusal, string> = {
+  elsewhere: 'Another process has just taken it.',
+  unready: "See the process's health check.",
+  office: 'Its license file belongs to another generation of the hosting secret, and the office has sent no new one.',
+};
+
+/** Takes one customer, runs its server, and releases it. No two calls of its asynchronous methods may overlap. */
+export class ServerRunner {
+  readonly #owner: Owner;
+  readonly #parts: ServerRunnerParts;
+  #running: Running | undefined;
+  #retryAtMs = Number.NEGATIVE_INFINITY;
+  #isRetired = false;
+  /** Whether a start was tried since the record was first read. */
+  #hasTriedStart = false;
+
+  constructor(owner: Owner, parts: ServerRunnerParts) {
+    this.#owner = owner;
+    this.#parts = parts;
+  }
+
+  get server(): CustomerServer | undefined {
+    return this.#running?.server;
+  }
+
+  get isRetired(): boolean {
+    return this.#isRetired;
+  }
+
+  get mayStart(): boolean {
+    return !this.#isRetired && this.#parts.runtime.monotonic() >= this.#retryAtMs;
+  }
+
+  /** Forbids all further starts. */
+  retire(): void {
+    this.#isRetired = true;
+  }
+
+  /** Starts the server unless it runs. Throws `NOT_READY` if it can't. */
+  async requireServer(opened: Opened | undefined): Promise<CustomerServer> {
+    const refusal = opened && (await this.start(opened));
+    if (refusal !== undefined) throw this.#notTaken(refusal);
+    if (this.#running === undefined)
+      throw new LicError('NOT_READY', `The server of ${this.#owner.label} can't start. The process's log says why.`);
+    return this.#running.server;
+  }
+
+  /** Stops the server, and takes the customer for `work`, which releases it. Afterwards the server may start at once. */
+  async withTenure<Result>(work: (tenure: Tenure) => Promise<Result>): Promise<Result> {
+    await this.stop();
+    const tenure = await this.#take();
+    if (typeof tenure === 'string') throw this.#notTaken(tenure);
+    const result = await work(tenure);
+    this.#retryAtMs = Number.NEGATIVE_INFINITY;
+    return result;
+  }
+
+  #take(): Promise<Tenure | TakeRefusal> {
+    return this.#parts.storage.take(this.#owner.label, {
+      holdMs: () => this.#running?.server.longestHoldMs,
+      onEnded: () => void this.#owner.lifecycle.run(() => this.#stopIfDeposed()),
+    });
+  }
+
+  /** Takes the customer, and starts its server. A failure is noted, and leaves the server stopped. */
+  async start(opened: Opened): Promise<StartRefusal | undefined> {
+    const { pulls } = opened;
+    if (this.#running !== undefined || !this.mayStart || pulls.record.sale?.license === undefined) return undefined;
+    const { runtime, storage, counts } = this.#parts;
+    // A process with the old secret must not take a customer back from one with the new secret, which has deposed it.
+    // If this read fails, the one after the takeover decides.
+    if (storage.sharing !== undefined && this.#hasTriedStart) await pulls.reread().catch(() => {});
+    this.#hasTriedStart = true;
+    if (pulls.hasForeignFile) return 'office';
+    const tenure = await this.#take().catch((error: unknown): TakeRefusal => {
+      this.#owner.logger.warn('a customer could not be taken', { why: errorMessage(error) });
+      return 'unready';
+    });
+    if (typeof tenure === 'string') return tenure;
+
+    let running: Running | undefined;
+    try {
+      if (storage.sharing !== undefined) await pulls.reread();
+      if (pulls.hasForeignFile) {
+        await tenure.release(undefined);
+        return 'office';
+      }
+      await noticeRemoval(storage, { label: this.#owner.label, tenure, nowMs: runtime.now() });
+      running = await this.#run(opened, tenure);
+      // Until the first connection nothing is granted, so a crash before this write may use the claim again.
+      await pulls.spendFirstStart();
+      await markServed(storage, this.#owner.label);
+    } catch (error) {
+      const isDeposed = tenure.hasEnded;
+      if (!isDeposed) this.noteFailure('server', error);
+      await this.#stopOrNote(running?.server);
+      await tenure.release(undefined);
+      return isDeposed ? 'unready' : undefined;
+    }
+    this.#running = running;
+    counts.wakeUps++;
+    pulls.startPeriodic();
+    return undefined;
+  }
+
+  async #run({ identity, pulls }: Opened, tenure: Tenure): Promise<Running> {
+    const { runtime, storage, silence, version, startServer } = this.#parts;
+    const { sale, start } = pulls.record;
+    if (sale?.license === undefined) throw new LicError('NOT_READY', 'The storage has no license of the customer.');
+    const { lossNoticedAtMs, lossAgeMs, ledgerVersionMax } = tenure;
+    const server = await startServer({
+      runtime,
+      identity,
+      version,
+      lossNoticedAtMs,
+      ledgerVersionMax,
+      storage: tenure.storage,
+      logger: this.#owner.logger,
+      vendorKeys: sale.vendorKeys,
+      license: sale.license.text,
+      isFirstStart: start?.isConfirmed === true && start.lossNoticedAtMs === lossNoticedAtMs,
+      // A shared storage has dated the loss by a clock that is not this machine's.
+      markAtLossMs: lossAgeMs === undefined ? this.#parts.markAtLossMs : runtime.now() - lossAgeMs,
+      // In a shared storage, another process may have confirmed a heartbeat just before the takeover.
+      silentSinceMs: storage.sharing === undefined ? silence.sinceMs : undefined,
+      beforeDenial: () => pulls.pull('denial').endedOrOverdue,
+      onIdle: () => this.#owner.onIdle(),
+      onFailed: (error) => void this.#owner.lifecycle.run(() => this.#stopIfFailed(tenure, error)),
+    });
+    return { pulls, server, tenure, file: sale.license.file };
+  }
+
+  /** Closing the connections makes the clients look for the process that has the customer now. */
+  async #stopIfDeposed(): Promise<void> {
+    if (this.#running?.tenure.hasEnded !== true) return;
+    this.#parts.counts.depositions++;
+    await this.stop();
+    this.#owner.onIdle();
+  }
+
+  async #stopIfFailed(tenure: Tenure, error: unknown): Promise<void> {
+    if (this.#running?.tenure !== tenure || tenure.hasEnded) return;
+    this.noteFailure('server', error);
+    await this.stop();
+    this.#owner.onIdle();
+  }
+
+  /** Stops the server, and releases the customer. Its sessions stay in the log. */
+  async stop(): Promise<void> {
+    const running = this.#running;
+    if (running === undefined) return;
+    this.#running = undefined;
+    running.pulls.stopPeriodic();
+    // A server that is not idle may have a first request in flight, whose session its ledger does not show yet.
+    const mayHaveSessions = !running.server.isIdle;
+    await this.#stopOrNote(running.server);
+    await running.tenure.release(mayHaveSessions);
+    if (running.server.sessions > 0) this.#parts.silence.sinceMs = this.#parts.runtime.monotonic();
+  }
+
+  /** Never rejects, because a rejection that nobody awaits would end the process for all customers. */
+  async #stopOrNote(server: CustomerServer | undefined): Promise<void> {
+    try {
+      await server?.stop();
+    } catch (error) {
+      this.noteFailure('server', error);
+    }
+  }
+
+  /** Counts and logs a failure, after which the server rests. */
+  noteFailure(kind: 'storage' | 'server', error: unknown): void {
+    this.#retryAtMs = this.#parts.runtime.monotonic() + hostingLimits.restMs;
+    this.#parts.counts.failures.add(kind, 1);
+    this.#owner.logger.error("a customer's server can't run", { err: error });
+  }
+
+  /** Gives a running server the record's file, if that is newer than its own. */
+  async installLicense(opened: Opened): Promise<void> {
+    const running = this.#running;
+    const { sale } = opened.pulls.record;
+    if (running === undefined || sale?.license === undefined || sale.license.file <= running.file) return;
+    try {
+      await running.server.installLicense(sale.license.text, sale.vendorKeys);
+      running.file = sale.license.file;
+    } catch (error) {
+      this.#parts.counts.failures.add('license', 1);
+      this.#owner.logger.error('a license file could not be installed; the next pull tries again', { err: error });
+    }
+  }
+
+  #notTaken(refusal: StartRefusal): LicError {
+    const why = startRefusalTexts[refusal];
+    return new LicError('NOT_READY', `The process can't take the customer ${this.#owner.label} now. ${why}`, {
+      retryable: true,
+    });
+  }
+}
