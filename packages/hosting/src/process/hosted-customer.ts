@@ -1,5 +1,5 @@
 import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
-import type { Logger, Timer } from '@lic/interfaces';
+import { errorMessage, type Logger, type Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { CustomerStorage, Tenure } from '../storage/hosting-storage.ts';
@@ -76,8 +76,18 @@ export class HostedCustomer {
       if (opened === undefined || this.#runner.server !== undefined) return;
       // The answer may install a license, which runs in this queue, so only the bounded wait is safe here.
       await opened.pulls.pull('routine').endedOrOverdue;
-      await this.#runner.start(opened);
+      const refusal = await this.#runner.start(opened);
+      if (refusal === 'office' && opened.pulls.record.sale?.hasEnded === true) await this.#abandonSessions();
     });
+  }
+
+  /** An ended sale gets no file for the present secret, so no server can free its seats, and nobody waits for them. */
+  async #abandonSessions(): Promise<void> {
+    try {
+      await this.#runner.withTenure((tenure) => tenure.release(false));
+    } catch (error) {
+      this.#logger.debug('an ended customer stays an orphan for now', { why: errorMessage(error) });
+    }
   }
 
   /** Stops the server for good. Its sessions stay in the log. */

@@ -16,6 +16,8 @@ interface OrphanWatchParts {
  */
 export class OrphanWatch {
   readonly #parts: OrphanWatchParts;
+  /** The customers that were adopted, and may still be orphans. Those that can't start must not crowd out the others. */
+  readonly #tried = new Map<string, { readonly pauseMs: number; readonly dueAtMs: number }>();
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -37,13 +39,32 @@ export class OrphanWatch {
   }
 
   async #look(): Promise<void> {
-    const { logger, sharing, adopt } = this.#parts;
+    const { logger, adopt } = this.#parts;
     try {
-      const labels = await sharing.orphans();
+      const labels = await this.#findDue();
       if (!this.#isStopped) await Promise.all(labels.map(adopt));
     } catch (error) {
       logger.debug('the search for orphaned customers has failed', { why: errorMessage(error) });
     }
     this.#lookLater();
+  }
+
+  /** Finds the orphans to try now, and begins their next pauses. */
+  async #findDue(): Promise<readonly string[]> {
+    const { runtime, sharing } = this.#parts;
+    const { orphansAtOnceMax, orphanPauseMs } = sharedLimits;
+    const nowMs = runtime.monotonic();
+    const paused = new Set([...this.#tried].filter(([, { dueAtMs }]) => dueAtMs > nowMs).map(([label]) => label));
+    const labels = await sharing.orphans(paused);
+
+    for (const label of labels) {
+      const last = this.#tried.get(label);
+      const pauseMs = last === undefined ? orphanPauseMs.first : Math.min(2 * last.pauseMs, orphanPauseMs.max);
+      this.#tried.set(label, { pauseMs, dueAtMs: nowMs + pauseMs });
+    }
+    // Only a list that was not cut off shows that the other customers are no orphans any more.
+    if (labels.length < orphansAtOnceMax)
+      for (const [label, { dueAtMs }] of this.#tried) if (dueAtMs <= nowMs) this.#tried.delete(label);
+    return labels;
   }
 }

@@ -4,6 +4,7 @@ import { errorMessage } from '@lic/interfaces';
 import { expect, it } from 'vitest';
 import { exclusiveTenure } from '../storage/exclusive-tenure.ts';
 import type { TenureHolder } from '../storage/hosting-storage.ts';
+import { sharedLimits } from '../storage/shared/shared-limits.ts';
 import { recordName } from './customer-pulls.ts';
 import { encodeRecord } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
@@ -132,4 +133,31 @@ it('an old process does not take a customer back from a new one on a shared stor
   expect((await world.connect(1)).outcome).toBe('NOT_READY');
   expect(tenures).toHaveLength(1);
   expect(await world.finish(storage.customer(labelOf(1)).read(recordName))).toEqual(record);
+});
+
+it('an ended sale whose file names a replaced key stops being an orphan', async () => {
+  const world = await afterReplacement();
+  world.change(1, { file: 1, hasEnded: true });
+  const { storage } = world;
+  let isInUse = true;
+  world.storage = {
+    ...storage,
+    sharing: {
+      processId: 'new',
+      problems: [],
+      isReady: true,
+      isHealthy: true,
+      now: () => world.runtime.now(),
+      orphans: async () => (isInUse ? [labelOf(1)] : []),
+    },
+    take: async (label) => ({
+      ...exclusiveTenure(storage, label),
+      async release(hasSessions) {
+        isInUse = hasSessions ?? isInUse;
+      },
+    }),
+  };
+  await world.restart();
+  await world.pass(2 * sharedLimits.orphansEveryMs);
+  expect({ isInUse, starts: world.starts }).toEqual({ isInUse: false, starts: 1 });
 });

@@ -103,6 +103,6 @@ export interface Sharing {
   readonly isHealthy: boolean;
   /** The machine's clock while the storage's agrees with it. Otherwise the time goes on from when they last agreed. */
   now(): number;
-  /** Some customers that may have sessions, and that no process has served for one hold. */
-  orphans(): Promise<readonly string[]>;
+  /** Some customers that may have sessions, and that no process has served for one hold, without those in `except`. */
+  orphans(except: ReadonlySet<string>): Promise<readonly string[]>;
 }

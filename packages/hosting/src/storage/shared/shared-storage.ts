@@ -1,6 +1,5 @@
 import { encodeBase64url, ledgerVersions } from '@lic/core';
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { SerialQueue } from '@lic/overload';
 import type {
   DocumentChange,
   HostingStorage,
@@ -64,7 +63,8 @@ class SharedStorage implements HostingStorage, Sharing {
   readonly #batches: StoreBatches;
   readonly #tenures = new Tenures();
   readonly #confirmer: Confirmer;
-  readonly #writes = new Map<string, SerialQueue>();
+  /** The last write of each document that is being written. */
+  readonly #writes = new Map<string, Promise<void>>();
   #spreadAtMs = Number.NEGATIVE_INFINITY;
   #closing: Promise<void> | undefined;
 
@@ -111,10 +111,12 @@ class SharedStorage implements HostingStorage, Sharing {
   }
 
   /** After an outage of the store every owner looks silent, so a process counts only the time in which it could write. */
-  async orphans(): Promise<readonly string[]> {
+  async orphans(except: ReadonlySet<string>): Promise<readonly string[]> {
     if (!this.isReady) return [];
     const holdMsMax = Math.floor(this.#confirmer.steadyMs);
-    return this.#store.orphans({ holdMsMax, countMax: sharedLimits.orphansAtOnceMax });
+    const { orphansAtOnceMax } = sharedLimits;
+    const labels = await this.#store.orphans({ holdMsMax, countMax: orphansAtOnceMax + except.size });
+    return labels.filter((label) => !except.has(label)).slice(0, orphansAtOnceMax);
   }
 
   async read(name: string): Promise<Uint8Array | undefined> {
@@ -124,9 +126,14 @@ class SharedStorage implements HostingStorage, Sharing {
   /** Writes of one document run in the order of their calls. */
   async write(name: string, contents: Uint8Array): Promise<void> {
     const key = { label: null, name: checkedName(name) };
-    const queue = this.#writes.get(name) ?? new SerialQueue();
-    this.#writes.set(name, queue);
-    await queue.run(() => this.#update(key, () => contents)).finally(() => this.#writes.delete(name));
+    const write = (): Promise<void> => this.#update(key, () => contents);
+    const written = this.#writes.get(name)?.then(write, write) ?? write();
+    this.#writes.set(name, written);
+    try {
+      await written;
+    } finally {
+      if (this.#writes.get(name) === written) this.#writes.delete(name);
+    }
   }
 
   customer(label: string): StoredCustomer {

@@ -1,0 +1,19 @@
+import { silentLogger } from '@lic/interfaces';
+import { createVirtualWorld } from '@lic/testkit';
+import { expect, it } from 'vitest';
+import { MemoryDatabase } from '../testing/memory-database.ts';
+import { openSharedStorage } from './shared-storage.ts';
+
+it.each([1, 2, 3, 4, 5])('writes of a document keep their order while they overlap, seed %i', async (seed) => {
+  const world = createVirtualWorld({ seed });
+  const runtime = world.runtime('process');
+  const opening = openSharedStorage(new MemoryDatabase(world).connect(runtime), { runtime, logger: silentLogger });
+  await world.run({ forMs: 1_000 });
+  const storage = await opening;
+  const write = (value: number) => storage.write('mark', Uint8Array.of(value));
+
+  const first = write(1);
+  const last = Promise.all([write(2), write(3), first.then(() => write(4))]).then(() => storage.read('mark'));
+  await world.run({ forMs: 1_000 });
+  expect(await last).toEqual(Uint8Array.of(4));
+});
