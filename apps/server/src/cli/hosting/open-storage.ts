@@ -24,6 +24,8 @@ interface OpenedStorage {
  * @throws `USAGE` if it is neither, since a mistyped URL must not become an empty directory.
  */
 export function isDatabase(place: string): boolean {
+  // With an unset variable for the URL, each process would grant all seats from its own current directory.
+  if (place.trim() === '') throw usageError('Name a directory, or a URL that begins with postgres://.');
   if (/^postgres(?:ql)?:/i.test(place)) return true;
   if (!looksRemote(place)) return false;
   throw usageError(

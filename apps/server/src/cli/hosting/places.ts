@@ -1,12 +1,9 @@
 import { directoryMailboxes, directoryPlace, type Mailboxes, type StoragePlace } from '@lic/hosting/internal';
 import { runtime } from '@lic/runtime';
-import { usageError } from '../../system/usage-error.ts';
 import { isDatabase } from './open-storage.ts';
 
 /** The source or the target of a copy. */
 export async function placeAt(place: string): Promise<StoragePlace> {
-  // An unset variable in a script must not stand for the current directory.
-  if (place.trim() === '') throw usageError('Name a directory, or a URL that begins with postgres://.');
   if (!isDatabase(place)) return directoryPlace(place, runtime);
   const { postgresPlace } = await import('@lic/hosting-postgres');
   return postgresPlace(place, runtime);

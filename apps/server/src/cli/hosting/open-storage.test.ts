@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { isDatabase } from './open-storage.ts';
+
+it('tells a database from a directory', () => {
+  expect(isDatabase('postgres://db1,db2/seats')).toBe(true);
+  expect(isDatabase('./seats')).toBe(false);
+});
+
+it.each(['', ' ', 'postgress://ann:sesame@db/seats', 'host=db password=sesame'])('refuses the place %j', (place) => {
+  const refusal = expect.objectContaining({ code: 'USAGE', message: expect.not.stringContaining('sesame') });
+  expect(() => isDatabase(place)).toThrow(refusal);
+});
