@@ -51,7 +51,8 @@ export class FileReplacement {
     const outdated = await this.#findOutdated(secret).catch((error: unknown) => {
       logger.warn('the hosted sales could not be read to replace their files', { reason: errorMessage(error) });
     });
-    if (outdated === undefined) return false;
+    // A stop cuts the list short, and the vendor relies on the count in the log.
+    if (outdated === undefined || this.#isClosed) return false;
 
     for (const sale of outdated) {
       if (this.#isClosed) return false;

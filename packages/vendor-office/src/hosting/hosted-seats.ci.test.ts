@@ -1,21 +1,25 @@
 import { cp } from 'node:fs/promises';
 import { parseLicense, splitLicenses } from '@lic/core';
 import { accessSecretOf, hostedIdentityOf, labelOfAccessId, parseHostingSecret, pullTokenOf } from '@lic/core/internal';
+import { silentLogger } from '@lic/interfaces';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it, vi } from 'vitest';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';
 import { parseCatalog } from '../input/catalog.ts';
 import type { Order } from '../input/order.ts';
+import { Startup } from '../lifecycle/startup.ts';
 import { Office } from '../office/office.ts';
 import { saleIn } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
+import { ServiceContext } from '../sales/service-context.ts';
 import { serviceLimits } from '../service/admission.ts';
 import { Shop } from '../shop/shop.ts';
 import { runCall } from '../staff/calls.ts';
 import { httpOffice } from '../testing/http-office.ts';
 import { requestOf, vendorKeys } from '../testing/sales-office.ts';
 import { machines, products, refusal } from '../testing/sample-office.ts';
+import { FileReplacement } from './file-replacement.ts';
 
 const addresses = ['tls://*.seats.example.com:443', 'tls://seats.example.com:443'];
 const startId = 'a'.repeat(22);
@@ -270,6 +274,19 @@ describe("a hosting process's pull", () => {
     expect(next).toMatchObject({ supersedes: [old?.id], features: old?.features });
     expect(revokedList(journal, dayOf(head.at)).serverKeys).toEqual([]);
     expect(revokedList(journal, dayOf(head.at) + 365).serverKeys).toEqual([old?.servers[0]?.key]);
+  });
+
+  it('does not report that no file is left if the service stops before it has read the sales', async () => {
+    await using office = await hostingOffice();
+    await office.pull();
+    await office.sample.sell(products, { hosting: { addresses, generation: 2 } });
+    const info = vi.fn();
+    const logger = { ...silentLogger, info };
+    const startup = new Startup(office.clerk, { isRestored: false, logger });
+    const replacement = new FileReplacement(new ServiceContext(office.clerk, { signers: [], startup, logger }));
+    replacement.ensure(await office.readSecret());
+    await replacement.close();
+    expect(info).not.toHaveBeenCalled();
   });
 
   it('gets no file for a leaked key if the generation is lowered again', async () => {
