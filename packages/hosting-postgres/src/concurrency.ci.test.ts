@@ -1,7 +1,7 @@
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
 import { entriesAt, type StoreUser } from '../../hosting/src/storage/testing/shared-store-world.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { sessionOn, start } from './testing/sample-store.ts';
 
 const append = (index: number, command: string) => ({ kind: 'append', entries: entriesAt(index, command) }) as const;

@@ -1,9 +1,9 @@
 import { dayMs } from '@lic/interfaces';
 import { postgresPassword } from '@lic/support/postgres';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { expect, it } from 'vitest';
 import { bytesOf } from '../../hosting/src/storage/testing/running-engine.ts';
 import { entriesAt, type StoreUser } from '../../hosting/src/storage/testing/shared-store-world.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { ageBy, open, start, warningsInto } from './testing/sample-store.ts';
 
 async function fill(user: StoreUser): Promise<void> {

@@ -1,9 +1,9 @@
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { Activations, Office } from '@lic/vendor';
 import { onTestFinished } from 'vitest';
 import { products, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
 import { testSkewedClocks } from '../../vendor-office/src/testing/skewed-clocks.ts';
 import { PostgresStore } from './index.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { open } from './testing/sample-store.ts';
 
 describePostgres('processes with different clocks, in PostgreSQL', (cluster) => {

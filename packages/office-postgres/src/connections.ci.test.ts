@@ -2,9 +2,9 @@ import { inspect } from 'node:util';
 import { writeLdapCertificates } from '@lic/support/ldap-certificates';
 import { PostgresCluster, postgresPassword, whyNoPostgres } from '@lic/support/postgres';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it } from 'vitest';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, gate, keysOf, open, record, unavailable } from './testing/sample-store.ts';
 
 describePostgres(

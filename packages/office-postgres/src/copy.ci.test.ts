@@ -1,7 +1,7 @@
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { copyOffice } from '@lic/vendor';
 import { expect, it } from 'vitest';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, gate, keysOf, open, record } from './testing/sample-store.ts';
 
 describePostgres('a backup of a database', (cluster) => {

@@ -1,8 +1,8 @@
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { expect, it } from 'vitest';
 import { HostedKeys } from '../../vendor-office/src/hosting/hosted-keys.ts';
 import { HostingDesk } from '../../vendor-office/src/hosting/hosting-desk.ts';
 import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { servedOffice } from './testing/served-office.ts';
 
 describePostgres('hosted seats in PostgreSQL', (cluster) => {

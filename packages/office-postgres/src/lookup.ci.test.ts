@@ -1,11 +1,11 @@
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { Activations, Office, Shop } from '@lic/vendor';
 import { type CallInput, type CallName, runCall } from '@lic/vendor/internal';
 import { expect, it } from 'vitest';
 import { vendorKeys } from '../../vendor-office/src/testing/sales-office.ts';
 import { vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, open } from './testing/sample-store.ts';
 
 const callIn = <Name extends CallName>(office: Office, name: Name, input: CallInput<Name>) =>

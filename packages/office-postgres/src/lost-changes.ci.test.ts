@@ -2,10 +2,10 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { PgBouncer, whyNoPgBouncer } from '@lic/support/pgbouncer';
 import { PostgresCluster, type PostgresServer, whyNoPostgres } from '@lic/support/postgres';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { marksFolder, marksKept } from './marks.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, databaseOf, keysOf, open, record, unavailable } from './testing/sample-store.ts';
 import { servedOffice } from './testing/served-office.ts';
 

@@ -1,3 +1,4 @@
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { Activations, Office, Sales, Shop } from '@lic/vendor';
 import postgres from 'postgres';
 import { expect, it, onTestFinished } from 'vitest';
@@ -9,7 +10,6 @@ import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
 import { keyPairOf, SampleOffice, vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
 import { PostgresStore } from './index.ts';
 import { cuttingProxy } from './testing/cutting-proxy.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, databaseOf, open } from './testing/sample-store.ts';
 
 const signers = [vendorKey.privateKeyPem];

@@ -1,4 +1,5 @@
 import { runtime } from '@lic/runtime';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { sleep, until } from '@lic/support/waiting';
 import { Office } from '@lic/vendor';
 import { type JournalEntry, lockAbandonedMs } from '@lic/vendor/store';
@@ -6,7 +7,6 @@ import { testOfficeStore } from '@lic/vendor/store-suite';
 import { describe, expect, it } from 'vitest';
 import { PostgresStore } from './index.ts';
 import { cuttingProxy } from './testing/cutting-proxy.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, databaseOf, entryOf, gate, keysOf, open, record } from './testing/sample-store.ts';
 
 const edition = (id: string): JournalEntry => ({

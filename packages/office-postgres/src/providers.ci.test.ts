@@ -4,10 +4,10 @@ import { PgBouncer, whyNoPgBouncer } from '@lic/support/pgbouncer';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { inRepository } from '@lic/support/repository';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { copyOffice } from '@lic/vendor';
 import { expect, it } from 'vitest';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { create, databaseOf, gate, keysOf, open, record } from './testing/sample-store.ts';
 import { servedOffice } from './testing/served-office.ts';
 

@@ -1,10 +1,10 @@
 import { copyFile, mkdir } from 'node:fs/promises';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { afterEach, beforeAll, expect, it, vi } from 'vitest';
 import type { PostgresStore } from './index.ts';
-import { describePostgres } from './testing/describe-postgres.ts';
 import { open } from './testing/sample-store.ts';
 
 afterEach(() => void vi.unstubAllEnvs());

@@ -1,9 +1,9 @@
 import { copyStorage, type StoragePlace, type StoredItem } from '@lic/hosting/internal';
 import { silentLogger as logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { expect, it, onTestFinished } from 'vitest';
 import { openPostgresStore } from '../postgres-store.ts';
-import { describePostgres } from '../testing/describe-postgres.ts';
 import { postgresPlace } from './postgres-place.ts';
 
 const epoch = 1_000;

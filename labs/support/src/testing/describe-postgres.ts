@@ -1,5 +1,5 @@
-import { PostgresCluster, type PostgresOptions, whyNoPostgres } from '@lic/support/postgres';
 import { afterAll, beforeAll, describe } from 'vitest';
+import { PostgresCluster, type PostgresOptions, whyNoPostgres } from '../postgres.ts';
 
 /** Declares tests that share a cluster. They are skipped with a reason if PostgreSQL is not installed. */
 export function describePostgres(
