@@ -23,7 +23,9 @@ export class ClockCheck {
   }
 
   compareWith(reading: ClockReading): void {
-    this.#reading = reading;
+    // After a freeze, the reading would agree with any clock.
+    const isVague = reading.answeredAtMs - reading.sentAtMs > sharedLimits.giveUpAfterMs;
+    if (!isVague || this.#reading === undefined) this.#reading = reading;
     this.now();
   }
 
