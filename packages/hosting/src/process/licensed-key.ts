@@ -6,7 +6,7 @@ import type { CustomerRecord } from './customer-record.ts';
  * file or this process is of an earlier generation.
  */
 export function namesOtherKey({ sale }: CustomerRecord, identityKey: string): boolean {
-  // This saves a waking server from parsing the file. No other party knows the key, so it stands nowhere else in a file.
+  // This saves a waking server from parsing the file. The server itself checks that the file names it.
   if (sale?.license === undefined || sale.license.text.includes(`"${identityKey}"`)) return false;
   try {
     // All licenses of a file name the same server.
