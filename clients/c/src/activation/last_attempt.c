@@ -7,6 +7,7 @@ enum { HOUR_MS = 3600000, RUNNING_MS_MAX = 40000 };
 
 static const struct field shape[] = {
     {"atMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},
+    {"pauseMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
     {"issuedAtMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
     {"processId", FIELD_TEXT, FIELD_OPTIONAL, NULL},
     {"code", FIELD_TEXT, FIELD_OPTIONAL, NULL},
@@ -20,6 +21,7 @@ struct last_attempt last_attempt_parse(const struct buffer *text, const struct r
   json_parse(&fields, buffer_text(text), text->length, JSON_MESSAGE);
   if (!json_has_shape(&fields, shape)) json_free(&fields);
   struct last_attempt attempt = {.at_ms = json_whole_or(&fields, "atMs", LONG_AGO_MS)};
+  attempt.pause_ms = json_whole_or(&fields, "pauseMs", 0);
   attempt.is_unsuccessful = json_whole_or(&fields, "issuedAtMs", NEVER_MS) == record_issued_ms(record);
   if (!attempt.is_unsuccessful) json_free(&fields);
   text_copy(attempt.process_id, sizeof attempt.process_id, json_text(&fields, "processId"));
@@ -33,6 +35,7 @@ struct last_attempt last_attempt_parse(const struct buffer *text, const struct r
 void last_attempt_write(struct buffer *text, const struct last_attempt *attempt, const struct record *record) {
   json_open(text, NULL, '{');
   json_put_whole(text, "atMs", attempt->at_ms);
+  if (attempt->pause_ms > 0) json_put_whole(text, "pauseMs", attempt->pause_ms);
   if (attempt->is_unsuccessful) json_put_whole(text, "issuedAtMs", record_issued_ms(record));
   json_put_optional_text(text, "processId", attempt->process_id);
   json_put_optional_text(text, "code", attempt->code);
@@ -43,6 +46,10 @@ void last_attempt_write(struct buffer *text, const struct last_attempt *attempt,
 
 bool last_attempt_takes_hour(const struct last_attempt *attempt, int64_t wall_ms) {
   return attempt->at_ms <= wall_ms && wall_ms < attempt->at_ms + HOUR_MS;
+}
+
+bool last_attempt_is_paused(const struct last_attempt *attempt, int64_t wall_ms) {
+  return attempt->at_ms <= wall_ms && wall_ms < attempt->at_ms + attempt->pause_ms;
 }
 
 bool last_attempt_is_running(const struct last_attempt *attempt, const char *own_process_id, int64_t wall_ms) {

@@ -13,6 +13,8 @@ enum { REFRESH_WAIT_MS = 5000 };
 struct last_attempt {
   /** By the wall clock; LONG_AGO_MS if there was none. */
   int64_t at_ms;
+  /** For how long after `at_ms` no denial and no failure of hosted seats causes a request; 0 without a pause. */
+  int64_t pause_ms;
   /** It was meant to replace the present record. Otherwise the members below are empty. */
   bool is_unsuccessful;
   char process_id[PROCESS_ID_SIZE];
@@ -25,6 +27,7 @@ struct last_attempt last_attempt_parse(const struct buffer *text, const struct r
 void last_attempt_write(struct buffer *text, const struct last_attempt *attempt, const struct record *record);
 
 bool last_attempt_takes_hour(const struct last_attempt *attempt, int64_t wall_ms);
+bool last_attempt_is_paused(const struct last_attempt *attempt, int64_t wall_ms);
 bool last_attempt_is_running(const struct last_attempt *attempt, const char *own_process_id, int64_t wall_ms);
 
 /** The code of the activation's `problem`, or NULL. */

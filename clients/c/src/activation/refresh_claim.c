@@ -33,9 +33,9 @@ static bool await_turn(const struct refresh_claim *claim, struct store_lock *loc
   }
 }
 
-/** A new attempt, which keeps the last one's final refusal. */
+/** A new attempt, which keeps the last one's pause and final refusal. */
 static struct last_attempt follow(const struct refresh_claim *claim, const struct last_attempt *last) {
-  struct last_attempt next = {.at_ms = claim->at_ms, .is_unsuccessful = true};
+  struct last_attempt next = {.at_ms = claim->at_ms, .pause_ms = last->pause_ms, .is_unsuccessful = true};
   text_copy(next.refusal, sizeof next.refusal, last->refusal);
   return next;
 }
@@ -60,7 +60,8 @@ bool refresh_claim_take(struct refresh_claim *claim) {
 
 void refresh_claim_finish(const struct refresh_claim *claim, const lic_error *failure) {
   struct last_attempt last = activations_attempt(claim->activations, claim->record);
-  struct last_attempt next = failure == NULL ? (struct last_attempt){.at_ms = claim->at_ms} : follow(claim, &last);
+  struct last_attempt next = {.at_ms = claim->at_ms, .pause_ms = last.pause_ms};
+  if (failure != NULL) next = follow(claim, &last);
   if (failure != NULL && failure->status == LIC_CANCELLED) {
     if (last.process_id[0] == '\0' || !text_equal(last.process_id, claim->process_id) || last.at_ms != claim->at_ms)
       return;
