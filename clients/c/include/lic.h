@@ -262,6 +262,11 @@ typedef struct lic_activation {
   int64_t file_ends_at_ms;
   /** Nonzero if the file ends soon, before the paid end and without a final refusal: ask the user to go online. */
   int32_t is_running_out;
+  /**
+   * Nonzero if the key is for seats on a server that the vendor hosts. Libraries up to 0.6.0 lack this member, which
+   * `size` shows: it has 64 bits so that it does not lie in their padding.
+   */
+  int64_t is_hosted;
 } lic_activation;
 
 /** Called in the calling thread, with an activation that is valid until it returns. */

@@ -5,6 +5,7 @@
 
 #include <stdbool.h>
 
+#include "logic/access.h"
 #include "logic/servers.h"
 #include "logic/session.h"
 
@@ -14,6 +15,8 @@ struct engine {
   /** Several engines may share it. */
   struct clock *clock;
   struct trust *trust;
+  /** For hosted seats, the owner sets it before the first step, and may replace it later, but never clears it. */
+  struct access access;
   struct servers servers;
   struct issuer issuer;
   struct holdings holdings;
