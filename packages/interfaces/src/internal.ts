@@ -5,4 +5,5 @@ export { claimAt, nameIn, whyNoRole } from './claims.ts';
 export { isLoopback, isLoopbackUrl } from './loopback.ts';
 export { type Family, type Sample, single, writeFamilies } from './prometheus/family.ts';
 export { Histogram } from './prometheus/histogram.ts';
+export { type ProxyUrl, parseProxyUrl } from './proxy-url.ts';
 export { type ProcessCalls, runningProcess } from './running-process.ts';

@@ -7,7 +7,7 @@ import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
-import { siteProxy } from './site-proxy.ts';
+import { type SiteProxy, siteProxy } from './site-proxy.ts';
 import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
 
 const defaultLimits = { requestMsMax: 30_000, answerBytesMax };
@@ -29,6 +29,8 @@ const refusalCodes = [
 interface Exchange extends VendorRequest {
   readonly runtime: Runtime;
   readonly signal: AbortSignal;
+  readonly site: SiteProxy['found'];
+  readonly onAnswer: () => void;
   readonly onProxyFailure: (cause: string) => void;
 }
 
@@ -46,11 +48,16 @@ export async function post(request: VendorRequest): Promise<string> {
   const onProxyFailure = (cause: string): void => {
     before = `through the proxy of HTTPS_PROXY, ${cause}; directly, `;
   };
-  const options = { ...request, runtime, signal: end.signal, onProxyFailure };
+  const site = request.proxy === undefined ? siteProxy(new URL(url), undefined, request.siteProxy) : undefined;
+  let advice = site?.advice;
+  const onAnswer = (): void => {
+    advice = undefined;
+  };
+  const options = { ...request, runtime, signal: end.signal, site: site?.found, onAnswer, onProxyFailure };
   const { status, text } = await exchange(new URL(url + request.path), options)
     .catch((error: unknown) => {
       signal?.throwIfAborted();
-      throw unavailable(url, before + (end.signal.aborted ? silence(requestMsMax) : causeOf(error)));
+      throw unavailable(url, before + (end.signal.aborted ? silence(requestMsMax) : causeOf(error)), advice);
     })
     .finally(() => {
       timer.cancel();
@@ -96,6 +103,7 @@ async function exchange(url: URL, options: Exchange): Promise<{ status: number; 
       .on('close', () => reject(new Error('the connection was closed without an answer')))
       .end(JSON.stringify(options.body));
   });
+  options.onAnswer();
   const { statusCode = 0, headers: answered } = response;
   if (statusCode >= 300 && statusCode < 400 && answered.location !== undefined)
     throw new Error(`it redirects to ${shownTarget(answered.location)}`);
@@ -118,7 +126,7 @@ const shownTarget = (location: string): string =>
 /** Opens the connection through the explicit proxy, or else through the site's, or else directly. */
 async function reach(url: URL, options: Exchange): Promise<Socket> {
   const { runtime, keepAlive, onProxy } = options;
-  const site = options.proxy === undefined ? siteProxy(url, undefined, options.siteProxy) : undefined;
+  const { site } = options;
   if (site !== undefined) {
     const end = new AbortController();
     const stop = (): void => end.abort();

@@ -1,28 +1,35 @@
-import { isLicError } from '@lic/interfaces';
-import { isLoopbackUrl } from '@lic/interfaces/internal';
+import { isLoopbackUrl, parseProxyUrl } from '@lic/interfaces/internal';
 import { httpProxy } from '@lic/sockets/node';
-import { orError } from '../../errors.ts';
+import { type Environment, trustedEnvironment } from './trusted-environment.ts';
 import type { VendorProxy } from './vendor-request.ts';
 
-type Environment = Readonly<Record<string, string | undefined>>;
+/** What the variables say about the way to a host. */
+export interface SiteProxy {
+  /** The proxy, and the value that names it. */
+  readonly found?: { readonly url: string; readonly proxy: VendorProxy } | undefined;
+  /** The variables that were skipped because their values can't be used. */
+  readonly ignored: readonly string[];
+  /** What could help if no proxy was found and the host does not answer. Undefined for a host that needs no proxy. */
+  readonly advice?: string | undefined;
+}
 
-/** The variables of this process. A setuid or setgid program has none, since its caller has chosen them. */
-const trustedEnvironment = (): Environment =>
-  process.getuid?.() === process.geteuid?.() && process.getgid?.() === process.getegid?.() ? process.env : {};
-
-/** Returns the proxy that the variables name for a service (docs/reference/activation.md, The proxy). */
-export function siteProxy(
-  service: URL,
-  env = trustedEnvironment(),
-  otherwise = '',
-): { readonly url: string; readonly proxy: VendorProxy } | undefined {
+/** Chooses the proxy that the variables name for a service (docs/reference/activation.md, The proxy). */
+export function siteProxy(service: URL, env: Environment = trustedEnvironment(), otherwise = ''): SiteProxy {
   const exempt = (env['no_proxy'] || env['NO_PROXY'] || '').toLowerCase().split(/[\s,]+/);
-  if (isLoopbackUrl(service) || exempt.some((entry) => matches(entry, service))) return undefined;
-  for (const url of [env['https_proxy'] ?? '', env['HTTPS_PROXY'] ?? '', otherwise]) {
-    const proxy = orError(() => httpProxy(url));
-    if (proxy !== undefined && !isLicError(proxy)) return { url, proxy };
+  if (isLoopbackUrl(service) || exempt.some((entry) => matches(entry, service))) return { ignored: [] };
+  const ignored: string[] = [];
+  const causes: string[] = [];
+  for (const name of ['https_proxy', 'HTTPS_PROXY']) {
+    const url = env[name];
+    if (url === undefined || url.trim() === '') continue;
+    const parsed = parseProxyUrl(url);
+    if (!('problem' in parsed)) return { found: { url, proxy: httpProxy(url)! }, ignored };
+    ignored.push(name);
+    causes.push(`${name} is ignored: ${parsed.problem}.`);
   }
-  return undefined;
+  if (!('problem' in parseProxyUrl(otherwise)))
+    return { found: { url: otherwise, proxy: httpProxy(otherwise)! }, ignored };
+  return { ignored, advice: causes.join(' ') || 'If this network needs a proxy, name it in HTTPS_PROXY.' };
 }
 
 function matches(entry: string, { hostname, port }: URL): boolean {

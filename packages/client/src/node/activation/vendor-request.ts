@@ -57,9 +57,9 @@ export function checkedVendorUrl(text: string): string {
   );
 }
 
-export const unavailable = (url: string, cause: string): LicError =>
+export const unavailable = (url: string, cause: string, advice?: string): LicError =>
   new LicError(
     'ACTIVATION_UNAVAILABLE',
-    `The vendor's service at ${url} is not available: ${cause}. Check the network and the proxy, or try again later.`,
+    `The vendor's service at ${url} is not available: ${cause}. Check the network and the proxy, or try again later.${advice === undefined ? '' : ` ${advice}`}`,
     { retryable: true },
   );

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { accessProofCases } from '../../testing/vectors/access-proofs.ts';
 import { decisionCase } from '../../testing/vectors/decisions.ts';
 import { proxyCases } from '../../testing/vectors/proxies.ts';
 import { hostCases, storeCases, timeCases } from '../../testing/vectors/rules.ts';
@@ -13,6 +14,7 @@ it.each(
     'license-texts': textCases,
     'host-ids': hostCases,
     proxies: proxyCases,
+    'access-proofs': accessProofCases,
     'local-decisions': decisions,
     'local-time': timeCases,
     'local-stores': storeCases,

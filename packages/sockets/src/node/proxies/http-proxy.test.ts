@@ -19,7 +19,7 @@ async function dialThrough(answer: (socket: Socket, request: string) => void, si
 it('names the server and the credentials, and keeps the bytes that follow the answer', async () => {
   const socket = await dialThrough((proxy, request) => proxy.end(`HTTP/1.0 200 OK\r\nVia: fake\r\n\r\n${request}`));
   expect(await text(socket)).toBe(
-    `CONNECT [2001:db8::1]:7411 HTTP/1.1\r\nHost: [2001:db8::1]:7411\r\nProxy-Authorization: Basic ${btoa('ann:p@ss')}\r\n\r\n`,
+    `CONNECT [2001:db8::1]:7411 HTTP/1.1\r\nHost: [2001:db8::1]:7411\r\nUser-Agent: lic\r\nProxy-Authorization: Basic ${btoa('ann:p@ss')}\r\n\r\n`,
   );
 });
 
@@ -43,13 +43,16 @@ it('closes its connection to a silent proxy when the dial is given up', async ()
   await closed;
 });
 
-it.each(['https://ann:secret@proxy', 'socks5://proxy:1080', 'ann:secret@proxy:99999', 'proxy/wpad.pac', 'a:secret%@b'])(
-  'refuses %s, and does not show the password',
-  (url) => {
-    const error = { code: 'OPTION_INVALID', message: expect.not.stringContaining('secret') };
-    expect(() => httpProxy(url)).toThrow(expect.objectContaining(error));
-  },
-);
+it.each([
+  'https://ann:secret@proxy',
+  'socks5://proxy:1080',
+  'ann:secret@proxy:99999',
+  'proxy/wpad.pac',
+  'a:secret\n@b',
+])('refuses %s, and does not show the password', (url) => {
+  const error = { code: 'OPTION_INVALID', message: expect.not.stringContaining('secret') };
+  expect(() => httpProxy(url)).toThrow(expect.objectContaining(error));
+});
 
 it('takes an empty setting for no proxy', () => {
   expect([httpProxy(undefined), httpProxy('')]).toEqual([undefined, undefined]);

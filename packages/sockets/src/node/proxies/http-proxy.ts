@@ -1,6 +1,7 @@
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { parseProxyUrl } from '@lic/interfaces/internal';
 import { formatAddress } from '../../address.ts';
 import { connectTcp, type Tunnel } from '../open-socket.ts';
 
@@ -22,7 +23,14 @@ const advice: Readonly<Record<string, string>> = {
  */
 export function httpProxy(url: string | undefined): Tunnel | undefined {
   if (url === undefined || url.trim() === '') return undefined;
-  const { proxy, authorization } = parseProxyUrl(url.trim());
+  const parsed = parseProxyUrl(url);
+  if ('problem' in parsed)
+    throw new LicError(
+      'OPTION_INVALID',
+      `The proxy is not valid: ${parsed.problem}. Write http://host:port or http://user:password@host:port.`,
+    );
+  const proxy = { scheme: 'http', host: parsed.host, port: parsed.port };
+  const authorization = parsed.credentials === undefined ? '' : `Proxy-Authorization: Basic ${parsed.credentials}\r\n`;
   const named = `the proxy ${formatAddress(proxy.scheme, proxy.host, proxy.port)}`;
   return async ({ address: { host, port }, ...options }) => {
     const target = `${host.includes(':') ? `[${host}]` : host}:${port}`;
@@ -30,33 +38,12 @@ export function httpProxy(url: string | undefined): Tunnel | undefined {
       const why = errorCode(cause) === 'ECONNREFUSED' ? 'nobody listens there' : errorMessage(cause);
       throw new Error(`${named} can't be reached: ${why}`, { cause });
     });
-    socket.write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\n${authorization}\r\n`);
+    socket.write(`CONNECT ${target} HTTP/1.1\r\nHost: ${target}\r\nUser-Agent: lic\r\n${authorization}\r\n`);
     const problem = await problemOfAnswer(socket, options.signal);
     if (problem === undefined) return socket;
     socket.on('error', () => {}).destroy();
     throw new Error(`${named} ${problem}`);
   };
-}
-
-function parseProxyUrl(text: string) {
-  try {
-    const { protocol, hostname, port, pathname, search, hash, username, password } = new URL(
-      text.includes('://') ? text : `http://${text}`,
-    );
-    if (protocol === 'http:' && port !== '0' && `${pathname}${search}${hash}` === '/') {
-      const credentials = Buffer.from(decodeURIComponent(`${username}:${password}`)).toString('base64');
-      return {
-        proxy: { scheme: 'http', host: hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(port || 80) },
-        authorization: username === '' ? '' : `Proxy-Authorization: Basic ${credentials}\r\n`,
-      };
-    }
-  } catch {
-    // The error of `URL` contains the password.
-  }
-  throw new LicError(
-    'OPTION_INVALID',
-    'The proxy is not valid: write http://host:port or http://user:password@host:port, with special characters percent-encoded.',
-  );
 }
 
 /** Reads the proxy's answer, and nothing after it. Resolves to undefined if the tunnel is open. */
