@@ -12,12 +12,16 @@ import { differential, differentialUsage } from './differential/command.ts';
 import { printable, progressLine, summary } from './report.ts';
 import { runSuite, timeoutMsDefault } from './runner/run-suite.ts';
 import type { Scenario } from './runner/scenario.ts';
-import { scenarios } from './scenarios/scenarios.ts';
+import { hostedScenarios } from './scenarios/hosted/scenarios.ts';
+import { scenarios as otherScenarios } from './scenarios/scenarios.ts';
+
+const scenarios = [...otherScenarios, ...hostedScenarios];
 
 const usage = `Usage: npm run conformance -- [CLIENT…] [OPTIONS]
 
   CLIENT             javascript, a directory in clients/, or the path of a conformance.json (default: all of this repository)
   --only TEXT        play only the scenarios whose name contains TEXT (repeatable)
+  --except TEXT      leave out those whose name contains TEXT, such as "hosted seats" (repeatable)
   --list             list the scenarios, and play none
   --verbose          show every line of the drivers and fake servers
   --timeout SECONDS  how long a scenario waits for each step (default: ${timeoutMsDefault / 1000})
@@ -26,6 +30,7 @@ ${differentialUsage}`;
 
 const options = {
   only: { type: 'string', multiple: true },
+  except: { type: 'string', multiple: true },
   list: { type: 'boolean' },
   verbose: { type: 'boolean' },
   timeout: { type: 'string', default: String(timeoutMsDefault / 1000) },
@@ -48,7 +53,8 @@ export async function conformance(args: readonly string[], print: Print): Promis
 
 async function run(args: readonly string[], print: Print): Promise<number> {
   const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
-  const chosen = chooseScenarios(values.only ?? ['']);
+  const leftOut = chooseScenarios(values.except ?? []);
+  const chosen = chooseScenarios(values.only ?? ['']).filter((scenario) => !leftOut.includes(scenario));
   if (values.help === true || values.list === true) {
     print(values.help === true ? usage : chosen.map(({ name }) => name).join('\n'));
     return 0;

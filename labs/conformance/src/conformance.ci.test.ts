@@ -1,14 +1,14 @@
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { javascriptClient } from './clients/javascript.ts';
 import { registeredClients } from './clients/registration.ts';
 import { sharedRecordCases } from './differential/activation/directory-cases.ts';
 import { fixedCases } from './differential/fixed-cases.ts';
 import { missingForSearch, search } from './differential/search.ts';
-import { firstActivationSeed, seedsFrom } from './differential/seeded-cases.ts';
-import { explanation } from './report.ts';
-import { exit, type Result, runSuite } from './runner/run-suite.ts';
+import { firstActivationSeed, firstHostedSeed, seedsFrom } from './differential/seeded-cases.ts';
+import { type Result, runSuite } from './runner/run-suite.ts';
 import { scenarios } from './scenarios/scenarios.ts';
+import { testResults } from './testing/suite-tests.ts';
 
 /** Leaves time to report a client that fails many scenarios by not answering. */
 const suiteMsMax = 900_000;
@@ -24,19 +24,7 @@ beforeAll(async () => {
 }, suiteMsMax);
 afterAll(() => directory[Symbol.asyncDispose]());
 
-describe.for(clients)('the client for $name', (client) => {
-  for (const scenario of scenarios)
-    it(scenario.name, ({ skip }) => {
-      const result = results.find((one) => one.client === client && one.scenario === scenario);
-      if (result?.outcome === 'skipped') skip(result.reason);
-      expect(result?.outcome, result && explanation(result)).toBe('passed');
-    });
-
-  it(exit.name, ({ skip }) => {
-    if (client.missing !== '') skip(client.missing);
-    expect(results.filter((one) => one.client === client && one.scenario === exit).map(explanation)).toEqual([]);
-  });
-});
+testResults(clients, scenarios, () => results);
 
 // It is in this file because it uses the same builds of the drivers.
 it('the differential test passes its fixed cases and its first seeds', { timeout: suiteMsMax }, async ({ skip }) => {
@@ -65,7 +53,7 @@ it('all clients on one home pass the first histories of activation', { timeout: 
   skip(missing !== '', missing);
   const findings = await search({
     teams: [clients],
-    ids: seedsFrom(firstActivationSeed, 15),
+    ids: [...seedsFrom(firstActivationSeed, 15), ...seedsFrom(firstHostedSeed, 15)],
     directory: directory.path,
   });
   expect(findings.map(({ report }) => report)).toEqual([]);

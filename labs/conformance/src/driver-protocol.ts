@@ -107,6 +107,7 @@ const activationSchema = z.object({
   paidUntilMs: optional(z.number()),
   fileEndsAtMs: optional(z.number()),
   isRunningOut: z.boolean(),
+  isHosted: optional(z.boolean()),
   problem: optional(z.string()),
 });
 

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { spawnSync } from './children.ts';
 import { isAlive } from './lic-process.ts';
 import { inRepository } from './repository.ts';
@@ -28,17 +28,30 @@ export async function builtOnce(
   build: (directory: string) => Promise<unknown>,
 ): Promise<string> {
   const directory = inRepository(`node_modules/.cache/lic-builds/${name}`);
-  const [stamp, lock] = [`${directory}.stamp`, `${directory}.lock`];
+  await updatedOnce(directory, sources, () => {
+    rmSync(directory, { recursive: true, force: true });
+    mkdirSync(directory);
+    return build(directory);
+  });
+  return directory;
+}
+
+/** As {@link builtOnce}, for an incremental build, which keeps what its directory has. */
+export async function updatedOnce(
+  directory: string,
+  sources: readonly string[],
+  build: () => Promise<unknown>,
+): Promise<void> {
+  const stamp = `${directory}.stamp`;
+  const lock = `${directory}.lock`;
   const hash = await hashOf(sources);
   mkdirSync(dirname(directory), { recursive: true });
-  await until(`the build of ${name} in another process`, () => tryLock(lock), { boundMs: buildMsMax });
+  await until(`the build of ${basename(directory)} in another process`, () => tryLock(lock), { boundMs: buildMsMax });
   try {
-    if (existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return directory;
-    for (const path of [stamp, directory]) rmSync(path, { recursive: true, force: true });
-    mkdirSync(directory);
-    await build(directory);
+    if (existsSync(directory) && existsSync(stamp) && readFileSync(stamp, 'utf8') === hash) return;
+    rmSync(stamp, { force: true });
+    await build();
     writeFileSync(stamp, hash);
-    return directory;
   } finally {
     rmSync(lock);
   }

@@ -84,6 +84,15 @@ export class HostingVendor implements AsyncDisposable {
     return JSON.parse(await this.#lic('sell', customer, ...order, '--json')).key;
   }
 
+  /** Gives the customer a new key, which ends the old one. */
+  async replaceKey(customer: string): Promise<void> {
+    await this.#lic('office', 'key', customer, '--replace');
+  }
+
+  async cancel(customer: string): Promise<void> {
+    await this.#lic('issue', customer, '--cancel', '-k', this.directory.at('vendor.key'), '--yes');
+  }
+
   /** Exchanges a key, as a product does. */
   async redeem(key: string): Promise<HostedRoute> {
     const request = { licActivation: 1, vendor: 'acme', vendorKeys: [keyIdOf(this.vendorKey)], hosted: true, key };

@@ -44,3 +44,18 @@ export async function expectError(
   if (error instanceof Refusal && expected.includes(error.code)) return error;
   throw new Error(`${wanted}. ${error instanceof Error ? error.message : show(error)}`);
 }
+
+/** How often {@link expectFailure} makes its call. */
+const callsMax = 4;
+
+/**
+ * Throws unless the call fails with this code, and with a message that has this text. A busy machine may let a call with a
+ * short wait end before it has learnt the cause, so the call is repeated.
+ */
+export async function expectFailure(call: () => Promise<unknown>, code: string, text: string): Promise<void> {
+  for (let calls = 1; ; calls++) {
+    const { message } = await expectError(call(), code);
+    if (message.includes(text)) return;
+    expectThat(calls < callsMax, `Expected the message to have "${text}".\n${message.replaceAll('. ', '.\n')}`);
+  }
+}

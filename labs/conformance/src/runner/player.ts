@@ -1,11 +1,10 @@
 import type { FakeServerOptions } from '@lic/support/fake-server';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
-import type { DriverCommand } from '../clients/client-under-test.ts';
 import type { Fields } from '../driver-protocol.ts';
 import { Gate } from '../servers/gate.ts';
 import type { Target } from '../servers/servers.ts';
 import { TlsFake } from '../servers/tls-fake.ts';
-import { Driver } from './driver.ts';
+import type { Driver } from './driver.ts';
 import { answerTo, type Channel, Product, Seat } from './product.ts';
 import type { Trace } from './trace.ts';
 
@@ -16,15 +15,15 @@ export type ProductOptions = Partial<Omit<Fields<'open'>, 'client'>> & { readonl
 export class Player {
   readonly trace: Trace;
   readonly #channel: Channel;
-  readonly #command: DriverCommand;
+  readonly #start: (variables: NodeJS.ProcessEnv) => Driver;
   readonly #drivers: Driver[] = [];
   readonly #products: { readonly product: Product; readonly driver: Driver }[] = [];
   readonly #resources: AsyncDisposable[] = [];
 
-  constructor(channel: Channel, command: DriverCommand) {
+  constructor(channel: Channel, start: (variables: NodeJS.ProcessEnv) => Driver) {
     this.trace = channel.trace;
     this.#channel = channel;
-    this.#command = command;
+    this.#start = start;
   }
 
   /** What its drivers have written to standard error. */
@@ -59,7 +58,7 @@ export class Player {
   /** Starts another driver with these environment variables. */
   startDriver(variables: NodeJS.ProcessEnv): Driver {
     this.trace.note(`starting a driver with ${JSON.stringify(variables)}`);
-    const driver = new Driver(this.#command, variables);
+    const driver = this.#start(variables);
     this.#drivers.push(driver);
     return driver;
   }
@@ -75,16 +74,16 @@ export class Player {
   }
 
   async fake(options: FakeServerOptions): Promise<TlsFake> {
-    return this.#own(await TlsFake.listen(options, this.trace));
+    return this.own(await TlsFake.listen(options, this.trace));
   }
 
   async gate(address: string): Promise<Gate> {
-    return this.#own(await Gate.before(address));
+    return this.own(await Gate.before(address));
   }
 
   /** A path in a new directory. */
   async file(name: string): Promise<string> {
-    return this.#own(await TemporaryDirectory.make()).at(name);
+    return this.own(await TemporaryDirectory.make()).at(name);
   }
 
   /** Closes the clients, and then their servers. Throws if a client can't be closed. */
@@ -97,7 +96,8 @@ export class Player {
     }
   }
 
-  #own<Resource extends AsyncDisposable>(resource: Resource): Resource {
+  /** Ends a resource with the scenario, after the clients. */
+  own<Resource extends AsyncDisposable>(resource: Resource): Resource {
     this.#resources.push(resource);
     return resource;
   }

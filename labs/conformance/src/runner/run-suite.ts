@@ -1,12 +1,13 @@
 import { errorMessage } from '@lic/interfaces';
 import { whyNotBuilt } from '@lic/support/build-release';
 import type { ClientUnderTest } from '../clients/client-under-test.ts';
+import { HostedServer } from '../servers/hosted-server.ts';
 import type { NamedTerms, Servers } from '../servers/servers.ts';
 import { Triad, type TriadKind } from '../servers/triad.ts';
 import { Entrant } from './entrant.ts';
 import type { Player } from './player.ts';
 import { Rendezvous } from './rendezvous.ts';
-import type { Scenario, Site, Subject, TriadScenario } from './scenario.ts';
+import type { HostedScenario, Scenario, Site, Subject, TriadScenario } from './scenario.ts';
 import { Trace } from './trace.ts';
 
 /** How one client did in one scenario. */
@@ -24,14 +25,14 @@ export interface Result {
 export interface SuiteOptions {
   readonly clients: readonly ClientUnderTest[];
   readonly scenarios: readonly Scenario[];
-  /** Running servers that take the shared triad's place. Their license has the {@link termsFor} its scenarios. */
-  readonly shared?: Servers;
   /** The limit of each wait. */
   readonly timeoutMs?: number;
   /** Gets the results of all clients whenever a scenario has ended. */
   readonly onResults?: (results: readonly Result[]) => void;
   readonly onLine?: (line: string, client: ClientUnderTest) => void;
 }
+
+type RealScenario = TriadScenario | HostedScenario;
 
 /** Enough for a busy machine. */
 export const timeoutMsDefault = 60_000;
@@ -55,7 +56,7 @@ export async function runSuite(options: SuiteOptions): Promise<readonly Result[]
 }
 
 /** The features that servers need for these scenarios. Each player has its own in each scenario. */
-export function termsFor(scenarios: readonly TriadScenario[], players: number): NamedTerms[] {
+function termsFor(scenarios: readonly RealScenario[], players: number): NamedTerms[] {
   return scenarios.flatMap(({ features }, scenario) =>
     Object.entries(features).flatMap(([key, terms]) =>
       namesOf(key, scenario, players).map((name) => ({ ...terms, name })),
@@ -97,55 +98,57 @@ class Run {
     if (this.#entrants.length === 0) return;
     const { scenarios } = this.#options;
     const onFakes = scenarios.filter((one) => one.triad === undefined);
-    const onTriads = scenarios.filter((one) => one.triad !== undefined);
+    const onTriads = scenarios.filter((one) => one.triad !== undefined && one.triad !== 'hosted');
+    const onHostedSeats = scenarios.filter((one) => one.triad === 'hosted');
     const playOn = (kind: TriadKind) => this.#playOnTriad(kind, onTriads);
     const releases = [...new Set(onTriads.map(({ triad }) => triad))].filter((kind) => typeof kind === 'object');
     const playOnFakes = () =>
-      inParallel(onFakes, concurrency, (scenario) => this.#playAll(scenario, (player) => scenario.play(player)));
+      inParallel(onFakes, concurrency, (scenario) =>
+        this.#playAll(scenario, this.#entrants, (player) => scenario.play(player)),
+      );
     await Promise.all([
-      playOn('shared').then(() => Promise.all([playOnFakes(), inParallel(releases, 1, playOn)])),
+      playOn('shared')
+        .then(() => this.#playOnHostedSeats(onHostedSeats))
+        .then(() => Promise.all([playOnFakes(), inParallel(releases, 1, playOn)])),
       playOn('exclusive'),
     ]);
   }
 
-  async stop(): Promise<void> {
+  async stop(entrants: readonly Entrant[] = this.#entrants): Promise<void> {
     const stop = (entrant: Entrant) =>
       entrant.stop().catch((error: unknown) => this.#conclude([entrant.client], [exit], 'failed', errorMessage(error)));
-    await Promise.all(this.#entrants.map(stop));
+    await Promise.all(entrants.map(stop));
   }
 
   async #playOnTriad(kind: TriadKind, all: readonly TriadScenario[]): Promise<void> {
     const scenarios = all.filter(({ triad }) => triad === kind);
-    if (scenarios.length === 0) return;
     const clients = this.#entrants.map(({ client }) => client);
     const missing = typeof kind === 'object' ? whyNotBuilt(kind.commit) : undefined;
     if (missing !== undefined) return this.#conclude(clients, scenarios, 'skipped', missing);
-    const { shared } = this.#options;
-    const playOn = <Kind extends Servers>(
-      triad: Kind,
-      scenario: TriadScenario,
-      play: (player: Player, site: Site<Kind>) => Promise<void>,
-    ): Promise<void> => {
-      const features = (name: string) => namesOf(name, scenarios.indexOf(scenario), clients.length);
-      return this.#playAll(scenario, (player, at, rendezvous) =>
-        play(player, {
-          triad,
-          feature: (name) => features(name)[at] ?? name,
-          features,
-          together: (step) => rendezvous.together(step),
-        }),
-      );
-    };
-    try {
-      if (kind === 'shared' && shared !== undefined) {
-        const sharing = scenarios.filter((scenario) => scenario.triad === 'shared');
-        return await inParallel(sharing, concurrency, (scenario) => playOn(shared, scenario, scenario.play));
-      }
-      await using triad = await Triad.start(kind, termsFor(scenarios, clients.length));
+    await this.#withServers(scenarios, async (terms) => {
+      await using triad = await Triad.start(kind, terms);
       await inParallel(scenarios, kind === 'shared' ? concurrency : 1, async (scenario) => {
         if (kind !== 'shared') await triad.restore();
-        await playOn(triad, scenario, scenario.play);
+        await this.#playOn(triad, scenario, scenarios.indexOf(scenario), this.#entrants);
       });
+    });
+  }
+
+  async #playOnHostedSeats(scenarios: readonly HostedScenario[]): Promise<void> {
+    await this.#withServers(scenarios, async (terms) => {
+      await using server = await HostedServer.start(terms);
+      const entrants = this.#entrants.map((entrant) => entrant.with({ ACME_LICENSE_KEY: server.key }));
+      const play = (scenario: HostedScenario) => this.#playOn(server, scenario, scenarios.indexOf(scenario), entrants);
+      await inParallel(scenarios, concurrency, play).finally(() => this.stop(entrants));
+    });
+  }
+
+  /** `play` starts servers with these terms. If those fail, so do the scenarios that are left. */
+  async #withServers(scenarios: readonly RealScenario[], play: (terms: NamedTerms[]) => Promise<void>): Promise<void> {
+    if (scenarios.length === 0) return;
+    const clients = this.#entrants.map(({ client }) => client);
+    try {
+      await play(termsFor(scenarios, clients.length));
     } catch (error) {
       const played = this.results.filter(({ client }) => clients.includes(client)).map(({ scenario }) => scenario);
       const unplayed = scenarios.filter((scenario) => !played.includes(scenario));
@@ -153,11 +156,33 @@ class Run {
     }
   }
 
-  async #playAll(scenario: Scenario, play: (player: Player, at: number, rendezvous: Rendezvous) => Promise<void>) {
+  /** `position` is that of the scenario among those that share the servers. */
+  #playOn<Kind extends Servers>(
+    triad: Kind,
+    scenario: Subject & { readonly play: (player: Player, site: Site<Kind>) => Promise<void> },
+    position: number,
+    entrants: readonly Entrant[],
+  ): Promise<void> {
+    const features = (name: string) => namesOf(name, position, entrants.length);
+    return this.#playAll(scenario, entrants, (player, at, rendezvous) =>
+      scenario.play(player, {
+        triad,
+        feature: (name) => features(name)[at] ?? name,
+        features,
+        together: (step) => rendezvous.together(step),
+      }),
+    );
+  }
+
+  async #playAll(
+    scenario: Subject,
+    entrants: readonly Entrant[],
+    play: (player: Player, at: number, rendezvous: Rendezvous) => Promise<void>,
+  ): Promise<void> {
     const { timeoutMs = timeoutMsDefault, onLine, onResults } = this.#options;
-    const rendezvous = new Rendezvous(this.#entrants.length);
+    const rendezvous = new Rendezvous(entrants.length);
     const results = await Promise.all(
-      this.#entrants.map(async (entrant, at): Promise<Result> => {
+      entrants.map(async (entrant, at): Promise<Result> => {
         const { client } = entrant;
         const player = entrant.newPlayer(new Trace(timeoutMs, (line) => onLine?.(line, client)));
         const playing = play(player, at, rendezvous).finally(() => rendezvous.leave());

@@ -1,3 +1,4 @@
+import type { HostedServer } from '../servers/hosted-server.ts';
 import type { FeatureTerms, Servers } from '../servers/servers.ts';
 import type { Triad, TriadKind } from '../servers/triad.ts';
 import type { Player } from './player.ts';
@@ -25,7 +26,7 @@ export interface Site<Kind extends Servers = Triad> {
   together(step: () => Promise<unknown>): Promise<void>;
 }
 
-interface OnServers<Kind extends TriadKind, Played extends Servers> extends Described {
+interface OnServers<Kind extends TriadKind | 'hosted', Played extends Servers> extends Described {
   readonly triad: Kind;
   /** What the servers' license has for each player. */
   readonly features: Readonly<Record<string, FeatureTerms>>;
@@ -35,8 +36,11 @@ interface OnServers<Kind extends TriadKind, Played extends Servers> extends Desc
 /** A scenario against real servers. One that leaves the servers alone can also be played on hosted seats. */
 export type TriadScenario = OnServers<'shared', Servers> | OnServers<Exclude<TriadKind, 'shared'>, Triad>;
 
+/** A scenario against a real office and a real hosting process. Its drivers have the key in `ACME_LICENSE_KEY`. */
+export type HostedScenario = OnServers<'hosted', HostedServer>;
+
 /** What a result is about. */
 export type Subject = Pick<Described, 'name'> & Partial<Described>;
 
 /** What every client has to do. */
-export type Scenario = FakeScenario | TriadScenario;
+export type Scenario = FakeScenario | TriadScenario | HostedScenario;

@@ -25,7 +25,8 @@ export class HostedServer extends Servers implements AsyncDisposable {
   readonly licenseId = 'test-0002';
   readonly activation: string;
   readonly key: string;
-  readonly #vendor: HostingVendor;
+  readonly vendor: HostingVendor;
+  readonly #otherKeys = new Map<string, Promise<string>>();
   readonly #access: HostedRoute['access'];
   readonly #token = randomBytes(32).toString('base64url');
   /** Products of hosted seats dial only the addresses of their record, so this relay puts those of gates into it. */
@@ -41,7 +42,7 @@ export class HostedServer extends Servers implements AsyncDisposable {
     this.vendorKeys = [vendor.vendorKey];
     this.activation = vendor.officeUrl;
     this.key = key;
-    this.#vendor = vendor;
+    this.vendor = vendor;
     this.#access = access;
   }
 
@@ -67,16 +68,23 @@ export class HostedServer extends Servers implements AsyncDisposable {
     return { activation: `http://127.0.0.1:${port}/${detour}`, vendorKeys: this.vendorKeys };
   }
 
+  /** The key of a further customer, who buys the same features at the first call. */
+  keyOf(customer: string): Promise<string> {
+    const key = this.#otherKeys.get(customer) ?? this.vendor.sell(customer, lastDayOfSale);
+    this.#otherKeys.set(customer, key);
+    return key;
+  }
+
   /** Connects with the customer's proof. */
-  dial(address = this.#vendor.address): Promise<ServerConnection> {
+  #dial(): Promise<ServerConnection> {
     const trust = { vendorKey: this.vendorKeys, access: this.#access };
-    return connectTo(address, { ...trust, transports: [tls()], connectTimeoutMs: 60_000 });
+    return connectTo(this.vendor.address, { ...trust, transports: [tls()], connectTimeoutMs: 60_000 });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.disconnect();
     this.#relay.close().closeAllConnections();
-    await this.#vendor[Symbol.asyncDispose]();
+    await this.vendor[Symbol.asyncDispose]();
   }
 
   protected get route() {
@@ -84,16 +92,16 @@ export class HostedServer extends Servers implements AsyncDisposable {
   }
 
   protected async connect(): Promise<Administrator> {
-    return { token: this.#token, connection: await this.dial() };
+    return { token: this.#token, connection: await this.#dial() };
   }
 
   /** No command gives a hosted customer its first administrator, so this opens the directory between two processes. */
   async #addAdministrator(): Promise<void> {
-    const vendor = this.#vendor;
+    const { vendor } = this;
     const label = labelOfAccessId(this.#access.id);
     if (label === undefined) throw new Error(`${this.#access.id} is no access id.`);
     // The first connection creates the customer's log.
-    (await this.dial()).close();
+    (await this.#dial()).close();
     await vendor.stopHosting();
     const context = { runtime, logger: silentLogger };
     const storage = await openDirectoryStorage(vendor.data, context);

@@ -19,6 +19,7 @@ export class TlsFake extends FakeServer implements AsyncDisposable {
   readonly sockets = new Set<Socket>();
   /** How many pongs have arrived. */
   pongs = 0;
+  certificateSha256 = '';
   /** Sends a message. */
   write: (socket: Socket, text: string) => void = (socket, text) => socket.write(frame(frameKinds.text, text));
   readonly #trace: Trace;
@@ -34,6 +35,7 @@ export class TlsFake extends FakeServer implements AsyncDisposable {
     const fake = await new TlsFake(options, trace).generateIdentity();
     terminator ??= tlsTerminator();
     const tls = await terminator;
+    fake.certificateSha256 = tls.certificateSha256;
     fake.#listener = await listen((socket) => (fake.#isDown ? socket.destroy() : fake.#accept(socket, tls)), port);
     return fake;
   }

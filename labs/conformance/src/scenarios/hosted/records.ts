@@ -1,0 +1,188 @@
+import { stat } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
+import type { Player, ProductOptions } from '../../runner/player.ts';
+import type { Product } from '../../runner/product.ts';
+import type { FakeScenario } from '../../runner/scenario.ts';
+import { Workstation } from '../../runner/workstation.ts';
+import { FakeHosting } from '../../servers/fake-hosting.ts';
+import { listen, tlsTerminator } from '../../servers/listener.ts';
+import type { TlsFake } from '../../servers/tls-fake.ts';
+import { strangersKey } from '../../servers/vendor-keys.ts';
+import { features } from '../terms.ts';
+import { impatient, inspectionAdvice } from './advice.ts';
+
+/** A customer of a fake service, whose record names a fake server. */
+interface Customer {
+  readonly player: Player;
+  readonly hosting: FakeHosting;
+  readonly server: TlsFake;
+  readonly laptop: Workstation;
+  /** Opens a product, and activates the key with it. */
+  readonly activated: (options?: ProductOptions) => Promise<Product>;
+}
+
+/** Each of these scenarios also checks that the key, the token, the secrets and the proofs are in no log or error. */
+function scenario(name: string, play: (customer: Customer) => Promise<void>, hasVariable = false): FakeScenario {
+  return {
+    name,
+    isSlow: true,
+    async play(player) {
+      const hosting = player.own(await FakeHosting.listen(player.trace));
+      const server = await player.fake({ features });
+      hosting.serveAt(server);
+      const laptop = await Workstation.start(player, hasVariable ? { ACME_LICENSE_KEY: hosting.key } : {});
+      const activated = async (options?: ProductOptions): Promise<Product> => {
+        const product = await laptop.open(hosting, options);
+        await product.activate(hosting.key);
+        return product;
+      };
+      await play({ player, hosting, server, laptop, activated });
+      await laptop.expectKeptSecret(hosting.secrets);
+    },
+  };
+}
+
+const pathsOf = ({ requests }: FakeHosting): unknown[] => requests.map(({ path }) => path);
+
+/** The record, the proof and the refreshes, against a fake service and fake servers. */
+export const recordScenarios: readonly FakeScenario[] = [
+  scenario('activate saves the record, and a hello proves its secret', async ({ hosting, server, laptop }) => {
+    const { licenseId, paidUntilMs, key } = hosting;
+    const product = await laptop.open(hosting);
+    const activation = await product.activate(key);
+    expectFields('the activation', activation, { licenseId, paidUntilMs, licensee: 'Contoso', isHosted: true });
+    expectFields('the request', Object(hosting.requests[0]?.body), { key, vendor: 'acme', hosted: true });
+    const records = await laptop.files(/\.(json|lic)$/);
+    const names = records.map((path) => basename(path));
+    expectEqual('the saved files', names, [`hosted-${licenseId}.json`]);
+    expectEqual("the record's mode", (await stat(records[0]!)).mode & 0o777, 0o600);
+
+    const nextStart = await laptop.open(hosting);
+    expectEqual('the activations', await nextStart.activations(), [activation]);
+    const checkout = nextStart.checkout('compare');
+    // A wrong proof is reported at once, and not as the failure of the checkout.
+    checkout.catch(() => {});
+    const { nonce, access } = await server.untilHeard('hello');
+    expectEqual('the "access" of the hello', access, hosting.proofFor(nonce, server.certificateSha256));
+    const seat = await checkout;
+    expectFields('the seat', seat.facts, { source: 'server' });
+
+    await nextStart.deactivate(licenseId);
+    expectEqual('the records after "deactivate"', await laptop.files(/\.json$/), []);
+    await seat.expectKept();
+    expectEqual('the requests to the service', pathsOf(hosting), ['/v1/activate']);
+  }),
+
+  scenario(
+    'the key in a variable needs the service once for each client, and stores nothing',
+    async ({ hosting, laptop }) => {
+      const product = await laptop.open(hosting);
+      await product.checkout('compare');
+      hosting.answer = 'outage';
+      await product.checkout('merge');
+      expectEqual('the requests to the service', pathsOf(hosting), ['/v1/activate']);
+      expectFields('the request', Object(hosting.requests[0]?.body), { key: hosting.key, hosted: true });
+      expectEqual('the activations', await product.activations(), []);
+      await expectError(product.refresh(), 'NOT_ACTIVATED');
+      const nextJob = await laptop.open(hosting);
+      await expectFailure(() => nextJob.checkout('compare'), 'ACTIVATION_UNAVAILABLE', 'ACME_LICENSE_KEY');
+      expectEqual('the saved files', await laptop.files(/\.(json|attempt)$/), []);
+    },
+    true,
+  ),
+
+  scenario("a record without access names the customer's own servers, which get no proof", async (customer) => {
+    const { hosting, server } = customer;
+    hosting.access = undefined;
+    await (await customer.activated()).checkout('compare');
+    const proofs = server.all('hello').flatMap(({ access }) => access ?? []);
+    expectEqual('the proofs', proofs, []);
+  }),
+
+  scenario('only the addresses of the record are dialled, and only with TLS', async (customer) => {
+    const { player, hosting } = customer;
+    let connections = 0;
+    const { address } = player.own(await listen(() => void connections++));
+    const control = { rank: 2, name: 'secondary', key: strangersKey.publicKey, addresses: [address] };
+    const standBy = await player.fake({ features, welcome: { state: 'standby', control, servers: [control] } });
+    const servers = [{ rank: 1, name: 'primary', address, key: standBy.key }];
+    standBy.license = await standBy.sign({ features, servers });
+    hosting.serveAt(standBy);
+    hosting.served = [address.replace('tls:', 'tcp:'), 'later://127.0.0.1:1', standBy.address];
+    const product = await customer.activated(impatient);
+    await expectError(product.checkout('compare'), ['NO_QUORUM', 'NO_SERVER']);
+    await standBy.untilHeard('hello');
+    expectEqual('the number of connections to other addresses', connections, 0);
+  }),
+
+  scenario('ACCESS_REFUSED is not final', async ({ player, hosting, activated }) => {
+    const product = await activated();
+    hosting.refusals = 2;
+    await product.checkout('compare');
+    await player.trace.until('a refresh', () => pathsOf(hosting).includes('/v1/refresh'));
+  }),
+
+  scenario('held seats continue with a new access', async ({ hosting, server, activated }) => {
+    const seat = await (await activated()).checkout('compare');
+    hosting.replaceAccess();
+    server.cut();
+    const { session } = await server.untilHeard('resume');
+    expectEqual('the resumed session', session, server.all('checkout')[0]?.session);
+    await seat.untilHolds(true);
+  }),
+
+  scenario('a call follows new addresses, and held seats stay', async ({ player, hosting, server, activated }) => {
+    const seat = await (await activated()).checkout('compare');
+    const second = await player.fake({ features, id: 'SECOND' });
+    hosting.serveAt(second);
+    const product = await activated();
+    const third = await player.fake({ features, id: 'THIRD' });
+    hosting.serveAt(third);
+    second.goDown();
+    expectFields('the seat', (await product.checkout('merge')).facts, { licenseId: 'THIRD' });
+    await seat.expectKept();
+    await seat.checkin();
+    await server.untilHeard('checkin');
+  }),
+
+  scenario("an outage has its own message, unless the service's refusal explains it", async (customer) => {
+    const { hosting, server, laptop } = customer;
+    server.goDown();
+    const cases = [
+      ['outage', 'NO_SERVER', 'NO_SERVER: The hosted seats are out of reach.'],
+      ['LICENSE_KEY_UNKNOWN', 'LICENSE_KEY_UNKNOWN', 'replaced'],
+      ['SALE_ENDED', 'SALE_ENDED', 'ended'],
+    ] as const;
+    for (const [answer, code, text] of cases) {
+      hosting.answer = 'record';
+      const product = await customer.activated({ controlWaitMs: 500 });
+      hosting.answer = answer;
+      const before = hosting.requests.length;
+      await expectFailure(() => product.checkout('compare'), code, text);
+      expectThat(hosting.requests.length > before, 'The client has given up without a refresh.');
+      expectEqual('the number of records', (await laptop.files(/\.json$/)).length, 1);
+      await product.deactivate(hosting.licenseId);
+      await product.close();
+    }
+  }),
+
+  scenario('a refused proof names a service that is down, and does not flood it', async ({ hosting, activated }) => {
+    const product = await activated(impatient);
+    hosting.refusals = Infinity;
+    hosting.answer = 'outage';
+    const beganMs = performance.now();
+    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', hosting.activation);
+    const refreshes = pathsOf(hosting).filter((path) => path === '/v1/refresh').length;
+    const shortestPauseMs = 8_000;
+    const refreshesMax = 1 + (performance.now() - beganMs) / shortestPauseMs;
+    expectThat(refreshes <= refreshesMax, `The client has refreshed ${refreshes} times, in spite of the pause.`);
+  }),
+
+  scenario('silence after the TLS handshake gets the advice on inspection', async ({ player, hosting, activated }) => {
+    const terminator = await tlsTerminator();
+    hosting.served = [player.own(await listen((socket) => terminator.accept(socket).resume())).address];
+    const product = await activated(impatient);
+    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', inspectionAdvice('127.0.0.1'));
+  }),
+];
