@@ -10,11 +10,11 @@ import { compileCpp, compileFortran, dotnetProgram, missingFor } from '@lic/supp
 import { needs } from '@lic/support/built-once';
 import { cSources } from '@lic/support/c-build';
 import { spawnSync } from '@lic/support/children';
+import { NetworkNamespace } from '@lic/support/network-namespace';
 import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ServedOffice, vendorKey } from '../office-service/served-office.ts';
-import { NetworkNamespace } from '../slurm/network-namespace.ts';
 import { titled } from './builds.ts';
 
 const timeout = 600_000;

@@ -3,11 +3,11 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { spawnSync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
+import { NetworkNamespace } from '@lic/support/network-namespace';
 import { outputOf, sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
 import { expect, it } from 'vitest';
-import { NetworkNamespace } from '../slurm/network-namespace.ts';
 import { buildMsMax, repository, snapshot } from './artifacts.ts';
 
 const readme = readFileSync(join(repository, 'README.md'), 'utf8');

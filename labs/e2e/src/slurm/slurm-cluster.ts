@@ -2,9 +2,9 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { quoted } from '@lic/server/src/system/shell-words.ts';
 import { execFileAsync, spawnSync } from '@lic/support/children';
 import { RunningProcess } from '@lic/support/lic-process';
+import { NetworkNamespace } from '@lic/support/network-namespace';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { until } from '@lic/support/waiting';
-import { NetworkNamespace } from './network-namespace.ts';
 import {
   lic,
   mountNewest,

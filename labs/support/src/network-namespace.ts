@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server } from 'node:net';
-import { RunningProcess } from '@lic/support/lic-process';
-import type { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { RunningProcess } from './lic-process.ts';
+import type { TemporaryDirectory } from './temporary-directory.ts';
 
 /** Runs inside the namespace, and forwards each of its arguments `PORT=PATH` from that port to that Unix socket. */
 const forwarder = `
