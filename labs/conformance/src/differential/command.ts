@@ -7,7 +7,7 @@ import { clientReleases, releasedClients } from '../clients/released.ts';
 import { fixedCases } from './fixed-cases.ts';
 import { type CaseId, caseNames } from './job.ts';
 import { missingForSearch, search } from './search.ts';
-import { firstActivationSeed, freshSeed, seedsFrom } from './seeded-cases.ts';
+import { firstActivationSeed, firstHostedSeed, freshMix, freshSeed, seedsFrom } from './seeded-cases.ts';
 
 const casesDefault = 200;
 const casesMax = 100_000;
@@ -17,9 +17,10 @@ const seedMax = 2 ** 32;
 export const differentialUsage = `Usage: npm run conformance -- differential [CLIENT…] [OPTIONS]
 
   CLIENT       javascript, c, java or python (default: all four); c@0.4.0 is the released client, and c+java share a machine
-  --seed N     the first seed (default: a fresh one)
+  --seed N     the first seed (default: fresh seeds of all kinds)
   --cases N    how many seeds (default: ${casesDefault}, or 1 with --seed)
-  --activation take the fresh seed from the histories of activation, which begin at ${firstActivationSeed}
+  --activation take only fresh histories of activation, whose seeds begin at ${firstActivationSeed}
+  --hosted     take only fresh histories of hosted keys, whose seeds begin at ${firstHostedSeed}
   --fixed      play the quick fixed cases instead
   --only TEXT  play the fixed cases whose name contains TEXT instead
   --verbose    show every line of the drivers and fake servers`;
@@ -28,6 +29,7 @@ const options = {
   seed: { type: 'string' },
   cases: { type: 'string' },
   activation: { type: 'boolean' },
+  hosted: { type: 'boolean' },
   fixed: { type: 'boolean' },
   only: { type: 'string' },
   verbose: { type: 'boolean', default: false },
@@ -53,7 +55,9 @@ export async function differential(args: readonly string[], print: (text: string
     isVerbose: values.verbose,
     onFinding: ({ report }) => print(`${report}\n`),
   });
-  print(`${ids.length - length} passed, ${length} failed${typeof ids[0] === 'number' ? `, from seed ${ids[0]}` : ''}`);
+  const firstSeeds = ids.filter((id, at) => typeof id === 'number' && ids[at - 1] !== id - 1);
+  const from = firstSeeds.length > 0 ? `, from seed ${firstSeeds.join(' and ')}` : '';
+  print(`${ids.length - length} passed, ${length} failed${from}`);
   return length === 0 ? 0 : 1;
 }
 
@@ -61,19 +65,20 @@ function chooseCases(values: {
   seed?: string;
   cases?: string;
   activation?: boolean;
+  hosted?: boolean;
   fixed?: boolean;
   only?: string;
 }): readonly CaseId[] {
-  const { seed, cases = seed === undefined ? casesDefault : 1, activation, fixed, only } = values;
+  const { seed, cases = seed === undefined ? casesDefault : 1, activation, hosted, fixed, only } = values;
   if (only !== undefined) {
     const names = caseNames.filter((name) => name.includes(only));
     return names.length > 0 ? names : refuse(`No fixed case has "${only}" in its name.`);
   }
   if (fixed) return Object.keys(fixedCases);
-  return seedsFrom(
-    whole('--seed', seed ?? freshSeed(activation ? firstActivationSeed : 0), [0, seedMax]),
-    whole('--cases', cases, [1, casesMax]),
-  );
+  const count = whole('--cases', cases, [1, casesMax]);
+  if (seed !== undefined) return seedsFrom(whole('--seed', seed, [0, seedMax]), count);
+  if (hosted) return seedsFrom(freshSeed(firstHostedSeed), count);
+  return activation ? seedsFrom(freshSeed(firstActivationSeed), count) : freshMix(count);
 }
 
 function whole(option: string, given: string | number, [min, max]: readonly [number, number]): number {

@@ -6,7 +6,7 @@ import { releasedClients } from '../clients/released.ts';
 import { sharedStoreCases, slowCases } from './fixed-cases.ts';
 import { type CaseId, caseOf } from './job.ts';
 import { missingForSearch, type SearchOptions, search } from './search.ts';
-import { firstActivationSeed, freshSeed, seedsFrom } from './seeded-cases.ts';
+import { firstActivationSeed, firstHostedSeed, freshSeed, seedsFrom } from './seeded-cases.ts';
 
 const directory = await TemporaryDirectory.make();
 const clients = [javascriptClient(directory.path), ...registeredClients()];
@@ -38,6 +38,11 @@ describe('the differential test', { timeout: 3_600_000 }, () => {
   it('passes fresh histories of activation, with each client and with all on one home', async () => {
     expect(await reports([clients], seedsFrom(freshSeed(firstActivationSeed), 1000))).toEqual([]);
     expect(await reports(eachAlone, seedsFrom(freshSeed(firstActivationSeed), 250))).toEqual([]);
+  });
+
+  it('passes fresh histories of hosted keys, with each client and with all on one home', async () => {
+    expect(await reports([clients], seedsFrom(freshSeed(firstHostedSeed), 500))).toEqual([]);
+    expect(await reports(eachAlone, seedsFrom(freshSeed(firstHostedSeed), 250))).toEqual([]);
   });
 
   it('passes fresh histories of an activation that is shared with 0.5.0', async () => {

@@ -3,11 +3,13 @@ import { directoryCases, sharedRecordCases } from './activation/directory-cases.
 import { keyCases } from './activation/key-cases.ts';
 import { outageCases } from './activation/outage-cases.ts';
 import { proxyCases } from './activation/proxy-cases.ts';
+import { purchaseCases } from './activation/purchase-cases.ts';
 import { slowActivationCases } from './activation/slow-cases.ts';
 import type { Case } from './desk.ts';
 import { refusedReturn, slowDisk, stoppedWriter } from './disk-cases.ts';
 import { days, type Edition, type History, type Step } from './histories/history.ts';
 import { historyCase } from './histories/history-case.ts';
+import { fixedHostedCases } from './hosted/fixed-histories.ts';
 import { userCase } from './identities.ts';
 import { login } from './machine/login.ts';
 import { type Mail, mailCase } from './mailed-licenses.ts';
@@ -206,11 +208,13 @@ export const fixedCases: Cases = {
     logins: [login('stranger', { HOME: '/' })],
   }),
   ...keyCases,
+  ...purchaseCases,
   ...outageCases,
   ...sharedRecordCases,
   ...directoryCases,
   ...proxyCases,
   ...adviceCases,
+  ...fixedHostedCases,
 };
 
 /** Each of these waits for up to half a minute. */

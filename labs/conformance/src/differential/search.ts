@@ -110,7 +110,7 @@ function reportOf(id: CaseId, teams: SearchOptions['teams'], faults: readonly st
   const clients = teams.map((team) => team.map((client) => client.id).join('+'));
   const selection = typeof id === 'number' ? `--seed ${id}` : `--only "${id}"`;
   // The input has this case's settings, and the other variables belong to other cases.
-  const withoutSettings = (name: string, value: unknown) => (name.endsWith('_SERVERS') ? undefined : value);
+  const withoutSettings = (name: string, value: unknown) => (/_(SERVERS|KEY)$/.test(name) ? undefined : value);
   return [
     `FAILED  ${typeof id === 'number' ? `seed ${id}` : id}`,
     ...faults,

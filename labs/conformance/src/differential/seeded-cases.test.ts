@@ -3,13 +3,14 @@ import { expect, it } from 'vitest';
 import { randomHistory } from './histories/history.ts';
 import { unexplained } from './histories/model.ts';
 import { anyRandomLogin } from './machine/login.ts';
-import { firstActivationSeed, generateBatch } from './seeded-cases.ts';
+import { firstActivationSeed, firstHostedSeed, generateBatch } from './seeded-cases.ts';
 
 it.each([
   ['histories', 0],
   ['sites', 1],
   ['files', 2],
-  ['histories of activation', firstActivationSeed],
+  ['histories of activation', firstActivationSeed / 50],
+  ['histories of hosted keys', firstHostedSeed / 50],
 ])('a seed generates the same %s again', (_, number) => {
   const generate = (batch: number) => generateBatch(batch).map(({ logins, input }) => ({ logins, input }));
   const cases = generate(number);

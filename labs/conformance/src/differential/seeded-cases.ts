@@ -4,6 +4,8 @@ import { processesOf, randomActivation } from './activation/generated/history.ts
 import type { Case } from './desk.ts';
 import { randomHistory } from './histories/history.ts';
 import { historyCase } from './histories/history-case.ts';
+import { hostedLogins, randomHosted } from './hosted/history.ts';
+import { hostedCase } from './hosted/hosted-case.ts';
 import { hostCase, userCase } from './identities.ts';
 import { anyRandomLogin, randomLogin } from './machine/login.ts';
 import { mailCase, randomMail } from './mailed-licenses.ts';
@@ -15,6 +17,9 @@ const batchSize = 50;
 
 /** The seeds from this one on are histories of activation, so that each lower seed keeps its case. */
 export const firstActivationSeed = 1_000_000_000;
+
+/** The seeds from this one on are histories of hosted keys. */
+export const firstHostedSeed = 2_000_000_000;
 
 type Batch = (random: SeededRandom, vendors: readonly string[]) => readonly Case[];
 
@@ -48,7 +53,10 @@ export function generateBatch(number: number): readonly Case[] {
   const vendors = Array.from({ length: batchSize }, (_, at) => `acme${number * batchSize + at}`);
   const random = seededRandom(number);
   if (number * batchSize < firstActivationSeed) return rotation[number % rotation.length]!(random, vendors);
-  return vendors.map((vendor) => activationCase(vendor, randomActivation(random, processesOf(number))));
+  if (number * batchSize < firstHostedSeed)
+    return vendors.map((vendor) => activationCase(vendor, randomActivation(random, processesOf(number))));
+  const { job, logins } = hostedLogins(number, vendors);
+  return vendors.map((vendor) => hostedCase(vendor, randomHosted(random, job), logins));
 }
 
 /** The case of a seed. */
@@ -65,3 +73,14 @@ export const seedsFrom = (first: number, count: number): number[] =>
 
 /** The first seed of a search that has not run before, in the range that begins at `first`. */
 export const freshSeed = (first = 0): number => first + Math.floor(Math.random() * 1e7) * batchSize;
+
+/** Fresh seeds of all kinds. A fifth has hosted keys, and a tenth has desktops' keys. */
+export function freshMix(count: number): readonly number[] {
+  const hosted = Math.floor(count / 5);
+  const activations = Math.floor(count / 10);
+  return [
+    ...seedsFrom(freshSeed(firstHostedSeed), hosted),
+    ...seedsFrom(freshSeed(firstActivationSeed), activations),
+    ...seedsFrom(freshSeed(), count - hosted - activations),
+  ];
+}

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dayMs } from '@lic/interfaces';
 import type { Order } from '@lic/vendor';
+import * as z from 'zod';
 import type { ActivationFacts, SeatFacts } from '../../driver-protocol.ts';
 import { expectEqual, expectThat } from '../../runner/expectations.ts';
 import type { Product } from '../../runner/product.ts';
@@ -11,23 +12,39 @@ import { VendorSite } from './vendor-site.ts';
 
 type Options = Parameters<Desk['open']>[0];
 
+const attemptSchema = z.object({
+  atMs: z.number(),
+  pauseMs: z.number().optional(),
+  issuedAtMs: z.number().optional(),
+  code: z.string().optional(),
+});
+
+/** The fields of a file `.attempt` that decide a later call. */
+export type AttemptFile = z.infer<typeof attemptSchema>;
+
+/** The diagnostic log of the processes that have one. */
+export const logPath = '/home/ann/lic.log';
+
 /** The number of each process. */
-export const as = { ann: 0, annAgain: 1, bob: 2, sudo: 3, behindProxy: 4 } as const;
+export const as = { ann: 0, annAgain: 1, bob: 2, sudo: 3, behindProxy: 4, withUnusableProxy: 5 } as const;
 /** Further processes of the same user. */
-export const crowd: readonly number[] = Array.from({ length: 12 }, (_, at) => 5 + at);
+export const crowd: readonly number[] = Array.from({ length: 12 }, (_, at) => 6 + at);
 const logins = [
   login('ann'),
   login('ann'),
   login('bob'),
   login('root', { HOME: '/home/ann' }),
-  login('ann', { HTTPS_PROXY: proxyUrl('variable') }),
+  login('ann', { HTTPS_PROXY: proxyUrl('variable'), LIC_LOG: logPath }),
+  login('ann', { https_proxy: proxyUrl('variable').replace('http', 'https') }),
   ...crowd.map(() => login('ann')),
 ];
 
 /** How long a call waits for a refresh unless it is denied. */
 export const waitMs = 5_000;
+/** How long a call waits for a refresh after a denial that a purchase could end, or for a hosted record that is due. */
+export const shortWaitMs = 1_000;
 /** A call that takes this long has waited for the request's own limit of 30 s. */
-const tooLongMs = 25_000;
+export const tooLongMs = 25_000;
 
 /** A user who has bought a key, with the machine and the vendor's service. */
 export class Customer {
@@ -45,14 +62,20 @@ export class Customer {
     this.#clock = clock;
   }
 
+  /** How far the story's clock is ahead of the real one. */
+  get aheadMs(): number {
+    return this.#clock.aheadMs;
+  }
+
   nowMs(): number {
     return Date.now() + this.#clock.aheadMs;
   }
 
   /** Lets days pass at the user's and at the vendor's. */
   pass(days: number, isSleep = false): void {
-    this.#clock.aheadMs += Math.round(days * dayMs);
-    this.desk.machine.moveClock(days * dayMs, isSleep);
+    const ms = Math.round(days * dayMs);
+    this.#clock.aheadMs += ms;
+    this.desk.machine.moveClock(ms, isSleep);
   }
 
   /** Lets days pass while the machine's processes are stopped. */
@@ -103,6 +126,20 @@ export class Customer {
     return JSON.parse(readFileSync(this.files('.json')[0]!, 'utf8')) as Record<string, string>;
   }
 
+  /** Reads the user's last attempt for a license, by default for the only one. */
+  attempt(licenseId = ''): AttemptFile | undefined {
+    const path = this.files('.attempt').find((one) => one.includes(`/activated-${licenseId}`));
+    return path === undefined ? undefined : attemptSchema.parse(JSON.parse(readFileSync(path, 'utf8')));
+  }
+
+  /** Throws if the log or an attempt contains one of these texts. */
+  expectUnwritten(secrets: readonly string[]): void {
+    for (const path of [logPath, ...this.files('.attempt')].filter((one) => existsSync(one))) {
+      const text = readFileSync(path, 'utf8');
+      for (const secret of secrets) expectThat(!text.includes(secret), `${path} contains ${secret}.`);
+    }
+  }
+
   /** Throws unless the vendor has got so many requests for a refresh since the last call. */
   expectRefreshes(count: number, when: string): void {
     const refreshes = this.site.requests.splice(0).filter(({ path }) => path === '/v1/refresh');
@@ -126,12 +163,12 @@ type Story = (customer: Customer) => Promise<void>;
 
 /** Plays a story. It begins with a sale on machine 1 at 06:00 UTC, far from the midnight at which files end. */
 export async function playStory(
-  { desk, vendor, sale }: { desk: Desk; vendor: string; sale?: Partial<Order> },
+  { desk, vendor, sale, hostedAt }: { desk: Desk; vendor: string; sale?: Partial<Order>; hostedAt?: string },
   story: Story,
 ): Promise<void> {
   const clock = { aheadMs: 1.25 * dayMs - (Date.now() % dayMs) };
   desk.machine.moveClock(clock.aheadMs);
-  await using site = await VendorSite.open(vendor, () => Date.now() + clock.aheadMs);
+  await using site = await VendorSite.open(vendor, () => Date.now() + clock.aheadMs, hostedAt);
   const customer = new Customer({ desk, site, vendor, key: await site.sell(sale) }, clock);
   customer.moveTo(1);
   await story(customer);

@@ -74,15 +74,26 @@ export const directoryCases = activationCases({
     expectFields("a user's seat", seat, { licenseId, sourcePath: ann.files('.lic', ann.directory('bob'))[0] });
     await ann.checkout({}, as.bob);
     ann.expectRefreshes(1, "into the user's directory");
-    expectMessage(
-      await expectError(
-        ann.run((one) => one.deactivate(), {}, as.bob),
-        'STORE_FAILED',
-      ),
-      'released',
-    );
     await ann.run((one) => one.deactivate(), {}, as.sudo);
     expectEqual('the files', ann.files('', directory), []);
+  },
+
+  async "a user who can't remove the machine's record releases nothing"(ann) {
+    const { licenseId } = await ann.activate({}, as.sudo);
+    const product = await ann.open({}, as.bob);
+    const own = await product.activate(await ann.site.sell({ customer: 'bob', products: { cam: 1 } }));
+    // Bob gets a copy of the machine's record, which he could remove.
+    ann.pass(1);
+    await product.refresh();
+    const files = ann.files('', ann.directory('bob'));
+    ann.site.requests.length = 0;
+    for (const id of [licenseId, undefined])
+      expectMessage(await expectError(product.deactivate(id), 'STORE_FAILED'), 'administrator');
+    expectEqual('the requests', ann.site.requests, []);
+    expectEqual("the user's files", ann.files('', ann.directory('bob')), files);
+    await product.deactivate(own.licenseId);
+    ann.pass(35);
+    expectFields("another user's seat", await ann.checkout(), { licenseId });
   },
 
   async "a run under sudo -E leaves the user's record to the user"(ann) {

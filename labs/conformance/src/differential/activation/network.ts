@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
 import { makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { proxyTo } from '../../servers/http-proxy.ts';
+import { javaKeyStore } from '../../servers/java-key-store.ts';
 import { type Listener, listen } from '../../servers/listener.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { VendorSite } from './vendor-site.ts';
@@ -12,7 +13,8 @@ export const hosts = { known: 'keys.vendor.test', hidden: 'hidden.vendor.test' }
 
 /** The ports are fixed, because a process keeps its variables for many cases. */
 const ports = { direct: 443, variable: 3128, option: 3129 } as const;
-const credentials = 'ann:secret';
+/** The password of the variable's proxy has all characters that parsers of URLs have disagreed about. */
+const credentials = { variable: 'WERK\\ann:secret#1@100%', option: 'ann:secret' } as const;
 
 /** A way to the service: without a proxy, or through the proxy that a variable or an option names. */
 export type Route = keyof typeof ports;
@@ -20,8 +22,24 @@ export type Route = keyof typeof ports;
 /** What a route does with a connection. Only a proxy can be `refusing`. */
 export type RouteState = 'open' | 'dead' | 'refusing' | 'silent';
 
-/** The URL of a route's proxy. */
-export const proxyUrl = (route: Route): string => `http://${credentials}@127.0.0.1:${ports[route]}`;
+type ProxyRoute = keyof typeof credentials;
+
+/** The URL of a route's proxy, with its credentials as they are. */
+export const proxyUrl = (route: ProxyRoute): string => `http://${credentials[route]}@127.0.0.1:${ports[route]}`;
+
+/** The variable's proxy without `http://`, and with percent-encoded credentials. */
+export const encodedProxy = `${credentials.variable.split(':').map(encodeURIComponent).join(':')}@127.0.0.1:${ports.variable}`;
+
+/** The end of an error's message if no variable names a proxy. */
+export const proxyAdvice = 'If this network needs a proxy, name it in HTTPS_PROXY.';
+
+/** Listens as the variable's proxy. `onSocket` gets a function that tunnels to a `tls` address, if the client asks for it. */
+export function listenAsSiteProxy(onSocket: (tunnelTo: (address: string) => void) => void): Promise<Listener> {
+  return listen(
+    (socket) => onSocket((address) => proxyTo([new URL(address).host], address, credentials.variable)(socket)),
+    ports.variable,
+  );
+}
 
 let secureContext: SecureContext | undefined;
 
@@ -33,13 +51,6 @@ export async function introduceService(machine: Machine): Promise<void> {
   machine.remove('/etc/ssl/certs');
   machine.write('/etc/ssl/certs/ca-certificates.crt', certificate.cert);
   machine.write('/etc/ssl/certs/java/cacerts', javaKeyStore(new X509Certificate(certificate.cert).raw));
-}
-
-/** The format JKS with one trusted certificate. Java reads its trust store without checking the final digest. */
-function javaKeyStore(der: Buffer): Buffer {
-  const [head, alias, date, type] = ['feedfeed000000020000000100000002', '000161', '00'.repeat(8), '0005582e353039'];
-  const length = der.length.toString(16).padStart(8, '0');
-  return Buffer.concat([Buffer.from(head + alias + date + type + length, 'hex'), der, Buffer.alloc(20)]);
 }
 
 /** The routes from the machine to the vendor's service under its `https` names. */
@@ -54,11 +65,10 @@ export class Network implements AsyncDisposable {
     const serve = (socket: Socket): void => site.accept(new TLSSocket(socket, { isServer: true, secureContext }));
     const behindProxies = await listen(serve);
     const targets = Object.values(hosts).map((host) => `${host}:${ports.direct}`);
-    const tunnel = proxyTo(targets, behindProxies.address, credentials);
     network.#listeners.push(behindProxies);
     await network.#add('direct', serve);
-    await network.#add('variable', tunnel);
-    await network.#add('option', tunnel);
+    for (const route of ['variable', 'option'] as const)
+      await network.#add(route, proxyTo(targets, behindProxies.address, credentials[route]));
     return network;
   }
 

@@ -1,7 +1,9 @@
 // Sites whose way to the vendor leads through a proxy.
 import { expectEqual, expectError, expectThat } from '../../runner/expectations.ts';
 import { activationCases, as, expectMessage } from './customer.ts';
-import { hosts, Network, proxyUrl } from './network.ts';
+import { hosts, Network, proxyAdvice, proxyUrl } from './network.ts';
+
+import { down } from './vendor-site.ts';
 
 const unavailable = 'ACTIVATION_UNAVAILABLE';
 
@@ -42,6 +44,38 @@ export const proxyCases = activationCases({
     network.states.option = 'refusing';
     expectMessage(await expectError(activate({ activationProxy: proxyUrl('option') }), unavailable), '403');
     expectEqual('the routes with an option', [...new Set(network.connections)], ['option']);
+  },
+
+  async 'a request without a proxy says what would name one'(ann) {
+    await using network = await Network.open(ann.site);
+    const messageOf = async (activation: string, process: number): Promise<string> =>
+      (await expectError(ann.activate({ activation }, process), unavailable)).message;
+    const hidden = ann.site.urlAt(hosts.hidden);
+    const unset = await messageOf(hidden, as.ann);
+    expectThat(unset.endsWith(proxyAdvice), `The message lacks the advice. ${unset}`);
+    const unusable = await messageOf(hidden, as.withUnusableProxy);
+    const cause = 'https_proxy is ignored: only http:// proxies are supported.';
+    expectThat(unusable.endsWith(cause) && !unusable.includes('secret'), `The message is wrong. ${unusable}`);
+    expectEqual('the connections', network.connections, []);
+
+    ann.site.fault = down;
+    for (const activation of [ann.site.urlAt(hosts.known), 'http://127.0.0.1:1']) {
+      const message = await messageOf(activation, as.ann);
+      expectThat(!message.includes('HTTPS_PROXY'), `No proxy would help with ${activation}. ${message}`);
+    }
+  },
+
+  async "a proxy's odd password is in no error, log or attempt"(ann) {
+    await using network = await Network.open(ann.site);
+    const product = await ann.open({ activation: ann.site.urlAt(hosts.hidden) }, as.behindProxy);
+    await product.activate(ann.key);
+    const parts = ['secret', '1@100', '1%40100'];
+    for (const state of ['dead', 'refusing'] as const) {
+      network.states.variable = state;
+      const { message } = await expectError(product.refresh(), unavailable);
+      expectThat(!parts.some((part) => message.includes(part)), `The message has the password. ${message}`);
+      ann.expectUnwritten(parts);
+    }
   },
 
   async 'license servers do not use the proxy for the service'(ann) {

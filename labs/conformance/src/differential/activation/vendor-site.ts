@@ -3,13 +3,31 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
 import { vendor as vendorKey } from '@lic/support/fake-server';
 import { Office, type Order, Sales } from '@lic/vendor';
+import { runCall } from '@lic/vendor/internal';
 import { OfficeService } from '@lic/vendor/service';
 import { nextKey } from '../../servers/vendor-keys.ts';
 import { cad } from '../desk.ts';
 
 const prefix = '/some/prefix';
+/** The vendor's own processes reach the service under this path, past the reverse proxy. */
+const innerPrefix = '/inside';
+
+const products = {
+  cad: { features: [cad] },
+  cam: { features: [{ ...cad, name: 'cam' }] },
+  overdrawn: { features: [{ ...cad, overdraft: 1 }] },
+};
+
+function writeCatalog(path: string, vendor: string, hostedAt: string | undefined): Promise<void> {
+  const hosting = hostedAt === undefined ? undefined : { addresses: [hostedAt] };
+  return writeFile(
+    `${path}/catalog.yaml`,
+    JSON.stringify({ vendor, activation: { offline: true }, hosting, products }),
+  );
+}
 
 /** Takes a request in the service's place. */
 export type Fault = (response: ServerResponse) => void;
@@ -25,36 +43,55 @@ export class VendorSite implements AsyncDisposable {
   fault: Fault | undefined;
   /** Holds each request back before the fault or the service takes it. */
   delay: (() => Promise<unknown>) | undefined;
+  /** Changes the body of each request on its way to the service. */
+  editRequest: (body: string) => string = (body) => body;
+  /** Changes the body of each answer on its way back. */
+  editAnswer: (body: string) => string = (body) => body;
+  readonly #vendor: string;
   readonly #office: Office;
   readonly #service: OfficeService;
   readonly #server = createServer(
     (request, response) => void this.#take(request, response).catch(() => response.destroy()),
   );
 
-  private constructor(office: Office, service: OfficeService) {
+  private constructor(vendor: string, office: Office, service: OfficeService) {
+    this.#vendor = vendor;
     this.#office = office;
     this.#service = service;
     this.sales = new Sales(office);
   }
 
-  static async open(vendor: string, now: () => number): Promise<VendorSite> {
+  /** @param hostedAt The catalog's address for hosted seats. */
+  static async open(vendor: string, now: () => number, hostedAt?: string): Promise<VendorSite> {
     // The machine's /tmp ends with its namespace.
     const path = await mkdtemp('/tmp/office-');
     const office = await Office.create(path, { vendor, runtime: { ...new Office(path).directory.runtime, now } });
-    const products = {
-      cad: { features: [cad] },
-      cam: { features: [{ ...cad, name: 'cam' }] },
-      overdrawn: { features: [{ ...cad, overdraft: 1 }] },
-    };
-    await writeFile(`${path}/catalog.yaml`, JSON.stringify({ vendor, activation: { offline: true }, products }));
+    await writeCatalog(path, vendor, hostedAt);
     const signers = [vendorKey.privateKeyPem, nextKey.privateKeyPem];
-    const site = new VendorSite(office, await OfficeService.open(office, { signers, version: '0.0.0' }));
+    const site = new VendorSite(vendor, office, await OfficeService.open(office, { signers, version: '0.0.0' }));
     await once(site.#server.listen(0, '127.0.0.1'), 'listening');
     return site;
   }
 
   get url(): string {
     return `http://127.0.0.1:${(this.#server.address() as AddressInfo).port}${prefix}/`;
+  }
+
+  /** The service's URL for a hosting process. No fault applies there, and no request is counted. */
+  get innerUrl(): string {
+    return new URL(innerPrefix, this.url).href;
+  }
+
+  /** Changes the catalog's address for hosted seats. */
+  hostAt(address: string): Promise<void> {
+    return writeCatalog(this.#office.directory.path, this.#vendor, address);
+  }
+
+  async hostingSecret(): Promise<HostingSecret> {
+    const office = this.#office;
+    const clerk = { name: 'test', role: 'admin' } as const;
+    const { secret } = await runCall('hostingSecret', {}, { office, clerk, order: (...args) => office.issue(...args) });
+    return parseHostingSecret(secret)!;
   }
 
   /** The service's URL under a name of network.ts. */
@@ -93,25 +130,37 @@ export class VendorSite implements AsyncDisposable {
   }
 
   async #take(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { url = '', method = '' } = request;
-    const body = await buffer(request);
+    const { url = '' } = request;
+    const body = (await buffer(request)).toString();
+    if (url.startsWith(innerPrefix)) return this.#serve(request, response, url.slice(innerPrefix.length), body);
     const path = url.startsWith(prefix) ? url.slice(prefix.length) : '/outside-the-prefix';
-    this.requests.push({ path, body: body.toString() });
+    this.requests.push({ path, body });
     // A connection that is kept would hide a change of its route.
     if ('encrypted' in request.socket) response.setHeader('connection', 'close');
     await this.delay?.();
     if (this.fault !== undefined) return this.fault(response);
+    this.#serve(request, response, path, this.editRequest(body));
+  }
+
+  #serve(request: IncomingMessage, response: ServerResponse, target: string, body: string): void {
+    const chunks: Uint8Array[] = [];
     this.#service.handle({
       address: '127.0.0.1',
       isEncrypted: false,
-      method,
-      target: path,
+      method: request.method ?? '',
+      target,
       headers: request.headers as Record<string, string>,
       signal: new AbortController().signal,
-      readBody: async () => body,
-      begin: (status, headers) => response.writeHead(status, headers),
-      write: async (bytes) => void response.write(bytes),
-      end: () => response.end(),
+      readBody: async () => Buffer.from(body),
+      begin: (status, headers) => {
+        response.statusCode = status;
+        for (const [name, value] of Object.entries(headers)) response.setHeader(name, value);
+      },
+      write: async (bytes) => void chunks.push(bytes),
+      end: () => {
+        const answer = this.editAnswer(Buffer.concat(chunks).toString());
+        response.setHeader('content-length', Buffer.byteLength(answer)).end(answer);
+      },
       abort: () => response.destroy(),
     });
   }

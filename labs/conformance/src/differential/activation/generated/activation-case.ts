@@ -6,17 +6,29 @@ import * as z from 'zod';
 import { expectThat, Refusal } from '../../../runner/expectations.ts';
 import type { Product } from '../../../runner/product.ts';
 import { type Case, orRefusal } from '../../desk.ts';
-import { type Customer, playStory, waitMs } from '../customer.ts';
+import { type Customer, playStory, shortWaitMs, waitMs } from '../customer.ts';
 import { addCard, addDisk, dock, undock } from '../laptop.ts';
 import { Network, proxyUrl } from '../network.ts';
 import { down } from '../vendor-site.ts';
 import type { Call, History, Pace, Step } from './history.ts';
-import { type Attempt, attemptAfter, type Plan, planOf, refreshesInBackground, statusOf, type World } from './model.ts';
+import {
+  type Attempt,
+  attemptAfter,
+  type Plan,
+  pauseEndOf,
+  planOf,
+  refreshesInBackground,
+  statusOf,
+  type World,
+} from './model.ts';
 
 const recordSchema = z.object({ license: z.string(), issuedAtMs: z.int(), urgentAtMs: z.int(), fileEndsAtMs: z.int() });
+const unavailable = 'ACTIVATION_UNAVAILABLE';
 const sale = { products: { cad: 9 }, for: '3y' };
 /** After this time a request that was cut short is a `problem`, and a new record has another `issuedAtMs`. */
 const stepMs = waitMs + 1000;
+/** No program starts this close to the end of a pause, where the real seconds of a case would decide. */
+const marginMs = 15_000;
 const never = (): Promise<void> => new Promise(() => {});
 
 /** The case fails with every deviation from the model, since the model reads the record anew for each program. */
@@ -45,6 +57,8 @@ class Performance {
   readonly #faults: string[] = [];
   #attempt: Attempt | undefined;
   #step = '';
+  /** The message of the last call that has failed. */
+  #message = '';
 
   constructor(ann: Customer, network: Network, history: History) {
     this.#ann = ann;
@@ -64,6 +78,7 @@ class Performance {
     for (const [at, step] of steps.entries()) {
       this.#step = `Step ${at} (${step.join(' ')})`;
       ann.pass(stepMs / dayMs);
+      if (Math.abs(pauseEndOf(this.#attempt) - ann.nowMs()) < marginMs) ann.pass((2 * marginMs) / dayMs);
       await this.#take(step);
     }
     this.#step = 'The release';
@@ -136,6 +151,7 @@ class Performance {
     });
     if (pace === 'slow') site.delay = () => sleep(100);
     if (pace === 'far') site.delay = plan.isDenied ? () => sleep(waitMs + 1500) : never;
+    const beganMs = performance.now();
     const result = this.#call(product, call);
     const answer = await Promise.race([arrival, result.then(() => undefined)]);
     const isKilled = answer !== undefined && pace === 'killed';
@@ -145,18 +161,35 @@ class Performance {
       else if (other !== undefined) await this.#call(other, 'features');
       answer();
     }
-    if (!isKilled) {
-      this.#expect(`the result${plan.isDenied ? ' after the end of the file' : ''}`, await result, plan.result);
-      await product.close();
-      const isRefreshed = this.#file().issuedAtMs > world.file.issuedAtMs;
-      this.#expect('"the file is new"', isRefreshed, plan.problem === undefined);
-    }
+    const outcome = isKilled ? undefined : await result;
+    const isOvertaken = plan.isProbe && performance.now() - beganMs >= shortWaitMs && outcome === 'UNKNOWN_FEATURE';
+    if (!isKilled) await product.close();
     await other?.close();
-    this.#expectTraffic(plan);
-    if (plan.asks === true && call !== 'activate')
-      this.#attempt = attemptAfter(world, isKilled ? 'ACTIVATION_UNAVAILABLE' : plan.problem);
     site.delay = undefined;
     states.variable = variable;
+    const isRefreshed = this.#file().issuedAtMs > world.file.issuedAtMs;
+    if (isOvertaken) {
+      // On a busy machine the request can outlast the call's second, and closing may then have cut it short.
+      const problem = isRefreshed ? undefined : (this.#ann.attempt()?.code ?? unavailable);
+      this.#attempt = attemptAfter(world, problem, true);
+      return;
+    }
+    if (!isKilled) {
+      this.#expect(`the result${plan.isDenied ? ' after the end of the file' : ''}`, outcome, plan.result);
+      this.#expect('"the file is new"', isRefreshed, plan.problem === undefined);
+    }
+    if (outcome === unavailable) this.#expectAdvice(plan);
+    this.#expectTraffic(plan);
+    if (plan.asks !== true) return;
+    if (call !== 'activate') this.#attempt = attemptAfter(world, isKilled ? unavailable : plan.problem, plan.isProbe);
+    else if (outcome === 'ok') this.#attempt &&= { ...this.#attempt, pauseMs: undefined };
+    this.#expect('"pauseMs"', this.#ann.attempt()?.pauseMs, this.#attempt?.pauseMs);
+  }
+
+  #expectAdvice({ advice }: Plan): void {
+    const [said] = /If this network needs a proxy.*$|\w+ is ignored: /.exec(this.#message) ?? [];
+    this.#expect(`the advice in "${this.#message}"`, said, advice);
+    this.#expect('"the message has the password"', this.#message.includes('secret'), false);
   }
 
   /** Programs that start together. They share one request, and so its result, if all have the same way to the vendor. */
@@ -213,7 +246,9 @@ class Performance {
       activate: () => product.activate(this.#ann.key),
     };
     const result = await orRefusal<unknown>(calls[call]());
-    return result instanceof Refusal ? result.code : typeof result === 'string' ? result : 'ok';
+    if (!(result instanceof Refusal)) return typeof result === 'string' ? result : 'ok';
+    this.#message = result.message;
+    return result.code;
   }
 
   /** Forgets the traffic of earlier programs. */

@@ -2,7 +2,7 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import { type Login, login } from '../../machine/login.ts';
 import type { Bus } from '../laptop.ts';
-import { hosts, proxyUrl, type Route, type RouteState } from '../network.ts';
+import { encodedProxy, hosts, proxyAdvice, proxyUrl, type Route, type RouteState } from '../network.ts';
 
 /** What a short program does: a checkout of the feature `cad` or of the add-on `cam`, or another call. */
 export type Call = 'cad' | 'cam' | 'features' | 'refresh' | 'activate';
@@ -29,6 +29,8 @@ export interface Process {
   readonly login: Login;
   /** Its variables name a proxy that listens, and don't exempt the service. */
   readonly hasProxy: boolean;
+  /** What an error says of the variables if the service gives no answer. */
+  readonly advice: string | undefined;
 }
 
 /** One user's activation, from the key to the release. */
@@ -53,20 +55,21 @@ const spans = [10, 30, 50, hour, 2 * hour, 23 * hour, day, day, 3 * day, 22 * da
 
 function randomProcess({ pick }: SeededRandom): Process {
   const [proxy, refused] = [proxyUrl('variable'), 'http://127.0.0.1:1'];
-  const [hasProxy, variables] = pick<readonly [boolean, Login['variables']]>([
-    [false, {}],
-    [false, { HTTP_PROXY: proxy, ALL_PROXY: proxy, HTTPS_PROXY: '' }],
-    [false, { HTTPS_PROXY: pick([refused, 'socks5://127.0.0.1:3128', 'http://']) }],
+  const useless = pick([refused, 'socks5://127.0.0.1:3128', 'http://', proxy.replace('http', 'https')]);
+  const [hasProxy, variables, advice] = pick<readonly [boolean, Login['variables'], string?]>([
+    [false, {}, proxyAdvice],
+    [false, { HTTP_PROXY: proxy, ALL_PROXY: proxy, HTTPS_PROXY: '' }, proxyAdvice],
+    [false, { HTTPS_PROXY: useless }, useless === refused ? undefined : 'HTTPS_PROXY is ignored: '],
     [
       false,
       { HTTPS_PROXY: proxy, [pick(['NO_PROXY', 'no_proxy'])]: pick(['*', 'a, .Vendor.test', 'vendor.test:443']) },
     ],
     [true, { HTTPS_PROXY: proxy }],
-    [true, { https_proxy: proxy, HTTPS_PROXY: refused }],
+    [true, { https_proxy: encodedProxy, HTTPS_PROXY: refused }],
     [true, { https_proxy: 'not a URL', HTTPS_PROXY: `${proxy}/` }],
     [true, { HTTPS_PROXY: proxy, NO_PROXY: pick(['localhost,127.0.0.1', 'endor.test', 'vendor.test:80']) }],
   ]);
-  return { hasProxy, login: login('ann', { ...variables, TZ: pick([undefined, 'Pacific/Auckland']) }) };
+  return { hasProxy, advice, login: login('ann', { ...variables, TZ: pick([undefined, 'Pacific/Auckland']) }) };
 }
 
 /** Four processes, one for each language of a mixed team. A start is costly, so each batch replaces only one. */

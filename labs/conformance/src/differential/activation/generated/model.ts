@@ -1,5 +1,5 @@
 // The rule of docs/reference/activation.md for one user with one activation. Pure.
-import { dayMs, hourMs } from '@lic/interfaces';
+import { dayMs, hourMs, minuteMs } from '@lic/interfaces';
 import { hosts, type Route, type RouteState } from '../network.ts';
 import type { Call, History } from './history.ts';
 
@@ -17,6 +17,7 @@ export interface Attempt {
   readonly issuedAtMs: number;
   readonly problem: string | undefined;
   readonly isRefused: boolean;
+  readonly pauseMs: number | undefined;
 }
 
 /** All that decides a call. */
@@ -33,6 +34,8 @@ export interface World {
 export interface Plan {
   /** An ended file denies it, so it waits for the whole request. */
   readonly isDenied: boolean;
+  /** Its request follows a denial that a purchase could end, so it waits only a second. */
+  readonly isProbe: boolean;
   /** It makes a request, or else the reason why not. */
   readonly asks: true | string;
   /** The routes on which it connects, in their order. */
@@ -41,6 +44,8 @@ export interface Plan {
   readonly arrives: boolean;
   /** The error of its request. */
   readonly problem: string | undefined;
+  /** What the message of that error says of the proxy's variables. */
+  readonly advice: string | undefined;
   /** `ok`, an error code, or the names of the features. */
   readonly result: string;
 }
@@ -59,6 +64,10 @@ function whetherAsks({ nowMs, file, attempt }: World): Plan['asks'] {
   return attempt === undefined || nowMs >= attempt.atMs + hourMs || 'within an hour of a request';
 }
 
+/** When a denial may cause a request again. */
+export const pauseEndOf = (attempt: Attempt | undefined): number =>
+  attempt?.pauseMs === undefined ? -Infinity : attempt.atMs + attempt.pauseMs;
+
 /** Whether a client of 0.5.0 would refresh in the background, where its request and its saving can outlast `close`. */
 export const refreshesInBackground = ({ nowMs, file }: World): boolean =>
   nowMs >= file.issuedAtMs + dayMs && nowMs < file.urgentAtMs;
@@ -69,7 +78,10 @@ export function planOf(world: World, process: number, call: Call, isFar = false)
   const isSpent = nowMs >= file.fileEndsAtMs;
   const isDenied = isSpent && (call === 'cad' ? !history.hasOtherLicense : call === 'cam' && file.hasAddOn);
   const isExplicit = call === 'refresh' || call === 'activate';
-  const asks = isDenied || isExplicit || whetherAsks(world);
+  const isDue = whetherAsks(world);
+  const couldBeBought = call === 'cam' && !file.hasAddOn && !isSpent;
+  const isProbe = couldBeBought && isDue !== true && nowMs >= pauseEndOf(world.attempt);
+  const asks = isDenied || isExplicit || isProbe || isDue;
   const waitsForAll = isDenied || isExplicit;
   const all = asks === true ? routesOf(world, process) : [];
   const routes = !waitsForAll && world.routes[all[0] ?? 'direct'] === 'silent' ? all.slice(0, 1) : all;
@@ -80,17 +92,25 @@ export function planOf(world: World, process: number, call: Call, isFar = false)
   const seat = isDenied && problem !== undefined ? 'EXPIRED' : 'ok';
   const [cam, features] = hasAddOn ? [seat, 'cad cam'] : ['UNKNOWN_FEATURE', 'cad'];
   const result = { cad: seat, cam, features, refresh: problem ?? 'ok', activate: problem ?? 'ok' }[call];
-  return { isDenied, asks, routes, arrives, problem, result };
+  const advice = arrives || history.option !== undefined ? undefined : history.processes[process]!.advice;
+  return { isDenied, isProbe, asks, routes, arrives, problem, advice, result };
 }
 
 /** The last attempt, if its fields still count. */
 const current = ({ attempt, file }: World): Attempt | undefined =>
   attempt?.issuedAtMs === file.issuedAtMs ? attempt : undefined;
 
+function pauseAfter({ attempt, file, vendor }: World, problem: string | undefined, isProbe: boolean) {
+  if (problem === undefined && vendor.hasAddOn !== file.hasAddOn) return undefined;
+  if (!isProbe) return attempt?.pauseMs;
+  return attempt?.pauseMs === undefined ? minuteMs : Math.min(2 * attempt.pauseMs, hourMs);
+}
+
 /** The last attempt after a refresh that began in this world. */
-export function attemptAfter(world: World, problem: string | undefined): Attempt {
+export function attemptAfter(world: World, problem: string | undefined, isProbe = false): Attempt {
   const isRefused = problem === 'SALE_ENDED' || (problem !== undefined && current(world)?.isRefused === true);
-  return { atMs: world.nowMs, issuedAtMs: world.file.issuedAtMs, problem, isRefused };
+  const pauseMs = pauseAfter(world, problem, isProbe);
+  return { atMs: world.nowMs, issuedAtMs: world.file.issuedAtMs, problem, isRefused, pauseMs };
 }
 
 /** What a new program learns of the activation. */

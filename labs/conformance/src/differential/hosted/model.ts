@@ -1,0 +1,174 @@
+// The rules of docs/reference/activation.md, Hosted seats, for a program that has just started. Pure.
+import { hourMs, minuteMs } from '@lic/interfaces';
+import type { AttemptFile } from '../activation/customer.ts';
+import { type Buyer, type Feature, type History, hasProxy } from './history.ts';
+import type { Place } from './hosted-site.ts';
+
+/** What the vendor thinks of the key that a source has. */
+export interface Sale {
+  readonly isReplaced: boolean;
+  readonly hasEnded: boolean;
+}
+
+/** All that decides a call. The record and the attempt are those on the disk. */
+export interface World {
+  readonly history: History;
+  readonly nowMs: number;
+  readonly record: { readonly issuedAtMs: number; readonly refreshAtMs: number; readonly place: Place } | undefined;
+  readonly attempt: AttemptFile | undefined;
+  readonly hasTrialBegun: boolean;
+  readonly sales: Readonly<Record<Buyer, Sale>>;
+  readonly isServiceUp: boolean;
+  readonly hosting: { readonly place: Place; readonly isUp: boolean };
+}
+
+/** The least and the most. */
+export type Bounds = readonly [min: number, max: number];
+
+/** What one hosted source does in a call. */
+interface Try {
+  /** The licensee of the seat, or an error code. */
+  readonly result: string;
+  readonly isGranted: boolean;
+  /** A server has to answer it. */
+  readonly needsAnswer: boolean;
+  /** It tries for all of `controlWaitMs` in vain. */
+  readonly waitsOut: boolean;
+  /** The last addresses that it tries don't answer. */
+  readonly isOutOfReach: boolean;
+}
+
+/** What a checkout has to do. */
+export interface Plan {
+  /** The kind of the source and the licensee, or an error code. */
+  readonly result: string;
+  /** The error is that of addresses that don't answer. */
+  readonly isOutOfReach: boolean;
+  /** The requests for each hosted key. */
+  readonly requests: Readonly<Record<Buyer, Bounds>>;
+  /** The activation's record is due, so the call waits a second for the next. */
+  readonly isDue: boolean;
+  /** The pause that it writes, if it certainly does. */
+  readonly pauseMs: Bounds | undefined;
+  /** How many sources try for all of `controlWaitMs` in vain. */
+  readonly waitsOut: number;
+  readonly needsAnswer: boolean;
+}
+
+const unavailable = 'ACTIVATION_UNAVAILABLE';
+const licensees = { ann: 'Änn', job: 'Job' } as const;
+const none: Bounds = [0, 0];
+const pauseMsMax = 5 * minuteMs;
+
+const failed = (result: string): Try => ({
+  result,
+  isGranted: false,
+  needsAnswer: false,
+  waitsOut: false,
+  isOutOfReach: false,
+});
+
+const isFinal = (code: string | undefined): code is string => code === 'LICENSE_KEY_UNKNOWN' || code === 'SALE_ENDED';
+
+/** The error with which the service answers a key or its token. Undefined if it sends a record. */
+export function verdictOn({ isReplaced, hasEnded }: Sale, isServiceUp: boolean): string | undefined {
+  if (!isServiceUp) return unavailable;
+  if (isReplaced) return 'LICENSE_KEY_UNKNOWN';
+  return hasEnded ? 'SALE_ENDED' : undefined;
+}
+
+/** When a failure of hosted seats may cause a request again. */
+export const pauseEndOf = (attempt: AttemptFile | undefined): number =>
+  attempt?.pauseMs === undefined ? -Infinity : attempt.atMs + attempt.pauseMs;
+
+/** The file has the last pause without the part by which it was shortened, and a client may double either. */
+function nextPause({ attempt, nowMs }: World): Bounds {
+  if (attempt?.pauseMs === undefined || nowMs > attempt.atMs + hourMs) return [8_000, 10_000];
+  const doubled = 2 * attempt.pauseMs;
+  return [Math.floor(0.8 * Math.min(doubled, pauseMsMax)), Math.ceil(Math.min(doubled / 0.8, pauseMsMax))];
+}
+
+interface Call {
+  readonly process: number;
+  readonly feature: Feature;
+}
+
+/** A try at the addresses of a place. `verdict` is the service's last word on the key. */
+function tryAt(world: World, { process, feature }: Call, buyer: Buyer, place: Place, verdict?: string): Try {
+  const answered = { ...failed('UNKNOWN_FEATURE'), needsAnswer: true };
+  if (place === 'own') return { ...answered, result: 'Own', isGranted: true };
+  const { hosting, sales } = world;
+  const isOutOfReach = !hosting.isUp || place !== hosting.place || (place === 'hidden' && !hasProxy(process));
+  if (!isOutOfReach && !sales[buyer].isReplaced && !sales[buyer].hasEnded)
+    return feature === 'cad' ? { ...answered, result: licensees[buyer], isGranted: true } : answered;
+  // Only a refusal that the service confirms ends a call early.
+  if (isFinal(verdict)) return { ...failed(verdict), waitsOut: isOutOfReach };
+  return { ...failed('NO_SERVER'), waitsOut: true, isOutOfReach };
+}
+
+function tryVariable(world: World, call: Call): Try {
+  const verdict = verdictOn(world.sales.job, world.isServiceUp);
+  return verdict === undefined ? tryAt(world, call, 'job', world.hosting.place) : failed(verdict);
+}
+
+/** The activation's tries, and its part of the plan. */
+function tryActivation(world: World, call: Call, record: NonNullable<World['record']>) {
+  const { nowMs, attempt, hosting } = world;
+  const answer = verdictOn(world.sales.ann, world.isServiceUp);
+  const isDue = nowMs >= record.refreshAtMs && (attempt === undefined || nowMs >= attempt.atMs + hourMs);
+  const mayAsk = isDue || nowMs >= pauseEndOf(attempt);
+  const remembered = attempt?.issuedAtMs === record.issuedAtMs ? attempt.code : undefined;
+  const place = isDue && answer === undefined ? hosting.place : record.place;
+  const first = tryAt(world, call, 'ann', place, mayAsk ? answer : remembered);
+  const part = { tries: [first], isDue, pauseMs: undefined };
+  if (first.needsAnswer) return { ...part, requests: isDue ? ([1, 1] as const) : none };
+  // A request for a record that is due writes no pause, so the failure may cause another.
+  if (isDue) return { ...part, requests: [1, 2] as const };
+  if (!mayAsk) return { ...part, requests: none };
+  // The call does not wait if the trial serves it, so closing may cut the request short.
+  if (world.hasTrialBegun) return { ...part, requests: [0, 1] as const };
+  const hasMoved = answer === undefined && place !== hosting.place;
+  const tries = hasMoved ? [first, tryAt(world, call, 'ann', hosting.place)] : [first];
+  return { tries, isDue, pauseMs: nextPause(world), requests: [1, 1] as const };
+}
+
+/** The result if no hosted source has granted. `failures` has the last try of each. */
+function withoutSeats({ history, hasTrialBegun }: World, failures: readonly Try[]) {
+  const outage = failures.find(({ result }) => result !== 'UNKNOWN_FEATURE');
+  if (history.trial !== 'none' && (hasTrialBegun || outage === undefined))
+    return { result: 'trial Ann', isOutOfReach: false };
+  if (outage !== undefined) return { result: outage.result, isOutOfReach: outage.isOutOfReach };
+  const hasSource = failures.length > 0 || history.hasDesktopKey;
+  return { result: hasSource ? 'UNKNOWN_FEATURE' : 'SERVERS_NOT_CONFIGURED', isOutOfReach: false };
+}
+
+export function planOf(world: World, call: Call): Plan {
+  const { history, record } = world;
+  const isLocal = call.feature === 'cam';
+  const variable = !isLocal && call.process === history.job ? tryVariable(world, call) : undefined;
+  const needsActivation = !isLocal && variable?.isGranted !== true && record !== undefined;
+  const activation = needsActivation ? tryActivation(world, call, record) : undefined;
+  const tries = [variable ?? [], activation?.tries ?? []].flat();
+  const effort = {
+    requests: {
+      ann: activation?.requests ?? none,
+      job: variable === undefined ? none : ([1, variable.waitsOut ? 2 : 1] as const),
+    },
+    isDue: activation?.isDue ?? false,
+    pauseMs: activation?.pauseMs,
+    waitsOut: tries.filter(({ waitsOut }) => waitsOut).length,
+    needsAnswer: tries.some(({ needsAnswer }) => needsAnswer),
+  };
+  if (isLocal) return { ...effort, result: 'file Desk', isOutOfReach: false };
+  const granted = tries.find(({ isGranted }) => isGranted);
+  if (granted !== undefined) return { ...effort, result: `server ${granted.result}`, isOutOfReach: false };
+  return { ...effort, ...withoutSeats(world, [variable ?? [], activation?.tries.at(-1) ?? []].flat()) };
+}
+
+/** The result of `refresh`, which leaves the key in the variable out. */
+export function refreshResult({ history, record, sales, isServiceUp }: World): string {
+  if (record === undefined && !history.hasDesktopKey) return 'NOT_ACTIVATED';
+  if (!isServiceUp) return unavailable;
+  // A final refusal is no error if another activation was refreshed.
+  return history.hasDesktopKey ? 'ok' : (verdictOn(sales.ann, isServiceUp) ?? 'ok');
+}
