@@ -28,7 +28,7 @@ const sale = { products: { cad: 9 }, for: `${saleDays}d`, machines: undefined, h
 /** No program starts this shortly before the end of a pause, where the real seconds of a case would decide. */
 const marginMs = 6_000;
 /** The values of `controlWaitMs`: for a call that waits in vain, for one that also needs an answer, and for any other. */
-const controlWaits = { inVain: 40, mixed: 300, ample: 20_000 } as const;
+const controlWaits = { inVain: 100, mixed: 300, ample: 20_000 } as const;
 
 /** The case ends with the first deviation from the model. */
 export function hostedCase(vendor: string, history: History, logins: readonly Login[]): Case {
