@@ -113,7 +113,7 @@ export class VendorSite implements AsyncDisposable {
   /** Records a later order, and confirms its warnings. */
   async order(changes: Partial<Order>): Promise<void> {
     const order = { customer: 'ann', ...changes };
-    await this.#office.issue(order, { confirmed: await this.#office.plan(order) });
+    await this.#office.issue(order, { signer: vendorKey.privateKeyPem, confirmed: await this.#office.plan(order) });
   }
 
   /** Exchanges an offline request for its license, on the customer's page. */
