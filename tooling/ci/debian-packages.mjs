@@ -35,6 +35,8 @@ const debianPackages = {
   pgbouncer: 'pgbouncer',
   nginx: 'nginx',
   tinyproxy: 'tinyproxy-bin',
+  // The package squid can't inspect TLS.
+  squid: 'squid-openssl',
   curl: 'curl',
   'curl-config': 'libcurl4-openssl-dev',
   openssl: 'openssl',

@@ -3,6 +3,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** Test files that are slow for their size. */
 const slowFiles: readonly string[] = [
   'labs/conformance/src/conformance.ci.test.ts',
+  'labs/conformance/src/hosted.ci.test.ts',
   'labs/e2e/src/windows/windows.ci.test.ts',
   'labs/e2e/src/shared-log.ci.test.ts',
   'labs/e2e/src/console/console.ci.test.ts',
