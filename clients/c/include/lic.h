@@ -26,6 +26,9 @@
 /** The size of the array for the path of an installed license. */
 #define LIC_PATH_SIZE 4096
 
+/** The size of the array for the answer of a lic_proxy_function. */
+#define LIC_PROXY_SIZE 1024
+
 /** The size of the array for the text of lic_activation_request(). */
 #define LIC_ACTIVATION_REQUEST_SIZE 4096
 
@@ -103,16 +106,23 @@ typedef struct lic_post {
 
 /**
  * Posts a request with the product's HTTP library, as examples/curl_post.c does. It verifies the server's certificate,
- * and reads no proxy variable, since the library has done that. It passes the answer's body to lic_post_receive(),
- * whatever the HTTP status is, and returns that status. Without a whole answer, it calls lic_post_fail() and returns 0.
- * It follows no redirect, but passes "it redirects to TARGET" to lic_post_fail(), without credentials or a query, and
- * returns the status.
+ * sends a `User-Agent`, also to a proxy, and reads no proxy variable, since the library has done that. It passes the
+ * answer's body to lic_post_receive(), whatever the HTTP status is, and returns that status. Without a whole answer, it
+ * calls lic_post_fail() and returns 0. It follows no redirect, but passes "it redirects to TARGET" to lic_post_fail(),
+ * without credentials or a query, and returns the status.
  *
  * Each call runs in a new thread of the library, and several may run at once. It should return soon after
  * lic_post_is_cancelled(). If it does not, it may outlast lic_close(), so the shared object that has it stays loaded.
  * A request runs only during a call or while a seat is held. The last of those cancels it, and waits up to 2 s.
  */
 typedef int32_t lic_post_function(void *context, lic_post *post);
+
+/**
+ * Asks the system which HTTP proxy serves an `https` URL, and writes `http://[user:password@]host:port` to `proxy`, or
+ * leaves that empty. It is called in any thread, possibly after lic_close(), and must not call the library. A call
+ * waits for it, so it should give up after a second or two.
+ */
+typedef void lic_proxy_function(const char *url, char proxy[LIC_PROXY_SIZE]);
 
 /** The options of lic_open(). */
 typedef struct lic_options {
@@ -164,7 +174,8 @@ typedef struct lic_options {
   const char *proxy;
   /**
    * The URL of the vendor's service for license keys: `https`, or `http` on loopback. It implies `local_licenses`, and
-   * needs `vendor` and `post`. Without it, the client never contacts the vendor.
+   * needs `vendor` and `post`. Without it, the client never contacts the vendor. With it, lic_open() also reads a key
+   * for hosted seats from the variable `ACME_LICENSE_KEY`, for the vendor `acme`.
    */
   const char *activation;
   /** Sends the requests to that service, since the library has no HTTP client. */
@@ -177,10 +188,13 @@ typedef struct lic_options {
    */
   void (*free_post_context)(void *context);
   /**
-   * An HTTP proxy for that service alone. Default: `proxy`, or else the variable `https_proxy` or `HTTPS_PROXY` unless
-   * `no_proxy` or `NO_PROXY` exempts the service. If a variable's proxy fails, `post` is called again without it.
+   * An HTTP proxy for that service and for hosted seats. Default: `proxy`, or else the variable `https_proxy` or
+   * `HTTPS_PROXY` unless `no_proxy` or `NO_PROXY` exempts the host. If a proxy that no option has named fails, `post`
+   * is called again without it.
    */
   const char *activation_proxy;
+  /** Finds that proxy if no option and no variable names one. Default: there is none then. */
+  lic_proxy_function *find_proxy;
 } lic_options;
 
 /** What a checkout, a consumption or a borrow asks for. Each function ignores the members that it does not name. */
@@ -445,7 +459,8 @@ LIC_API lic_status lic_install(lic_client *client, const void *text, size_t leng
  */
 /**
  * Takes one of the key's places for this machine, and saves its license for the next checkout. The client then
- * refreshes it by itself. Repeating the call takes no further place. `on_activation` may be NULL.
+ * refreshes it by itself. Repeating the call takes no further place. A key for hosted seats takes none, and makes their
+ * server a source. `on_activation` may be NULL.
  */
 LIC_API lic_status lic_activate(lic_client *client, const char *key, lic_canceller *canceller,
                                 lic_activation_function *on_activation, void *context, lic_error *error);

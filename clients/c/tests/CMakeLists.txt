@@ -29,10 +29,10 @@ endif()
 add_test_program(api ${api_sources})
 
 # These need no server, so ctest can run them on any system.
-foreach(group json text arguments engine proxy holders)
+foreach(group json text arguments engine proxy holders hosted)
   add_test(NAME ${group} COMMAND unit ${group})
 endforeach()
-foreach(group coverage settings host-ids proxies local-decisions local-time local-stores license-texts)
+foreach(group coverage settings host-ids proxies local-decisions local-time local-stores license-texts access-proofs)
   add_test(NAME ${group} COMMAND unit ${group} "${PROJECT_SOURCE_DIR}/../../packages/core/vectors/${group}.json")
 endforeach()
 add_test(NAME system COMMAND api system)

@@ -2,9 +2,11 @@
 
 #include <string.h>
 
+#include "activation/hosted_record.h"
 #include "activation/record_files.h"
 #include "activation/service.h"
 #include "base/failure.h"
+#include "json/write.h"
 #include "system/files.h"
 
 enum { ATTEMPT_BYTES_MAX = 65536 };
@@ -69,28 +71,59 @@ bool activations_configure(struct activations *activations, const char *url, lic
   return (!activations->url.has_failed && activations->key_id[0] != '\0') || fail_without_memory(error);
 }
 
-struct record *activations_read(struct activations *activations) {
-  struct record *first = NULL;
+bool activations_begin_request(const struct activations *activations, const char *key, const char *host,
+                               struct buffer *body, lic_error *error) {
+  const struct trust *trust = activations->sources->trust;
+  if (key[0] == '\0' || strlen(key) > LICENSE_KEY_BYTES_MAX)
+    return fail(error, "LICENSE_KEY_INVALID", "The license key is %s.", key[0] == '\0' ? "empty" : "too long");
+  json_open(body, NULL, '{');
+  json_put_whole(body, "licActivation", 1);
+  json_put_text(body, "vendor", trust->vendor);
+  json_put_text(body, "key", key);
+  json_put_text(body, "name", host);
+  service_put_key_ids(body, trust->vendor_keys);
+  json_put_flag(body, "hosted", true);
+  return true;
+}
+
+/** Adds the records whose files have this prefix to a list, and returns that. */
+static struct record *add_records(struct record *first, struct activations *activations, const char *prefix) {
   if (activations->url.length == 0) return NULL;
   monitor_lock(&activations->monitor);
   for (const struct activation_note *note = activations->notes; note != NULL; note = note->next) {
     struct record *record = record_parse(&note->unsaved);
-    if (record != NULL && record_check(record, activations->sources, activations->site, note->directory)) {
+    if (record != NULL && text_starts_with(record->stem, prefix) &&
+        record_check(record, activations->sources, activations->site, note->directory)) {
       records_add(&first, record);
     } else {
       records_free(record);
     }
   }
   monitor_unlock(&activations->monitor);
-  for (size_t i = 0; i < DIRECTORY_COUNT; i++) record_files_read(&first, activations->sources, activations->site, i);
+  for (size_t i = 0; i < DIRECTORY_COUNT; i++)
+    record_files_read(&first, activations->sources, activations->site, i, prefix);
   return first;
 }
 
+struct record *activations_read(struct activations *activations) {
+  return add_records(NULL, activations, RECORD_PREFIX);
+}
+
+struct record *activations_read_hosted(struct activations *activations) {
+  return add_records(NULL, activations, HOSTED_PREFIX);
+}
+
+struct record *activations_read_all(struct activations *activations) {
+  return add_records(activations_read(activations), activations, HOSTED_PREFIX);
+}
+
 bool activations_has(struct activations *activations, const struct record *record, bool is_same_edition) {
-  struct record *records = activations_read(activations);
+  struct record *records = (record->is_hosted ? activations_read_hosted : activations_read)(activations);
   const struct record *present = records_find(records, record->id);
   bool has = present != NULL && (!is_same_edition || (record_issued_ms(present) == record_issued_ms(record) &&
                                                       present->is_usable == record->is_usable));
+  // A hosted record with another token is that of a new key, which the answer for the old one must not touch.
+  if (has && record->is_hosted) has = json_is(&present->fields, "token", json_text(&record->fields, "token"));
   records_free(records);
   return has;
 }
@@ -117,6 +150,11 @@ static bool check_answer(struct activations *activations, struct record *record,
   size_t directory = activations->site->directories[OF_USER].length > 0 ? OF_USER : OF_MACHINE;
   if (!record_check(record, activations->sources, activations->site, old == NULL ? directory : old->directory))
     return fail_without_memory(error);
+  if (old != NULL && (old->is_hosted || record->is_hosted)) {
+    bool is_same = old->is_hosted == record->is_hosted && text_equal(old->id, record->id);
+    return is_same || service_fail(activations->url.bytes, HOSTED_UNEXPECTED_ANSWER, error);
+  }
+  if (record->is_hosted) return true;
   // The activation has taken a place, which only a record can free.
   if (old == NULL && failure_is(&record->source->failure, "LICENSE_TERM_UNSUPPORTED")) {
     struct record *records = activations_read(activations);
@@ -152,6 +190,16 @@ static bool keep(struct activations *activations, const struct record *record, c
   return record->is_usable;
 }
 
+static bool keep_answer(struct activations *activations, const struct record *record, const struct buffer *answer,
+                        bool is_refresh, lic_error *error) {
+  if (!record->is_hosted) return keep(activations, record, answer, is_refresh, error);
+  struct buffer text = {0};
+  hosted_record_write(&text, record, activations->url.bytes, activations->sources->trust->vendor_keys);
+  bool is_kept = text.has_failed ? fail_without_memory(error) : keep(activations, record, &text, is_refresh, error);
+  buffer_free(&text);
+  return is_kept;
+}
+
 struct record *activations_accept(struct activations *activations, const struct buffer *answer,
                                   const struct record *old, lic_error *error) {
   struct record *record = record_parse(answer);
@@ -163,7 +211,7 @@ struct record *activations_accept(struct activations *activations, const struct 
   monitor_lock(&activations->saving);
   bool is_removed = old != NULL && !activations_has(activations, old, false);
   bool is_done = check_answer(activations, record, old, error) &&
-                 (is_removed || keep(activations, record, answer, old != NULL, error));
+                 (is_removed || keep_answer(activations, record, answer, old != NULL, error));
   monitor_unlock(&activations->saving);
   if (is_done) return record;
   records_free(record);
@@ -178,9 +226,12 @@ bool activations_remove(struct activations *activations, const struct record *re
   remove_note(find_note(activations, record->id));
   monitor_unlock(&activations->monitor);
   monitor_unlock(&activations->saving);
-  bool is_removed = (causes.length == 0 && !causes.has_failed) ||
-                    fail(error, "STORE_FAILED", "This machine's place is released, but its files can't be removed.%s",
-                         buffer_text(&causes));
+  bool is_removed =
+      (causes.length == 0 && !causes.has_failed) ||
+      fail(error, "STORE_FAILED", "%s%s",
+           record->is_hosted ? "The activation's files can't be removed. Ask an administrator to remove them."
+                             : "This machine's place is released, but its files can't be removed.",
+           buffer_text(&causes));
   buffer_free(&causes);
   return is_removed;
 }

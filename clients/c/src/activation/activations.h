@@ -29,8 +29,16 @@ void activations_free(struct activations *activations);
 /** `url` is valid or NULL, and the sources have their trust. */
 bool activations_configure(struct activations *activations, const char *url, lic_error *error);
 
-/** The records that count, for records_free(). A product without the option has none. */
+/** Checks a key, and writes the body of its activation without the host id and the closing bracket. */
+bool activations_begin_request(const struct activations *activations, const char *key, const char *host,
+                               struct buffer *body, lic_error *error);
+
+/** The desktop's records that count, for records_free(). A product without the option has none. */
 struct record *activations_read(struct activations *activations);
+
+/** The same for hosted seats, and for both kinds. */
+struct record *activations_read_hosted(struct activations *activations);
+struct record *activations_read_all(struct activations *activations);
 
 /** Whether the record's activation still exists, and with `is_same_edition`, whether this record still counts. */
 bool activations_has(struct activations *activations, const struct record *record, bool is_same_edition);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "activation/hosted_record.h"
 #include "base/failure.h"
 #include "json/shape.h"
 #include "json/write.h"
@@ -10,6 +11,8 @@
 #include "system/machine.h"
 
 enum { TOKEN_CHARS_MAX = 1024 };
+
+#define PURCHASABLE_DENIALS "UNKNOWN_FEATURE VERSION_NOT_LICENSED RELEASE_NOT_COVERED NO_SEATS COUNT_TOO_HIGH"
 
 static const struct field shape[] = {
     {"license", FIELD_TEXT, FIELD_REQUIRED, NULL},        {"hostId", FIELD_TEXT, FIELD_REQUIRED, NULL},
@@ -28,19 +31,26 @@ struct record *record_parse(const struct buffer *text) {
   json_parse(fields, buffer_text(text), text->length, JSON_MESSAGE);
   record->id = json_text(fields, "licenseId");
   const char *key_id = json_text(fields, "keyId");
-  if (!json_has_shape(fields, shape) || !is_id(record->id) || !is_id(key_id) ||
-      strlen(json_text(fields, "token")) > TOKEN_CHARS_MAX) {
+  record->is_hosted = json_is(fields, "kind", "hosted");
+  bool has_shape = record->is_hosted ? hosted_record_has_shape(fields) : json_has_shape(fields, shape) && is_id(key_id);
+  if (!has_shape || !is_id(record->id) || strlen(json_text(fields, "token")) > TOKEN_CHARS_MAX) {
     records_free(record);
     return NULL;
   }
-  text_format(record->stem, sizeof record->stem, RECORD_PREFIX "%s.%s", record->id, key_id);
+  if (record->is_hosted) {
+    text_format(record->stem, sizeof record->stem, HOSTED_PREFIX "%s", record->id);
+  } else {
+    text_format(record->stem, sizeof record->stem, RECORD_PREFIX "%s.%s", record->id, key_id);
+  }
   return record;
 }
 
 bool record_check(struct record *record, struct sources *sources, const struct site *site, size_t directory) {
+  record->directory = directory;
+  record->is_usable = record->is_hosted;
+  if (record->is_hosted) return true;
   struct buffer path = {0};
   BUFFER_JOIN(&path, buffer_text(&site->directories[directory]), SLASH, record->stem, ".lic");
-  record->directory = directory;
   record->source = path.has_failed ? NULL : sources_check(sources, path.bytes, json_text(&record->fields, "license"));
   buffer_free(&path);
   if (record->source == NULL) return false;
@@ -51,6 +61,7 @@ bool record_check(struct record *record, struct sources *sources, const struct s
 }
 
 bool record_is_of_this_machine(const struct record *record) {
+  if (record->is_hosted) return true;
   const char *host_id = json_text(&record->fields, "hostId");
   // The verdict on the license is remembered, which spares each checkout a look at the hardware.
   if (json_is(record->source->file, "hostId", host_id)) return true;
@@ -73,6 +84,7 @@ bool record_put_host(struct buffer *body, lic_error *error) {
 int64_t record_issued_ms(const struct record *record) { return json_whole(&record->fields, "issuedAtMs"); }
 
 int64_t record_spent_ms(const struct record *record) {
+  if (record->is_hosted) return NEVER_MS;
   return record->is_usable ? json_whole_or(&record->fields, "fileEndsAtMs", NEVER_MS) : LONG_AGO_MS;
 }
 
@@ -89,6 +101,33 @@ const struct attempt *record_expiry_among(const struct record *record, const str
     if (is_own && record->is_usable && failure_is(&one->error, "EXPIRED")) return one;
   }
   return NULL;
+}
+
+const struct attempt *record_lack_among(const struct record *record, const struct attempts *attempts, int64_t wall_ms) {
+  if (record_is_spent(record, wall_ms)) return NULL;
+  for (const struct attempt *one = attempts->first; one != NULL; one = one->next) {
+    bool is_own = one->kind == ATTEMPT_FILE && one->local != NULL && json_is(one->local->file, "id", record->id);
+    if (is_own && one->has_result && text_is_among(one->error.code, PURCHASABLE_DENIALS)) return one;
+  }
+  return NULL;
+}
+
+static void write_undated_features(struct buffer *out, const struct record *record) {
+  const struct json *features = json_list(record->source->file, "features");
+  for (const struct json *one = features->items; one != NULL && one < features->items + features->count; one++) {
+    json_write_canonical(out, one, json_member(one, "startsAt"), json_member(one, "expiresAt"));
+  }
+}
+
+bool record_has_same_features(const struct record *one, const struct record *other) {
+  struct buffer ones = {0};
+  struct buffer others = {0};
+  write_undated_features(&ones, one);
+  write_undated_features(&others, other);
+  bool is_same = text_equal(buffer_text(&ones), buffer_text(&others));
+  buffer_free(&ones);
+  buffer_free(&others);
+  return is_same;
 }
 
 static bool outranks(const struct record *one, const struct record *other) {

@@ -1,4 +1,4 @@
-// The service's answer for one machine, and what follows from it (docs/reference/activation.md, Records).
+// The service's answer for a key, and what follows from it (docs/reference/activation.md, Records).
 #ifndef LIC_ACTIVATION_RECORD_H
 #define LIC_ACTIVATION_RECORD_H
 
@@ -12,7 +12,9 @@ struct record {
   struct json fields;
   /** The license id, in `fields`. It is safe in the name of a file. */
   const char *id;
-  /** The name of its two files, without the extension. */
+  /** It is for hosted seats, so it has no license, no `source` and no machine (hosted_record.h). */
+  bool is_hosted;
+  /** The name of its files, without the extension. */
   char stem[NAME_SIZE];
   /** OF_USER or OF_MACHINE: where the record is saved, or should be. */
   size_t directory;
@@ -43,6 +45,12 @@ bool record_is_due(const struct record *record, int64_t wall_ms);
 /** The attempt in which this activation, being spent, has denied a call as EXPIRED; otherwise NULL. */
 const struct attempt *record_expiry_among(const struct record *record, const struct attempts *attempts,
                                           int64_t wall_ms);
+
+/** The attempt in which this activation, not being spent, has denied a call for want of a purchase; otherwise NULL. */
+const struct attempt *record_lack_among(const struct record *record, const struct attempts *attempts, int64_t wall_ms);
+
+/** Whether the licenses of two desktops' records have the same features, apart from their dates. */
+bool record_has_same_features(const struct record *one, const struct record *other);
 
 /** Takes a checked record into a list that is sorted by id, and keeps only the record that counts for each id. */
 void records_add(struct record **first, struct record *record);

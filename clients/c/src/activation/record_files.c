@@ -3,7 +3,9 @@
 #include <errno.h>
 #include <string.h>
 
+#include "activation/hosted_record.h"
 #include "activation/service.h"
+#include "base/failure.h"
 #include "system/files.h"
 
 enum { RECORDS_MAX = 256 };
@@ -27,12 +29,13 @@ static bool has_stem(const char *name, const char *stem) {
   return text_starts_with(name, stem) && strrchr(name, '.') == name + strlen(stem);
 }
 
-void record_files_read(struct record **first, struct sources *sources, const struct site *site, size_t directory) {
+void record_files_read(struct record **first, struct sources *sources, const struct site *site, size_t directory,
+                       const char *prefix) {
   struct buffer names = {0};
   list_names(site, directory, &names);
   for (size_t at = 0, count = 0; at < names.length && count < RECORDS_MAX; at += strlen(names.bytes + at) + 1) {
     const char *name = names.bytes + at;
-    if (!text_starts_with(name, RECORD_PREFIX) || !text_equal(strrchr(name, '.'), ".json")) continue;
+    if (!text_starts_with(name, prefix) || !text_equal(strrchr(name, '.'), ".json")) continue;
     count++;
     struct buffer text = {0};
     bool is_read = file_read(path_in(site, directory, name, "").text, RECORD_BYTES_MAX, &text) == 0;
@@ -73,22 +76,55 @@ bool record_files_save(const struct site *site, const struct record *record, con
                        struct buffer *causes) {
   size_t directory = record->directory;
   if (site->directories[directory].length == 0) return false;
-  const struct buffer license = {.bytes = record->source->text, .length = strlen(record->source->text)};
   struct record_path path = path_in(site, directory, record->stem, ".json");
   int cause = write_file(site, directory, path.text, text, directory == OF_USER);
-  path = path_in(site, directory, record->stem, ".lic");
-  if (cause == 0) cause = write_file(site, directory, path.text, &license, false);
+  if (cause == 0 && !record->is_hosted) {
+    const struct buffer license = {.bytes = record->source->text, .length = strlen(record->source->text)};
+    path = path_in(site, directory, record->stem, ".lic");
+    cause = write_file(site, directory, path.text, &license, false);
+  }
   add_cause(causes, site->directories[directory].bytes, cause);
   return cause == 0;
 }
 
+/** The attempts of a hosted record are named like those of a desktop's. */
+static bool is_file_of_hosted(const char *name, const struct record *record) {
+  char start[NAME_SIZE];
+  text_format(start, sizeof start, RECORD_PREFIX "%s.", record->id);
+  if (text_starts_with(name, start)) return text_equal(strchr(name + strlen(start), '.'), ".attempt");
+  return has_stem(name, record->stem) && text_equal(strrchr(name, '.'), ".json");
+}
+
 /** The file may be under another vendor key. Those of the id `a.b` don't belong to the id `a`. */
 static bool is_file_of(const char *name, const struct record *record) {
+  if (record->is_hosted) return is_file_of_hosted(name, record);
   size_t length = strlen(RECORD_PREFIX) + strlen(record->id) + 1;
   if (strncmp(name, record->stem, length) != 0) return false;
   const char *ending = has_stem(name, record->stem) ? strrchr(name, '.') : strchr(name + length, '.');
   // Version 0.5.0 writes the file `.paused`.
   return text_is_among(ending, ".json .lic .attempt") || text_equal(name + length, "paused");
+}
+
+bool record_files_check_removal(const struct site *site, const struct record *record, lic_error *error) {
+  struct buffer causes = {0};
+  for (size_t directory = 0; directory < DIRECTORY_COUNT; directory++) {
+    struct buffer names = {0};
+    list_names(site, directory, &names);
+    for (size_t at = 0; at < names.length; at += strlen(names.bytes + at) + 1) {
+      const char *name = names.bytes + at;
+      if (!is_file_of(name, record) || !text_equal(strrchr(name, '.'), ".json")) continue;
+      struct record_path path = path_in(site, directory, name, "");
+      add_cause(&causes, path.text, file_check_removal(path.text));
+    }
+    buffer_free(&names);
+  }
+  bool is_removable = (causes.length == 0 && !causes.has_failed) ||
+                      fail(error, "STORE_FAILED",
+                           "This user can't remove the activation's files, so nothing was released. Ask an "
+                           "administrator to deactivate this machine.%s",
+                           buffer_text(&causes));
+  buffer_free(&causes);
+  return is_removable;
 }
 
 void record_files_remove(const struct site *site, const struct record *record, struct buffer *causes) {

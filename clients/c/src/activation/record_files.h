@@ -9,12 +9,16 @@ struct record_path {
   char text[LIC_PATH_SIZE];
 };
 
-/** Adds this machine's records in one directory to a list. */
-void record_files_read(struct record **first, struct sources *sources, const struct site *site, size_t directory);
+/** Adds this machine's records in one directory to a list, if their names have the prefix. */
+void record_files_read(struct record **first, struct sources *sources, const struct site *site, size_t directory,
+                       const char *prefix);
 
 /** Saves the record's text and its license in the record's directory, or adds the reason to `causes`. */
 bool record_files_save(const struct site *site, const struct record *record, const struct buffer *text,
                        struct buffer *causes);
+
+/** Fails with STORE_FAILED unless this user can remove the records of this id from both directories. */
+bool record_files_check_removal(const struct site *site, const struct record *record, lic_error *error);
 
 /** Removes the files of the record's id from both directories, and adds a reason to `causes` for each that remains. */
 void record_files_remove(const struct site *site, const struct record *record, struct buffer *causes);

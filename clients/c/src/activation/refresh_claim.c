@@ -1,5 +1,6 @@
 #include "activation/refresh_claim.h"
 
+#include "activation/hosted_record.h"
 #include "activation/record_files.h"
 #include "activation/service.h"
 #include "license/crypto.h"
@@ -14,14 +15,19 @@ static bool try_lock(struct store_lock *lock) {
          store_lock_try(lock) != 0 || lock->is_held;
 }
 
+/** Whether the last attempt spares a request that no denied call waits for. */
+static bool is_spared(const struct refresh_claim *claim, const struct last_attempt *last, int64_t wall_ms) {
+  if (!claim->is_outdated) return last_attempt_takes_hour(last, wall_ms);
+  return last_attempt_is_paused(last, wall_ms) || last_attempt_is_running(last, claim->process_id, wall_ms);
+}
+
 static bool await_turn(const struct refresh_claim *claim, struct store_lock *lock) {
   int64_t until_ms = system_now().monotonic_ms + WAIT_MS_MAX;
   for (bool has_watched = false, is_locked = false;;) {
     struct last_attempt last = activations_attempt(claim->activations, claim->record);
     struct instant now = system_now();
     bool is_running = claim->is_denied && last_attempt_is_running(&last, claim->process_id, now.wall_ms);
-    if (claim->is_denied ? has_watched && last.code[0] != '\0' : last_attempt_takes_hour(&last, now.wall_ms))
-      return false;
+    if (claim->is_denied ? has_watched && last.code[0] != '\0' : is_spared(claim, &last, now.wall_ms)) return false;
     // A process saves its record before its result, so the record is read after the attempt.
     if (!is_running && !activations_has(claim->activations, claim->record, true)) return false;
     if ((is_locked && !is_running) || now.monotonic_ms >= until_ms) return true;
@@ -40,6 +46,11 @@ static struct last_attempt follow(const struct refresh_claim *claim, const struc
   return next;
 }
 
+static int64_t next_pause_ms(const struct refresh_claim *claim, const struct last_attempt *last) {
+  if (claim->record->is_hosted) return hosted_record_next_pause_ms(last, claim->at_ms);
+  return last_attempt_next_pause_ms(last, claim->at_ms);
+}
+
 bool refresh_claim_take(struct refresh_claim *claim) {
   struct activations *activations = claim->activations;
   struct record_path path = record_files_attempt_path(activations->site, claim->record, activations->key_id);
@@ -48,9 +59,10 @@ bool refresh_claim_take(struct refresh_claim *claim) {
                   (path.text[0] == '\0' || store_lock_init(&lock, path.text, claim->process_id, 0)) &&
                   await_turn(claim, &lock);
   if (is_taken) {
-    if (claim->is_denied) claim->at_ms = system_now().wall_ms;
+    if (claim->is_denied || claim->is_outdated) claim->at_ms = system_now().wall_ms;
     struct last_attempt last = activations_attempt(activations, claim->record);
     struct last_attempt next = follow(claim, &last);
+    if (claim->is_outdated) next.pause_ms = next_pause_ms(claim, &last);
     text_copy(next.process_id, sizeof next.process_id, claim->process_id);
     activations_save_attempt(activations, claim->record, &next);
   }
@@ -58,14 +70,16 @@ bool refresh_claim_take(struct refresh_claim *claim) {
   return is_taken;
 }
 
-void refresh_claim_finish(const struct refresh_claim *claim, const lic_error *failure) {
+void refresh_claim_finish(const struct refresh_claim *claim, const struct record *fresh, const lic_error *failure) {
   struct last_attempt last = activations_attempt(claim->activations, claim->record);
-  struct last_attempt next = {.at_ms = claim->at_ms, .pause_ms = last.pause_ms};
-  if (failure != NULL) next = follow(claim, &last);
-  if (failure != NULL && failure->status == LIC_CANCELLED) {
+  struct last_attempt next = follow(claim, &last);
+  if (fresh != NULL) {
+    bool ends_pause = !fresh->is_hosted && !record_has_same_features(claim->record, fresh);
+    next = (struct last_attempt){.at_ms = claim->at_ms, .pause_ms = ends_pause ? 0 : last.pause_ms};
+  } else if (failure->status == LIC_CANCELLED) {
     if (last.process_id[0] == '\0' || !text_equal(last.process_id, claim->process_id) || last.at_ms != claim->at_ms)
       return;
-  } else if (failure != NULL) {
+  } else {
     text_copy(next.code, sizeof next.code, failure->code);
     text_copy(next.message, sizeof next.message, failure->message);
     if (service_is_final_refusal(failure)) text_copy(next.refusal, sizeof next.refusal, failure->code);

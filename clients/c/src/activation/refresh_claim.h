@@ -11,6 +11,11 @@ struct refresh_claim {
   int64_t at_ms;
   /** The activation has denied a call, so the claim ignores the hour, and waits for another process's request. */
   bool is_denied;
+  /**
+   * Hosted seats have failed, or a desktop lacks what a call wants. So the claim obeys the pause instead of the hour,
+   * and writes the next one.
+   */
+  bool is_outdated;
   /** Sleeps, and returns false if the claim should be given up. */
   bool (*pause)(void *context, int64_t pause_ms);
   void *context;
@@ -21,7 +26,7 @@ struct refresh_claim {
 /** Returns whether this process has to make the request. */
 bool refresh_claim_take(struct refresh_claim *claim);
 
-/** Writes the result of a request, which needs no claim. `failure` is NULL after a success. */
-void refresh_claim_finish(const struct refresh_claim *claim, const lic_error *failure);
+/** Writes the result of a request, which needs no claim. `fresh` is the new record, or NULL after the failure. */
+void refresh_claim_finish(const struct refresh_claim *claim, const struct record *fresh, const lic_error *failure);
 
 #endif

@@ -1,8 +1,7 @@
 // The calls for license keys (docs/reference/activation.md).
-#include <string.h>
-
+#include "activation/record_files.h"
 #include "activation/service.h"
-#include "api/client.h"
+#include "api/hosted_keys.h"
 #include "base/failure.h"
 #include "json/write.h"
 
@@ -22,20 +21,28 @@ static bool check_option(const lic_client *client, lic_error *error) {
   return client->poster.post != NULL || fail_argument(error, "activation", "must be set in the options for this call");
 }
 
-static bool write_request(const lic_client *client, const char *key, struct buffer *body, lic_error *error) {
+/** `host` gets the reason why the request has no host id, or else LIC_OK. */
+static bool write_request(const lic_client *client, const char *key, struct buffer *body, lic_error *host,
+                          lic_error *error) {
+  failure_clear(host);
   if (!check_option(client, error)) return false;
   if (key == NULL) return fail_argument(error, "key", "must not be NULL");
-  if (key[0] == '\0' || strlen(key) > LICENSE_KEY_BYTES_MAX)
-    return fail(error, "LICENSE_KEY_INVALID", "The license key is %s.", key[0] == '\0' ? "empty" : "too long");
-  json_open(body, NULL, '{');
-  json_put_whole(body, "licActivation", 1);
-  json_put_text(body, "vendor", client->trust.vendor);
-  json_put_text(body, "key", key);
-  if (!record_put_host(body, error)) return false;
-  json_put_text(body, "name", client->identity.host);
-  service_put_key_ids(body, client->trust.vendor_keys);
+  if (!activations_begin_request(&client->activations, key, client->identity.host, body, error)) return false;
+  if (record_put_host(body, host)) failure_clear(host);
   json_close(body, '}');
   return true;
+}
+
+/** A key for hosted seats needs no host id. Any other key does, and no retry would help it. */
+static bool post_key(lic_client *client, const char *key, struct exchange *exchange, lic_error *error) {
+  lic_error host;
+  if (!write_request(client, key, &exchange->body, &host, error)) return false;
+  if (poster_exchange(client, exchange, error)) return true;
+  if (host.status == LIC_OK || error->status == LIC_CANCELLED) return false;
+  const lic_error cause = *error;
+  *error = host;
+  if (failure_is(&cause, "LICENSE_KEY_WRONG_KIND")) return false;
+  return fail(error, host.code, "%s A key for hosted seats needs no host id. %s", host.message, cause.message);
 }
 
 static void show(lic_client *client, const struct record *record, const struct activation_call *call) {
@@ -43,15 +50,17 @@ static void show(lic_client *client, const struct record *record, const struct a
   struct last_attempt last = activations_attempt(&client->activations, record);
   int64_t wall_ms = system_now().wall_ms;
   bool is_urgent = wall_ms >= json_whole(fields, "urgentAtMs") || record_is_spent(record, wall_ms);
-  bool ends_early = json_whole_or(fields, "fileEndsAtMs", NEVER_MS) < json_whole_or(fields, "paidUntilMs", NEVER_MS);
+  int64_t file_ends_at_ms = record->is_hosted ? NEVER_MS : json_whole_or(fields, "fileEndsAtMs", NEVER_MS);
+  bool ends_early = file_ends_at_ms < json_whole_or(fields, "paidUntilMs", NEVER_MS);
   lic_activation activation = {
       .size = sizeof activation,
       .license_id = record->id,
       .licensee = json_text(fields, "licensee"),
       .problem = last_attempt_problem(&last, wall_ms),
       .paid_until_ms = json_whole(fields, "paidUntilMs"),
-      .file_ends_at_ms = json_whole(fields, "fileEndsAtMs"),
+      .file_ends_at_ms = is_never(file_ends_at_ms) ? 0 : file_ends_at_ms,
       .is_running_out = ends_early && is_urgent && last.refusal[0] == '\0',
+      .is_hosted = record->is_hosted,
   };
   call->on_activation(call->context, &activation);
 }
@@ -59,17 +68,18 @@ static void show(lic_client *client, const struct record *record, const struct a
 static bool activate(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   struct exchange exchange = {.path = "/v1/activate", .canceller = call->canceller};
-  bool is_answered =
-      write_request(client, call->key, &exchange.body, error) && poster_exchange(client, &exchange, error);
+  bool is_answered = post_key(client, call->key, &exchange, error);
   struct record *record = is_answered ? refresher_accept(client, &exchange.answer, NULL, error) : NULL;
   refresher_review(client);
+  hosted_keys_read(client, NULL);
   buffer_free(&exchange.body);
   buffer_free(&exchange.answer);
   if (record == NULL) return false;
   // The new record may have the `issuedAtMs` of one that was refused.
   struct last_attempt last = activations_attempt(&client->activations, record);
-  if (last.is_unsuccessful)
-    activations_save_attempt(&client->activations, record, &(struct last_attempt){.at_ms = last.at_ms});
+  // The attempts of a replaced hosted key must not delay a refresh under the new one.
+  struct last_attempt cleared = {.at_ms = record->is_hosted ? 0 : last.at_ms};
+  if (last.at_ms != LONG_AGO_MS) activations_save_attempt(&client->activations, record, &cleared);
   if (call->on_activation != NULL) show(client, record, call);
   records_free(record);
   return true;
@@ -86,7 +96,7 @@ static bool list(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   if (!check_option(client, error)) return false;
   if (call->on_activation == NULL) return fail_argument(error, "on_activation", "must not be NULL");
-  struct record *records = activations_read(&client->activations);
+  struct record *records = activations_read_all(&client->activations);
   for (const struct record *record = records; record != NULL; record = record->next) show(client, record, call);
   records_free(records);
   return true;
@@ -98,11 +108,15 @@ lic_status lic_list_activations(lic_client *client, lic_activation_function *on_
   return client_perform(client, list, &call, error);
 }
 
+static bool is_chosen(const struct activation_call *call, const struct record *record) {
+  return call->license_id == NULL || text_equal(record->id, call->license_id);
+}
+
 /** Tries each activation, and then fails with the first error. Beside a refresh, a final refusal is none. */
 static bool act_on_each(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   if (!check_option(client, error)) return false;
-  struct record *records = activations_read(&client->activations);
+  struct record *records = activations_read_all(&client->activations);
   bool is_done = (call->license_id == NULL ? records : records_find(records, call->license_id)) != NULL ||
                  fail(error, "NOT_ACTIVATED", "This machine has no activation%s.",
                       call->license_id == NULL ? "" : " with that license id");
@@ -110,7 +124,7 @@ static bool act_on_each(lic_client *client, void *argument, lic_error *error) {
   lic_error first_other = {.status = LIC_OK};
   for (const struct record *record = records; record != NULL; record = record->next) {
     lic_error failure;
-    if (call->license_id != NULL && !text_equal(record->id, call->license_id)) continue;
+    if (!is_chosen(call, record)) continue;
     if (call->act(client, record, call->canceller, &failure)) {
       is_refreshed = call->act == refresher_refresh;
       continue;
@@ -130,6 +144,8 @@ lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *
 }
 
 static bool release(lic_client *client, const struct record *record, const lic_canceller *canceller, lic_error *error) {
+  // The service records no machines for hosted seats.
+  if (record->is_hosted) return activations_remove(&client->activations, record, error);
   struct exchange exchange = {.path = "/v1/deactivate", .canceller = canceller};
   struct json answer;
   json_open(&exchange.body, NULL, '{');
@@ -146,17 +162,31 @@ static bool release(lic_client *client, const struct record *record, const lic_c
   return activations_remove(&client->activations, record, error);
 }
 
+/** A released place would stop the other users of a machine whose record stays. */
+static bool deactivate(lic_client *client, void *argument, lic_error *error) {
+  struct record *records = activations_read_all(&client->activations);
+  bool is_allowed = true;
+  for (const struct record *record = records; record != NULL && is_allowed; record = record->next) {
+    is_allowed = !is_chosen(argument, record) || record_files_check_removal(&client->site, record, error);
+  }
+  records_free(records);
+  return is_allowed && act_on_each(client, argument, error);
+}
+
 lic_status lic_deactivate(lic_client *client, const char *license_id, lic_canceller *canceller, lic_error *error) {
   struct activation_call call = {.license_id = license_id, .canceller = canceller, .act = release};
-  return client_perform(client, act_on_each, &call, error);
+  return client_perform(client, deactivate, &call, error);
 }
 
 static bool copy_request(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
   if (call->text == NULL) return fail_argument(error, "text", "must not be NULL");
   struct buffer body = {0};
+  lic_error host;
+  bool is_written = write_request(client, call->key, &body, &host, error);
+  if (host.status != LIC_OK) *error = host;
   bool is_done =
-      write_request(client, call->key, &body, error) && (!body.has_failed || fail_without_memory(error)) &&
+      is_written && host.status == LIC_OK && (!body.has_failed || fail_without_memory(error)) &&
       (body.length < LIC_ACTIVATION_REQUEST_SIZE || fail_argument(error, "vendor_keys", "has too many keys"));
   if (is_done) text_copy(call->text, LIC_ACTIVATION_REQUEST_SIZE, body.bytes);
   buffer_free(&body);

@@ -30,6 +30,8 @@ static bool run_at(void *context, struct attempt *attempt) {
   borrowing.triad = attempt->triad;
   borrowing.error = &attempt->error;
   if (operation->run(&borrowing)) failure_clear(&attempt->error);
+  // The next hosted key, or the customer's own servers, may have the feature.
+  if (attempt->key != NULL && attempt_is_not_licensed(attempt)) return false;
   monitor_lock(&borrowing.client->monitor);
   // Other servers know nothing of a borrow that these may have lent.
   bool was_reached = attempt->triad->engine.issuer.link != NULL;
@@ -44,6 +46,7 @@ static bool run_alone(struct borrowing *borrowing, const char *file, bool (*run)
   borrowing->path = path;
   struct operation operation = {borrowing, run};
   struct order order = {.client = borrowing->client, .ask = run_at, .context = &operation, .needs_servers = true};
+  order.canceller = borrowing->request.canceller;
   monitor_lock(&borrowing->client->borrowing);
   bool is_done = order_run_once(order, borrowing->error);
   monitor_unlock(&borrowing->client->borrowing);

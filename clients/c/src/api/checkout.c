@@ -98,7 +98,8 @@ static bool take_borrowed(lic_client *client, lic_seat *seat, struct borrowed *b
 }
 
 /** With a borrow to fall back on, the checkout does not wait for servers to come back. */
-static bool has_borrow(const struct checkout *checkout) {
+static bool has_borrow(const void *context) {
+  const struct checkout *checkout = context;
   struct borrowed *borrowed =
       usable_borrow(checkout->client, checkout->first.borrow_file, &checkout->call->items[0].wanted);
   bool is_usable = borrowed != NULL;
@@ -163,6 +164,7 @@ static bool ask_until_served(const struct checkout *checkout, struct order *orde
 static bool ask_sources(lic_client *client, struct checkout *checkout, const struct call *call, lic_error *error) {
   struct order order = {.client = client, .ask = ask_source, .context = checkout, .refreshes = true};
   order.canceller = checkout->first.canceller;
+  order.has_borrow = has_borrow;
   checkout->call = call;
   checkout->until_ms = system_now().monotonic_ms + checkout->first.wait_ms;
   bool is_done = ask_until_served(checkout, &order, error);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "api/arguments.h"
+#include "api/hosted_keys.h"
 #include "base/failure.h"
 
 const char *lic_version(void) { return LIC_VERSION; }
@@ -14,6 +15,7 @@ void client_release(lic_client *client) {
   triads_free(client->triads);
   disk_free(&client->disk);
   refresher_free(&client->refresher);
+  hosted_keys_free(&client->hosted);
   poster_free(&client->poster);
   activations_free(&client->activations);
   sources_free(&client->sources);

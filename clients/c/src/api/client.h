@@ -21,6 +21,15 @@ enum {
 
 struct waiter;
 
+/** The keys for hosted seats, which hosted_keys.c keeps. */
+struct hosted_keys {
+  struct hosted_key *first;
+  /** Counts the readings of their records. */
+  uint64_t readings;
+  /** The key in the vendor's variable, or nothing. It never changes. */
+  struct buffer variable;
+};
+
 struct lic_client {
   /** One for the product until lic_close(), and one for each seat, canceller, pending function and further thread. */
   struct atomic references;
@@ -48,12 +57,14 @@ struct lic_client {
   struct trust trust;
   struct clock clock;
   struct triad *triads;
+  struct way_settings ways;
   lic_seat *seats;
   struct waiter *waiters;
   struct callbacks callbacks;
   struct disk disk;
   struct poster poster;
   struct refresher refresher;
+  struct hosted_keys hosted;
   struct log log;
   bool is_closed;
   bool is_stopping;

@@ -21,7 +21,7 @@ static bool ask_servers(void *context, struct attempt *attempt) {
   bool is_used = waiting_run(consume->client, attempt->triad, call, &consume->request, &attempt->error);
   lic_consumption used = {sizeof used, call->units.count, (int64_t)call->units_left, call->units.resets_at_ms};
   // A consumption gets its id when it is first sent. Other servers must not count it again.
-  bool may_be_counted = call->id[0] != '\0' && attempt->error.status != LIC_DENIED;
+  bool may_be_counted = call->id[0] != '\0' && (attempt->error.status != LIC_DENIED || attempt_is_unreached(attempt));
   client_unlock(consume->client);
   if (is_used && consume->result != NULL) arguments_write_consumption(consume->result, &used);
   return is_used || may_be_counted;

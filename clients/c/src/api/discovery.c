@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api/client.h"
+#include "api/hosted_keys.h"
 #include "api/transaction.h"
 #include "base/failure.h"
 #include "local/license_files.h"
@@ -107,6 +108,7 @@ bool discovery_list_sources(lic_client *client, struct attempts *attempts, lic_e
     add_triad(client, attempts, &(struct address_list){0}, "");
   } else {
     add_directories(client, attempts);
+    hosted_keys_read(client, attempts);
   }
   for (size_t i = 0; i < site->setting_count; i++) add_setting(client, attempts, &site->settings[i]);
   if (site->trial.length > 0) license_files_add_text(attempts, &client->sources, NULL, site->trial.bytes);

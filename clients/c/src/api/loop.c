@@ -1,5 +1,6 @@
 // The client's thread. It holds the lock except while it sleeps, and never calls the product.
 #include "api/client.h"
+#include "api/hosted_refresh.h"
 #include "api/seat.h"
 
 /** The product sees that a seat has ended before the servers do (guarantee L5 Ending grants). */
@@ -7,6 +8,7 @@ void client_step(lic_client *client) {
   seats_report_activity(client);
   client->clock.wake_at_ms = NEVER_MS;
   for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) engine_step(&triad->engine);
+  hosted_refresh_step(client);
   seats_publish(client);
   for (const struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
     // Sets the alarm, so that a step wakes the thread of the disk.

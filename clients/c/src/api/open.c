@@ -3,6 +3,7 @@
 
 #include "api/arguments.h"
 #include "api/discovery.h"
+#include "api/hosted_keys.h"
 #include "api/log_writer.h"
 #include "api/seat.h"
 #include "base/failure.h"
@@ -14,7 +15,7 @@ static bool check_sources(lic_client *client, lic_error *error) {
   struct attempts attempts = {0};
   bool is_usable = discovery_list_sources(client, &attempts, error);
   const struct attempt *first = attempts.first;
-  if (is_usable && first != NULL && first->kind == ATTEMPT_SERVERS && first->triad == NULL &&
+  if (is_usable && first != NULL && first->kind == ATTEMPT_SERVERS && first->triad == NULL && first->key == NULL &&
       !client->site.settings[0].is_general) {
     *error = client->site.settings[0].failure;
     is_usable = error->status == LIC_OK;
@@ -31,14 +32,15 @@ static bool configure(lic_client *client, const lic_options *options, lic_error 
   sources_init(&client->sources, &client->trust, options->local_licenses != 0);
   activations_init(&client->activations, &client->sources, &client->site);
   client->refresher.due_ms = NEVER_MS;
+  client->ways = (struct way_settings){.for_servers = &client->proxy, .for_hosted = &client->poster.proxies};
   client->retakes = options->retake != 0;
   client->timeout_ms = options->timeout_ms == 0 ? TIMEOUT_MS_DEFAULT : options->timeout_ms;
   return disk_init(&client->disk, options->license_store, error) && trust_init(&client->trust, options, error) &&
          arguments_read_identity(&client->identity, options, error) &&
          arguments_check_duration(options->timeout_ms, "timeout_ms", error) &&
-         proxy_parse(&client->proxy, options->proxy, error) && poster_init(&client->poster, options, error) &&
+         proxy_parse(&client->proxy, options->proxy, "proxy", error) && poster_init(&client->poster, options, error) &&
          activations_configure(&client->activations, options->activation, error) &&
-         site_find(&client->site, options, error);
+         site_find(&client->site, options, error) && hosted_keys_init(client, error);
 }
 
 static bool start(lic_client *client, lic_error *error) {

@@ -3,6 +3,8 @@
 #include "activation/advice.h"
 #include "api/client.h"
 #include "api/discovery.h"
+#include "api/hosted_refresh.h"
+#include "api/hosted_source.h"
 #include "api/transaction.h"
 #include "base/failure.h"
 
@@ -26,10 +28,7 @@ static void name_origin(struct attempt *attempt) {
   buffer_free(&notes);
 }
 
-/** Returns whether the result is that of the call. */
-static bool ask(const struct order *order, struct attempt *attempt) {
-  attempt->has_result = true;
-  if (attempt->local == NULL && attempt->triad == NULL) return false;
+static bool ask_usable(const struct order *order, struct attempt *attempt) {
   failure_clear(&attempt->error);
   bool is_final = order->ask(order->context, attempt) || attempt->error.status == LIC_CANCELLED;
   if (attempt->triad == NULL || attempt_has_succeeded(attempt)) return is_final;
@@ -38,6 +37,25 @@ static bool ask(const struct order *order, struct attempt *attempt) {
   monitor_unlock(&order->client->monitor);
   name_origin(attempt);
   return is_final;
+}
+
+/** A call that has waited at the old addresses goes to the new ones at once, but only once. */
+static bool ask_hosted(const struct order *order, struct attempt *attempt) {
+  for (bool is_first = true;; is_first = false) {
+    attempt->awaits_refresh = false;
+    if (!hosted_source_prepare(order, attempt)) return attempt->error.status == LIC_CANCELLED;
+    bool is_final = ask_usable(order, attempt);
+    if (is_first && hosted_source_has_changed(order->client, attempt, false)) continue;
+    hosted_source_conclude(order->client, attempt);
+    return is_final;
+  }
+}
+
+/** Returns whether the result is that of the call. */
+static bool ask(const struct order *order, struct attempt *attempt) {
+  attempt->has_result = true;
+  if (attempt->key != NULL) return ask_hosted(order, attempt);
+  return (attempt->local != NULL || attempt->triad != NULL) && ask_usable(order, attempt);
 }
 
 static bool recall_failure(lic_client *client, struct attempt *attempt) {
@@ -54,7 +72,9 @@ static bool recall_failure(lic_client *client, struct attempt *attempt) {
 
 static bool recall_answer(const struct attempts *earlier, struct attempt *attempt) {
   for (const struct attempt *one = earlier->first; one != NULL; one = one->next) {
-    if (one->triad != attempt->triad || !one->has_result || !attempt_is_answered(one)) continue;
+    bool is_same = attempt->key == NULL ? one->triad == attempt->triad : one->key == attempt->key;
+    if (!is_same || !one->has_result || !attempt_is_answered(one)) continue;
+    attempt->triad = one->triad;
     attempt->has_result = true;
     attempt->error = one->error;
   }
@@ -66,6 +86,7 @@ static bool recall_answer(const struct attempts *earlier, struct attempt *attemp
 static const struct attempt *ask_settings(const struct order *order, const struct attempts *earlier) {
   for (struct attempt *one = order->attempts.first; one != NULL && one->kind != ATTEMPT_TRIAL; one = one->next) {
     if (order->needs_servers && one->kind != ATTEMPT_SERVERS) continue;
+    if (one->key != NULL && (recall_answer(earlier, one) || hosted_source_recall(order->client, one))) continue;
     if (one->triad != NULL && (recall_answer(earlier, one) || recall_failure(order->client, one))) continue;
     if (ask(order, one)) return one;
   }
@@ -85,10 +106,12 @@ static const struct attempt *ask_trial(const struct order *order) {
 
 static const struct attempt *ask_failing_servers(const struct order *order) {
   const struct attempts *attempts = &order->attempts;
-  if (attempts_have(attempts, attempt_has_succeeded) || attempts_have(attempts, attempt_is_answered)) return NULL;
+  if (attempts_have(attempts, attempt_has_succeeded)) return NULL;
+  bool is_answered = attempts_have(attempts, attempt_is_answered);
   bool has_asked = false;
   for (struct attempt *one = attempts->first; one != NULL; one = one->next) {
-    if (!one->is_remembered) continue;
+    // Hosted seats are another license than that of the servers that have answered.
+    if (!one->is_remembered || (is_answered && one->key == NULL)) continue;
     if (ask(order, one)) return one;
     has_asked = true;
   }
@@ -96,10 +119,33 @@ static const struct attempt *ask_failing_servers(const struct order *order) {
   return has_asked ? ask_trial(order) : NULL;
 }
 
+static bool awaits_refresh(const struct attempt *attempt) { return attempt->awaits_refresh; }
+
+/** After the refreshes, asks hosted seats again whose record has changed. `last` has ended the call, or is NULL. */
+static const struct attempt *ask_refreshed(const struct order *order, const struct attempt *last) {
+  const struct attempts *attempts = &order->attempts;
+  if (attempts_have(attempts, attempt_has_succeeded) || !attempts_have(attempts, awaits_refresh)) return last;
+  if (last != NULL && !last->awaits_refresh) return last;
+  if (order->has_borrow != NULL && attempts_allow_borrow(attempts) && order->has_borrow(order->context)) return last;
+  int64_t until_ms = system_now().monotonic_ms + REFRESH_WAIT_MS;
+  for (struct attempt *one = attempts->first; one != NULL; one = one->next) {
+    if (!one->awaits_refresh || (last != NULL && one != last)) continue;
+    hosted_source_await(order, one, until_ms);
+    if (one->error.status == LIC_CANCELLED) return one;
+    if (!hosted_source_has_changed(order->client, one, true)) continue;
+    bool is_final = ask(order, one);
+    if (one->awaits_refresh) hosted_source_await(order, one, until_ms);
+    if (is_final || one->error.status == LIC_CANCELLED) return one;
+  }
+  // The license at the new addresses may have turned out to lack the feature.
+  return last == NULL ? ask_trial(order) : last;
+}
+
 static bool ask_all(const struct order *order, const struct attempts *earlier, lic_error *error) {
   const struct attempt *last = ask_settings(order, earlier);
   if (last == NULL) last = ask_trial(order);
-  if (last == NULL && earlier->first == NULL) last = ask_failing_servers(order);
+  if (last == NULL && !order->is_repeated) last = ask_failing_servers(order);
+  if (!order->is_repeated) last = ask_refreshed(order, last);
   if (last != NULL) {
     *error = last->error;
     return attempt_has_succeeded(last);
@@ -115,6 +161,8 @@ static bool ask_all(const struct order *order, const struct attempts *earlier, l
 static bool run(struct order *order, lic_error *error) {
   struct attempts earlier = order->attempts;
   order->attempts = (struct attempts){0};
+  order->is_repeated = earlier.first != NULL;
+  order->due_wait_until_ms = system_now().monotonic_ms + HOSTED_DUE_WAIT_MS;
   bool is_done = discovery_list_sources(order->client, &order->attempts, error) && ask_all(order, &earlier, error);
   attempts_free(&earlier);
   return is_done;
@@ -125,8 +173,10 @@ bool order_run(struct order *order, lic_error *error) {
   order->refreshes = false;
   struct refresher_call call = refresher_await_due(order->client, order->canceller);
   if (run(order, error)) return true;
-  return error->status != LIC_CANCELLED && !order->needs_servers &&
-         refresher_await_denied(order->client, &call, &order->attempts, error) && run(order, error);
+  if (error->status == LIC_CANCELLED || order->needs_servers) return false;
+  if (refresher_await_denied(order->client, &call, &order->attempts, error) && run(order, error)) return true;
+  return error->status != LIC_CANCELLED && refresher_await_lacking(order->client, &call, &order->attempts, error) &&
+         run(order, error);
 }
 
 bool order_run_once(struct order order, lic_error *error) {

@@ -8,6 +8,8 @@ struct order {
   lic_client *client;
   /** Asks a usable source. The attempt's error is LIC_OK before. Returns whether its result is that of the call. */
   bool (*ask)(void *context, struct attempt *attempt);
+  /** Whether a borrow can serve the call, which then waits for no refresh of hosted seats. It may be NULL. */
+  bool (*has_borrow)(const void *context);
   void *context;
   /** Local licenses can't serve the call. */
   bool needs_servers;
@@ -16,6 +18,9 @@ struct order {
   const lic_canceller *canceller;
   /** Those of the last run. The owner frees them. */
   struct attempts attempts;
+  /** Each run sets these: whether there was an earlier one, and until when it waits for hosted records that are due. */
+  bool is_repeated;
+  int64_t due_wait_until_ms;
 };
 
 /**

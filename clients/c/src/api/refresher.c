@@ -2,12 +2,22 @@
 
 #include "activation/refresh_claim.h"
 #include "activation/service.h"
+#include "api/hosted_refresh.h"
 #include "api/retake.h"
 #include "api/waiting.h"
 #include "base/failure.h"
 #include "json/write.h"
+#include "local/attempts.h"
 
-enum { REVIEW_EVERY_MS = 600000, DENIED_RETRY_MS = 10000 };
+enum { REVIEW_EVERY_MS = 600000, DENIED_RETRY_MS = 10000, LACKING_WAIT_MS = 1000 };
+
+enum cause {
+  CAUSE_DUE,
+  /** The activation is spent, and has denied a call. */
+  CAUSE_DENIED,
+  /** It lacks what a call wants, which the user may just have paid for. */
+  CAUSE_LACKING,
+};
 
 /** The automatic refreshes of one activation. Times are monotonic, except for `at_ms`. */
 struct refresh {
@@ -16,9 +26,10 @@ struct refresh {
   /** Each activation adds a thread to a pool, so a slow request delays no other. */
   struct worker_thread worker;
   struct lic_canceller canceller;
-  /** A call has found it due at `at_ms`, or it has denied a call. The thread that begins the refresh clears both. */
+  /** The causes that have come up at `at_ms`. The thread that begins the refresh clears them. */
   bool is_due;
   bool is_denied;
+  bool is_lacking;
   int64_t at_ms;
   bool is_running;
   /** Until when a call that is not denied waits for it. */
@@ -34,14 +45,14 @@ static struct refresh *find(const lic_client *client, const char *id) {
 }
 
 static bool is_busy(const struct refresh *refresh) {
-  return refresh->is_due || refresh->is_denied || refresh->is_running;
+  return refresh->is_due || refresh->is_denied || refresh->is_lacking || refresh->is_running;
 }
 
 static bool has_just_ended(const lic_client *client, const struct refresh *refresh) {
   return refresh != NULL && client->clock.now.monotonic_ms < refresh->ended_ms + DENIED_RETRY_MS;
 }
 
-static bool is_in_use(const lic_client *client) {
+bool refresher_is_in_use(const lic_client *client) {
   const lic_seat *seat = client->seats;
   while (seat != NULL && atomic_get(&seat->state) == LIC_ENDED) seat = seat->next;
   return !client->is_closed && (client->refresher.call_count > 0 || seat != NULL);
@@ -59,21 +70,21 @@ struct record *refresher_accept(lic_client *client, const struct buffer *answer,
   return NULL;
 }
 
-static bool request(lic_client *client, const struct refresh_claim *claim, const lic_canceller *canceller,
-                    lic_error *error) {
+bool refresher_request(lic_client *client, const struct refresh_claim *claim, const lic_canceller *canceller,
+                       lic_error *error) {
   const struct record *old = claim->record;
   struct exchange exchange = {.path = "/v1/refresh", .canceller = canceller};
   json_open(&exchange.body, NULL, '{');
   json_put_text(&exchange.body, "token", json_text(&old->fields, "token"));
   service_put_key_ids(&exchange.body, client->trust.vendor_keys);
-  record_put_host(&exchange.body, error);
+  if (!old->is_hosted) record_put_host(&exchange.body, error);
   json_close(&exchange.body, '}');
   struct record *record =
       poster_exchange(client, &exchange, error) ? refresher_accept(client, &exchange.answer, old, error) : NULL;
   bool is_done = record != NULL;
-  records_free(record);
   buffer_free(&exchange.answer);
-  refresh_claim_finish(claim, is_done ? NULL : error);
+  refresh_claim_finish(claim, record, error);
+  records_free(record);
   client_lock(client);
   if (is_done) log_add(&client->log, "activation %s refreshed", old->id);
   if (!is_done) log_add(&client->log, "refresh of %s failed: %s: %s", old->id, error->code, error->message);
@@ -83,8 +94,9 @@ static bool request(lic_client *client, const struct refresh_claim *claim, const
 
 bool refresher_refresh(lic_client *client, const struct record *old, const lic_canceller *canceller, lic_error *error) {
   struct refresh_claim claim = {.activations = &client->activations, .record = old, .at_ms = system_now().wall_ms};
-  bool is_done = request(client, &claim, canceller, error);
+  bool is_done = refresher_request(client, &claim, canceller, error);
   refresher_review(client);
+  if (old->is_hosted) hosted_keys_read(client, NULL);
   return is_done;
 }
 
@@ -97,9 +109,10 @@ static bool claim_and_request(lic_client *client, struct refresh *refresh, struc
   lic_error ignored;
   struct record *records = activations_read(&client->activations);
   const struct record *record = claim->record = records_find(records, refresh->id);
-  bool is_taken = record != NULL && (claim->is_denied ? record_is_spent : record_is_due)(record, claim->at_ms) &&
-                  refresh_claim_take(claim);
-  if (is_taken) request(client, claim, &refresh->canceller, &ignored);
+  bool has_cause = record != NULL &&
+                   (claim->is_outdated || (claim->is_denied ? record_is_spent : record_is_due)(record, claim->at_ms));
+  bool is_taken = has_cause && refresh_claim_take(claim);
+  if (is_taken) refresher_request(client, claim, &refresh->canceller, &ignored);
   records_free(records);
   return is_taken;
 }
@@ -118,7 +131,8 @@ static void work(lic_client *client) {
   claim.context = &refresh->canceller;
   claim.at_ms = refresh->at_ms;
   claim.is_denied = refresh->is_denied;
-  refresh->is_due = refresh->is_denied = false;
+  claim.is_outdated = refresh->is_lacking && !refresh->is_denied;
+  refresh->is_due = refresh->is_denied = refresh->is_lacking = false;
   refresh->is_running = true;
   atomic_set(&refresh->canceller.is_cancelled, false);
   monitor_unlock(&client->monitor);
@@ -135,9 +149,16 @@ static void work(lic_client *client) {
   client_wake_waiters(client);
 }
 
-/** `denied_since_ms` is when the call began that the activation has denied, and otherwise NEVER_MS. */
-static void queue(lic_client *client, const char *id, int64_t denied_since_ms) {
-  if (client->site.is_offline) return;
+/** With the lock: whether a request that runs or has ended makes another needless. */
+static bool is_served(const lic_client *client, const struct refresh *refresh, enum cause cause, int64_t since_ms) {
+  if (cause == CAUSE_DENIED) return refresh->ended_ms >= since_ms || has_just_ended(client, refresh);
+  // The millisecond in which the call began may be that in which an earlier call's request ended.
+  return is_busy(refresh) || (cause == CAUSE_LACKING && refresh->ended_ms > since_ms);
+}
+
+/** `since_ms` is when the call began that has the cause. Returns whether it has queued a refresh. */
+static bool queue(lic_client *client, const char *id, enum cause cause, int64_t since_ms) {
+  if (client->site.is_offline) return false;
   lic_error ignored;
   client_lock(client);
   struct refresh *refresh = find(client, id);
@@ -149,18 +170,21 @@ static void queue(lic_client *client, const char *id, int64_t denied_since_ms) {
     client->refresher.first = refresh;
   }
   monitor_unlock(&client->monitor);
-  if (refresh == NULL || !worker_start(&refresh->worker, client, (struct job){has_work, work}, &ignored)) return;
+  if (refresh == NULL || !worker_start(&refresh->worker, client, (struct job){has_work, work}, &ignored)) return false;
   client_lock(client);
   struct instant now = client->clock.now;
-  bool is_denied = !is_never(denied_since_ms);
-  bool has_waited = refresh->ended_ms >= denied_since_ms || has_just_ended(client, refresh);
-  if (is_in_use(client) && !(is_denied ? has_waited : is_busy(refresh))) {
-    if (!is_busy(refresh)) refresh->awaited_until_ms = is_denied ? LONG_AGO_MS : now.monotonic_ms + REFRESH_WAIT_MS;
+  bool is_queued = refresher_is_in_use(client) && !is_served(client, refresh, cause, since_ms);
+  if (is_queued) {
+    if (!is_busy(refresh))
+      refresh->awaited_until_ms = cause == CAUSE_DUE ? now.monotonic_ms + REFRESH_WAIT_MS : LONG_AGO_MS;
     refresh->at_ms = now.wall_ms;
-    *(is_denied ? &refresh->is_denied : &refresh->is_due) = true;
+    if (cause == CAUSE_DUE) refresh->is_due = true;
+    if (cause == CAUSE_DENIED) refresh->is_denied = true;
+    if (cause == CAUSE_LACKING) refresh->is_lacking = true;
     client_wake_waiters(client);
   }
   monitor_unlock(&client->monitor);
+  return is_queued;
 }
 
 /** Returns whether a seat of the record's license waits to be taken again. */
@@ -193,9 +217,10 @@ static size_t review(lic_client *client, bool starts_due) {
     bool has_lost_seat = continue_seats(client, record, &last);
     client_unlock(client);
     spent_count += record_is_spent(record, now.wall_ms);
-    if (has_lost_seat && record_is_spent(record, now.wall_ms)) queue(client, record->id, now.monotonic_ms);
+    if (has_lost_seat && record_is_spent(record, now.wall_ms))
+      queue(client, record->id, CAUSE_DENIED, now.monotonic_ms);
     if (starts_due && record_is_due(record, now.wall_ms) && !last_attempt_takes_hour(&last, now.wall_ms))
-      queue(client, record->id, NEVER_MS);
+      queue(client, record->id, CAUSE_DUE, now.monotonic_ms);
   }
   client_lock(client);
   for (struct local_holder *holder = client->disk.holders; holder != NULL; holder = holder->next) {
@@ -210,7 +235,7 @@ void refresher_review(lic_client *client) {
   client_lock(client);
   int64_t now_ms = client->clock.now.monotonic_ms;
   bool is_due = client->refresher.due_ms <= now_ms;
-  if (is_due) client->refresher.due_ms = is_in_use(client) ? now_ms + REVIEW_EVERY_MS : NEVER_MS;
+  if (is_due) client->refresher.due_ms = refresher_is_in_use(client) ? now_ms + REVIEW_EVERY_MS : NEVER_MS;
   monitor_unlock(&client->monitor);
   review(client, is_due);
 }
@@ -250,7 +275,7 @@ bool refresher_await_denied(lic_client *client, const struct refresher_call *cal
   int64_t wall_ms = system_now().wall_ms;
   size_t other_count = 0;
   for (const struct record *one = records; one != NULL; one = one->next) {
-    if (has_denied(one, attempts, wall_ms)) queue(client, one->id, call->began_ms);
+    if (has_denied(one, attempts, wall_ms)) queue(client, one->id, CAUSE_DENIED, call->began_ms);
   }
   bool is_denied = false;
   client_lock(client);
@@ -270,10 +295,48 @@ bool refresher_await_denied(lic_client *client, const struct refresher_call *cal
   return tries_again;
 }
 
+/** Whether an activation that has lacked what the call wants has another license by now. */
+static bool has_changed(lic_client *client, const struct attempts *attempts) {
+  struct record *records = activations_read(&client->activations);
+  bool is_changed = false;
+  for (const struct record *one = records; one != NULL && !is_changed; one = one->next) {
+    const struct attempt *denial = record_lack_among(one, attempts, system_now().wall_ms);
+    is_changed = denial != NULL && !text_equal(denial->local->text, one->source->text);
+  }
+  records_free(records);
+  return is_changed;
+}
+
+bool refresher_await_lacking(lic_client *client, const struct refresher_call *call, const struct attempts *attempts,
+                             lic_error *error) {
+  struct record *records = client->site.is_offline ? NULL : activations_read(&client->activations);
+  struct instant now = system_now();
+  bool is_lacking = false;
+  bool is_queued = false;
+  for (const struct record *one = records; one != NULL; one = one->next) {
+    if (record_lack_among(one, attempts, now.wall_ms) == NULL) continue;
+    is_lacking = true;
+    struct last_attempt last = activations_attempt(&client->activations, one);
+    if (!last_attempt_is_paused(&last, now.wall_ms) && queue(client, one->id, CAUSE_LACKING, call->began_ms))
+      is_queued = true;
+  }
+  client_lock(client);
+  for (const struct record *one = records; is_queued && one != NULL; one = one->next) {
+    if (record_lack_among(one, attempts, now.wall_ms) == NULL) continue;
+    struct refresh_wait wait = {find(client, one->id), call->canceller};
+    client_await(client, is_wait_over, &wait, now.monotonic_ms + LACKING_WAIT_MS);
+  }
+  bool may_continue = is_lacking && waiting_may_continue(client, call->canceller, error);
+  monitor_unlock(&client->monitor);
+  records_free(records);
+  return may_continue && has_changed(client, attempts);
+}
+
 void refresher_cancel_unused(lic_client *client) {
+  if (client->hosted.first != NULL && !refresher_is_in_use(client)) hosted_refresh_cancel(client);
   for (struct refresh *one = client->refresher.first; one != NULL; one = one->next) {
-    if (!is_busy(one) || is_in_use(client)) continue;
-    one->is_due = one->is_denied = false;
+    if (!is_busy(one) || refresher_is_in_use(client)) continue;
+    one->is_due = one->is_denied = one->is_lacking = false;
     if (!atomic_set(&one->canceller.is_cancelled, true)) client->poster.cancelled_ms = client->clock.now.monotonic_ms;
     client_wake_waiters(client);
   }
@@ -282,12 +345,12 @@ void refresher_cancel_unused(lic_client *client) {
 bool refresher_is_idle(const lic_client *client) {
   const struct refresh *one = client->refresher.first;
   while (one != NULL && !one->is_running && !one->worker.is_working) one = one->next;
-  return one == NULL && client->poster.running_count == 0;
+  return one == NULL && hosted_refresh_is_idle(client) && client->poster.running_count == 0;
 }
 
 static bool is_settled(const lic_client *client, const void *unused) {
   (void)unused;
-  return client->is_closed || refresher_is_idle(client) || is_in_use(client);
+  return client->is_closed || refresher_is_idle(client) || refresher_is_in_use(client);
 }
 
 void refresher_settle_and_unlock(lic_client *client) {
@@ -298,6 +361,7 @@ void refresher_settle_and_unlock(lic_client *client) {
 
 void refresher_stop(lic_client *client) {
   for (struct refresh *one = client->refresher.first; one != NULL; one = one->next) worker_stop(&one->worker);
+  hosted_refresh_stop(client);
 }
 
 void refresher_free(struct refresher *refresher) {

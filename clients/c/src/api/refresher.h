@@ -6,6 +6,7 @@
 #include "activation/record.h"
 
 struct refresh;
+struct refresh_claim;
 
 /** Guarded by the client's lock. */
 struct refresher {
@@ -31,6 +32,10 @@ struct refresher_call refresher_await_due(lic_client *client, const lic_cancelle
 bool refresher_await_denied(lic_client *client, const struct refresher_call *call, const struct attempts *attempts,
                             lic_error *error);
 
+/** The same for activations that lack what the call wants, unless their pauses last. It waits at most a second. */
+bool refresher_await_lacking(lic_client *client, const struct refresher_call *call, const struct attempts *attempts,
+                             lic_error *error);
+
 /** Lets the seats continue under the latest records, whoever has fetched them, and starts what is due meanwhile. */
 void refresher_review(lic_client *client);
 
@@ -40,6 +45,13 @@ struct record *refresher_accept(lic_client *client, const struct buffer *answer,
 
 /** Refreshes in this thread, whatever other threads and processes do. */
 bool refresher_refresh(lic_client *client, const struct record *old, const lic_canceller *canceller, lic_error *error);
+
+/** Makes the request for the claim's record, and saves the answer and the result. */
+bool refresher_request(lic_client *client, const struct refresh_claim *claim, const lic_canceller *canceller,
+                       lic_error *error);
+
+/** With the lock: whether there is a call or a seat, without which no request runs. */
+bool refresher_is_in_use(const lic_client *client);
 
 /** With the lock: cancels the refreshes if there is no call and no seat. */
 void refresher_cancel_unused(lic_client *client);

@@ -4,6 +4,11 @@
 
 #include "network/network.h"
 
+/** For so long, servers that have failed delay no call that another source can serve. */
+enum { FAILING_MS = 60000 };
+
+struct hosted_key;
+
 /** It stays as long as its client, so that its seats outlast the file that named it. */
 struct triad {
   struct triad *next;
@@ -15,10 +20,22 @@ struct triad {
   lic_error failure;
   bool is_foreign;
   int64_t failing_until_ms;
+  /** The key whose record names the addresses; NULL for those of a setting. The times below are kept only with one. */
+  struct hosted_key *key;
+  /** When the session last had a connection, and when a server last refused the proof, monotonic. */
+  int64_t reached_ms;
+  int64_t refused_ms;
 };
 
 /** The client's triad with these addresses in any order, which is made if there is none. NULL if there is no memory. */
 struct triad *triad_of(lic_client *client, const struct address_list *addresses);
+
+/** The same for the record of a hosted key. The access is that of a new triad. */
+struct triad *triad_of_key(lic_client *client, const struct address_list *addresses, struct hosted_key *key,
+                           const struct access *access);
+
+/** Whether the triad of a key has had a connection since a monotonic time. */
+bool triad_was_reached(const struct triad *triad, int64_t since_ms);
 
 void triads_free(struct triad *first);
 

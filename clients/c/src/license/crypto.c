@@ -24,6 +24,15 @@ bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length) {
   return is_done;
 }
 
+bool crypto_hmac(char code[SECRET_SIZE], const char *key, const struct buffer *message) {
+  unsigned char digest[SHA256_BYTES];
+  struct span secret = {(const unsigned char *)key, strlen(key)};
+  struct span content = {(const unsigned char *)message->bytes, message->length};
+  bool is_done = !message->has_failed && primitive_hmac_sha256(digest, secret, content);
+  base64url_encode(code, digest, is_done ? sizeof digest : 0);
+  return is_done;
+}
+
 /** Under a point of small order, OpenSSL accepts forged signatures. A coordinate out of range is a second spelling. */
 static bool is_weak_point(const unsigned char point[ED25519_KEY_BYTES]) {
   static const char *const small_order[] = {

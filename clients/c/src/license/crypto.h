@@ -29,6 +29,9 @@ void crypto_leave_thread(void);
 
 bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length);
 
+/** HMAC-SHA-256 in base64url, with the bytes of a text as the key. */
+bool crypto_hmac(char code[SECRET_SIZE], const char *key, const struct buffer *message);
+
 /** Whether the text is a public key that docs/reference/license-file.md allows: "ed25519:..." or "rsa:...". */
 bool crypto_is_key(const char *key);
 

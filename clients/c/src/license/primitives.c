@@ -5,6 +5,7 @@
 #include <openssl/core_names.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
+#include <openssl/hmac.h>
 #include <openssl/rand.h>
 #include <openssl/rsa.h>
 #include <openssl/ssl.h>
@@ -69,6 +70,13 @@ static void leave_openssl(void) {
 bool primitive_sha256(unsigned char digest[SHA256_BYTES], struct span message) {
   enter_openssl();
   bool is_done = EVP_Digest(message.bytes, message.length, digest, NULL, EVP_sha256(), NULL) == 1;
+  leave_openssl();
+  return is_done;
+}
+
+bool primitive_hmac_sha256(unsigned char digest[SHA256_BYTES], struct span key, struct span message) {
+  enter_openssl();
+  bool is_done = HMAC(EVP_sha256(), key.bytes, (int)key.length, message.bytes, message.length, digest, NULL) != NULL;
   leave_openssl();
   return is_done;
 }

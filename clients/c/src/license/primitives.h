@@ -14,6 +14,8 @@ struct span {
 
 bool primitive_sha256(unsigned char digest[SHA256_BYTES], struct span message);
 
+bool primitive_hmac_sha256(unsigned char digest[SHA256_BYTES], struct span key, struct span message);
+
 /** Whether this is the SubjectPublicKeyInfo of an RSA key of an allowed size, with an exponent above 1. */
 bool primitive_is_rsa_key(struct span der);
 

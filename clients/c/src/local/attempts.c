@@ -38,9 +38,22 @@ bool attempts_have(const struct attempts *attempts, attempt_test *test) {
 
 bool attempt_has_succeeded(const struct attempt *attempt) { return attempt->error.status == LIC_OK; }
 
+static bool has_key_failed(const struct attempt *attempt) {
+  const char *code = attempt->error.code;
+  return attempt->key != NULL &&
+         (text_starts_with(code, "LICENSE_KEY_") || text_is_among(code, "SALE_ENDED ACTIVATION_UNAVAILABLE"));
+}
+
+bool attempt_is_unreached(const struct attempt *attempt) {
+  return text_is_among(attempt->error.code, "NO_SERVER SERVER_NOT_TRUSTED") || has_key_failed(attempt);
+}
+
+bool attempt_is_not_licensed(const struct attempt *attempt) {
+  return text_is_among(attempt->error.code, "UNKNOWN_FEATURE VERSION_NOT_LICENSED RELEASE_NOT_COVERED");
+}
+
 bool attempt_is_answered(const struct attempt *attempt) {
-  return attempt->triad != NULL && !failure_is(&attempt->error, "NO_SERVER") &&
-         !failure_is(&attempt->error, "SERVER_NOT_TRUSTED");
+  return attempt->triad != NULL && !attempt_is_unreached(attempt);
 }
 
 bool attempt_is_full(const struct attempt *attempt) {
@@ -49,14 +62,15 @@ bool attempt_is_full(const struct attempt *attempt) {
 
 /** Whether the source might serve the request if it worked. */
 static bool is_out_of_order(const struct attempt *attempt) {
-  return !attempt_has_succeeded(attempt) && !attempt->is_foreign &&
-         !text_is_among(attempt->error.code, "UNKNOWN_FEATURE VERSION_NOT_LICENSED RELEASE_NOT_COVERED");
+  return !attempt_has_succeeded(attempt) && !attempt->is_foreign && !attempt_is_not_licensed(attempt);
 }
 
 /** A server of this vendor counts even if it is not trusted, as with a revoked license. */
 static bool rules_out_trial(const struct attempt *attempt) {
   if (attempt->triad == NULL) return attempt_is_full(attempt);
-  return !attempt->is_foreign && !failure_is(&attempt->error, "NO_SERVER");
+  // As with a desktop's key, the hosted seats of one product don't rule out the trial of another.
+  if (attempt->key != NULL && !is_out_of_order(attempt)) return false;
+  return !attempt->is_foreign && !failure_is(&attempt->error, "NO_SERVER") && !has_key_failed(attempt);
 }
 
 enum trial_use attempts_trial_use(const struct attempts *attempts) {
@@ -65,7 +79,7 @@ enum trial_use attempts_trial_use(const struct attempts *attempts) {
 }
 
 static bool is_outage(const struct attempt *attempt) {
-  return text_is_among(attempt->error.code, "NO_SERVER NO_QUORUM");
+  return text_is_among(attempt->error.code, "NO_SERVER NO_QUORUM") || has_key_failed(attempt);
 }
 
 static bool is_decided(const struct attempt *attempt) { return attempt_is_answered(attempt) && !is_outage(attempt); }

@@ -8,6 +8,7 @@
 /** Among equally telling errors, that of the later kind is reported. */
 enum attempt_kind { ATTEMPT_FILE, ATTEMPT_SERVERS, ATTEMPT_TRIAL };
 
+struct hosted_key;
 struct triad;
 
 struct attempt {
@@ -16,6 +17,13 @@ struct attempt {
   /** Both are NULL for a source that can't be used. It has its `error` from the start. */
   const struct local_source *local;
   struct triad *triad;
+  /** Set for hosted seats, which get their triad only when they are asked. The next three members are theirs. */
+  struct hosted_key *key;
+  /** The key's edition and the monotonic time when they were asked. */
+  unsigned edition;
+  int64_t asked_ms;
+  /** Their failure has started a refresh, which may explain or end it. */
+  bool awaits_refresh;
   /** The call has come to this source, and `error` is its result, which may be LIC_OK. */
   bool has_result;
   /** The result is that of an earlier call. */
@@ -48,6 +56,12 @@ typedef bool attempt_test(const struct attempt *attempt);
 bool attempts_have(const struct attempts *attempts, attempt_test *test);
 
 bool attempt_has_succeeded(const struct attempt *attempt);
+
+/** Whether no trusted server has answered, or the vendor's service keeps the client from hosted seats. */
+bool attempt_is_unreached(const struct attempt *attempt);
+
+/** Whether the source works, and lacks the feature, its version or the release. */
+bool attempt_is_not_licensed(const struct attempt *attempt);
 
 /** Whether it has reached servers that are trusted. */
 bool attempt_is_answered(const struct attempt *attempt);

@@ -79,8 +79,8 @@ static void add_files(struct site *site, const char *owner, bool is_general, str
   }
 }
 
-static void name_variable(char name[NAME_SIZE], const char *vendor) {
-  text_format(name, NAME_SIZE, "%s_LICENSE_SERVERS", vendor);
+void site_name_variable(char name[NAME_SIZE], const char *vendor, const char *ending) {
+  text_format(name, NAME_SIZE, "%s_LICENSE_%s", vendor, ending);
   for (char *at = name; *at != '\0'; at++) {
     if (*at == '.' || *at == '-') *at = '_';
     if (*at >= 'a' && *at <= 'z') *at = (char)(*at - 'a' + 'A');
@@ -90,7 +90,7 @@ static void name_variable(char name[NAME_SIZE], const char *vendor) {
 static void add_settings(struct site *site, const char *vendor) {
   char variable[NAME_SIZE];
   struct buffer places = {0};
-  name_variable(variable, vendor);
+  site_name_variable(variable, vendor, "SERVERS");
   add_variable(site, variable, false);
   add_variable(site, "LIC_SERVERS", true);
   add_files(site, vendor, false, &places);

@@ -39,6 +39,9 @@ bool site_find(struct site *site, const lic_options *options, lic_error *error);
 
 void site_free(struct site *site);
 
+/** Such as ACME_LICENSE_SERVERS, for the vendor `acme` and the ending `SERVERS`. */
+void site_name_variable(char name[NAME_SIZE], const char *vendor, const char *ending);
+
 /** Fails unless the name, which may be NULL, can be a vendor's. */
 bool site_check_vendor(const char *vendor, lic_error *error);
 

@@ -5,12 +5,13 @@
 #include "base/text.h"
 #include "license/crypto.h"
 
-enum { ACCESS_TEXT_SIZE = 1025 };
+/** The service's secrets have 43 characters. */
+enum { ACCESS_SECRET_SIZE = 1025 };
 
 /** All zeros for servers that are not hosted. */
 struct access {
-  char id[ACCESS_TEXT_SIZE];
-  char secret[ACCESS_TEXT_SIZE];
+  char id[NAME_SIZE];
+  char secret[ACCESS_SECRET_SIZE];
 };
 
 static inline bool access_is_set(const struct access *access) { return access->id[0] != '\0'; }

@@ -50,16 +50,21 @@ void engine_begin(struct engine *engine, struct call *call) {
 }
 
 void engine_link_opened(struct engine *engine, struct link *link, const char *certificate_hash) {
-  link_greet(link, certificate_hash, engine->trust, engine->session.receipt);
+  link_greet(link, certificate_hash, engine->trust, engine->session.receipt, &engine->access);
+}
+
+/** Only the record has the present addresses of hosted seats, and no other server may get their proof. */
+static void learn(struct engine *engine, const struct json *message) {
+  if (!access_is_set(&engine->access)) servers_learn(&engine->servers, message);
 }
 
 static void receive(struct engine *engine, struct link *link, const struct json *message) {
   bool is_fetch = link == &engine->issuer.fetch_link;
   if (link->stage == LINK_GREETING) {
-    if (link_check_welcome(link, message, engine->trust) && !is_fetch) servers_learn(&engine->servers, message);
+    if (link_check_welcome(link, message, engine->trust) && !is_fetch) learn(engine, message);
   } else if (message_is(message, "control") && !is_fetch) {
     link_update_view(link, message);
-    servers_learn(&engine->servers, message);
+    learn(engine, message);
   } else if (link == engine->session.link && link->dials == engine->link_dials) {
     session_receive(&engine->session, message);
     if (engine->session.waiting_since_ms == NEVER_MS) engine->silence_ms = SILENCE_MS_MIN;

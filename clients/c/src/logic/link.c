@@ -73,6 +73,8 @@ const char *link_silence(const struct link *link) {
 
 void link_accepted(struct link *link) { enter(link, LINK_ACCEPTED, HANDSHAKE_MS_MAX); }
 
+void link_dialing_again(struct link *link) { enter(link, LINK_DIALING, CONNECT_MS_MAX); }
+
 void link_check_timeout(struct link *link) {
   if (link_is_open(link) && clock_reached(link->clock, link->stage_until_ms)) {
     link_fail(link, "NO_SERVER", link_silence(link));
@@ -96,6 +98,7 @@ void link_close(struct link *link) {
 void link_closed(struct link *link) {
   link_free(link);
   link->has_carried_session = false;
+  link->has_spoken = false;
   link->opened_session[0] = '\0';
   enter(link, LINK_CLOSED, NEVER_MS);
 }
@@ -141,6 +144,7 @@ bool link_next_message(struct link *link, struct json *message) {
     buffer_drop(&link->inbox, HEADER_BYTES + length);
     // A welcome can take megabytes, which an idle client should not keep.
     if (link->inbox.length == 0) buffer_free(&link->inbox);
+    link->has_spoken = link->has_spoken || has_message;
     if (has_message) return true;
     if (kind == FRAME_TEXT) fail_for_protocol(link);
     // Anything that is on its way answers a ping.
@@ -151,7 +155,17 @@ bool link_next_message(struct link *link, struct json *message) {
 
 void link_announce_resets(struct link *link) { send_frame(link, FRAME_PONG, "", 0); }
 
-void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt) {
+static void put_proof(struct buffer *hello, const struct access *access, const struct greeting *greeting) {
+  char proof[SECRET_SIZE];
+  if (!access_prove(proof, access, greeting->nonce, greeting->certificate_hash)) hello->has_failed = true;
+  json_open(hello, "access", '{');
+  json_put_text(hello, "id", access->id);
+  json_put_text(hello, "proof", proof);
+  json_close(hello, '}');
+}
+
+void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt,
+                const struct access *access) {
   link->stage = LINK_GREETING;
   crypto_random_id(link->greeting.nonce, sizeof link->greeting.nonce);
   text_copy(link->greeting.certificate_hash, sizeof link->greeting.certificate_hash, certificate_hash);
@@ -168,6 +182,7 @@ void link_greet(struct link *link, const char *certificate_hash, const struct tr
   json_put_optional_text(&hello, "receipt", receipt);
   json_put_flag(&hello, "relay", true);
   json_put_flag(&hello, "patient", true);
+  if (access_is_set(access) && certificate_hash[0] != '\0') put_proof(&hello, access, &link->greeting);
   json_close(&hello, '}');
   link_send(link, &hello);
 }
@@ -189,8 +204,9 @@ static void trust_server(struct link *link, const struct json *welcome, const st
 
 bool link_check_welcome(struct link *link, const struct json *welcome, struct trust *trust) {
   if (message_is(welcome, "error")) {
-    bool is_permanent = json_is(welcome, "code", "PROTOCOL_UNSUPPORTED");
-    link_fail(link, is_permanent ? "PROTOCOL_UNSUPPORTED" : "NO_SERVER", json_text(welcome, "message"));
+    const char *code = json_text(welcome, "code");
+    bool is_known = text_is_among(code, "PROTOCOL_UNSUPPORTED ACCESS_REFUSED");
+    link_fail(link, is_known ? code : "NO_SERVER", json_text(welcome, "message"));
   } else if (!message_is(welcome, "welcome")) {
     fail_for_protocol(link);
   } else if (json_number(welcome, "protocol") != (double)PROTOCOL_VERSION) {

@@ -8,6 +8,7 @@
 #include "base/buffer.h"
 #include "json/json.h"
 #include "license/trust.h"
+#include "logic/access.h"
 #include "logic/address.h"
 #include "logic/clock.h"
 
@@ -74,6 +75,8 @@ struct link {
   struct buffer outbox;
   /** Then the connection is reset, since an orderly end would release seats (guarantee L6 Release on disconnect). */
   bool has_carried_session;
+  /** The connection has brought a message of the protocol. */
+  bool has_spoken;
   /** The last session whose first request this connection has carried; empty if none. */
   char opened_session[ID_SIZE];
   struct greeting greeting;
@@ -122,7 +125,8 @@ bool link_next_message(struct link *link, struct json *message);
 void link_announce_resets(struct link *link);
 
 /** Sends the hello once TLS is established. */
-void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt);
+void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt,
+                const struct access *access);
 
 /** Checks the answer to the hello. The link is trusted afterwards, or has failed. */
 bool link_check_welcome(struct link *link, const struct json *welcome, struct trust *trust);
@@ -134,6 +138,8 @@ void link_update_view(struct link *link, const struct json *message);
 void link_looking_up(struct link *link);
 void link_connecting(struct link *link);
 void link_accepted(struct link *link);
+/** The accepted connection has failed, but another way is still being dialled. */
+void link_dialing_again(struct link *link);
 void link_closed(struct link *link);
 
 #endif

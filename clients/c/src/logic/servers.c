@@ -157,6 +157,14 @@ bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool i
   return true;
 }
 
+int64_t servers_refused_access_ms(const struct servers *servers) {
+  int64_t at_ms = LONG_AGO_MS;
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (text_equal(link->failure.code, "ACCESS_REFUSED")) at_ms = greater(at_ms, link->failure.at_ms);
+  }
+  return at_ms;
+}
+
 bool servers_are_foreign(const struct servers *servers) {
   bool has_answer = false;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {

@@ -49,6 +49,9 @@ void servers_end_pauses(struct servers *servers);
 /** Whether every address has failed since then; if `is_for_good`, in a way that waiting does not change. */
 bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good);
 
+/** When a server has refused the proof for hosted seats, if that is its last failure; otherwise LONG_AGO_MS. */
+int64_t servers_refused_access_ms(const struct servers *servers);
+
 /** Whether servers have answered, and each with a welcome that names another vendor. */
 bool servers_are_foreign(const struct servers *servers);
 

@@ -47,6 +47,7 @@ void test_trial(void);
 /** The same. They write into the user's configuration directory, which has to be a temporary one. */
 void test_sources(void);
 void test_activation(void);
+void test_hosted(void);
 
 /** The setting names a license for one seat of `one`. Prints its path. The store is in its default place. */
 void test_single_seat(void);

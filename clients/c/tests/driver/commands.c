@@ -189,6 +189,7 @@ static void put_activation(void *answer, const lic_activation *activation) {
   if (activation->paid_until_ms != 0) json_put_whole(answer, "paidUntilMs", activation->paid_until_ms);
   if (activation->file_ends_at_ms != 0) json_put_whole(answer, "fileEndsAtMs", activation->file_ends_at_ms);
   json_put_flag(answer, "isRunningOut", activation->is_running_out);
+  json_put_flag(answer, "isHosted", activation->is_hosted);
   json_close(answer, '}');
 }
 

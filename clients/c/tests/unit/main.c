@@ -32,6 +32,8 @@ int main(int argc, char **argv) {
       {"engine", test_engine, NULL},
       {"proxy", test_proxy, NULL},
       {"holders", test_holders, NULL},
+      {"hosted", test_hosted, NULL},
+      {"access-proofs", NULL, test_access_proof_case},
       {"canonical", NULL, test_canonical_case},
       {"coverage", NULL, test_coverage_case},
       {"welcomes", NULL, test_welcome_case},

@@ -10,6 +10,7 @@ void test_arguments(void);
 void test_engine(void);
 void test_proxy(void);
 void test_holders(void);
+void test_hosted(void);
 
 /** Each case has a `text` and its `canonical` form. */
 void test_canonical_case(const struct json *vector);
@@ -22,6 +23,7 @@ void test_decision_case(const struct json *vector);
 void test_time_case(const struct json *vector);
 void test_store_case(const struct json *vector);
 void test_license_text_case(const struct json *vector);
+void test_access_proof_case(const struct json *vector);
 void test_token_case(const struct json *vector);
 void test_signature_case(const struct json *vector);
 

@@ -82,7 +82,7 @@ describe.skipIf(missingClang !== '')(
     });
     const unit = (...args: readonly string[]) => outputOf([join(programs, 'unit'), ...args]);
 
-    it.for(['json', 'text', 'arguments', 'engine', 'proxy', 'holders'])(
+    it.for(['json', 'text', 'arguments', 'engine', 'proxy', 'holders', 'hosted'])(
       'the C client passes its unit tests of %s',
       async (group) => {
         expect(await unit(group)).toBe('');
@@ -93,12 +93,18 @@ describe.skipIf(missingClang !== '')(
       expect(await unit(group, path)).toBe('');
     });
 
-    it.for(['settings', 'host-ids', 'proxies', 'local-decisions', 'local-time', 'local-stores', 'license-texts'])(
-      'the C client agrees with the vectors of %s',
-      async (group) => {
-        expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');
-      },
-    );
+    it.for([
+      'settings',
+      'host-ids',
+      'proxies',
+      'local-decisions',
+      'local-time',
+      'local-stores',
+      'license-texts',
+      'access-proofs',
+    ])('the C client agrees with the vectors of %s', async (group) => {
+      expect(await unit(group, inRepository(`packages/core/vectors/${group}.json`))).toBe('');
+    });
 
     it.for(['sessions', 'borrows', 'calls'])('the C client plays the shared scenarios of %s', async (name) => {
       await using directory = await TemporaryDirectory.make();

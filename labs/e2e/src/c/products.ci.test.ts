@@ -259,11 +259,14 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       expect(await run(command, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
     });
 
-    it.for(['system', 'trial', 'sources', 'activation'])('passes its tests without servers: %s', async (group) => {
-      await using home = await TemporaryDirectory.make();
-      const command = `cd '${home.path}'; setarch --addr-no-randomize '${program}' ${group}`;
-      expect(await run(command, { ...asTrial, XDG_CONFIG_HOME: home.path })).toBe('');
-    });
+    it.for(['system', 'trial', 'sources', 'activation', 'hosted'])(
+      'passes its tests without servers: %s',
+      async (group) => {
+        await using home = await TemporaryDirectory.make();
+        const command = `cd '${home.path}'; setarch --addr-no-randomize '${program}' ${group}`;
+        expect(await run(command, { ...asTrial, XDG_CONFIG_HOME: home.path })).toBe('');
+      },
+    );
   });
 
   it('passes its tests of threads with the OpenSSL of a release', { timeout: 600_000 }, async () => {
@@ -311,9 +314,15 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       return wine.run(join(build, 'tests/api.exe'), group).finally(() => Object.assign(wine.env, before));
     }
 
-    it.for(['system', 'trial', 'activation', 'sources'])('passes its tests without servers: %s', async (group) => {
-      expect(await runWith(group, { ...asTrial, LIC_TRIAL: windowsPath(trial.path) })).toEqual({ code: 0, output: '' });
-    });
+    it.for(['system', 'trial', 'activation', 'hosted', 'sources'])(
+      'passes its tests without servers: %s',
+      async (group) => {
+        expect(await runWith(group, { ...asTrial, LIC_TRIAL: windowsPath(trial.path) })).toEqual({
+          code: 0,
+          output: '',
+        });
+      },
+    );
 
     it("takes the single seat for its host id from a directory, and counts it in the machine's store", async () => {
       const { output } = await wine.run('reg', 'query', 'HKLM\\SOFTWARE\\Microsoft\\Cryptography', '/v', 'MachineGuid');

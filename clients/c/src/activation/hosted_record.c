@@ -1,0 +1,69 @@
+#include "activation/hosted_record.h"
+
+#include <string.h>
+
+#include "json/shape.h"
+#include "json/write.h"
+#include "license/license.h"
+
+enum { PAUSE_MS_MIN = 10000, PAUSE_MS_MAX = 300000, PAUSE_IS_KEPT_MS = 3600000 };
+
+static const struct field shape[] = {
+    {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},     {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
+    {"issuedAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL}, {"refreshAtMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},
+    {"addresses", FIELD_TEXTS, FIELD_REQUIRED, NULL},   {0},
+};
+
+static bool is_absent(const struct json *member) { return member == NULL || member->type == JSON_NULL; }
+
+bool hosted_record_has_shape(const struct json *fields) {
+  size_t count = json_list(fields, "addresses")->count;
+  if (!json_has_shape(fields, shape) || count == 0 || count > ADDRESSES_MAX) return false;
+  const struct json *paid_until = json_member(fields, "paidUntilMs");
+  if (!is_absent(paid_until) && paid_until->type != JSON_NUMBER) return false;
+  const struct json *access = json_member(fields, "access");
+  if (is_absent(access)) return true;
+  const char *secret = json_text_or(access, "secret", NULL);
+  return text_is_name(json_text(access, "id")) && secret != NULL && strlen(secret) < ACCESS_SECRET_SIZE;
+}
+
+void hosted_record_addresses(const struct record *record, struct address_list *list) {
+  const struct json *texts = json_list(&record->fields, "addresses");
+  list->count = 0;
+  for (size_t i = 0; i < texts->count; i++) {
+    struct address address;
+    if (address_parse(&address, texts->items[i].text) == ADDRESS_TLS && !address_list_has(list, &address))
+      list->addresses[list->count++] = address;
+  }
+}
+
+struct access hosted_record_access(const struct record *record) {
+  const struct json *fields = json_member(&record->fields, "access");
+  struct access access = {"", ""};
+  text_copy(access.id, sizeof access.id, json_text(fields, "id"));
+  text_copy(access.secret, sizeof access.secret, json_text(fields, "secret"));
+  return access;
+}
+
+void hosted_record_write(struct buffer *text, const struct record *record, const char *url, const char *vendor_keys) {
+  const char *known = "kind licenseId licensee token issuedAtMs refreshAtMs paidUntilMs addresses access";
+  json_open(text, NULL, '{');
+  for (size_t i = 0; i < record->fields.count; i++) {
+    const struct json *member = &record->fields.items[i];
+    if (!is_absent(member) && text_is_among(member->key, known)) json_put_member(text, member);
+  }
+  json_open(text, "service", '{');
+  json_put_text(text, "url", url);
+  json_open(text, "vendorKeys", '[');
+  char key[KEY_SIZE];
+  while (text_next_entry(&vendor_keys, KEY_SEPARATORS, key, sizeof key)) json_put_text(text, NULL, key);
+  json_close(text, ']');
+  json_close(text, '}');
+  json_close(text, '}');
+}
+
+int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms) {
+  bool is_recent = last->at_ms <= wall_ms && wall_ms <= last->at_ms + PAUSE_IS_KEPT_MS;
+  int64_t pause_ms = lesser(greater(is_recent ? 2 * last->pause_ms : 0, PAUSE_MS_MIN), PAUSE_MS_MAX);
+  return pause_ms - crypto_random_up_to(pause_ms / 5);
+}

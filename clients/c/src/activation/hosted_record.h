@@ -1,0 +1,28 @@
+// The service's answer for a key for hosted seats (docs/reference/activation.md, Hosted seats). Nothing here does I/O.
+#ifndef LIC_ACTIVATION_HOSTED_RECORD_H
+#define LIC_ACTIVATION_HOSTED_RECORD_H
+
+#include "activation/last_attempt.h"
+#include "logic/access.h"
+
+/** What the name of a hosted record's file begins with. Products up to 0.6.0 read no such file. */
+#define HOSTED_PREFIX "hosted-"
+
+#define HOSTED_UNEXPECTED_ANSWER "the answer is not the record of these hosted seats"
+
+/** Checks the fields but for the id and the token's length, which have the rules of every record. */
+bool hosted_record_has_shape(const struct json *fields);
+
+/** The addresses that speak TLS. */
+void hosted_record_addresses(const struct record *record, struct address_list *list);
+
+/** All zeros if the addresses are those of the customer's own servers. */
+struct access hosted_record_access(const struct record *record);
+
+/** Writes the text of the file: the known fields, and the service for the `lic` command. */
+void hosted_record_write(struct buffer *text, const struct record *record, const char *url, const char *vendor_keys);
+
+/** The pause that a request writes if it is made because the record may be outdated. */
+int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms);
+
+#endif

@@ -1,0 +1,67 @@
+// A client's keys for hosted seats, each of which is a source with the servers of its newest record
+// (docs/reference/activation.md, Hosted seats). Functions are called without the client's lock unless they say so.
+#ifndef LIC_API_HOSTED_KEYS_H
+#define LIC_API_HOSTED_KEYS_H
+
+#include "activation/last_attempt.h"
+#include "api/waiting.h"
+
+/** An activation, or the key in the vendor's variable. It stays until the client is freed. Times are monotonic. */
+struct hosted_key {
+  // These never change.
+  struct hosted_key *next;
+  /** Empty for the key in the variable. */
+  char id[NAME_SIZE];
+  /** How messages name it. */
+  char name[SENTENCE_SIZE];
+
+  // The rest is guarded by the client's lock.
+  /** The key in the variable has none until the service has answered. */
+  bool has_record;
+  /** Which reading of the directories has found the record. */
+  uint64_t reading;
+  /** By the wall clock, as in the record. */
+  int64_t issued_ms;
+  int64_t refresh_at_ms;
+  /** NULL without a record, or if that has no address for TLS. Earlier triads stay, since they may hold seats. */
+  struct triad *triad;
+  /** Counts the changes of the addresses and the access. */
+  unsigned edition;
+  /** Of the last call that was kept from the seats, and until when that counts. */
+  lic_error outage;
+  int64_t outage_until_ms;
+
+  // The refreshes, which hosted_refresh.c makes.
+  /** Each key adds a thread to a pool, so a slow request delays no other. */
+  struct worker_thread worker;
+  struct lic_canceller canceller;
+  /** Why a refresh is wanted. The thread that begins it clears both. */
+  bool is_due;
+  bool is_outdated;
+  bool is_running;
+  /** Until when calls wait for a refresh that is due. */
+  int64_t awaited_until_ms;
+  /** What the service has last said: a copy of an activation's file, and the only one for the key in the variable. */
+  struct last_attempt last;
+};
+
+static inline bool hosted_key_is_variable(const struct hosted_key *key) { return key->id[0] == '\0'; }
+
+/** Reads the vendor's variable, for a client that is opening. */
+bool hosted_keys_init(lic_client *client, lic_error *error);
+void hosted_keys_free(struct hosted_keys *keys);
+
+/**
+ * Reads the records, and gives the servers of each key their newest access. Adds an attempt for each key, unless
+ * `attempts` is NULL.
+ */
+void hosted_keys_read(lic_client *client, struct attempts *attempts);
+
+/** With the lock: lets the key use this record. Returns false if there is no memory. */
+bool hosted_key_adopt(lic_client *client, struct hosted_key *key, const struct record *record);
+
+/** With the lock: ends the calls at the key's servers for which `explain` returns true. It writes their errors. */
+void hosted_key_end_calls(lic_client *client, const struct hosted_key *key,
+                          bool (*explain)(const struct triad *triad, struct call *call));
+
+#endif

@@ -1,0 +1,201 @@
+#include "api/hosted_refresh.h"
+
+#include "activation/hosted_record.h"
+#include "activation/refresh_claim.h"
+#include "activation/service.h"
+#include "base/failure.h"
+#include "json/write.h"
+
+enum {
+  /** How soon the key in the variable is posted again if the service has never sent its record. */
+  FIRST_RECORD_PAUSE_MS = 10000,
+  LOOK_EVERY_MS = 100,
+};
+
+bool hosted_refresh_is_busy(const struct hosted_key *key) { return key->is_due || key->is_outdated || key->is_running; }
+
+void hosted_refresh_due(lic_client *client, struct hosted_key *key) {
+  if (hosted_refresh_is_busy(key) || !key->worker.has_thread || !refresher_is_in_use(client)) return;
+  key->is_due = true;
+  key->awaited_until_ms = client->clock.now.monotonic_ms + HOSTED_DUE_WAIT_MS;
+  client_wake_waiters(client);
+}
+
+void hosted_refresh_outdated(lic_client *client, struct hosted_key *key) {
+  if (!key->worker.has_thread || !refresher_is_in_use(client)) return;
+  key->is_outdated = true;
+  client_wake_waiters(client);
+}
+
+bool hosted_refresh_check_refusal(const struct hosted_key *key, lic_error *error) {
+  const char *code = key->last.code;
+  if (text_equal(code, "LICENSE_KEY_UNKNOWN")) {
+    fail(error, code,
+         "The vendor no longer knows %s: the license key has been replaced. Ask your administrator for the new key, "
+         "and enter it.",
+         key->name);
+  } else if (text_equal(code, "SALE_ENDED")) {
+    fail(error, code, "The hosted seats of %s have ended. %s", key->name, key->last.message);
+  } else {
+    return true;
+  }
+  error->status = LIC_DENIED;
+  return false;
+}
+
+/** Without the lock. NULL after a failure. */
+static struct record *post_variable(lic_client *client, const struct hosted_key *key, lic_error *error) {
+  struct exchange exchange = {.path = "/v1/activate", .canceller = &key->canceller};
+  if (!activations_begin_request(&client->activations, client->hosted.variable.bytes, client->identity.host,
+                                 &exchange.body, error)) {
+    return NULL;
+  }
+  json_close(&exchange.body, '}');
+  bool is_answered = poster_exchange(client, &exchange, error);
+  struct record *record = is_answered ? record_parse(&exchange.answer) : NULL;
+  buffer_free(&exchange.answer);
+  if (record != NULL && record->is_hosted) return record;
+  if (is_answered) service_fail(client->activations.url.bytes, HOSTED_UNEXPECTED_ANSWER, error);
+  records_free(record);
+  return NULL;
+}
+
+static bool may_post_variable(const struct hosted_key *key, bool is_outdated, int64_t wall_ms) {
+  const struct last_attempt *last = &key->last;
+  if (!key->has_record) return wall_ms < last->at_ms || wall_ms >= last->at_ms + FIRST_RECORD_PAUSE_MS;
+  return is_outdated ? !last_attempt_is_paused(last, wall_ms) : !last_attempt_takes_hour(last, wall_ms);
+}
+
+/** Releases the lock meanwhile. Returns whether it has made a request. */
+static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is_outdated) {
+  int64_t wall_ms = client->clock.now.wall_ms;
+  if (!may_post_variable(key, is_outdated, wall_ms)) return false;
+  int64_t pause_ms = is_outdated ? hosted_record_next_pause_ms(&key->last, wall_ms) : key->last.pause_ms;
+  key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
+  lic_error error;
+  monitor_unlock(&client->monitor);
+  struct record *record = post_variable(client, key, &error);
+  client_lock(client);
+  bool is_done = record != NULL && (hosted_key_adopt(client, key, record) || fail_without_memory(&error));
+  records_free(record);
+  key->last.is_unsuccessful = !is_done;
+  if (is_done) return true;
+  log_add(&client->log, "request for %s failed: %s: %s", key->name, error.code, error.message);
+  // Without a record, the pause counts from the failure, and a request that was cut short does not count.
+  if (!key->has_record) key->last.at_ms = error.status == LIC_CANCELLED ? LONG_AGO_MS : client->clock.now.wall_ms;
+  if (error.status == LIC_CANCELLED) return false;
+  text_copy(key->last.code, sizeof key->last.code, error.code);
+  text_copy(key->last.message, sizeof key->last.message, error.message);
+  return true;
+}
+
+static bool pause_for(void *canceller, int64_t pause_ms) {
+  return waiting_pause(((lic_canceller *)canceller)->client, canceller, system_now().monotonic_ms + pause_ms);
+}
+
+/** Without the lock: waits while another process asks the service about the record. */
+static void await_other_process(const struct refresh_claim *claim) {
+  for (;;) {
+    struct last_attempt last = activations_attempt(claim->activations, claim->record);
+    if (!last_attempt_is_running(&last, claim->process_id, system_now().wall_ms)) return;
+    if (!claim->pause(claim->context, LOOK_EVERY_MS)) return;
+  }
+}
+
+/** Without the lock: takes over the record and the attempt, whichever process has written them. */
+static void read_result(lic_client *client, struct hosted_key *key) {
+  struct record *records = activations_read_hosted(&client->activations);
+  const struct record *record = records_find(records, key->id);
+  struct last_attempt last = {.at_ms = LONG_AGO_MS};
+  if (record != NULL) last = activations_attempt(&client->activations, record);
+  hosted_keys_read(client, NULL);
+  client_lock(client);
+  if (record != NULL && record_issued_ms(record) == key->issued_ms) key->last = last;
+  monitor_unlock(&client->monitor);
+  records_free(records);
+}
+
+/** Releases the lock meanwhile. Returns whether it has made a request. */
+static bool refresh_activation(lic_client *client, struct hosted_key *key, bool is_outdated) {
+  struct refresh_claim claim = {.activations = &client->activations, .pause = pause_for, .context = &key->canceller};
+  claim.at_ms = client->clock.now.wall_ms;
+  claim.is_outdated = is_outdated;
+  // Until the result is read, an earlier refusal must not pass for this request's.
+  if (is_outdated) key->last = (struct last_attempt){.at_ms = claim.at_ms, .is_unsuccessful = true};
+  lic_error ignored;
+  monitor_unlock(&client->monitor);
+  struct record *records = activations_read_hosted(&client->activations);
+  const struct record *record = claim.record = records_find(records, key->id);
+  bool is_taken = record != NULL && (is_outdated || record_is_due(record, claim.at_ms)) && refresh_claim_take(&claim);
+  if (is_taken) refresher_request(client, &claim, &key->canceller, &ignored);
+  if (!is_taken && is_outdated && record != NULL) await_other_process(&claim);
+  records_free(records);
+  read_result(client, key);
+  client_lock(client);
+  return is_taken && !atomic_get(&key->canceller.is_cancelled);
+}
+
+/** Anybody on the way can forge a refusal of the proof, so only the service's confirmation ends a call. */
+static bool explain_refusal(const struct triad *triad, struct call *call) {
+  return triad->engine.session.link == NULL && triad->refused_ms >= call->began_ms &&
+         !hosted_refresh_check_refusal(triad->key, &call->error);
+}
+
+static struct hosted_key *first_queued(const lic_client *client) {
+  struct hosted_key *key = client->hosted.first;
+  while (key != NULL && (key->is_running || !hosted_refresh_is_busy(key))) key = key->next;
+  return key;
+}
+
+static bool has_work(const lic_client *client) { return first_queued(client) != NULL; }
+
+static void work(lic_client *client) {
+  struct hosted_key *key = first_queued(client);
+  bool is_outdated = key->is_outdated;
+  key->is_due = key->is_outdated = false;
+  key->is_running = true;
+  atomic_set(&key->canceller.is_cancelled, false);
+  bool has_asked = (hosted_key_is_variable(key) ? refresh_variable : refresh_activation)(client, key, is_outdated);
+  // The answer also serves those who have wanted one meanwhile.
+  if (has_asked) key->is_due = key->is_outdated = false;
+  key->is_running = false;
+  hosted_key_end_calls(client, key, explain_refusal);
+  waker_wake(client->waker);
+}
+
+bool hosted_refresh_start(lic_client *client, struct hosted_key *key, lic_error *error) {
+  return worker_start(&key->worker, client, (struct job){has_work, work}, error);
+}
+
+void hosted_refresh_step(lic_client *client) {
+  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    if (triad->key == NULL) continue;
+    if (triad->engine.session.link != NULL) triad->reached_ms = client->clock.now.monotonic_ms;
+    int64_t refused_ms = servers_refused_access_ms(&triad->engine.servers);
+    if (refused_ms <= triad->refused_ms) continue;
+    triad->refused_ms = refused_ms;
+    hosted_refresh_outdated(client, triad->key);
+  }
+}
+
+void hosted_refresh_cancel(lic_client *client) {
+  for (struct hosted_key *key = client->hosted.first; key != NULL; key = key->next) {
+    if (!hosted_refresh_is_busy(key)) continue;
+    key->is_due = key->is_outdated = false;
+    if (!atomic_set(&key->canceller.is_cancelled, true)) client->poster.cancelled_ms = client->clock.now.monotonic_ms;
+    client_wake_waiters(client);
+  }
+}
+
+bool hosted_refresh_is_idle(const lic_client *client) {
+  const struct hosted_key *key = client->hosted.first;
+  while (key != NULL && !key->is_running && !key->worker.is_working) key = key->next;
+  return key == NULL;
+}
+
+void hosted_refresh_stop(lic_client *client) {
+  monitor_lock(&client->monitor);
+  struct hosted_key *first = client->hosted.first;
+  monitor_unlock(&client->monitor);
+  for (struct hosted_key *key = first; key != NULL; key = key->next) worker_stop(&key->worker);
+}

@@ -1,0 +1,137 @@
+#include "api/hosted_source.h"
+
+#include <string.h>
+
+#include "api/hosted_refresh.h"
+#include "base/failure.h"
+
+bool hosted_source_recall(lic_client *client, struct attempt *attempt) {
+  const struct hosted_key *key = attempt->key;
+  client_lock(client);
+  bool is_connected = key->triad != NULL && key->triad->engine.session.link != NULL;
+  if (client->clock.now.monotonic_ms < key->outage_until_ms && !is_connected) {
+    attempt->has_result = attempt->is_remembered = true;
+    attempt->error = key->outage;
+    attempt->triad = key->triad;
+    attempt->is_foreign = key->triad != NULL && key->triad->is_foreign;
+  }
+  monitor_unlock(&client->monitor);
+  return attempt->has_result;
+}
+
+struct key_wait {
+  const struct hosted_key *key;
+  const lic_canceller *canceller;
+};
+
+static bool is_wait_over(const lic_client *client, const void *subject) {
+  const struct key_wait *wait = subject;
+  lic_error ignored;
+  return !hosted_refresh_is_busy(wait->key) || !waiting_may_continue(client, wait->canceller, &ignored);
+}
+
+/** With the lock. */
+static void remember(const lic_client *client, const struct attempt *attempt) {
+  if (attempt->error.status == LIC_CANCELLED) return;
+  attempt->key->outage = attempt->error;
+  attempt->key->outage_until_ms =
+      attempt_is_unreached(attempt) ? client->clock.now.monotonic_ms + FAILING_MS : LONG_AGO_MS;
+}
+
+static bool fail_without_servers(const struct hosted_key *key, lic_error *error) {
+  const struct last_attempt *last = &key->last;
+  if (key->has_record) {
+    return fail(error, "ADDRESS_INVALID",
+                "The hosted seats of %s have no tls:// address, and this product connects only with TLS.", key->name);
+  }
+  fail(error, last->code[0] == '\0' ? "ACTIVATION_UNAVAILABLE" : last->code, "No hosted seats were found for %s. %s",
+       key->name, last->message);
+  if (error->status == LIC_FAILED && !failure_is(error, "SYSTEM")) error->status = LIC_DENIED;
+  return false;
+}
+
+bool hosted_source_prepare(const struct order *order, struct attempt *attempt) {
+  lic_client *client = order->client;
+  struct hosted_key *key = attempt->key;
+  attempt->triad = NULL;
+  if (!hosted_refresh_start(client, key, &attempt->error)) return false;
+  client_lock(client);
+  struct key_wait wait = {key, order->canceller};
+  if (!key->has_record) {
+    hosted_refresh_due(client, key);
+    client_await(client, is_wait_over, &wait, NEVER_MS);
+  } else if (client->clock.now.wall_ms >= key->refresh_at_ms && !order->is_repeated) {
+    hosted_refresh_due(client, key);
+    client_await(client, is_wait_over, &wait, lesser(key->awaited_until_ms, order->due_wait_until_ms));
+  }
+  if (waiting_may_continue(client, order->canceller, &attempt->error)) {
+    attempt->triad = key->triad;
+    attempt->edition = key->edition;
+    attempt->asked_ms = client->clock.now.monotonic_ms;
+    if (key->triad == NULL) {
+      fail_without_servers(key, &attempt->error);
+      remember(client, attempt);
+    }
+  }
+  monitor_unlock(&client->monitor);
+  return attempt->triad != NULL;
+}
+
+bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt, bool counts_access) {
+  if (attempt->triad == NULL || !attempt_is_unreached(attempt)) return false;
+  const struct hosted_key *key = attempt->key;
+  monitor_lock(&client->monitor);
+  bool is_changed = counts_access ? key->edition != attempt->edition : key->triad != attempt->triad;
+  bool may_repeat = !triad_was_reached(attempt->triad, attempt->asked_ms);
+  monitor_unlock(&client->monitor);
+  return is_changed && may_repeat;
+}
+
+static void explain_refused_proof(const struct hosted_key *key, const struct triad *triad, lic_error *error) {
+  if (key->last.is_unsuccessful) {
+    fail(error, "NO_SERVER", "The hosted server has refused %s, and the vendor's service could not say why. %s",
+         key->name, key->last.code[0] == '\0' ? "It has not answered yet." : key->last.message);
+    return;
+  }
+  fail(error, "NO_SERVER",
+       "The hosted server has refused %s, although the vendor's service has not refused it. Try again in a minute, and "
+       "tell the vendor if this lasts.",
+       key->name);
+  ways_advise_on_inspection(&triad->addresses.addresses[0], error);
+}
+
+/** With the lock: replaces NO_SERVER by what the servers and the service have said. */
+static void explain(struct attempt *attempt) {
+  const struct hosted_key *key = attempt->key;
+  const struct triad *triad = attempt->triad;
+  // The refusal of an earlier call may be over, as after a renewal, so it counts once the refresh has confirmed it.
+  if (!hosted_refresh_is_busy(key) && !hosted_refresh_check_refusal(key, &attempt->error)) return;
+  if (triad->refused_ms >= attempt->asked_ms) {
+    explain_refused_proof(key, triad, &attempt->error);
+    return;
+  }
+  const char *states = triad->failure.message;
+  fail(&attempt->error, "NO_SERVER", "The hosted seats are out of reach. %s%s The addresses are from %s.", states,
+       text_equal(strrchr(states, '.'), ".") ? "" : ".", key->name);
+}
+
+void hosted_source_conclude(lic_client *client, struct attempt *attempt) {
+  client_lock(client);
+  attempt->awaits_refresh = failure_is(&attempt->error, "NO_SERVER");
+  if (attempt->awaits_refresh) {
+    hosted_refresh_outdated(client, attempt->key);
+    explain(attempt);
+  }
+  // The failure of an earlier record says nothing about the present one.
+  if (attempt->edition == attempt->key->edition) remember(client, attempt);
+  monitor_unlock(&client->monitor);
+}
+
+void hosted_source_await(const struct order *order, struct attempt *attempt, int64_t until_ms) {
+  lic_client *client = order->client;
+  client_lock(client);
+  client_await(client, is_wait_over, &(struct key_wait){attempt->key, order->canceller}, until_ms);
+  if (waiting_may_continue(client, order->canceller, &attempt->error)) explain(attempt);
+  if (attempt->edition == attempt->key->edition) remember(client, attempt);
+  monitor_unlock(&client->monitor);
+}

@@ -1,0 +1,154 @@
+// The records and threads of hosted seats, while their address is out of reach. The conformance suite has a server.
+#include "api.h"
+#include "api/client.h"
+#include "hosted_service.h"
+
+enum { THREADS = 3 };
+
+struct service {
+  char record[SENTENCE_SIZE];
+  /** If it is set, the service refuses with this code. */
+  const char *refusal;
+  struct atomic requests;
+  lic_client *client;
+};
+
+static int32_t serve(void *context, lic_post *post) {
+  struct service *service = context;
+  atomic_add(&service->requests, 1);
+  CHECK_FOR(post->url, strstr(post->url, "/deactivate") == NULL);
+  if (strstr(post->url, "/activate") != NULL)
+    CHECK_FOR(post->body, strstr(post->body, "\"key\":\"KEY\"") && strstr(post->body, "\"hosted\":true"));
+  if (service->refusal == NULL) return answer_with(service->record, post);
+  char refusal[SENTENCE_SIZE];
+  text_format(refusal, sizeof refusal, "{\"error\":{\"code\":\"%s\",\"message\":\"No.\"}}", service->refusal);
+  answer_with(refusal, post);
+  return 403;
+}
+
+static void keep_service(void *context) { (void)context; }
+
+static lic_client *open_with(struct service *service) {
+  write_hosted_record(service->record, closed_port(), 1);
+  service->client = open_local((lic_options){
+      .activation = "https://vendor.example",
+      .post = serve,
+      .post_context = service,
+      .free_post_context = keep_service,
+  });
+  return service->client;
+}
+
+static lic_error expect_failure(lic_client *client, const char *code, const char *text) {
+  lic_request request = request_for("solve");
+  lic_seat *seat = NULL;
+  lic_error error;
+  request.fail_fast = 1;
+  lic_checkout(client, &request, &seat, &error);
+  CHECK_FOR(error.message, failure_is(&error, code) && strstr(error.message, text) != NULL);
+  CHECK_FOR(error.message, strstr(error.message, HOSTED_SECRET) == NULL);
+  return error;
+}
+
+static void count_hosted(void *count, const lic_activation *activation) {
+  CHECK(activation->is_hosted && !activation->is_running_out && activation->file_ends_at_ms == 0);
+  ++*(int *)count;
+}
+
+static int count_activations(lic_client *client) {
+  int count = 0;
+  CHECK(lic_list_activations(client, count_hosted, &count, NULL) == LIC_OK);
+  return count;
+}
+
+/** Moves the last attempt into the past, and returns its pause. */
+static int64_t let_pass(lic_client *client, int64_t ms) {
+  struct record *record = activations_read_hosted(&client->activations);
+  struct last_attempt last = activations_attempt(&client->activations, record);
+  last.at_ms -= ms;
+  activations_save_attempt(&client->activations, record, &last);
+  records_free(record);
+  return last.pause_ms;
+}
+
+static void deactivate_and_close(lic_client *client) {
+  CHECK(lic_deactivate(client, NULL, NULL, NULL) == LIC_OK && count_activations(client) == 0);
+  lic_close(client);
+}
+
+static void saves_the_known_fields(void) {
+  struct service service = {0};
+  lic_client *client = open_with(&service);
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK && count_activations(client) == 1);
+  struct record *record = activations_read_hosted(&client->activations);
+  CHECK(text_equal(record->stem, "hosted-H1") && json_member(&record->fields, "unknown") == NULL);
+  const struct json *origin = json_member(&record->fields, "service");
+  CHECK(json_is(origin, "url", "https://vendor.example"));
+  CHECK(json_includes(json_list(origin, "vendorKeys"), getenv("LIC_VENDOR_KEY")));
+  records_free(record);
+  deactivate_and_close(client);
+}
+
+static void expect_outage(void *client) { expect_failure(client, "NO_SERVER", "The hosted seats are out of reach."); }
+
+static void threads_share_a_refresh_whose_pause_doubles(void) {
+  struct service service = {0};
+  struct thread threads[THREADS];
+  lic_client *client = open_with(&service);
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  for (size_t i = 0; i < THREADS; i++) CHECK(thread_start(&threads[i], expect_outage, client));
+  for (size_t i = 0; i < THREADS; i++) thread_join(&threads[i]);
+  CHECK(atomic_get(&service.requests) == 2);
+  int64_t first_ms = let_pass(client, 10000);
+  expect_outage(client);
+  int64_t second_ms = let_pass(client, 0);
+  CHECK(atomic_get(&service.requests) == 3 && first_ms >= 8000 && first_ms <= 10000);
+  CHECK(second_ms > first_ms && second_ms <= 2 * first_ms);
+  deactivate_and_close(client);
+}
+
+static void follows_a_move_and_explains_refusals(void) {
+  struct service service = {0};
+  lic_client *client = open_with(&service);
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  int port = closed_port();
+  char address[NAME_SIZE];
+  text_format(address, sizeof address, "tls://127.0.0.1:%d", port);
+  write_hosted_record(service.record, port, 2);
+  expect_failure(client, "NO_SERVER", address);
+  service.refusal = "SALE_ENDED";
+  let_pass(client, 300000);
+  CHECK(expect_failure(client, "SALE_ENDED", "The hosted seats of activation H1 have ended. No.").status == LIC_DENIED);
+  service.refusal = "LICENSE_KEY_UNKNOWN";
+  let_pass(client, 300000);
+  expect_failure(client, "LICENSE_KEY_UNKNOWN", "for the new key");
+  service.refusal = NULL;
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK && let_pass(client, 0) == 0);
+  expect_outage(client);
+  deactivate_and_close(client);
+}
+
+static void takes_the_key_in_the_variable(void) {
+  struct service service = {0};
+  struct service refusing = {.refusal = "LICENSE_KEY_WRONG_KIND"};
+  set_key_variable(" KEY\n");
+  lic_client *client = open_with(&service);
+  open_with(&refusing);
+  set_key_variable("");
+  CHECK(count_activations(client) == 0 && atomic_get(&service.requests) == 0);
+  expect_failure(client, "NO_SERVER", "The addresses are from the key in ACME_LICENSE_KEY.");
+  expect_outage(client);
+  CHECK(count_activations(client) == 0 && atomic_get(&service.requests) == 2);
+  CHECK(expect_failure(refusing.client, refusing.refusal, "No hosted seats were found").status == LIC_DENIED);
+  expect_failure(refusing.client, refusing.refusal, "No hosted seats were found");
+  CHECK(atomic_get(&refusing.requests) == 1);
+  lic_close(refusing.client);
+  lic_close(client);
+}
+
+void test_hosted(void) {
+  saves_the_known_fields();
+  threads_share_a_refresh_whose_pause_doubles();
+  follows_a_move_and_explains_refusals();
+  takes_the_key_in_the_variable();
+}
