@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { dayMs, errorMessage } from '@lic/interfaces';
 import { vendor } from '@lic/support/fake-server';
+import * as z from 'zod';
 import type { Trace } from '../runner/trace.ts';
 import { frame, frameKinds } from './frames.ts';
 import type { Target } from './servers.ts';
@@ -25,6 +26,7 @@ interface ServiceRequest {
 type ServiceAnswer = 'record' | 'LICENSE_KEY_UNKNOWN' | 'SALE_ENDED' | 'outage';
 
 const randomText = (bytes: number): string => randomBytes(bytes).toString('base64url');
+const welcomeSchema = z.object({ t: z.literal('welcome'), nonce: z.string() });
 const refusal = { t: 'error', code: 'ACCESS_REFUSED', message: 'Access is refused.', retryable: true };
 
 /** A vendor's service with one hosted key, and the check of proofs in front of fake servers. */
@@ -85,8 +87,8 @@ export class FakeHosting implements Target, AsyncDisposable {
     this.served = server.addresses;
     const { write } = server;
     server.write = (socket, text) => {
-      const { t, nonce } = JSON.parse(text);
-      if (t !== 'welcome' || this.#admits(server, nonce)) return write(socket, text);
+      const welcome = welcomeSchema.safeParse(JSON.parse(text)).data;
+      if (welcome === undefined || this.#admits(server, welcome.nonce)) return write(socket, text);
       this.#trace.note('the next welcome is replaced by ACCESS_REFUSED');
       write(socket, JSON.stringify(refusal));
       socket.end(frame(frameKinds.end));
