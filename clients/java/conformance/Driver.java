@@ -284,6 +284,7 @@ final class Driver {
         .with("paidUntilMs", one.paidUntil().map(Instant::toEpochMilli).orElse(null))
         .with("fileEndsAtMs", one.fileEndsAt().map(Instant::toEpochMilli).orElse(null))
         .with("isRunningOut", one.isRunningOut())
+        .with("isHosted", one.isHosted())
         .with("problem", one.problem().orElse(null));
   }
 

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
+import { HostingVendor } from '@lic/support/hosting-vendor';
 import { builtJar, compileJava, missingForJava, shortRun } from '@lic/support/java-build';
 import { inRepository } from '@lic/support/repository';
 import { outputOf } from '@lic/support/shell';
@@ -30,5 +31,27 @@ describe.skipIf(missing !== '')(`the Java client${missing && ` (${missing})`}`, 
     const output = await outputOf([...site, 'java', ...shortRun, ...modules, '-cp', directory.path, 'Product']);
     expect(output).toBe('step 1\nstep 2\nstep 3\n');
     await triad.until('the seat is free', ({ grants }) => grants.length === 0, 30_000);
+  });
+
+  it("runs its README's program for hosted seats, with a typed key and with one in the variable", async () => {
+    await using directory = await TemporaryDirectory.make();
+    await using vendor = await HostingVendor.start([{ name: 'compare', version: '12.0', count: 1 }]);
+    const key = await vendor.sell('test', '1y');
+    const readme = readFileSync(join(sources, 'README.md'), 'utf8');
+    const [, program = ''] = /## Hosted seats.*?```java\n(.*?)```/s.exec(readme) ?? [];
+    const filled = program
+      .replace('ed25519:…', vendor.vendorKey)
+      .replace('https://keys.acme.example', vendor.officeUrl);
+    writeFileSync(directory.at('Hosted.java'), filled);
+    const jar = await builtJar();
+    await compileJava([directory.at('Hosted.java')], [jar], directory.path);
+    const home = ['env', `HOME=${directory.path}`, `XDG_CONFIG_HOME=${directory.at('config')}`];
+    const java = ['java', ...shortRun, '-cp', [jar, directory.path].join(delimiter), 'Hosted'];
+    const seat = 'a seat of Test from the server\n';
+
+    expect(await outputOf([...home, `ACME_LICENSE_KEY=${key}`, ...java])).toBe(seat);
+    expect(await outputOf([...home, ...java, key])).toBe(`hosted: true\n${seat}`);
+    await vendor.stopOffice();
+    expect(await outputOf([...home, ...java])).toBe(seat);
   });
 });

@@ -118,7 +118,8 @@ public final class LicenseClient implements AutoCloseable {
 
   /**
    * Takes one of a key's places for this machine, and saves its license, which the next checkout
-   * uses. Repeating it takes no further place.
+   * uses. Repeating it takes no further place. A key for hosted seats takes no place, and gives the
+   * addresses of their server instead.
    *
    * @param key the license key as the user has typed it
    * @return the activation
@@ -157,7 +158,8 @@ public final class LicenseClient implements AutoCloseable {
    * Releases this machine's place, and removes its files. Seats that are held stay.
    *
    * @param licenseId the activation's license
-   * @throws LicenseException as {@link #refresh}; {@code STORE_FAILED} if a file remains
+   * @throws LicenseException as {@link #refresh}; {@code STORE_FAILED} if a file remains, or if
+   *     this user can't remove the record, in which case nothing is released
    */
   public void deactivate(String licenseId) {
     activationCalls().deactivate(Arguments.given("licenseId", licenseId));
@@ -184,8 +186,8 @@ public final class LicenseClient implements AutoCloseable {
   }
 
   /**
-   * Takes seats of one feature: from the license directories, else from each setting, else from the
-   * trial.
+   * Takes seats of one feature: from the license directories, else from hosted seats, else from
+   * each setting, else from the trial.
    *
    * @param request the feature, the count, and how long to wait
    * @return the seats, until they are closed

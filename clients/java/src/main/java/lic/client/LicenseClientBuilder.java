@@ -247,10 +247,12 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Connects to license servers through an HTTP proxy, and also to the vendor's service unless that
-   * has an {@link #activationProxy}. The JVM's proxy settings are never used.
+   * Connects to license servers through an HTTP proxy, and also to the vendor's service and hosted
+   * seats unless those have an {@link #activationProxy}. The JVM's proxy settings never apply to a
+   * site's own servers.
    *
-   * @param url {@code http://[user:password@]host:port}, with percent-encoded credentials
+   * @param url {@code http://[user:password@]host:port}, where {@code %} with two hex digits stands
+   *     for a byte
    * @return this builder
    */
   public LicenseClientBuilder proxy(String url) {
@@ -259,9 +261,9 @@ public final class LicenseClientBuilder {
   }
 
   /**
-   * Connects only to the vendor's service through an HTTP proxy. Without this option and {@link
-   * #proxy}, the client follows {@code HTTPS_PROXY} and {@code NO_PROXY}, and connects directly if
-   * that proxy fails.
+   * Connects only to the vendor's service and to hosted seats through an HTTP proxy. Without this
+   * option and {@link #proxy}, the client follows {@code HTTPS_PROXY} and {@code NO_PROXY}, or else
+   * the JVM's {@link java.net.ProxySelector}, and connects directly if that proxy fails.
    *
    * @param url as for {@link #proxy}
    * @return this builder

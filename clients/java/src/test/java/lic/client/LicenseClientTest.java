@@ -105,7 +105,7 @@ class LicenseClientTest {
               () -> builder().servers(),
               () -> builder().user(""),
               () -> builder().proxy("https://proxy:3128"),
-              () -> builder().proxy("http://ann:100%@proxy:3128"),
+              () -> builder().proxy("http://ann:pw@proxy:3128/path"),
               () -> client.checkoutAll(COMPARE.orBorrowed(Path.of("unused"))),
               () -> builder().booking("short"),
               () -> builder().revokedServerKeys("ed25519:9jjZsEmT"),

@@ -28,6 +28,7 @@ public final class Desktop {
   public Setting fallback;
   public Path store;
   public URI activation;
+  public double controlWaitMs = 1;
   public Log log = Log.NONE;
 
   /** Everything is below this directory. */
@@ -46,7 +47,7 @@ public final class Desktop {
         fallback,
         identity,
         new Site(env, "Linux"),
-        1,
+        controlWaitMs,
         false,
         true,
         trial,

@@ -101,7 +101,7 @@ public final class FakeService implements AutoCloseable {
     }
   }
 
-  private void read(InputStream input) throws IOException {
+  static String readHead(InputStream input) throws IOException {
     var head = new StringBuilder();
     while (head.indexOf("\r\n\r\n") < 0) {
       int next = input.read();
@@ -110,9 +110,14 @@ public final class FakeService implements AutoCloseable {
       }
       head.append((char) next);
     }
+    return head.toString();
+  }
+
+  private void read(InputStream input) throws IOException {
+    String head = readHead(input);
     Matcher length = Pattern.compile("Content-Length: (\\d+)").matcher(head);
     byte[] body = input.readNBytes(length.find() ? Integer.parseInt(length.group(1)) : 0);
     lastBody = new String(body, StandardCharsets.UTF_8);
-    heads.add(head.toString());
+    heads.add(head);
   }
 }

@@ -16,6 +16,7 @@ import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.license.Trust;
 import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.ClientLogic;
@@ -50,13 +51,15 @@ public final class Engine implements GrantedSeat.Owner {
     threads.start("lic-client", this::run);
   }
 
-  /** Starts the thread. Throws {@code SYSTEM}. */
-  public static Engine start(List<Address> addresses, Options options, Threads threads) {
+  /** Starts the thread. Only hosted servers have {@code ways}. Throws {@code SYSTEM}. */
+  public static Engine start(
+      List<Address> addresses, HostedWays ways, Options options, Threads threads) {
     var random = new SecureRandom();
     return new Engine(
         threads,
         events -> {
-          var network = new TlsNetwork(options.proxy(), new Names(), events, threads);
+          var tls = new TlsNetwork(options.proxy(), new Names(), events, threads);
+          Connection.Network network = ways == null ? tls : ways.over(tls);
           var dialer =
               new Dialer(
                   network, new Trust(options.vendor()), Clocks.SYSTEM, random, options.log());
@@ -120,6 +123,21 @@ public final class Engine implements GrantedSeat.Owner {
       throw failed.error();
     }
     return (Call.Done) update;
+  }
+
+  /** Makes {@link #ask} throw this error, if it still waits for the call. */
+  public void fail(Call call, LicenseException error) {
+    post(() -> logic.fail(call, error));
+  }
+
+  /** Like {@link #fail}, unless a server may have got the call. */
+  public void failUnlessSent(Call call, LicenseException error) {
+    post(
+        () -> {
+          if (!call.wasSent()) {
+            logic.fail(call, error);
+          }
+        });
   }
 
   /** The seat of a grant that a checkout has obtained. */

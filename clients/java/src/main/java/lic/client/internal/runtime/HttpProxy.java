@@ -2,66 +2,51 @@ package lic.client.internal.runtime;
 
 import java.io.IOException;
 import java.net.Socket;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import lic.client.internal.servers.Address;
-import lic.client.internal.site.Site;
 
 /** An HTTP proxy that allows {@code CONNECT} to the servers, or to the vendor's service. */
 public final class HttpProxy {
+  private static final Pattern SCHEME = Pattern.compile("(?i)[a-z][a-z\\d+.-]*://");
   private static final Pattern URL =
-      Pattern.compile("(?i)http://(?:([^/]*)@)?([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5}))?/?");
+      Pattern.compile("(?i)(?:([^\\p{Cntrl}]*)@)?([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5})?)?/?");
+  private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
 
   final Address address;
-  private final String authorization;
 
-  /** Throws {@link IllegalArgumentException}. */
+  /** The bytes of {@code user:password} in base64, or null. */
+  final String credentials;
+
+  /** Throws {@link IllegalArgumentException}, whose message has the cause and quotes nothing. */
   public HttpProxy(String text) {
-    Matcher url = URL.matcher(text);
+    String value = text.strip();
+    Matcher scheme = SCHEME.matcher(value);
+    boolean hasScheme = scheme.lookingAt();
+    if (hasScheme && !scheme.group().equalsIgnoreCase("http://")) {
+      throw new IllegalArgumentException("only http:// proxies are supported");
+    }
+    Matcher url = URL.matcher(hasScheme ? value.substring(scheme.end()) : value);
     int port = url.matches() ? Integer.parseInt(Objects.requireNonNullElse(url.group(3), "80")) : 0;
     if (port < 1 || port > 65_535) {
-      throw new IllegalArgumentException("not the URL of a proxy");
+      throw new IllegalArgumentException("it is not http://[user:password@]host:port");
     }
     address = new Address("http", url.group(2), port);
-    authorization = url.group(1) == null ? "" : headerFor(url.group(1));
-  }
-
-  /** The proxy that the site's variables choose for a service, or null. */
-  static HttpProxy ofSite(Site site, Address service) {
-    String exempt = site.proxyVariable("no_proxy").stream().findFirst().orElse("");
-    if (Stream.of(exempt.toLowerCase(Locale.ROOT).split("[,\\s]+"))
-        .anyMatch(entry -> matches(entry, service))) {
-      return null;
-    }
-    for (String url : site.proxyVariable("https_proxy")) {
-      try {
-        return new HttpProxy(url.contains("://") ? url : "http://" + url);
-      } catch (IllegalArgumentException countsAsUnset) {
-        continue;
-      }
-    }
-    return null;
-  }
-
-  private static boolean matches(String entry, Address service) {
-    String name = entry.replaceFirst(":" + service.port() + "$", "").replaceFirst("^\\*?\\.", "");
-    String host = service.host().toLowerCase(Locale.ROOT);
-    return name.equals("*")
-        || host.equals("[" + entry + "]")
-        || !name.isEmpty() && ("." + host).endsWith("." + name);
+    String userInfo = Objects.requireNonNullElse(url.group(1), "");
+    credentials = userInfo.isEmpty() || userInfo.startsWith(":") ? null : encoded(userInfo);
   }
 
   /** Turns a connection to the proxy into one to the server. A limit of 0 is none. */
   void tunnel(Socket socket, Address server, int answerMsMax) throws IOException {
     String target = server.host() + ":" + server.port();
+    String authorization =
+        credentials == null ? "" : "Proxy-Authorization: Basic " + credentials + "\r\n";
     String request =
-        "CONNECT " + target + " HTTP/1.1\r\nHost: " + target + "\r\n" + authorization + "\r\n";
+        "CONNECT %s HTTP/1.1\r\nHost: %s\r\n%sUser-Agent: %s\r\n\r\n"
+            .formatted(target, target, authorization, VendorService.USER_AGENT);
     socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
     socket.setSoTimeout(answerMsMax);
     int status = HttpAnswer.statusOf(HttpAnswer.readHead(socket.getInputStream()));
@@ -71,13 +56,18 @@ public final class HttpProxy {
     socket.setSoTimeout(0);
   }
 
-  private static String headerFor(String userInfo) {
-    // The decoder is meant for forms, in which a plus sign is a space.
-    String credentials =
-        URLDecoder.decode(userInfo.replace("+", "%2B"), StandardCharsets.UTF_8)
-            + (userInfo.contains(":") ? "" : ":");
-    return "Proxy-Authorization: Basic "
-        + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8))
-        + "\r\n";
+  private static String encoded(String userInfo) {
+    // Each character of this text is one byte, since an escape need not stand for valid UTF-8.
+    String bytes =
+        new String(userInfo.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+    String decoded =
+        ESCAPE
+            .matcher(bytes)
+            .replaceAll(
+                escape ->
+                    Matcher.quoteReplacement(
+                        Character.toString(Integer.parseInt(escape.group(1), 16))));
+    String pair = userInfo.contains(":") ? decoded : decoded + ":";
+    return Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.ISO_8859_1));
   }
 }

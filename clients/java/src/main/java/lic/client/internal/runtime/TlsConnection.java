@@ -18,8 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
+import javax.net.ssl.SNIHostName;
+import javax.net.ssl.SNIServerName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import lic.client.LicenseException;
@@ -221,8 +224,21 @@ final class TlsConnection implements Connection {
       suites.retainAll(List.of(tls.getSupportedCipherSuites()));
       tls.setEnabledCipherSuites(suites.toArray(String[]::new));
     }
+    SSLParameters parameters = tls.getSSLParameters();
+    parameters.setServerNames(tlsNames(address.host()));
+    tls.setSSLParameters(parameters);
     tls.startHandshake();
     return tls;
+  }
+
+  /** Hosted seats are routed by this name. By itself, the JDK would send none without a dot. */
+  private static List<SNIServerName> tlsNames(String host) {
+    try {
+      boolean isIpAddress = host.matches("[\\d.]+|\\[.*");
+      return isIpAddress ? List.of() : List.of(new SNIHostName(host.replaceFirst("\\.$", "")));
+    } catch (IllegalArgumentException notAllowedInTls) {
+      return List.of();
+    }
   }
 
   private static SSLContext newContext() throws GeneralSecurityException {

@@ -13,6 +13,11 @@ import lic.client.internal.servers.Connection;
  */
 record TlsNetwork(HttpProxy proxy, Names names, Executor logic, Threads threads)
     implements Connection.Network {
+  /** The same network with another proxy, or with none. */
+  TlsNetwork through(HttpProxy other) {
+    return new TlsNetwork(other, names, logic, threads);
+  }
+
   @Override
   public Connection dial(Address address, Connection.Listener listener) {
     return TlsConnection.dial(address, listener, this);

@@ -23,12 +23,12 @@ public final class VendorService {
   /** The limit of an answer, and so of a record. */
   public static final int ANSWER_BYTES_MAX = 4 * 1024 * 1024;
 
+  static final String USER_AGENT = "lic-java";
+
   private static final int REQUEST_MS_MAX = 30_000;
   private static final int TARGET_CHARS_MAX = 200;
   private static final Pattern URL =
       Pattern.compile("(?i)(https?)://([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5}))?(/[^?#]*)?");
-  private static final Pattern LOOPBACK =
-      Pattern.compile("(?i)localhost|\\[::1]|127(\\.(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)){3}");
   private static final Set<String> REFUSALS =
       Set.of(
           "LICENSE_KEY_INVALID",
@@ -43,10 +43,10 @@ public final class VendorService {
   private final URI url;
   private final Address address;
 
-  /** Null for a direct connection. */
-  private final HttpProxy proxy;
+  /** The proxy that an option has named, or null. */
+  private final HttpProxy option;
 
-  private final boolean isProxyOfSite;
+  private final Site site;
   private final int requestMsMax;
   private final Set<HttpPost> pending = ConcurrentHashMap.newKeySet();
   private volatile boolean isClosed;
@@ -63,21 +63,21 @@ public final class VendorService {
     String scheme = parts.group(1).toLowerCase(Locale.ROOT);
     String port = Objects.requireNonNullElse(parts.group(3), scheme.equals("https") ? "443" : "80");
     address = new Address(scheme, parts.group(2), Integer.parseInt(port));
-    HttpProxy chosen = proxy == null ? HttpProxy.ofSite(site, address) : proxy;
-    this.proxy = LOOPBACK.matcher(address.host()).matches() ? null : chosen;
-    isProxyOfSite = proxy == null && this.proxy != null;
+    this.option = proxy;
+    this.site = site;
   }
 
-  /** Null for a direct connection. */
-  HttpProxy proxy() {
-    return proxy;
+  /** Each request chooses anew, since the system's proxy changes with the network. */
+  ProxyChoice chooseProxy() {
+    return ProxyChoice.of(option, site, address);
   }
 
   /** Returns the URL without its trailing slashes. Throws {@link IllegalArgumentException}. */
   public static URI parse(String text) {
     Matcher url = URL.matcher(text);
     if (url.matches()
-        && (url.group(1).equalsIgnoreCase("https") || LOOPBACK.matcher(url.group(2)).matches())) {
+        && (url.group(1).equalsIgnoreCase("https")
+            || ProxyChoice.LOOPBACK.matcher(url.group(2)).matches())) {
       int port = url.group(3) == null ? 1 : Integer.parseInt(url.group(3));
       if (port >= 1 && port <= 65_535) {
         return URI.create(text.replaceFirst("/+$", ""));
@@ -119,9 +119,13 @@ public final class VendorService {
 
   /** Returns the error for a missing or wrong answer. */
   public LicenseException unavailable(String cause) {
+    return unavailable(cause, "");
+  }
+
+  private LicenseException unavailable(String cause, String advice) {
     return new LicenseException(
         "ACTIVATION_UNAVAILABLE",
-        "The vendor's service at " + url + " can't be used: " + cause + ".");
+        "The vendor's service at " + url + " can't be used: " + cause + "." + advice);
   }
 
   /** Ends all requests, and refuses later ones. */
@@ -135,7 +139,7 @@ public final class VendorService {
         "\r\n",
         "POST " + URI.create(url.toASCIIString()).getRawPath() + path + " HTTP/1.1",
         "Host: " + url.getRawAuthority(),
-        "User-Agent: lic-java",
+        "User-Agent: " + USER_AGENT,
         "Accept: application/json",
         "Content-Type: application/json",
         "Content-Length: " + body.getBytes(StandardCharsets.UTF_8).length,
@@ -147,21 +151,29 @@ public final class VendorService {
   /** The site's proxy gets half of the time to lead to the service. */
   private HttpAnswer exchange(String request) {
     long sinceNanos = System.nanoTime();
+    ProxyChoice choice = chooseProxy();
+    HttpProxy proxy = choice.proxy();
     var first = new HttpPost(address, proxy, request);
     try {
-      return send(first, isProxyOfSite ? requestMsMax / 2 : requestMsMax, requestMsMax);
+      return send(first, choice.hasFallback() ? requestMsMax / 2 : requestMsMax, requestMsMax);
     } catch (IOException cause) {
       String why = cause.getMessage();
-      if (!isProxyOfSite || first.hasConnected()) {
+      if (!choice.hasFallback() || first.hasConnected()) {
         throw unavailable(
-            why + (proxy == null ? "" : " (through the proxy " + proxy.address + ")"));
+            why + (proxy == null ? "" : " (through the proxy " + proxy.address + ")"),
+            choice.advice());
       }
       long leftMs = requestMsMax - HttpPost.msSince(sinceNanos);
       try {
         return send(new HttpPost(address, null, request), leftMs, leftMs);
       } catch (IOException direct) {
         throw unavailable(
-            "through the proxy of HTTPS_PROXY, " + why + "; directly, " + direct.getMessage());
+            "through the proxy of "
+                + choice.origin()
+                + ", "
+                + why
+                + "; directly, "
+                + direct.getMessage());
       }
     }
   }

@@ -17,6 +17,8 @@ public record Address(String scheme, String host, int port) {
       Map.of("tls", 7411, "tcp", 7411, "wss", 7412, "ws", 7412);
   private static final int PORT_MAX = 65_535;
   private static final int SHOWN_CHARS_MAX = 80;
+  private static final String NEEDS_TLS =
+      "can't be used: this product connects only to tls:// addresses.";
   private static final Pattern ENTRY =
       Pattern.compile(
           "(?i)(?:([a-z]+)://)?(?:(\\d{0,9})@)?(?!\\d+(?:$|[:/]))(\\w[\\w.-]*|\\[[\\da-f:.]+])(?::(\\d{1,9}))?/?");
@@ -70,10 +72,22 @@ public record Address(String scheme, String host, int port) {
       }
     }
     if (addresses.isEmpty() && skipped != null) {
-      throw invalid(
-          skipped, source, "can't be used: this product connects only to tls:// addresses.");
+      throw invalid(skipped, source, NEEDS_TLS);
     }
     return List.copyOf(addresses.values());
+  }
+
+  /**
+   * Keeps those addresses of a hosted record that have TLS, whatever the others are. Throws {@code
+   * ADDRESS_INVALID} if there is none.
+   */
+  public static List<Address> servedIn(List<String> entries, String source) {
+    List<Address> served =
+        entries.stream().flatMap(entry -> parse(entry).stream()).filter(Address::isTls).toList();
+    if (served.isEmpty()) {
+      throw invalid(entries.get(0), source, NEEDS_TLS);
+    }
+    return served;
   }
 
   boolean isTls() {

@@ -17,6 +17,11 @@ public interface Connection {
 
     /** Looks up names in the background, since the resolver may be down at a failover. */
     default void prefetch(List<Address> addresses) {}
+
+    /** What each hello proves. It is null unless the servers are hosted. */
+    default Access access() {
+      return null;
+    }
   }
 
   /** The events of a connection, in their order. */
@@ -42,6 +47,12 @@ public interface Connection {
 
   /** Sends a text frame. */
   void send(String text);
+
+  /** Is told that the server's welcome has passed its checks. */
+  default void verified() {}
+
+  /** Is told that the server has refused the hello's proof. */
+  default void refused() {}
 
   /** Ends the connection in order, which releases a session's seats if their license says so. */
   void close();

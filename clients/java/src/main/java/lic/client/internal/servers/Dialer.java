@@ -57,15 +57,23 @@ public final class Dialer {
     network.prefetch(addresses);
   }
 
-  JsonObject hello() {
+  /** Only the record of hosted seats has their present addresses. */
+  boolean isHosted() {
+    return network.access() != null;
+  }
+
+  JsonObject hello(String certificateSha256) {
+    String nonce = Encodings.randomId(random, 32);
+    Access access = network.access();
     return JsonObject.EMPTY
         .with("t", "hello")
         .with("protocol", JsonObject.EMPTY.with("min", PROTOCOL).with("max", PROTOCOL))
-        .with("nonce", Encodings.randomId(random, 32))
+        .with("nonce", nonce)
         .with("agent", "lic-java " + Release.VERSION)
         .with("licenseHash", trust.licenseHash())
         .with("relay", true)
         .with("patient", true)
-        .with("receipt", receipt);
+        .with("receipt", receipt)
+        .with("access", access == null ? null : access.prove(nonce, certificateSha256));
   }
 }

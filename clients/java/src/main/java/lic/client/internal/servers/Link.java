@@ -83,7 +83,7 @@ public final class Link implements Connection.Listener {
   @Override
   public void secured(String shownSha256) {
     certificateSha256 = shownSha256;
-    JsonObject hello = dialer.hello();
+    JsonObject hello = dialer.hello(shownSha256);
     nonce = hello.text("nonce");
     send(hello);
   }
@@ -229,6 +229,13 @@ public final class Link implements Connection.Listener {
 
   private void greeted(ServerMessage message) {
     if (message.body() instanceof Body.Refusal refusal) {
+      if (refusal.code().equals("ACCESS_REFUSED")) {
+        connection.refused();
+        // The refusal is unsigned, so its text is not the vendor's word, and may repeat the proof.
+        throw new LicenseException(
+            refusal.code(),
+            "it serves hosted seats, and has accepted no license key from this client");
+      }
       throw new LicenseException(refusal.code(), refusal.message());
     }
     if (!(message.body() instanceof Body.Welcome body)) {
@@ -241,6 +248,7 @@ public final class Link implements Connection.Listener {
       throw new LicenseException(cause.code(), cause.getMessage(), Map.of("vendor", vendor));
     }
     welcome = message;
+    connection.verified();
     control = body.control();
     dialer.log.write("connected", "address", address, "state", control.state());
     controlSinceMs = clocks.now().monotonicMs();

@@ -310,6 +310,7 @@ public final class Servers {
       Address address = Address.parse(text).orElse(null);
       if (address != null
           && address.isTls()
+          && !dialer.isHosted()
           && (servers.size() < addressesMax || servers.containsKey(address.toString()))) {
         servers.putIfAbsent(address.toString(), new Server(address));
         learned.add(servers.get(address.toString()));

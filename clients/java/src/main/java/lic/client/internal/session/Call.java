@@ -166,6 +166,11 @@ public final class Call {
     return this;
   }
 
+  /** Whether a server may have got a call that has ended. */
+  public boolean wasSent() {
+    return wasSent;
+  }
+
   /** Whether a call that has failed may have been carried out nevertheless. */
   public boolean isInDoubt() {
     return wasSent && !wasAnswered;

@@ -140,6 +140,13 @@ final class Calls {
     }
   }
 
+  /** Fails a call, unless it has ended or not begun. */
+  void failIfAwaited(Call call, LicenseException error) {
+    if (awaited.contains(call)) {
+      fail(call, error);
+    }
+  }
+
   /** Fails the calls that try each address only once, if they began by this time. */
   void failFast(double beganByMs, Supplier<LicenseException> error) {
     for (Call call : List.copyOf(awaited)) {

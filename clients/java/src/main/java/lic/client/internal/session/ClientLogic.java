@@ -75,6 +75,11 @@ public final class ClientLogic {
     calls.abandon(call);
   }
 
+  /** Ends a call that is still awaited. Whatever it obtains is given back. */
+  public void fail(Call call, LicenseException error) {
+    calls.failIfAwaited(call, error);
+  }
+
   /** Gives a grant back with this call, unless the servers have ended it. */
   public void checkin(Holding holding, Call checkin) {
     if (calls.holdings.remove(holding, Seat.End.CHECKED_IN)) {

@@ -50,6 +50,12 @@ final class Account {
     return ids.isEmpty() ? name().equals("root") : ids.get(1).equals("0");
   }
 
+  /** Whether this is the effective user id. True where that is unknown. */
+  static boolean has(int uid) {
+    List<String> ids = ids("Uid:");
+    return ids.isEmpty() || ids.get(1).equals(Integer.toUnsignedString(uid));
+  }
+
   /** The JVM's properties describe the real user id, which may not be the effective one. */
   private static String field(String property, int index) {
     String known = System.getProperty(property, "?");

@@ -19,6 +19,7 @@ public enum Directories {
   OF_PRODUCT;
 
   private static final int OTHERS_WRITE = 0b010;
+  private static final int STICKY = 0x200;
 
   /** Creates a directory and its parents, unless they exist. */
   public void create(Path directory) throws IOException {
@@ -57,6 +58,21 @@ public enum Directories {
     if (attribute(directory, "uid") != 0 && Account.isRoot()) {
       throw new IOException("root saves nothing private in the directory of another user");
     }
+  }
+
+  /** Whether the permissions let this process remove a file. */
+  public static boolean mayRemove(Path file) {
+    Path directory = file.getParent();
+    // In a sticky directory, only root and the two owners may remove a file.
+    return Files.isWritable(directory)
+        && ((attribute(directory, "mode") & STICKY) == 0
+            || Account.isRoot()
+            || isOwn(file)
+            || isOwn(directory));
+  }
+
+  private static boolean isOwn(Path path) {
+    return Account.has(attribute(path, "uid"));
   }
 
   /** Whether this process is root's, and would create the directory inside another user's. */

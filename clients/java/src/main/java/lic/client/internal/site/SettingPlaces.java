@@ -65,10 +65,19 @@ public record SettingPlaces(Site site, String vendor) {
     return List.copyOf(files);
   }
 
+  /** The variable in which a job gets a hosted key. */
+  public String keyVariable() {
+    return vendorVariable("KEY");
+  }
+
+  private String vendorVariable(String ending) {
+    return vendor.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_')
+        + "_LICENSE_"
+        + ending;
+  }
+
   private List<String> variables() {
-    return List.of(
-        vendor.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_') + "_LICENSE_SERVERS",
-        GENERAL_VARIABLE);
+    return List.of(vendorVariable("SERVERS"), GENERAL_VARIABLE);
   }
 
   private void add(Setting.Origin origin, List<Setting> settings) {

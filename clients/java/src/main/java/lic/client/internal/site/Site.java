@@ -7,11 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * What the machine and its environment say: the directories, the user, the host, and a scheduler's
@@ -79,13 +77,10 @@ public record Site(Map<String, String> env, String osName) {
   }
 
   /**
-   * A variable in lower case, and then in upper case, if set. A setuid or setgid program has
-   * neither.
+   * Empty if the variable is missing, and in a setuid or setgid program, whose caller has set it.
    */
-  public List<String> proxyVariable(String name) {
-    return Stream.of(variable(name), variable(name.toUpperCase(Locale.ROOT)))
-        .filter(value -> !value.isEmpty() && !Account.isSetId())
-        .toList();
+  public String trustedVariable(String name) {
+    return variable(name).isEmpty() || Account.isSetId() ? "" : variable(name);
   }
 
   /** Empty if the user has none. */

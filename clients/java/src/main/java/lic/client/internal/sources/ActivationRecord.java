@@ -2,6 +2,7 @@ package lic.client.internal.sources;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import lic.client.LicenseException;
@@ -15,21 +16,29 @@ import lic.client.internal.site.FileNames;
  * @param directory null until it is saved
  */
 record ActivationRecord(
-    String text, JsonObject fields, LicenseChecks.Checked license, Path directory) {
+    String text, JsonObject fields, LicenseChecks.Checked license, Path directory)
+    implements Activated {
   private static final String ID = "[\\w.-]{1,128}";
 
   /** Whether an object has the fields of a record. The ids become parts of a file's name. */
   static boolean isWellFormed(JsonObject fields) {
-    Stream<String> times =
-        Stream.concat(
-            Stream.of("issuedAtMs", "refreshAtMs", "urgentAtMs"),
-            Stream.of("paidUntilMs", "fileEndsAtMs").filter(fields::has));
-    return Stream.of("license", "licenseId", "keyId", "hostId", "licensee", "token")
+    return hasCommonFields(fields)
+        && Stream.of("license", "keyId", "hostId")
+            .allMatch(name -> fields.value(name) instanceof String)
+        && fields.text("keyId").matches(ID)
+        && isWhole(fields.value("urgentAtMs"))
+        && (!fields.has("fileEndsAtMs") || isWhole(fields.value("fileEndsAtMs")));
+  }
+
+  /** Whether an object has the fields that a hosted record has too. */
+  static boolean hasCommonFields(JsonObject fields) {
+    return Stream.of("licenseId", "licensee", "token")
             .allMatch(name -> fields.value(name) instanceof String)
         && fields.text("licenseId").matches(ID)
-        && fields.text("keyId").matches(ID)
         && fields.text("token").matches("(?s).{1,1024}")
-        && times.map(fields::value).allMatch(ActivationRecord::isWhole);
+        && isWhole(fields.value("issuedAtMs"))
+        && isWhole(fields.value("refreshAtMs"))
+        && (!fields.has("paidUntilMs") || isWhole(fields.value("paidUntilMs")));
   }
 
   /** Whether a source has the name of a record's license. */
@@ -49,17 +58,8 @@ record ActivationRecord(
     return new ActivationRecord(text, fields, named, place);
   }
 
-  String id() {
-    return fields.text("licenseId");
-  }
-
   String fileName(String extension) {
     return "activated-" + id() + "." + fields.text("keyId") + "." + extension;
-  }
-
-  /** A time that is absent is infinite. */
-  double timeMs(String field) {
-    return fields.number(field, Double.POSITIVE_INFINITY);
   }
 
   boolean isUsable() {
@@ -81,6 +81,30 @@ record ActivationRecord(
         .map(FailedSource::error)
         .filter(error -> !isUsable() || error.code().equals("EXPIRED"))
         .findFirst();
+  }
+
+  /** Whether this record has denied a call something that a purchase could add. */
+  boolean lacksIn(List<FailedSource> tried) {
+    return tried.stream()
+        .filter(one -> one.name().equals(license.name()))
+        .map(FailedSource::error)
+        .anyMatch(
+            error ->
+                FailedSource.isNotLicensed(error)
+                    || error.code().matches("NO_SEATS|COUNT_TOO_HIGH"));
+  }
+
+  /** Whether both licenses have the same features, apart from their dates. */
+  boolean hasFeaturesOf(ActivationRecord other) {
+    return undatedFeatures().equals(other.undatedFeatures());
+  }
+
+  private List<Map<String, Object>> undatedFeatures() {
+    return license instanceof LicenseChecks.Usable usable
+        ? usable.license().file().objectsIfAny("features").stream()
+            .map(feature -> feature.without("startsAt", "expiresAt").toMap())
+            .toList()
+        : List.of();
   }
 
   private static boolean isWhole(Object value) {

@@ -2,8 +2,12 @@ package lic.client.internal.sources;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import lic.client.Activation;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
@@ -20,42 +24,51 @@ public final class Activations {
 
   final VendorService service;
   final ActivationRecords records;
+  final HostedRecords hosted;
   final Attempts attempts;
 
   private final Options options;
-  private final SourceList list;
+  private final RecordFiles files;
   private final Clocks clocks;
 
-  Activations(Options options, SourceList list, Clocks clocks) {
+  /** Lets held seats continue under a new record. */
+  private final Runnable onSaved;
+
+  Activations(Options options, LicenseChecks checks, Clocks clocks, Runnable onSaved) {
     this.options = options;
-    this.list = list;
     this.clocks = clocks;
-    records = list.records;
-    attempts = new Attempts(records, vendorKeys().get(0), clocks);
+    this.onSaved = onSaved;
+    files = new RecordFiles(options);
+    records = new ActivationRecords(options, checks, files);
+    hosted = new HostedRecords(options, files);
+    attempts = new Attempts(files, this::isPresent, vendorKeys().get(0), clocks);
     service = new VendorService(options.activation(), options.activationProxy(), options.site());
   }
 
   /** Returns the body of an activation for this machine. */
   public JsonObject request(String key) {
-    if (key.isEmpty() || key.getBytes(StandardCharsets.UTF_8).length > KEY_BYTES_MAX) {
-      throw new LicenseException(
-          "LICENSE_KEY_INVALID",
-          "A license key has 1 to " + KEY_BYTES_MAX + " bytes. Check what was typed.");
-    }
-    var machine = new Machine(options.site());
-    return JsonObject.EMPTY
-        .with("licActivation", 1)
-        .with("vendor", options.vendorName())
-        .with("key", key)
-        .with("hostId", machine.hostId())
-        .with("cardsVary", machine.doCardsVary())
-        .with("name", options.host())
-        .with("vendorKeys", vendorKeys());
+    return requestWithoutHostId(key).with(hostFields(new Machine(options.site())));
   }
 
-  /** Takes a place, and saves its record. */
+  /** Takes a place, or finds hosted seats, and saves the record. */
   public Activation activate(String key) {
-    ActivationRecord record = fetch("/v1/activate", request(key));
+    String answer = postActivation(key);
+    Activated record =
+        VendorService.objectIn(answer).has("kind", "hosted") ? addHosted(answer) : add(answer);
+    onSaved.run();
+    return describe(record);
+  }
+
+  private HostedRecord addHosted(String answer) {
+    HostedRecord record = hostedIn(answer);
+    hosted.add(record);
+    // The refusal of a replaced key must neither be reported nor delay a refresh.
+    attempts.update(record, last -> last.fields().has("atMs") ? Attempt.at(0) : null);
+    return record;
+  }
+
+  private ActivationRecord add(String answer) {
+    ActivationRecord record = records.parse(answer).orElseThrow(this::noLicense);
     if (record.license() instanceof FailedSource failed
         && failed.error().code().equals("LICENSE_TERM_UNSUPPORTED")
         && records.isOfThisHost(record)
@@ -66,19 +79,22 @@ public final class Activations {
     records.add(checked(record));
     // The service may repeat a record whose refresh has failed.
     attempts.update(
-        record, last -> last.fields().has("issuedAtMs") ? Attempt.at(last.atMs()) : null);
-    list.updateEditions();
-    return describe(record);
+        record,
+        last ->
+            last.fields().has("issuedAtMs") || last.fields().has("pauseMs")
+                ? Attempt.at(last.atMs())
+                : null);
+    return record;
   }
 
   /** Returns the activations by license id. */
   public List<Activation> current() {
-    return records.read().stream().map(this::describe).toList();
+    return all().stream().map(this::describe).toList();
   }
 
   /** Refreshes each activation, and then throws the first error that counts. */
   public List<Activation> refresh() {
-    List<ActivationRecord> all = chosen(null);
+    List<Activated> all = chosen(null);
     List<LicenseException> errors = errorsOf(all, one -> refreshOne(one, clocks.now().wallMs()));
     if (errors.size() < all.size()) {
       errors.removeIf(Attempt::isFinalRefusal);
@@ -89,7 +105,9 @@ public final class Activations {
 
   /** Releases one place, or all if the id is null. */
   public void deactivate(String licenseId) {
-    throwFirst(errorsOf(chosen(licenseId), this::release));
+    List<Activated> chosen = chosen(licenseId);
+    chosen.forEach(one -> files.checkRemovable(one.id()));
+    throwFirst(errorsOf(chosen, this::release));
   }
 
   List<ActivationRecord> spent() {
@@ -101,19 +119,41 @@ public final class Activations {
         && !attempts.read(record).isRefused();
   }
 
-  /** Makes the request, and writes its result as the attempt that began at {@code atMs}. */
-  void refreshOne(ActivationRecord old, double atMs) {
-    ActivationRecord record;
+  /** Returns the record for a hosted key, and saves nothing. */
+  HostedRecord redeem(String key) {
+    return hostedIn(service.post("/v1/activate", requestWithoutHostId(key)));
+  }
+
+  /**
+   * Makes an automatic request if the last attempt allows that under its lock. The attempt has its
+   * result.
+   *
+   * @param pause gives the last attempt the pause that follows this request
+   */
+  boolean requestIf(Activated old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
+    double atMs = clocks.now().wallMs();
+    if (!attempts.update(
+        old,
+        last -> isFree.test(last) ? pause.apply(last).next(old, atMs, Attempt.running()) : null)) {
+      return false;
+    }
     try {
-      var machine = new Machine(options.site());
-      JsonObject body = tokenOf(old).with("vendorKeys", vendorKeys());
-      if (machine.knownId().isPresent()) {
-        body = body.with("hostId", machine.hostId()).with("cardsVary", machine.doCardsVary());
+      refreshOne(old, atMs);
+    } catch (LicenseException cause) {
+      if (isCutShort(cause)) {
+        attempts.update(
+            old,
+            last -> last.atMs() == (long) atMs ? last.next(old, atMs, JsonObject.EMPTY) : null);
       }
-      record = checked(fetch("/v1/refresh", body));
-      if (!record.id().equals(old.id())) {
-        throw service.unavailable("it answered with another license");
-      }
+    }
+    return true;
+  }
+
+  /** Makes the request, and writes its result as the attempt that began at {@code atMs}. */
+  private void refreshOne(Activated old, double atMs) {
+    Activated record;
+    try {
+      record = fetchNext(old);
     } catch (LicenseException cause) {
       if (!isCutShort(cause)) {
         attempts.update(old, last -> last.next(old, atMs, Attempt.failure(cause)));
@@ -122,16 +162,91 @@ public final class Activations {
       throw cause;
     }
     try {
-      records.replace(old, record);
+      if (record instanceof HostedRecord next) {
+        hosted.replace((HostedRecord) old, next);
+      } else {
+        records.replace((ActivationRecord) old, (ActivationRecord) record);
+      }
     } catch (LicenseException cause) {
       options.log().write("refresh kept in memory", "reason", cause.getMessage());
     }
-    list.updateEditions();
-    attempts.update(record, last -> Attempt.at(atMs));
+    onSaved.run();
+    boolean endsPause =
+        record instanceof ActivationRecord file && !file.hasFeaturesOf((ActivationRecord) old);
+    attempts.update(record, last -> endsPause ? Attempt.at(atMs) : last.succeeded(atMs));
   }
 
-  private ActivationRecord fetch(String path, JsonObject body) {
-    return records.parse(service.post(path, body)).orElseThrow(this::noLicense);
+  private Activated fetchNext(Activated old) {
+    JsonObject body = tokenOf(old).with("vendorKeys", vendorKeys());
+    Activated record;
+    if (old instanceof HostedRecord) {
+      record = hostedIn(service.post("/v1/refresh", body));
+    } else {
+      var machine = new Machine(options.site());
+      String answer =
+          service.post(
+              "/v1/refresh", machine.knownId().isPresent() ? body.with(hostFields(machine)) : body);
+      record = checked(records.parse(answer).orElseThrow(this::noLicense));
+    }
+    if (!record.id().equals(old.id())) {
+      throw service.unavailable("it answered with another license");
+    }
+    return record;
+  }
+
+  /** Posts a key also without a host id, since a hosted key needs none. */
+  private String postActivation(String key) {
+    JsonObject request = requestWithoutHostId(key);
+    JsonObject host;
+    try {
+      host = hostFields(new Machine(options.site()));
+    } catch (LicenseException noHostId) {
+      return postWithoutHostId(request, noHostId);
+    }
+    return service.post("/v1/activate", request.with(host));
+  }
+
+  private String postWithoutHostId(JsonObject request, LicenseException noHostId) {
+    try {
+      return service.post("/v1/activate", request);
+    } catch (LicenseException cause) {
+      if (isCutShort(cause)) {
+        throw cause;
+      } else if (cause.code().equals("LICENSE_KEY_WRONG_KIND")) {
+        throw noHostId;
+      }
+      // The key's kind is unknown, and no retry would help a desktop's key.
+      throw new LicenseException(
+          noHostId.code(),
+          noHostId.getMessage() + " A key for hosted seats needs no host id. " + cause.getMessage(),
+          noHostId.details());
+    }
+  }
+
+  private JsonObject requestWithoutHostId(String key) {
+    if (key.isEmpty() || key.getBytes(StandardCharsets.UTF_8).length > KEY_BYTES_MAX) {
+      throw new LicenseException(
+          "LICENSE_KEY_INVALID",
+          "A license key has 1 to " + KEY_BYTES_MAX + " bytes. Check what was typed.");
+    }
+    return JsonObject.EMPTY
+        .with("licActivation", 1)
+        .with("vendor", options.vendorName())
+        .with("key", key)
+        .with("name", options.host())
+        .with("vendorKeys", vendorKeys())
+        .with("hosted", true);
+  }
+
+  private static JsonObject hostFields(Machine machine) {
+    return JsonObject.EMPTY
+        .with("hostId", machine.hostId())
+        .with("cardsVary", machine.doCardsVary());
+  }
+
+  private HostedRecord hostedIn(String answer) {
+    return HostedRecord.parse(answer, null)
+        .orElseThrow(() -> service.unavailable("its answer is no record of hosted seats"));
   }
 
   private ActivationRecord checked(ActivationRecord record) {
@@ -147,7 +262,13 @@ public final class Activations {
     return service.unavailable("its answer is no license for this machine");
   }
 
-  private void release(ActivationRecord record) {
+  private void release(Activated record) {
+    if (record instanceof HostedRecord) {
+      // The service need not be told, since it records no machines.
+      attempts.forget(record.id());
+      hosted.remove(record.id());
+      return;
+    }
     String answer = service.post("/v1/deactivate", tokenOf(record));
     if (!VendorService.objectIn(answer).has("isReleased", true)) {
       throw service.unavailable("its answer does not confirm the release");
@@ -156,8 +277,20 @@ public final class Activations {
     records.remove(record.id());
   }
 
-  private List<ActivationRecord> chosen(String id) {
-    var chosen = records.read().stream().filter(one -> id == null || one.id().equals(id)).toList();
+  private List<Activated> all() {
+    return Stream.<Activated>concat(records.read().stream(), hosted.read().stream())
+        .sorted(Comparator.comparing(Activated::id))
+        .toList();
+  }
+
+  private boolean isPresent(Activated record) {
+    return record instanceof HostedRecord
+        ? hosted.hasKeyOf(record)
+        : records.find(record.id()).isPresent();
+  }
+
+  private List<Activated> chosen(String id) {
+    var chosen = all().stream().filter(one -> id == null || one.id().equals(id)).toList();
     if (chosen.isEmpty()) {
       throw new LicenseException(
           "NOT_ACTIVATED", "This machine has no " + (id == null ? "" : "such ") + "activation.");
@@ -166,9 +299,9 @@ public final class Activations {
   }
 
   private static List<LicenseException> errorsOf(
-      List<ActivationRecord> chosen, Consumer<ActivationRecord> action) {
+      List<Activated> chosen, Consumer<Activated> action) {
     var errors = new ArrayList<LicenseException>();
-    for (ActivationRecord record : chosen) {
+    for (Activated record : chosen) {
       try {
         action.accept(record);
       } catch (LicenseException cause) {
@@ -184,27 +317,30 @@ public final class Activations {
     }
   }
 
-  private Activation describe(ActivationRecord record) {
+  private Activation describe(Activated record) {
     double paidUntilMs = record.timeMs("paidUntilMs");
     double fileEndsAtMs = record.timeMs("fileEndsAtMs");
     Attempt attempt = attempts.read(record);
     double nowMs = clocks.now().wallMs();
-    boolean isUrgent = record.isSpent(nowMs) || nowMs >= record.timeMs("urgentAtMs");
+    boolean isUrgent =
+        record instanceof ActivationRecord file
+            && (file.isSpent(nowMs) || nowMs >= file.timeMs("urgentAtMs"));
     return new Activation(
         record.id(),
         record.fields().text("licensee"),
         Dates.instantIfEver(paidUntilMs),
         Dates.instantIfEver(fileEndsAtMs),
         isUrgent && fileEndsAtMs < paidUntilMs && !attempt.isRefused(),
-        attempt.problem(nowMs));
+        attempt.problem(nowMs),
+        record instanceof HostedRecord);
   }
 
   private List<String> vendorKeys() {
     return options.vendor().keys().stream().map(VerifyingKey::id).toList();
   }
 
-  private static JsonObject tokenOf(ActivationRecord record) {
-    return JsonObject.EMPTY.with("token", record.fields().text("token"));
+  private static JsonObject tokenOf(Activated record) {
+    return JsonObject.EMPTY.with("token", record.token());
   }
 
   /** These errors say nothing about the service. */

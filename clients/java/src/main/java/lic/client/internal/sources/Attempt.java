@@ -14,10 +14,17 @@ record Attempt(JsonObject fields) {
 
   private static final double HOUR_MS = 3_600_000;
   private static final double RUNNING_MS_MAX = 40_000;
+  private static final double DENIAL_PAUSE_MS_MIN = 60_000;
+  private static final double OUTAGE_PAUSE_MS_MIN = 10_000;
+  private static final double OUTAGE_PAUSE_MS_MAX = 300_000;
+
+  /** The jitter makes a pause shorter by up to this fraction. */
+  private static final double JITTER = 0.2;
+
   private static final Set<String> FINAL_REFUSALS =
       Set.of("SALE_ENDED", "MACHINE_RELEASED", "LICENSE_KEY_UNKNOWN");
 
-  /** An attempt that has succeeded. */
+  /** An attempt that has succeeded, without a pause. */
   static Attempt at(double atMs) {
     return new Attempt(JsonObject.EMPTY.with("atMs", (long) atMs));
   }
@@ -26,6 +33,7 @@ record Attempt(JsonObject fields) {
   static Attempt parse(JsonObject fields) {
     boolean isWellFormed =
         fields.value("atMs") instanceof Number
+            && (!fields.has("pauseMs") || fields.value("pauseMs") instanceof Number)
             && Stream.of("processId", "code", "message", "refusal")
                 .allMatch(name -> !fields.has(name) || fields.value(name) instanceof String);
     return new Attempt(isWellFormed ? fields : JsonObject.EMPTY);
@@ -35,12 +43,47 @@ record Attempt(JsonObject fields) {
     return FINAL_REFUSALS.contains(error.code());
   }
 
-  /** Returns only the time if the attempt was made for another record. */
-  Attempt of(ActivationRecord record) {
+  /** Returns only the time and the pause if the attempt was made for another record. */
+  Attempt of(Activated record) {
     return fields.value("issuedAtMs") instanceof Number issuedAtMs
             && issuedAtMs.doubleValue() == record.timeMs("issuedAtMs")
         ? this
-        : new Attempt(JsonObject.EMPTY.with("atMs", fields.value("atMs")));
+        : new Attempt(
+            JsonObject.EMPTY
+                .with("atMs", fields.value("atMs"))
+                .with("pauseMs", fields.value("pauseMs")));
+  }
+
+  /** Returns an attempt that has succeeded. It keeps the pause. */
+  Attempt succeeded(double atMs) {
+    return new Attempt(at(atMs).fields.with("pauseMs", fields.value("pauseMs")));
+  }
+
+  /** Whether a denial, or a failure of hosted seats, may cause a request. */
+  boolean isFree(double nowMs) {
+    return nowMs >= atMs() + pauseMs(nowMs) && !isRunning(nowMs) || atMs() > nowMs;
+  }
+
+  /** Returns this attempt with the pause after the next request for a desktop's denial. */
+  Attempt pausedForDenial(double nowMs) {
+    return paused(Math.min(Math.max(2 * pauseMs(nowMs), DENIAL_PAUSE_MS_MIN), HOUR_MS));
+  }
+
+  /** Likewise for a failure of hosted seats. {@code random} is from 0 to 1. */
+  Attempt pausedForOutage(double nowMs, double random) {
+    double lastMs = takesHour(nowMs) ? pauseMs(nowMs) : 0;
+    // The last pause has its own jitter, which must not add up with this one.
+    double fullMs = OUTAGE_PAUSE_MS_MIN;
+    while (fullMs < 2 * lastMs && fullMs < OUTAGE_PAUSE_MS_MAX) {
+      fullMs *= 2;
+    }
+    return paused(Math.min(fullMs, OUTAGE_PAUSE_MS_MAX) * (1 - JITTER * random));
+  }
+
+  /** The error of the request, if it has failed. */
+  Optional<LicenseException> error() {
+    return Optional.ofNullable(fields.text("code", null))
+        .map(code -> new LicenseException(code, fields.text("message", "")));
   }
 
   double atMs() {
@@ -72,9 +115,12 @@ record Attempt(JsonObject fields) {
         fields.text("code", isLate ? "ACTIVATION_UNAVAILABLE" : fields.text("refusal", null)));
   }
 
-  /** Returns an attempt in a state, which is empty if it was cut short. It keeps the refusal. */
-  Attempt next(ActivationRecord record, double atMs, JsonObject state) {
-    JsonObject kept = at(atMs).fields.with("refusal", fields.value("refusal"));
+  /**
+   * Returns an attempt in a state, which is empty if it was cut short. It keeps the refusal and the
+   * pause.
+   */
+  Attempt next(Activated record, double atMs, JsonObject state) {
+    JsonObject kept = succeeded(atMs).fields.with("refusal", fields.value("refusal"));
     return new Attempt(kept.with("issuedAtMs", (long) record.timeMs("issuedAtMs")).with(state));
   }
 
@@ -87,5 +133,13 @@ record Attempt(JsonObject fields) {
         .with("code", error.code())
         .with("message", error.getMessage())
         .with("refusal", isFinalRefusal(error) ? error.code() : null);
+  }
+
+  private double pauseMs(double nowMs) {
+    return atMs() <= nowMs ? fields.number("pauseMs", 0) : 0;
+  }
+
+  private Attempt paused(double pauseMs) {
+    return new Attempt(fields.with("pauseMs", (long) pauseMs));
   }
 }

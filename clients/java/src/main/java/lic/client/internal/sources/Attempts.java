@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import lic.client.internal.local.DraftLock;
@@ -15,20 +16,22 @@ import lic.client.internal.time.Clocks;
 
 /** Keeps the last attempt of each activation in the user's directory, or else in memory. */
 final class Attempts {
-  private final ActivationRecords records;
+  private final RecordFiles files;
+  private final Predicate<Activated> isPresent;
   private final String keyId;
   private final Clocks clocks;
   private final Map<String, Attempt> unsaved = new ConcurrentHashMap<>();
 
-  Attempts(ActivationRecords records, String keyId, Clocks clocks) {
-    this.records = records;
+  Attempts(RecordFiles files, Predicate<Activated> isPresent, String keyId, Clocks clocks) {
+    this.files = files;
+    this.isPresent = isPresent;
     this.keyId = keyId;
     this.clocks = clocks;
   }
 
   /** Needs no lock. */
-  Attempt read(ActivationRecord record) {
-    String text = records.ofUser == null ? "" : ActivationRecords.textOf(pathOf(record));
+  Attempt read(Activated record) {
+    String text = files.ofUser == null ? "" : RecordFiles.textOf(pathOf(record));
     Attempt saved = Attempt.parse(VendorService.objectIn(text));
     Attempt own = unsaved.getOrDefault(record.id(), saved);
     boolean isOutdated = own.atMs() < saved.atMs() && saved.atMs() <= clocks.now().wallMs();
@@ -40,11 +43,11 @@ final class Attempts {
    * removed. {@code change} may be called several times, and returns null to change nothing.
    * Returns whether the attempt was changed.
    */
-  boolean update(ActivationRecord record, UnaryOperator<Attempt> change) {
+  boolean update(Activated record, UnaryOperator<Attempt> change) {
     var next = new AtomicReference<Attempt>();
     Supplier<byte[]> decide =
         () -> {
-          next.set(records.find(record.id()).isEmpty() ? null : change.apply(read(record)));
+          next.set(isPresent.test(record) ? change.apply(read(record)) : null);
           return next.get() == null
               ? null
               : next.get().fields().toString().getBytes(StandardCharsets.UTF_8);
@@ -63,13 +66,13 @@ final class Attempts {
     unsaved.remove(id);
   }
 
-  private boolean save(ActivationRecord record, Supplier<byte[]> content) {
-    if (records.ofUser == null) {
+  private boolean save(Activated record, Supplier<byte[]> content) {
+    if (files.ofUser == null) {
       return false;
     }
     boolean isInterrupted = Thread.interrupted();
     try {
-      Directories.createOwn(records.ofUser);
+      Directories.createOwn(files.ofUser);
       return new DraftLock(pathOf(record), clocks).replace(content);
     } catch (IOException | InterruptedException cause) {
       isInterrupted |= cause instanceof InterruptedException;
@@ -81,7 +84,7 @@ final class Attempts {
     }
   }
 
-  private Path pathOf(ActivationRecord record) {
-    return records.ofUser.resolve("activated-" + record.id() + "." + keyId + ".attempt");
+  private Path pathOf(Activated record) {
+    return files.ofUser.resolve("activated-" + record.id() + "." + keyId + ".attempt");
   }
 }

@@ -75,7 +75,23 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
 
   /** Whether no trusted server has answered. */
   boolean isOutage() {
-    return error.code().equals("NO_SERVER") || error.code().equals("SERVER_NOT_TRUSTED");
+    return error.code().equals("NO_SERVER")
+        || error.code().equals("SERVER_NOT_TRUSTED")
+        || isKeyFailure(error);
+  }
+
+  /** Whether the vendor's service keeps the client from hosted seats. */
+  static boolean isKeyFailure(LicenseException error) {
+    return error.code().matches("LICENSE_KEY_.*|SALE_ENDED|ACTIVATION_UNAVAILABLE");
+  }
+
+  static boolean isNotLicensed(LicenseException error) {
+    return error.code().matches("UNKNOWN_FEATURE|VERSION_NOT_LICENSED|RELEASE_NOT_COVERED");
+  }
+
+  /** Whether the servers are another vendor's. */
+  boolean isForeign() {
+    return isServer() && trialUse == TrialUse.MAY_START && !isNotLicensed(error);
   }
 
   boolean isServer() {
@@ -87,8 +103,7 @@ record FailedSource(Source name, LicenseException error, TrialUse trialUse)
   }
 
   private int rank() {
-    if (isServer() && trialUse == TrialUse.MAY_START) {
-      // The servers are another vendor's.
+    if (isForeign()) {
       return -1;
     }
     return switch (error.code()) {

@@ -1,17 +1,15 @@
 package lic.client.internal.sources;
 
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
-import lic.client.internal.json.JsonObject;
-import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.time.Clocks;
 
@@ -22,22 +20,19 @@ import lic.client.internal.time.Clocks;
 final class Refresher {
   static final long CHECK_MS = 600_000;
   private static final long RETRY_MS = 10_000;
-  private static final long POLL_MS = 100;
 
-  /** An automatic refresh. Calls that were not denied wait for it until a monotonic time. */
-  private record Flight(double awaitedUntilMs, CountDownLatch done) {}
+  /** How long a denied call waits for a purchase to show. */
+  private static final long PURCHASE_WAIT_MS = 1000;
 
   final Activations activations;
   private final ActivationRecords records;
   private final Attempts attempts;
   private final Clocks clocks;
-  private final Threads threads;
   private final long checkMs;
   private final AtomicBoolean isChecking = new AtomicBoolean();
-  private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** The running flights, by license id. */
-  private final Map<String, Flight> flights = new ConcurrentHashMap<>();
+  /** The keys are license ids. */
+  private final Flights flights;
 
   /** When a request was last seen to end, monotonic, by license id. */
   private final Map<String, Double> endedAtMs = new ConcurrentHashMap<>();
@@ -45,21 +40,23 @@ final class Refresher {
   Refresher(Activations activations, Clocks clocks, Threads threads, long checkMs) {
     this.activations = activations;
     this.clocks = clocks;
-    this.threads = threads;
+    flights = new Flights(clocks, threads);
     this.checkMs = checkMs;
     records = activations.records;
     attempts = activations.attempts;
   }
 
-  /** Refreshes what is due, and waits briefly for this client's own requests. */
-  void beforeCall() {
+  /**
+   * Refreshes what is due, and waits briefly for this client's own requests. Returns the ids whose
+   * refresh this call has begun.
+   */
+  Set<String> beforeCall() {
     if (isChecking.compareAndSet(false, true)) {
-      isChecking.set(start(() -> Threads.despiteFullHeap(this::keepChecking)));
+      isChecking.set(flights.start(() -> Threads.despiteFullHeap(this::keepChecking)));
     }
-    beginDue();
-    for (Flight flight : flights.values()) {
-      await(flight, flight.awaitedUntilMs - clocks.now().monotonicMs());
-    }
+    Set<String> begun = beginDue();
+    flights.awaitAll();
+    return begun;
   }
 
   /** Waits for the refresh of records that have denied a call. Returns whether one was replaced. */
@@ -68,45 +65,59 @@ final class Refresher {
     awaitWhole(spent);
     for (ActivationRecord record : spent) {
       if (endedAtMs.getOrDefault(record.id(), recentMs) <= recentMs) {
-        begin(record, 0, () -> followOrRequest(record));
+        flights.begin(record.id(), 0, () -> followOrRequest(record));
       }
     }
     awaitWhole(spent);
-    List<String> texts = records.read().stream().map(ActivationRecord::text).toList();
-    return spent.stream().anyMatch(one -> !texts.contains(one.text()));
+    return isAnyReplaced(spent);
+  }
+
+  /**
+   * Refreshes records that lack what a call wants, since the user may just have bought it. Returns
+   * whether one was replaced.
+   *
+   * @param refreshed the ids for which the call has made a request already
+   */
+  boolean lookForPurchase(List<ActivationRecord> lacking, Set<String> refreshed) {
+    double untilMs = clocks.now().monotonicMs() + PURCHASE_WAIT_MS;
+    Predicate<Attempt> isFree = last -> last.isFree(wallMs());
+    var begun = new ArrayList<String>();
+    for (ActivationRecord record : lacking) {
+      Runnable request = () -> requestIf(record, isFree, last -> last.pausedForDenial(wallMs()));
+      if (!refreshed.contains(record.id())
+          && isFree.test(attempts.read(record))
+          && flights.begin(record.id(), 0, request)) {
+        begun.add(record.id());
+      }
+    }
+    begun.forEach(id -> flights.await(id, untilMs));
+    return !lacking.isEmpty() && isAnyReplaced(lacking);
   }
 
   /** Cuts all requests short. Returns the waits until their attempts say so. */
   List<Runnable> beginClose() {
-    closed.countDown();
+    List<Runnable> waits = flights.beginClose();
     activations.service.close();
-    return flights.values().stream().map(flight -> threads.disk().begin(flight.done)).toList();
+    return waits;
   }
 
-  private void beginDue() {
+  private boolean isAnyReplaced(List<ActivationRecord> old) {
+    List<String> texts = records.read().stream().map(ActivationRecord::text).toList();
+    return old.stream().anyMatch(one -> !texts.contains(one.text()));
+  }
+
+  private Set<String> beginDue() {
     Predicate<Attempt> isFree = last -> !last.takesHour(wallMs());
+    var begun = new HashSet<String>();
     for (ActivationRecord record : records.read()) {
-      double atMs = wallMs();
-      if (record.isDue(atMs) && isFree.test(attempts.read(record))) {
-        begin(record, Attempt.WAIT_MS, () -> requestIf(isFree, record, atMs));
+      if (record.isDue(wallMs()) && isFree.test(attempts.read(record))) {
+        Runnable request = () -> requestIf(record, isFree, UnaryOperator.identity());
+        if (flights.begin(record.id(), Attempt.WAIT_MS, request)) {
+          begun.add(record.id());
+        }
       }
     }
-  }
-
-  /** Does nothing if the activation has a running flight. */
-  private void begin(ActivationRecord record, long waitMs, Runnable body) {
-    var flight = new Flight(clocks.now().monotonicMs() + waitMs, new CountDownLatch(1));
-    var task =
-        new FutureTask<>(body, null) {
-          @Override
-          protected void done() {
-            flights.remove(record.id());
-            flight.done.countDown();
-          }
-        };
-    if (flights.putIfAbsent(record.id(), flight) == null && !start(task)) {
-      task.cancel(false);
-    }
+    return begun;
   }
 
   /** Waits for the request of another process, or else makes one despite the hour. */
@@ -122,77 +133,34 @@ final class Refresher {
       } else if (spent.isEmpty()
           || !seen.isRunning(wallMs())
               && requestIf(
-                  last -> last.atMs() <= seen.atMs() && !last.isRunning(wallMs()),
                   spent.get(),
-                  wallMs())) {
+                  last -> last.atMs() <= seen.atMs() && !last.isRunning(wallMs()),
+                  UnaryOperator.identity())) {
         return;
       }
-    } while (isOpenAfter(POLL_MS));
+    } while (flights.isOpenAfter(Flights.POLL_MS));
   }
 
-  /** Makes the request if the last attempt allows that under its lock. */
-  private boolean requestIf(Predicate<Attempt> isFree, ActivationRecord old, double atMs) {
-    if (!attempts.update(
-        old, last -> isFree.test(last) ? last.next(old, atMs, Attempt.running()) : null)) {
-      return false;
+  private boolean requestIf(
+      ActivationRecord old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
+    boolean isMade = activations.requestIf(old, isFree, pause);
+    if (isMade) {
+      endedAtMs.put(old.id(), clocks.now().monotonicMs());
     }
-    try {
-      activations.refreshOne(old, atMs);
-    } catch (LicenseException cause) {
-      if (Activations.isCutShort(cause)) {
-        attempts.update(
-            old,
-            last -> last.atMs() == (long) atMs ? last.next(old, atMs, JsonObject.EMPTY) : null);
-      }
-    }
-    endedAtMs.put(old.id(), clocks.now().monotonicMs());
-    return true;
+    return isMade;
   }
 
   private void awaitWhole(List<ActivationRecord> spent) {
-    spent.stream()
-        .map(one -> flights.get(one.id()))
-        .filter(Objects::nonNull)
-        .forEach(flight -> await(flight, Double.POSITIVE_INFINITY));
-  }
-
-  private void await(Flight flight, double ms) {
-    try {
-      flight.done.await((long) Math.ceil(ms), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException cause) {
-      throw Engine.cancelled();
-    }
-    if (closed.getCount() == 0) {
-      throw Engine.closed();
-    }
+    spent.forEach(one -> flights.await(one.id(), Double.POSITIVE_INFINITY));
   }
 
   private void keepChecking() {
-    while (isOpenAfter(checkMs)) {
+    while (flights.isOpenAfter(checkMs)) {
       try {
         beginDue();
       } catch (LicenseException interrupted) {
         continue;
       }
-    }
-  }
-
-  /** An interrupt only shortens the pause. */
-  private boolean isOpenAfter(long ms) {
-    try {
-      return !closed.await(ms, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException ignored) {
-      return closed.getCount() > 0;
-    }
-  }
-
-  /** Without a thread a call goes on with the files that it has, and the next one tries again. */
-  private boolean start(Runnable body) {
-    try {
-      threads.start("lic-refresh", body);
-      return true;
-    } catch (LicenseException noThread) {
-      return false;
     }
   }
 

@@ -13,6 +13,7 @@ import lic.client.LicenseException;
 import lic.client.Source;
 import lic.client.internal.local.LocalSource;
 import lic.client.internal.runtime.SeatSource;
+import lic.client.internal.time.Clocks;
 
 /** One call on its way through the sources (docs/reference/local-licenses.md). */
 abstract class Round<T> {
@@ -22,6 +23,7 @@ abstract class Round<T> {
   /** The failure of each source, in the order tried. */
   private final Map<SeatSource, FailedSource> failures = new LinkedHashMap<>();
 
+  private List<SeatSource> lastSources = List.of();
   private boolean haveServersAnswered;
   private boolean haveServersServed;
 
@@ -42,14 +44,36 @@ abstract class Round<T> {
    */
   final void run(SourceList.Plan plan, boolean retriesOutages) {
     var postponed = new ArrayDeque<SeatSource>();
+    lastSources = plan.last();
     for (SeatSource source : plan.first()) {
       tryOrPostpone(source, postponed);
     }
     tryLast(plan.last(), postponed);
-    while (retriesOutages && results.isEmpty() && !haveServersAnswered && !postponed.isEmpty()) {
-      attempt(postponed.remove());
+    while (retriesOutages && results.isEmpty() && !postponed.isEmpty()) {
+      SeatSource source = postponed.remove();
+      if (source instanceof HostedVisit || !haveServersAnswered) {
+        attempt(source);
+      }
       // Servers that were out of reach may have turned out to be another vendor's.
       tryLast(plan.last(), postponed);
+    }
+  }
+
+  /**
+   * If all sources have failed, waits for the refreshes of hosted seats that were out of reach, and
+   * tries those again whose record has changed.
+   */
+  final void awaitHosted(Clocks clocks) {
+    double untilMs = clocks.now().monotonicMs() + Attempt.WAIT_MS;
+    for (SeatSource source : List.copyOf(failures.keySet())) {
+      if (results.isEmpty() && source instanceof HostedVisit hosted) {
+        if (hosted.awaitNewRecord(untilMs)) {
+          attempt(hosted);
+          // The license at the new addresses may lack the feature, so that the trial may start.
+          tryLast(lastSources, new ArrayDeque<>());
+        }
+        hosted.conclusion().ifPresent(error -> failures.put(hosted, hosted.failed(error)));
+      }
     }
   }
 
@@ -62,8 +86,9 @@ abstract class Round<T> {
     var codes = new HashSet<String>();
     failures.forEach(
         (source, failure) -> {
-          if (source instanceof ServerSource && failure.trialUse() != TrialUse.MAY_START) {
-            codes.add(failure.error().code());
+          if (source instanceof ServerSource && !failure.isForeign()) {
+            codes.add(
+                FailedSource.isKeyFailure(failure.error()) ? "NO_SERVER" : failure.error().code());
           }
         });
     boolean areAllRefused = codes.remove("SERVER_NOT_TRUSTED") && codes.isEmpty();
@@ -112,7 +137,7 @@ abstract class Round<T> {
       results.add(call(source));
       if (source instanceof ServerSource servers) {
         servers.succeeded();
-        haveServersServed = true;
+        haveServersServed |= source instanceof FixedServers;
       }
     } catch (LicenseException cause) {
       if (Set.of("CANCELLED", "CLOSED").contains(cause.code())) {

@@ -1,8 +1,9 @@
 package lic.client.internal.sources;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import lic.client.LicenseException;
 import lic.client.LicensedFeature;
 import lic.client.Source;
@@ -10,37 +11,50 @@ import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.LicensedSeat;
 import lic.client.internal.runtime.Options;
 import lic.client.internal.runtime.SeatSource;
-import lic.client.internal.runtime.Threads;
-import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
-import lic.client.internal.session.Holding;
 import lic.client.internal.time.Clocks;
 
-/** The servers of one setting. */
-final class ServerSource implements SeatSource {
-  /** For this long, servers that could not be used don't delay the sources after them again. */
-  private static final double OUTAGE_MS = 60_000;
+/** A source of the kind {@code server}: the servers of a setting, or hosted seats. */
+abstract class ServerSource implements SeatSource {
+  /** A call that has succeeded, and the engine that has its grants. */
+  record Answer(Engine engine, Call call, Call.Done done) {}
 
-  private record Outage(FailedSource failure, double untilMs) {}
+  /** The last outage of a source. For a minute, the source does not delay those after it again. */
+  static final class Outage {
+    private static final double OUTAGE_MS = 60_000;
 
-  private final List<Address> addresses;
-  private final String origin;
-  private final Options options;
-  private final Threads threads;
-  private final Clocks clocks;
-  private volatile Outage outage;
-  private Engine engine;
-  private boolean isClosed;
+    private final Clocks clocks;
+    private FailedSource failure;
+    private double untilMs;
 
-  /** {@code origin} names the variables and files that the addresses are from. */
-  ServerSource(
-      List<Address> addresses, String origin, Options options, Clocks clocks, Threads threads) {
-    this.addresses = addresses;
-    this.options = options;
-    this.threads = threads;
-    this.origin = origin;
-    this.clocks = clocks;
+    Outage(Clocks clocks) {
+      this.clocks = clocks;
+    }
+
+    synchronized void forget() {
+      failure = null;
+    }
+
+    private synchronized void note(FailedSource last) {
+      failure = last.isOutage() ? last : null;
+      untilMs = clocks.now().monotonicMs() + OUTAGE_MS;
+    }
+
+    private synchronized FailedSource current() {
+      return clocks.now().monotonicMs() < untilMs ? failure : null;
+    }
   }
+
+  final Options options;
+  private final Outage outage;
+
+  ServerSource(Options options, Outage outage) {
+    this.options = options;
+    this.outage = outage;
+  }
+
+  /** Makes a call. It takes another from {@code calls} only if no server has got the first. */
+  abstract Answer ask(Supplier<Call> calls, IntConsumer onQueued);
 
   @Override
   public Source name() {
@@ -50,50 +64,43 @@ final class ServerSource implements SeatSource {
   /** An order with a borrow fails as soon as every address has failed. */
   @Override
   public List<LicensedSeat> checkout(Order order) {
-    Call call = Call.checkout(order.wanted(), options.controlWaitMs(), order.waitMs());
-    Engine started = engine();
-    var seats = new ArrayList<LicensedSeat>();
-    for (Holding holding :
-        started
-            .ask(order.orBorrowed() == null ? call : call.failingFast(), order.onQueued())
-            .holdings()) {
-      seats.add(started.seatOf(holding));
-    }
-    return seats;
+    Supplier<Call> calls =
+        () -> {
+          Call call = Call.checkout(order.wanted(), options.controlWaitMs(), order.waitMs());
+          return order.orBorrowed() == null ? call : call.failingFast();
+        };
+    Answer answer = ask(calls, order.onQueued());
+    return answer.done.holdings().stream().map(answer.engine::seatOf).toList();
   }
 
   @Override
   public List<LicensedFeature> features() {
-    Call status = Call.status(options.controlWaitMs());
-    engine().ask(status, null);
+    Call status = ask(() -> Call.status(options.controlWaitMs()), null).call;
     return status.license().entitlements().features(name());
-  }
-
-  @Override
-  public synchronized List<Runnable> beginClose() {
-    isClosed = true;
-    return engine == null ? List.of() : List.of(engine.beginClose());
   }
 
   /** The failure that the servers count as having, or null. */
   FailedSource outage() {
-    Outage last = outage;
-    return last != null && clocks.now().monotonicMs() < last.untilMs ? last.failure : null;
+    return outage.current();
   }
 
   void succeeded() {
-    outage = null;
+    outage.forget();
   }
 
   /** Explains the error of a call, and remembers it if it is an outage. */
   FailedSource failed(LicenseException cause) {
-    var failure = new FailedSource(name(), withOrigin(cause), trialUse(cause));
-    outage =
-        failure.isOutage() ? new Outage(failure, clocks.now().monotonicMs() + OUTAGE_MS) : null;
+    var failure = new FailedSource(name(), explained(cause), trialUse(cause));
+    outage.note(failure);
     return failure;
   }
 
-  private TrialUse trialUse(LicenseException cause) {
+  /** Adds what only this source knows to the error of a call. */
+  LicenseException explained(LicenseException cause) {
+    return cause;
+  }
+
+  TrialUse trialUse(LicenseException cause) {
     if (!(cause.details().get("vendors") instanceof List<?> vendors)) {
       return Set.of("NO_SERVER", "SYSTEM").contains(cause.code())
           ? TrialUse.IF_BEGUN
@@ -102,33 +109,5 @@ final class ServerSource implements SeatSource {
       return TrialUse.NEVER;
     }
     return vendors.contains("") ? TrialUse.IF_BEGUN : TrialUse.MAY_START;
-  }
-
-  private LicenseException withOrigin(LicenseException cause) {
-    if (!Set.of("NO_SERVER", "NO_QUORUM", "SERVER_NOT_TRUSTED").contains(cause.code())) {
-      return cause;
-    }
-    var message = new StringBuilder(cause.getMessage().replaceFirst("\\.$", ""));
-    message.append(". The addresses are from ").append(origin).append('.');
-    for (Address address : addresses) {
-      if (cause.code().equals("NO_SERVER") && address.host().matches("(?i).*\\.lic")) {
-        message
-            .append(' ')
-            .append(address.host())
-            .append(" was taken for a host: no such file exists.");
-      }
-    }
-    return new LicenseException(
-        cause.code(), message.toString(), cause.details(), cause.getCause());
-  }
-
-  /** Starts an engine at the first call, and after a failure. */
-  synchronized Engine engine() {
-    if (isClosed) {
-      throw Engine.closed();
-    } else if (engine == null || engine.hasFailed()) {
-      engine = Engine.start(addresses, options, threads);
-    }
-    return engine;
   }
 }

@@ -29,8 +29,10 @@ final class SourceList {
   /** The licenses of a setting. The license directories and the trial have no {@code setting}. */
   private record Group(Setting setting, List<LicenseChecks.Checked> licenses) {}
 
-  /** Null without the option {@code activation}. */
-  final ActivationRecords records;
+  /** This and {@code hosted} are null without the option {@code activation}. */
+  final Activations activations;
+
+  private final HostedSources hosted;
 
   private final Options options;
   private final Clocks clocks;
@@ -38,7 +40,7 @@ final class SourceList {
   private final LicenseChecks checks;
   private final LicenseFiles files;
   private final Map<String, LocalSource> local = new ConcurrentHashMap<>();
-  private final Map<String, ServerSource> servers = new ConcurrentHashMap<>();
+  private final Map<String, FixedServers> servers = new ConcurrentHashMap<>();
   private List<Setting> settings = List.of();
   private Group trial;
   private boolean hasStarted;
@@ -50,7 +52,11 @@ final class SourceList {
     this.threads = threads;
     checks = new LicenseChecks(options);
     files = new LicenseFiles(checks);
-    records = options.activation() == null ? null : new ActivationRecords(options, checks);
+    activations =
+        options.activation() == null
+            ? null
+            : new Activations(options, checks, clocks, this::updateEditions);
+    hosted = activations == null ? null : new HostedSources(activations, options, clocks, threads);
   }
 
   /**
@@ -58,9 +64,10 @@ final class SourceList {
    */
   synchronized Plan scan() {
     var installed = new Group(null, options.localLicenses() ? inDirectories() : List.of());
+    List<SeatSource> hostedSeats = hosted == null ? List.of() : hosted.scan();
     // A user who is told to write or correct a setting need not restart the product.
     if (settings.isEmpty() || settings.get(0).error() != null) {
-      readSettings(!hasStarted && installed.licenses.isEmpty());
+      readSettings(!hasStarted && installed.licenses.isEmpty() && hostedSeats.isEmpty());
     }
     hasStarted = true;
     var groups = new ArrayList<>(List.of(installed));
@@ -78,6 +85,9 @@ final class SourceList {
     var first = new LinkedHashSet<SeatSource>();
     for (Group group : groups) {
       first.addAll(sourcesOf(group, newest));
+      if (group == installed) {
+        first.addAll(hostedSeats);
+      }
     }
     var plan = new Plan(List.copyOf(first), sourcesOf(last, newest));
     if (isClosed) {
@@ -86,10 +96,10 @@ final class SourceList {
     return plan;
   }
 
-  /** Lets held seats continue under an activated file that any process has refreshed. */
+  /** Lets held seats continue under a record that any process has refreshed. */
   void updateEditions() {
     try {
-      if (records != null && !local.isEmpty()) {
+      if (activations != null && (!local.isEmpty() || hosted.isInUse())) {
         scan();
       }
     } catch (LicenseException closedOrInterrupted) {
@@ -103,14 +113,17 @@ final class SourceList {
     var waits = new ArrayList<Runnable>();
     local.values().forEach(source -> waits.addAll(source.beginClose()));
     servers.values().forEach(source -> waits.addAll(source.beginClose()));
+    if (hosted != null) {
+      waits.addAll(hosted.beginClose());
+    }
     return waits;
   }
 
   /** An activated license comes first, and stands in for its file if that can't be used. */
   private List<LicenseChecks.Checked> inDirectories() {
     var licenses = new ArrayList<LicenseChecks.Checked>();
-    if (records != null) {
-      records.read().forEach(one -> licenses.add(one.license()));
+    if (activations != null) {
+      activations.records.read().forEach(one -> licenses.add(one.license()));
     }
     List<Source> activated = licenses.stream().map(LicenseChecks.Checked::name).toList();
     for (LicenseChecks.Checked one : files.inDirectories(options.places().licenseDirectories())) {
@@ -216,7 +229,7 @@ final class SourceList {
   private ServerSource connect(List<Address> addresses, String origin) {
     return servers.computeIfAbsent(
         addresses.stream().map(Address::toString).distinct().sorted().toList().toString(),
-        key -> new ServerSource(addresses, origin, options, clocks, threads));
+        key -> new FixedServers(addresses, origin, null, options, clocks, threads));
   }
 
   /** The shipped trial is no edition of a file, since other rules decide on its use. */

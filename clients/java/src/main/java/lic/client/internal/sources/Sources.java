@@ -51,8 +51,7 @@ public final class Sources {
     refresher =
         options.activation() == null
             ? null
-            : new Refresher(
-                new Activations(options, list, clocks), clocks, threads, Refresher.CHECK_MS);
+            : new Refresher(list.activations, clocks, threads, Refresher.CHECK_MS);
   }
 
   /** Only a client with the option {@code activation} has these calls. */
@@ -65,10 +64,10 @@ public final class Sources {
    * checkout that waits for them polls.
    */
   public List<LicensedSeat> checkout(SeatSource.Order order) {
-    refreshIfDue();
+    Set<String> refreshed = refreshIfDue();
     double untilMs = clocks.now().monotonicMs() + order.waitMs();
     for (boolean isFirst = true; ; isFirst = false) {
-      Checkout round = isFirst ? firstRound(order, untilMs) : laterRound(order);
+      Checkout round = isFirst ? firstRound(order, untilMs, refreshed) : laterRound(order);
       if (round.isDone()) {
         if (log.isOn()) {
           round.results.get(0).forEach(this::logChanges);
@@ -96,6 +95,7 @@ public final class Sources {
     List<ActivationRecord> spent = spent();
     var round = new Features();
     round.run(list.scan(), true);
+    round.awaitHosted(clocks);
     if (revive(spent, round)) {
       round = new Features();
       round.run(list.scan(), false);
@@ -148,12 +148,24 @@ public final class Sources {
     return refresher != null && ActivationRecord.isActivated(name);
   }
 
-  private Checkout firstRound(SeatSource.Order order, double untilMs) {
+  /** {@code refreshed} has the ids of the activations for which this call has made a request. */
+  private Checkout firstRound(SeatSource.Order order, double untilMs, Set<String> refreshed) {
     List<ActivationRecord> spent = spent();
+    List<ActivationRecord> all = refresher == null ? List.of() : activations().records.read();
     var round = new Checkout(order, untilMs);
     round.run(list.scan(), true);
     round.tryBorrow();
-    return revive(spent, round) ? laterRound(order) : round;
+    round.awaitHosted(clocks);
+    if (round.isDone() || all.isEmpty()) {
+      return round;
+    }
+    List<ActivationRecord> lacking =
+        all.stream()
+            .filter(one -> !one.isSpent(clocks.now().wallMs()) && one.lacksIn(round.failures()))
+            .toList();
+    boolean isExtended = refresher.lookForPurchase(lacking, refreshed);
+    boolean isRevived = revive(spent, round);
+    return isExtended || isRevived ? laterRound(order) : round;
   }
 
   /** A later round waits in no queue, and skips servers with a recent outage. */
@@ -164,10 +176,8 @@ public final class Sources {
     return round;
   }
 
-  private void refreshIfDue() {
-    if (refresher != null) {
-      refresher.beforeCall();
-    }
+  private Set<String> refreshIfDue() {
+    return refresher == null ? Set.of() : refresher.beforeCall();
   }
 
   /** Returns whether a record that was spent before a round, and has denied it, is replaced. */
@@ -195,6 +205,7 @@ public final class Sources {
 
   private <T> List<T> resultsOf(Round<T> round, SourceList.Plan plan) {
     round.run(plan, true);
+    round.awaitHosted(clocks);
     if (round.results.isEmpty()) {
       throw errorOf(round);
     }
@@ -298,7 +309,7 @@ public final class Sources {
     private final Supplier<Call> calls;
     private final boolean passesDenials;
 
-    /** Null if the last source was a broken setting. */
+    /** Null if the last source has got no call, as with a broken setting. */
     private Call last;
 
     AtServers(Supplier<Call> calls, boolean passesDenials) {
@@ -308,18 +319,25 @@ public final class Sources {
 
     @Override
     Body call(SeatSource source) {
+      last = null;
       if (source instanceof FailedSource broken) {
-        last = null;
         throw broken.error();
       }
+      return ((ServerSource) source).ask(this::nextCall, null).done().answer();
+    }
+
+    private Call nextCall() {
       last = calls.get();
-      return ((ServerSource) source).engine().ask(last, null).answer();
+      return last;
     }
 
     /** Other servers know nothing of what these may have counted or lent. */
     @Override
     void failed(FailedSource failure) {
-      if (last != null && (last.isInDoubt() || !passesDenials && !failure.isOutage())) {
+      // The next hosted key, or the customer's own servers, may have what hosted seats lack.
+      boolean mayGoOn =
+          passesDenials || failure.isOutage() || failure.trialUse() == TrialUse.MAY_START;
+      if (last != null && (last.isInDoubt() || !mayGoOn)) {
         throw failure.error();
       }
     }

@@ -11,12 +11,11 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.KeyStore;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.HostnameVerifier;
 import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.site.Site;
+import lic.client.testing.Certificates;
 import lic.client.testing.FakeService;
 import lic.client.testing.Repository;
 import org.junit.jupiter.api.AfterEach;
@@ -53,23 +51,13 @@ class VendorServiceTest {
 
   @BeforeAll
   static void makeCertificate(@TempDir Path directory) throws Exception {
-    String options =
-        "-genkeypair -keyalg EC -keystore keys -storepass secret -dname CN=vendor"
-            + " -ext san=dns:vendor.test,dns:direct.test,ip:127.0.0.1 -J-XX:TieredStopAtLevel=1";
-    var command = new ArrayList<>(List.of(options.split(" ")));
-    command.add(0, Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
-    assertEquals(0, new ProcessBuilder(command).directory(directory.toFile()).start().waitFor());
-    var store = KeyStore.getInstance(directory.resolve("keys").toFile(), "secret".toCharArray());
-    var keys = KeyManagerFactory.getInstance("PKIX");
-    keys.init(store, "secret".toCharArray());
-    var trust = TrustManagerFactory.getInstance("PKIX");
-    trust.init(store);
-    vendor = SSLContext.getInstance("TLS");
-    vendor.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+    vendor = Certificates.ofVendor(directory);
   }
 
   @AfterEach
   void restore() throws IOException {
+    System.clearProperty("https.proxyHost");
+    System.clearProperty("https.proxyPort");
     service.close();
     SSLContext.setDefault(platform);
     HttpsURLConnection.setDefaultHostnameVerifier(verifier);
@@ -163,12 +151,22 @@ class VendorServiceTest {
               .toMap()
               .forEach((name, text) -> env.put(name, (String) text));
           var url = VendorService.parse(vector.text("url"));
-          HttpProxy chosen = new VendorService(url, null, new Site(env, "Linux")).proxy();
-          String expected = vector.text("proxy", "").replaceAll("^http://(.*@)?|/$", "");
+          ProxyChoice choice = new VendorService(url, null, new Site(env, "Linux")).chooseProxy();
+          HttpProxy chosen = choice.proxy();
+          assertEquals(vector.has("via"), chosen != null, vector::toString);
           assertEquals(
-              expected,
-              chosen == null ? "" : chosen.address.host() + ":" + chosen.address.port(),
+              vector.textsIfAny("ignored"),
+              List.copyOf(choice.ignored().keySet()),
               vector::toString);
+          if (chosen != null) {
+            JsonObject via = vector.object("via");
+            assertEquals(
+                via.text("host"),
+                chosen.address.host().replaceAll("[\\[\\]]", ""),
+                vector::toString);
+            assertEquals(via.whole("port"), chosen.address.port(), vector::toString);
+            assertEquals(via.text("credentials", null), chosen.credentials, vector::toString);
+          }
         });
   }
 
@@ -190,6 +188,50 @@ class VendorServiceTest {
               + " directly, ",
           behind(proxy, null, 30_000));
     }
+  }
+
+  @Test
+  void followsTheProxyOfTheJvmUnlessAVariableNamesOne() throws Exception {
+    try (var proxy = new FakeService()) {
+      proxy.proxyStatus = 200;
+      proxy.tls = vendor;
+      VendorService withVariable = behind(proxy, null, 30_000);
+      System.setProperty("https.proxyHost", "127.0.0.1");
+      System.setProperty(
+          "https.proxyPort", Integer.toString(URI.create(proxy.at("http://a")).getPort()));
+      assertEquals("{}", post(at("https://vendor.test", null)));
+      assertContains("\r\nUser-Agent: lic-java\r\n", proxy.nextHead());
+      assertEquals("HTTPS_PROXY", withVariable.chooseProxy().origin());
+      proxy.proxyStatus = 403;
+      assertEquals("{}", post(at(service.at("https://direct.test"), null)));
+      assertUnavailable("through the proxy of the JVM", at("https://vendor.test", null));
+    }
+  }
+
+  @Test
+  void advisesOnProxiesWithoutQuotingAPassword() throws IOException {
+    assumeTrue(
+        System.getProperty("jdk.net.hosts.file") != null,
+        "needs jdk.net.hosts.file, to ask no DNS");
+    service.proxyStatus = 407;
+    var endings =
+        Map.of(
+            "",
+            "If this network needs a proxy, name it in HTTPS_PROXY.",
+            "https://ivo:r@ven22@gate.test",
+            "https_proxy is ignored: only http:// proxies are supported.",
+            "http://ivo:ven22",
+            "https_proxy is ignored: it is not http://[user:password@]host:port.",
+            service.at("http://WERK\\ivo:r@ven22#%@127.0.0.1"),
+            "refused with status 407; directly, ");
+    endings.forEach(
+        (value, ending) -> {
+          var site = new Site(Map.of("https_proxy", value), "Linux");
+          var to = new VendorService(VendorService.parse("https://vendor.test"), null, site);
+          String message = assertFails("ACTIVATION_UNAVAILABLE", () -> post(to)).getMessage();
+          assertContains(ending, message);
+          assertFalse(message.contains("ven22"), message);
+        });
   }
 
   @Test

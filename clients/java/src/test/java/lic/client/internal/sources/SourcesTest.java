@@ -127,7 +127,8 @@ class SourcesTest {
 
   @Test
   void asksServersWithAnOutageLastForAMinute() {
-    var servers = new ServerSource(List.of(), "LIC_SERVERS", desktop.options(), clocks, threads);
+    var servers =
+        new FixedServers(List.of(), "LIC_SERVERS", null, desktop.options(), clocks, threads);
     var file = new FailedSource(new Source(Source.Kind.FILE), null, TrialUse.NEVER);
     var asked = new StringJoiner(" ");
     for (double ms : new double[] {0, 59_999, 60_000}) {

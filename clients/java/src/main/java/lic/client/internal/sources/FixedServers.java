@@ -1,0 +1,81 @@
+package lic.client.internal.sources;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import lic.client.LicenseException;
+import lic.client.internal.runtime.Engine;
+import lic.client.internal.runtime.HostedWays;
+import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.Threads;
+import lic.client.internal.servers.Address;
+import lic.client.internal.session.Call;
+import lic.client.internal.time.Clocks;
+
+/** The servers of one setting, or of one hosted record. */
+final class FixedServers extends ServerSource {
+  private final List<Address> addresses;
+  private final String origin;
+  private final HostedWays ways;
+  private final Threads threads;
+  private Engine engine;
+  private boolean isClosed;
+
+  /** {@code origin} names where the addresses are from. Only hosted servers have {@code ways}. */
+  FixedServers(
+      List<Address> addresses,
+      String origin,
+      HostedWays ways,
+      Options options,
+      Clocks clocks,
+      Threads threads) {
+    super(options, new Outage(clocks));
+    this.addresses = addresses;
+    this.origin = origin;
+    this.ways = ways;
+    this.threads = threads;
+  }
+
+  @Override
+  Answer ask(Supplier<Call> calls, IntConsumer onQueued) {
+    Call call = calls.get();
+    Engine started = engine();
+    return new Answer(started, call, started.ask(call, onQueued));
+  }
+
+  @Override
+  public synchronized List<Runnable> beginClose() {
+    isClosed = true;
+    return engine == null ? List.of() : List.of(engine.beginClose());
+  }
+
+  @Override
+  LicenseException explained(LicenseException cause) {
+    if (!Set.of("NO_SERVER", "NO_QUORUM", "SERVER_NOT_TRUSTED").contains(cause.code())) {
+      return cause;
+    }
+    var message = new StringBuilder(cause.getMessage().replaceFirst("\\.$", ""));
+    message.append(". The addresses are from ").append(origin).append('.');
+    for (Address address : addresses) {
+      if (cause.code().equals("NO_SERVER") && address.host().matches("(?i).*\\.lic")) {
+        message
+            .append(' ')
+            .append(address.host())
+            .append(" was taken for a host: no such file exists.");
+      }
+    }
+    return new LicenseException(
+        cause.code(), message.toString(), cause.details(), cause.getCause());
+  }
+
+  /** Starts an engine at the first call, and after a failure. */
+  synchronized Engine engine() {
+    if (isClosed) {
+      throw Engine.closed();
+    } else if (engine == null || engine.hasFailed()) {
+      engine = Engine.start(addresses, ways, options, threads);
+    }
+    return engine;
+  }
+}

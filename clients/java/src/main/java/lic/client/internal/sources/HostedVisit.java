@@ -1,0 +1,109 @@
+package lic.client.internal.sources;
+
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+import lic.client.LicenseException;
+import lic.client.internal.session.Call;
+
+/** One call of the product at the seats of one hosted key. */
+final class HostedVisit extends ServerSource {
+  /** An attempt that has ended with {@code NO_SERVER}. */
+  private record Miss(
+      HostedRecord record, HostedSource.Route route, boolean wasSent, LicenseException cause) {}
+
+  private final HostedSource source;
+  private final HostedKey key;
+  private final Flights flights;
+  private final double beganMs;
+
+  /** Null unless the last attempt has missed the servers. */
+  private Miss miss;
+
+  HostedVisit(HostedSource source, HostedSources all) {
+    super(all.options, source.outage);
+    this.source = source;
+    key = source.key;
+    flights = all.flights;
+    beganMs = all.clocks.now().monotonicMs();
+  }
+
+  @Override
+  Answer ask(Supplier<Call> calls, IntConsumer onQueued) {
+    miss = null;
+    awaitRecord();
+    while (true) {
+      HostedRecord record = source.record();
+      HostedSource.Route route = source.routeOf(record);
+      Call call = calls.get();
+      try {
+        return source.ask(route, call, onQueued);
+      } catch (LicenseException cause) {
+        if (cause.code().equals(HostedSource.MOVED)) {
+          continue;
+        } else if (!cause.code().equals("NO_SERVER")) {
+          throw route.servers().explained(cause);
+        }
+        miss = new Miss(record, route, call.wasSent(), route.servers().explained(cause));
+        source.refreshIfFree();
+        throw outageError();
+      }
+    }
+  }
+
+  @Override
+  TrialUse trialUse(LicenseException cause) {
+    // As with a desktop's key, the seats of one product don't rule out the trial of another.
+    if (FailedSource.isNotLicensed(cause)) {
+      return TrialUse.MAY_START;
+    }
+    boolean isUnusable = FailedSource.isKeyFailure(cause) || cause.code().equals("ADDRESS_INVALID");
+    return isUnusable ? TrialUse.IF_BEGUN : super.trialUse(cause);
+  }
+
+  /**
+   * Waits until a monotonic time for the refresh that a miss has begun. Returns whether the call is
+   * to be repeated.
+   */
+  boolean awaitNewRecord(double untilMs) {
+    if (miss == null) {
+      return false;
+    }
+    flights.await(key.name(), untilMs);
+    // A server that has got the call may have carried it out.
+    return !miss.wasSent && !source.record().leadsLike(miss.record);
+  }
+
+  /** After a miss, returns its error with what the service has said since. */
+  Optional<LicenseException> conclusion() {
+    if (miss == null) {
+      return Optional.empty();
+    }
+    return source
+        .problem()
+        .flatMap(problem -> HostedErrors.refusal(key, problem))
+        .or(() -> Optional.of(outageError()));
+  }
+
+  private LicenseException outageError() {
+    boolean isAsking = flights.isRunning(key.name());
+    Optional<String> silence =
+        source
+            .problem()
+            .map(LicenseException::getMessage)
+            .or(() -> Optional.of("It has not answered yet.").filter(text -> isAsking));
+    return HostedErrors.outage(key, miss.cause, miss.route.ways(), silence);
+  }
+
+  private void awaitRecord() {
+    if (source.record() == null) {
+      source.refreshIfFree();
+      flights.await(key.name(), Double.POSITIVE_INFINITY);
+    } else if (source.refreshIfDue()) {
+      flights.awaitBriefly(key.name(), beganMs + HostedSource.DUE_WAIT_MS);
+    }
+    if (source.record() == null) {
+      throw HostedErrors.missingRecord(key, source.problem());
+    }
+  }
+}

@@ -1,0 +1,263 @@
+package lic.client.internal.sources;
+
+import static lic.client.testing.Failures.assertFails;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import lic.client.Source;
+import lic.client.internal.Log;
+import lic.client.internal.json.JsonObject;
+import lic.client.internal.json.JsonParser;
+import lic.client.internal.servers.Access;
+import lic.client.testing.Certificates;
+import lic.client.testing.FakeService;
+import lic.client.testing.RefusingHosting;
+import lic.client.testing.Repository;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostedSeatsTest extends ActivatedDesktop {
+  private static final String HOST = "k3v9x0c2m7q1w5e8r4t6.seats.test";
+  private static final String SECRET = "the-secret-of-the-record";
+
+  private SSLContext tls;
+  private RefusingHosting hosting;
+  private Path hostedFile;
+
+  @BeforeEach
+  void startHosting(@TempDir Path directory) throws Exception {
+    tls = Certificates.ofVendor(directory);
+    hosting = new RefusingHosting(tls);
+    hostedFile = file.resolveSibling("hosted-ACME-1.json");
+    Files.delete(file);
+    // A call that is to end at once would otherwise outlast the test.
+    desktop.controlWaitMs = 60_000;
+  }
+
+  @AfterEach
+  void stopHosting() throws IOException {
+    hosting.close();
+  }
+
+  private static JsonObject recordAt(String address) {
+    return recordOf(0)
+        .without("license", "keyId", "hostId", "urgentAtMs", "fileEndsAtMs")
+        .with("kind", "hosted")
+        .with("addresses", List.of("wss://127.0.0.1:1", address))
+        .with("access", JsonObject.EMPTY.with("id", "customer").with("secret", SECRET));
+  }
+
+  private void activate(JsonObject record) {
+    service.answer = FakeService.sending(record);
+    assertTrue(restart().activations().activate("KEY").isHosted());
+    service.heads.clear();
+  }
+
+  private String addressOfNobody() throws IOException {
+    hosting.close();
+    return hosting.at("tls://127.0.0.1");
+  }
+
+  private static void needsHostsFile() {
+    assumeTrue(
+        System.getProperty("jdk.net.hosts.file") != null,
+        "needs jdk.net.hosts.file, to ask no DNS");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> provesTheAccess() {
+    return Repository.testEach(
+        "packages/core/vectors/access-proofs.json",
+        vector -> {
+          var access = new Access(vector.text("id"), vector.text("secret"));
+          JsonObject sent = access.prove(vector.text("nonce"), vector.text("certificateSha256"));
+          assertEquals(vector.text("proof"), sent.text("proof"));
+        });
+  }
+
+  @Test
+  void savesAPrivateRecordAndRemovesItWithoutARequest() throws IOException {
+    activate(recordAt(hosting.at("tls://127.0.0.1")));
+    assertTrue(JsonParser.object(service.lastBody).flag("hosted"));
+    assertEquals(
+        "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(hostedFile)));
+    JsonObject saved = JsonParser.object(Files.readString(hostedFile));
+    assertEquals(desktop.activation.toString(), saved.object("service").text("url"));
+    restart().activations().deactivate("ACME-1");
+    assertFalse(Files.exists(hostedFile));
+    assertEquals(0, service.heads.size());
+  }
+
+  @Test
+  void ignoresDamagedRecords() throws IOException {
+    JsonObject record = recordAt("tls://127.0.0.1:1");
+    for (String field : record.without("access").names()) {
+      for (JsonObject damaged : List.of(record.without(field), record.with(field, List.of(1)))) {
+        Files.writeString(hostedFile, damaged.toString());
+        assertEquals(List.of(), sources.activations().current(), field);
+      }
+    }
+  }
+
+  @Test
+  void failsAtOnceIfTheServiceConfirmsARefusal() {
+    for (String code : List.of("LICENSE_KEY_UNKNOWN", "SALE_ENDED")) {
+      activate(recordAt(hosting.at("tls://127.0.0.1")));
+      service.answer = refusing(code);
+      assertDenied(code, "activation ACME-1");
+      // Another process learns the answer from the attempt.
+      restart();
+      assertDenied(code, "activation ACME-1");
+      assertEquals(1, service.heads.size());
+      assertTrue(Files.exists(hostedFile));
+    }
+  }
+
+  @Test
+  void takesAWaitingCallToTheCustomersOwnServersWithoutAProof() throws Exception {
+    try (var own = new RefusingHosting(tls)) {
+      activate(recordAt(hosting.at("tls://127.0.0.1")));
+      service.answer = FakeService.sending(recordAt(own.at("tls://127.0.0.1")).without("access"));
+      inThread(this::checkout);
+      assertEquals("customer", hosting.visitors.take().hello().object("access").text("id"));
+      assertFalse(own.visitors.take().hello().has("access"));
+    }
+  }
+
+  @Test
+  void doublesThePauseOfAnOutageForAllProcesses() throws IOException {
+    desktop.controlWaitMs = 1;
+    activate(recordAt(addressOfNobody()));
+    for (double fullMs : List.of(10e3, 20e3, 40e3, 80e3, 160e3, 300e3, 300e3)) {
+      for (int process = 0; process < 2; process++) {
+        restart();
+        assertDenied("NO_SERVER", "The hosted seats are out of reach.");
+      }
+      assertEquals(1, service.heads.size());
+      service.heads.clear();
+      double pauseMs = attempt().number("pauseMs");
+      assertTrue(pauseMs >= 0.8 * fullMs && pauseMs <= fullMs, pauseMs + " for " + fullMs);
+      clocks.shiftWall(pauseMs);
+    }
+    clocks.shiftWall(3_600_000);
+    service.answer = refusing("SALE_ENDED");
+    restart();
+    assertDenied("SALE_ENDED", "have ended");
+    assertTrue(attempt().number("pauseMs") <= 10_000);
+  }
+
+  @Test
+  void waitsForNoRefreshIfAnotherSourceCanGrant() throws Exception {
+    desktop.controlWaitMs = 1;
+    Path license = file.resolveSibling("../other.lic").normalize();
+    Files.writeString(license, recordOf(0).text("license"));
+    desktop.env.put("ACME_LICENSE_SERVERS", license.toString());
+    activate(recordAt(addressOfNobody()));
+    service.answer = after(new CountDownLatch(1), refusing("SALE_ENDED"));
+    assertEquals(Source.Kind.FILE, checkout().source().kind());
+    service.nextHead();
+    assertTrue(attempt().has("processId"));
+  }
+
+  @Test
+  void storesAndLogsNothingOfTheKeyInTheVariable() throws IOException {
+    Path log = file.resolveSibling("../log").normalize();
+    desktop.log = new Log(log.toString());
+    desktop.env.put("ACME_LICENSE_KEY", " KEY-OF-THE-JOB\n");
+    desktop.controlWaitMs = 1;
+    service.answer = refusing("LICENSE_KEY_UNKNOWN");
+    restart();
+    assertDenied("LICENSE_KEY_UNKNOWN", "the key in ACME_LICENSE_KEY");
+    JsonObject request = JsonParser.object(service.lastBody);
+    assertEquals("KEY-OF-THE-JOB", request.text("key"));
+    assertFalse(request.has("hostId"));
+    service.answer = FakeService.sending(recordAt(addressOfNobody()));
+    restart();
+    String message = assertFails("NO_SERVER", this::checkout).getMessage();
+    desktop.log.flush(10_000);
+    String said = message + Files.readString(log);
+    assertFalse(said.contains("KEY-OF-THE-JOB") || said.contains(SECRET), said);
+    assertEquals(List.of(), sources.activations().current());
+    assertEquals(0, file.getParent().toFile().list().length);
+  }
+
+  @Test
+  void namesTheHostInTlsThroughAProxy() throws Exception {
+    needsHostsFile();
+    hosting.isProxy = true;
+    desktop.env.put("https_proxy", hosting.at("http://127.0.0.1"));
+    for (String host : List.of(HOST, "seats")) {
+      activate(recordAt("tls://" + host + ":443"));
+      service.answer = refusing("SALE_ENDED");
+      assertFails("SALE_ENDED", this::checkout);
+      sources.close();
+      RefusingHosting.Visitor visitor =
+          hosting.visitors.stream()
+              .filter(one -> one.tunnel().startsWith("CONNECT " + host + ":443 "))
+              .findFirst()
+              .orElseThrow();
+      assertEquals(List.of(host), visitor.tlsNames());
+      assertTrue(visitor.tunnel().contains("\r\nUser-Agent: "));
+    }
+  }
+
+  @Test
+  void dialsDirectlyBesideASilentProxy() throws Exception {
+    needsHostsFile();
+    try (var proxy = new FakeService()) {
+      proxy.answer = FakeService.HANGING;
+      desktop.env.put("https_proxy", proxy.at("http://127.0.0.1"));
+      activate(recordAt(hosting.at("tls://direct.test")));
+      inThread(this::checkout);
+      assertEquals(List.of("direct.test"), hosting.visitors.take().tlsNames());
+      assertTrue(proxy.nextHead().startsWith("CONNECT direct.test:"));
+    }
+  }
+
+  @Test
+  void dialsDirectlyAfterAProxyThatInspectsTls() throws Exception {
+    needsHostsFile();
+    try (var proxy = new RefusingHosting(tls)) {
+      proxy.isProxy = true;
+      desktop.env.put("https_proxy", proxy.at("http://127.0.0.1"));
+      activate(recordAt(hosting.at("tls://direct.test")));
+      inThread(this::checkout);
+      assertEquals("", hosting.visitors.take().tunnel());
+    }
+  }
+
+  @Test
+  void namesTheDomainToExemptFromInspection() {
+    needsHostsFile();
+    desktop.controlWaitMs = 1000;
+    hosting.isProxy = true;
+    desktop.env.put("https_proxy", hosting.at("http://127.0.0.1"));
+    for (boolean isSilent : List.of(true, false)) {
+      hosting.isSilent = isSilent;
+      activate(recordAt("tls://" + HOST + ":443"));
+      assertDenied("NO_SERVER", "exempt seats.test from inspection.");
+    }
+  }
+
+  @Test
+  void advisesAProxyIfNoAddressIsReached() {
+    needsHostsFile();
+    desktop.controlWaitMs = 1000;
+    activate(recordAt("tls://" + HOST + ":443"));
+    assertDenied("NO_SERVER", "name it in HTTPS_PROXY.");
+  }
+}
