@@ -57,7 +57,7 @@ module lic
   type, public :: lic_activation
     character(:), allocatable :: license_id, licensee, problem
     integer(c_int64_t) :: paid_until_ms = 0, file_ends_at_ms = 0
-    logical :: is_running_out = .false.
+    logical :: is_running_out = .false., is_hosted = .false.
   end type lic_activation
 
   type :: listing
@@ -76,6 +76,7 @@ module lic
     type(c_ptr) :: license_id, licensee, problem
     integer(c_int64_t) :: paid_until_ms, file_ends_at_ms
     integer(c_int32_t) :: is_running_out
+    integer(c_int64_t) :: is_hosted
   end type c_activation
 
   type, bind(c) :: c_error
@@ -482,6 +483,8 @@ contains
     one%paid_until_ms = given%paid_until_ms
     one%file_ends_at_ms = given%file_ends_at_ms
     one%is_running_out = given%is_running_out /= 0
+    ! An older library has a shorter struct.
+    if (given%size >= c_sizeof(given)) one%is_hosted = given%is_hosted /= 0
     call c_f_pointer(context, list)
     list%activations = [list%activations, one]
   end subroutine add_activation

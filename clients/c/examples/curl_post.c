@@ -13,6 +13,8 @@ static size_t receive(char *bytes, size_t size, size_t count, void *post) {
 /** By default, libcurl verifies the certificate with the system's trust store, and follows no redirect. */
 static CURLcode configure(CURL *curl, lic_post *post, struct curl_slist *headers) {
   curl_easy_setopt(curl, CURLOPT_HTTPHEADER, headers);
+  // Some proxies refuse a request without it. Unlike a header in the list, it is also sent with CONNECT.
+  curl_easy_setopt(curl, CURLOPT_USERAGENT, "lic-c/" LIC_VERSION);
   curl_easy_setopt(curl, CURLOPT_POSTFIELDS, post->body);
   curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, receive);
   curl_easy_setopt(curl, CURLOPT_WRITEDATA, post);

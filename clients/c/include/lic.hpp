@@ -65,7 +65,7 @@ struct Options {
    * may be after the client's destructor, so the function must own what it uses.
    */
   std::function<int32_t(lic_post *)> post{};
-  /** An HTTP proxy for that service alone. Default: `proxy`, or else the variable `HTTPS_PROXY`. */
+  /** An HTTP proxy for that service and for hosted seats. Default: `proxy`, or else the variable `HTTPS_PROXY`. */
   std::string activation_proxy{};
 };
 
@@ -112,6 +112,7 @@ struct Activation {
   std::string license_id, licensee, problem;
   std::optional<Time> paid_until, file_ends_at;
   bool is_running_out;
+  bool is_hosted = false;
 };
 
 namespace detail {
@@ -212,8 +213,10 @@ inline Feature copy_of(const lic_feature &one) {
 }
 
 inline Activation copy_of(const lic_activation &one) {
-  return {text(one.license_id),    text(one.licensee),        text(one.problem),
-          time(one.paid_until_ms), time(one.file_ends_at_ms), one.is_running_out != 0};
+  // An older library has a shorter struct.
+  const bool is_hosted = one.size > offsetof(lic_activation, is_hosted) && one.is_hosted != 0;
+  return {text(one.license_id),      text(one.licensee),      text(one.problem), time(one.paid_until_ms),
+          time(one.file_ends_at_ms), one.is_running_out != 0, is_hosted};
 }
 
 /** Calls a function whose last parameters are a callback for entries, its context, and the error. */

@@ -1,5 +1,5 @@
 // license_key VENDOR_KEY TRIAL URL PROXY KEY STEP...: a product with a trial and a license key. It prints a line for
-// each step: checkout, activate, refresh, list, deactivate or request.
+// each step: checkout, hosted, activate, refresh, list, deactivate or request.
 #include <iostream>
 #include <lic.hpp>
 #include <string>
@@ -13,8 +13,17 @@ std::string describe(const lic::Activation &one) {
   return one.licensee + (is_short ? " short " : " other ") + one.license_id + " (" + one.problem + ")";
 }
 
+/** The lines of the README. */
+std::string use_hosted_seat(lic::Client &client, const std::string &key) {
+  const lic::Activation activation = client.activate(key);
+  const lic::Seat seat = client.checkout(lic::Request{"one"});
+  if (activation.is_hosted && seat.holds()) std::cout << "a hosted seat of " << activation.licensee << '\n';
+  return seat.source();
+}
+
 std::string carry_out(lic::Client &client, const std::string &step, const std::string &key) try {
   if (step == "checkout") return client.checkout(lic::Request{"one"}).source();
+  if (step == "hosted") return use_hosted_seat(client, key);
   if (step == "activate") return describe(client.activate(key));
   if (step == "refresh") return describe(client.refresh().at(0));
   if (step == "list") return describe(client.activations().at(0));
@@ -37,7 +46,7 @@ bool survives_an_exception(lic::Options options) {
 }
 
 bool refuses_a_bad_proxy(lic::Options options) try {
-  options.activation_proxy = "x";
+  options.activation_proxy = "socks5://x";
   const lic::Client client(options);
   return false;
 } catch (const lic::Error &error) {

@@ -13,4 +13,8 @@ public sealed record Activation(
     DateTimeOffset? PaidUntil,
     DateTimeOffset? FileEndsAt,
     bool IsRunningOut,
-    string? Problem);
+    string? Problem)
+{
+    /// <summary>The key is for seats on a server that the vendor hosts.</summary>
+    public bool IsHosted { get; init; }
+}

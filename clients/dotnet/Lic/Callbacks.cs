@@ -16,6 +16,7 @@ internal static unsafe class Callbacks
     private static readonly FeatureFunction Feature = AddFeature;
     private static readonly ActivationFunction Activated = AddActivation;
     private static readonly PostFunction Post = HttpPost.Run;
+    private static readonly ProxyFunction FindProxy = SystemProxy.Find;
 
     private static readonly ConcurrentDictionary<nint, object> Targets = new();
     private static long lastContext;
@@ -35,6 +36,9 @@ internal static unsafe class Callbacks
     [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
     private delegate int PostFunction(nint context, Native.Post* post);
 
+    [UnmanagedFunctionPointer(CallingConvention.Cdecl)]
+    private delegate void ProxyFunction(nint url, nint proxy);
+
     public static nint OnQueued { get; } = Marshal.GetFunctionPointerForDelegate(Queued);
 
     public static nint OnChange { get; } = Marshal.GetFunctionPointerForDelegate(Change);
@@ -44,6 +48,8 @@ internal static unsafe class Callbacks
     public static nint OnActivation { get; } = Marshal.GetFunctionPointerForDelegate(Activated);
 
     public static nint OnPost { get; } = Marshal.GetFunctionPointerForDelegate(Post);
+
+    public static nint OnFindProxy { get; } = Marshal.GetFunctionPointerForDelegate(FindProxy);
 
     /// <summary>Returns a context for a request, or for a list of features or activations.</summary>
     public static nint Register(object target)
@@ -82,7 +88,10 @@ internal static unsafe class Callbacks
             Native.TimeOf(activation->PaidUntilMs),
             Native.TimeOf(activation->FileEndsAtMs),
             activation->IsRunningOut != 0,
-            Native.TextAt(activation->Problem))));
+            Native.TextAt(activation->Problem))
+        {
+            IsHosted = activation->IsHosted != 0,
+        }));
 
     /// <summary>An exception that reached the C library would end the program.</summary>
     private static void Invoke<T>(nint context, Action<T> callback)

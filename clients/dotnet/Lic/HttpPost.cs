@@ -15,6 +15,8 @@ internal static unsafe class HttpPost
     /// <summary>How soon a cancellation is noticed.</summary>
     private const int PollMs = 20;
 
+    private static readonly string UserAgent = $"lic-dotnet/{typeof(HttpPost).Assembly.GetName().Version?.ToString(3)}";
+
     /// <summary>Returns the HTTP status, or 0. An exception that reached the C library would end the program.</summary>
     public static int Run(nint _, Native.Post* post)
     {
@@ -42,9 +44,30 @@ internal static unsafe class HttpPost
         }
     }
 
+#if NET
+    private static SocketsHttpHandler NewHandler() => new()
+    {
+        AllowAutoRedirect = false,
+        UseCookies = false,
+        UseProxy = false,
+        // .NET makes the request for a tunnel itself, and some proxies refuse one without this header.
+        PlaintextStreamFilter = (context, _) =>
+        {
+            if (context.InitialRequestMessage.Headers.UserAgent is { Count: 0 } missing)
+            {
+                missing.ParseAdd(UserAgent);
+            }
+            return new(context.PlaintextStream);
+        },
+    };
+#else
+    private static HttpClientHandler NewHandler() =>
+        new() { AllowAutoRedirect = false, UseCookies = false, UseProxy = false };
+#endif
+
     private static int Send(Native.Post* post)
     {
-        using var handler = new HttpClientHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = false };
+        using var handler = NewHandler();
         if (Native.TextAt(post->Proxy) is { Length: > 0 } proxy)
         {
             handler.UseProxy = true;
@@ -53,6 +76,7 @@ internal static unsafe class HttpPost
         // Disposing of the client cancels its request.
         using var http = new HttpClient(handler) { MaxResponseContentBufferSize = AnswerBytesMax };
         http.DefaultRequestHeaders.ExpectContinue = false;
+        http.DefaultRequestHeaders.UserAgent.ParseAdd(UserAgent);
         using var body = new StringContent(Native.TextAt(post->Body) ?? "", Encoding.UTF8, "application/json");
         var pending = http.PostAsync(Native.TextAt(post->Url), body);
         while (Task.WaitAny([pending], PollMs) < 0)
@@ -84,7 +108,7 @@ internal static unsafe class HttpPost
         var at = url.LastIndexOf('@');
         if (at < 0)
         {
-            return new(url);
+            return new(url) { Credentials = SystemProxy.CredentialsOf(new(url)) };
         }
         var parts = url.Remove(at).Remove(0, scheme.Length).Split([':'], 2).Select(Uri.UnescapeDataString).ToList();
         return new(scheme + url.Remove(0, at + 1))

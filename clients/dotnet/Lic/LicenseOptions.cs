@@ -59,7 +59,10 @@ public sealed record LicenseOptions(string Vendor, string VendorKeys)
     /// </summary>
     public string? Activation { get; init; }
 
-    /// <summary>A proxy for that service alone. Default: <see cref="Proxy"/>, or else <c>HTTPS_PROXY</c>.</summary>
+    /// <summary>
+    /// A proxy for that service and for hosted seats. Default: <see cref="Proxy"/>, or else <c>HTTPS_PROXY</c>, or else
+    /// the system's proxy.
+    /// </summary>
     public string? ActivationProxy { get; init; }
 
     /// <summary>The vendor's name. The key of a booking is a secret, which must not reach a log.</summary>

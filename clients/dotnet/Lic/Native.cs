@@ -33,6 +33,7 @@ internal static unsafe class Native
         public nint RevokedLicenses, RevokedServerKeys;
         public int TimeoutMs, Offline, LocalLicenses, Retake;
         public nint Trial, LicenseStore, Proxy, Activation, Post, PostContext, FreePostContext, ActivationProxy;
+        public nint FindProxy;
     }
 
     [StructLayout(LayoutKind.Sequential)]
@@ -47,6 +48,7 @@ internal static unsafe class Native
         public nint Size, LicenseId, Licensee, Problem;
         public long PaidUntilMs, FileEndsAtMs;
         public int IsRunningOut;
+        public long IsHosted;
     }
 
     [StructLayout(LayoutKind.Sequential)]
@@ -57,6 +59,8 @@ internal static unsafe class Native
     }
 
     internal const int HostIdSize = 256;
+
+    internal const int ProxySize = 1024;
 
     internal const int PathSize = 4096;
 

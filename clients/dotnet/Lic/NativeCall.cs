@@ -33,6 +33,7 @@ internal sealed unsafe class NativeCall : IDisposable
         Activation = Text(options.Activation),
         ActivationProxy = Text(options.ActivationProxy),
         Post = options.Activation is null ? 0 : Callbacks.OnPost,
+        FindProxy = options.Activation is null ? 0 : Callbacks.OnFindProxy,
     };
 
     public Native.Request RequestOf(SeatRequest request, CancellerHandle canceller)

@@ -1,5 +1,5 @@
 // LicenseKey VENDOR_KEY TRIAL URL PROXY KEY STEP...: a product with a trial and a license key. It prints a line for
-// each step: checkout, activate, refresh, list, deactivate or request.
+// each step: checkout, hosted, activate, refresh, list, deactivate or request.
 using Lic;
 
 using var client = new LicenseClient(
@@ -11,6 +11,7 @@ foreach (var step in args.Skip(5))
         Console.WriteLine(step switch
         {
             "checkout" => Work(),
+            "hosted" => UseHostedSeat(args[4]),
             "activate" => Describe(client.Activate(args[4])),
             "refresh" => Describe(client.Refresh()[0]),
             "list" => Describe(client.Activations()[0]),
@@ -27,6 +28,18 @@ foreach (var step in args.Skip(5))
 string Work()
 {
     using var seat = client.Checkout(new("one"));
+    return seat.Source;
+}
+
+// The lines of the README.
+string UseHostedSeat(string key)
+{
+    var activation = client.Activate(key);
+    using var seat = client.Checkout(new("one"));
+    if (activation.IsHosted && seat.Holds)
+    {
+        Console.WriteLine($"a hosted seat of {activation.Licensee}");
+    }
     return seat.Source;
 }
 

@@ -1,5 +1,5 @@
 !> license_key VENDOR_KEY TRIAL URL PROXY KEY STEP...: a product with a trial and a license key. It prints a line for
-!> each step: checkout, activate, refresh, list, deactivate or request.
+!> each step: checkout, hosted, activate, refresh, list, deactivate or request.
 program license_key
   use lic, only: lic_activation, lic_client, lic_error, lic_ok, lic_post_function, lic_seat
   implicit none(type, external)
@@ -9,7 +9,7 @@ program license_key
   type(lic_error) :: error
   integer :: i
 
-  call client%open('acme', argument(1), error, activation_proxy='x')
+  call client%open('acme', argument(1), error, activation_proxy='socks5://x')
   if (index(error%message, 'activation_proxy') == 0) error stop 'a bad proxy was accepted'
   call client%open('acme', argument(1), error, trial=argument(2), activation=argument(3), proxy=argument(4), &
     post=post_with_curl)
@@ -40,6 +40,8 @@ contains
       call client%checkout('one', seat, error)
       if (seat%holds()) print '(a)', trim(seat%source())
       call seat%checkin()
+    else if (step == 'hosted') then
+      call use_hosted_seat(key)
     else if (step == 'activate') then
       call client%activate(key, error, one)
       if (error%status == lic_ok) call describe(one)
@@ -54,6 +56,19 @@ contains
       if (error%status == lic_ok) call describe(listed(1))
     end if
   end subroutine carry_out
+
+  !> The lines of the README.
+  subroutine use_hosted_seat(key)
+    character(*), intent(in) :: key
+    type(lic_activation) :: activation
+    type(lic_seat) :: seat
+
+    call client%activate(key, error, activation)
+    if (error%status == lic_ok) call client%checkout('one', seat, error)
+    if (error%status == lic_ok .and. activation%is_hosted) print '(2a)', 'a hosted seat of ', activation%licensee
+    if (seat%holds()) print '(a)', trim(seat%source())
+    call seat%checkin()
+  end subroutine use_hosted_seat
 
   subroutine describe(one)
     type(lic_activation), intent(in) :: one

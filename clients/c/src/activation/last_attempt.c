@@ -3,17 +3,13 @@
 #include "json/shape.h"
 #include "json/write.h"
 
-enum { HOUR_MS = 3600000, RUNNING_MS_MAX = 40000 };
+enum { FIRST_PAUSE_MS = 60000, HOUR_MS = 3600000, RUNNING_MS_MAX = 40000 };
 
 static const struct field shape[] = {
-    {"atMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},
-    {"pauseMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
-    {"issuedAtMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
-    {"processId", FIELD_TEXT, FIELD_OPTIONAL, NULL},
-    {"code", FIELD_TEXT, FIELD_OPTIONAL, NULL},
-    {"message", FIELD_TEXT, FIELD_OPTIONAL, NULL},
-    {"refusal", FIELD_TEXT, FIELD_OPTIONAL, NULL},
-    {0},
+    {"atMs", FIELD_NUMBER, FIELD_REQUIRED, NULL},       {"pauseMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL},
+    {"issuedAtMs", FIELD_NUMBER, FIELD_OPTIONAL, NULL}, {"processId", FIELD_TEXT, FIELD_OPTIONAL, NULL},
+    {"code", FIELD_TEXT, FIELD_OPTIONAL, NULL},         {"message", FIELD_TEXT, FIELD_OPTIONAL, NULL},
+    {"refusal", FIELD_TEXT, FIELD_OPTIONAL, NULL},      {0},
 };
 
 struct last_attempt last_attempt_parse(const struct buffer *text, const struct record *record) {
@@ -50,6 +46,11 @@ bool last_attempt_takes_hour(const struct last_attempt *attempt, int64_t wall_ms
 
 bool last_attempt_is_paused(const struct last_attempt *attempt, int64_t wall_ms) {
   return attempt->at_ms <= wall_ms && wall_ms < attempt->at_ms + attempt->pause_ms;
+}
+
+int64_t last_attempt_next_pause_ms(const struct last_attempt *attempt, int64_t wall_ms) {
+  if (attempt->at_ms > wall_ms) return FIRST_PAUSE_MS;
+  return lesser(greater(2 * attempt->pause_ms, FIRST_PAUSE_MS), HOUR_MS);
 }
 
 bool last_attempt_is_running(const struct last_attempt *attempt, const char *own_process_id, int64_t wall_ms) {

@@ -30,6 +30,9 @@ bool last_attempt_takes_hour(const struct last_attempt *attempt, int64_t wall_ms
 bool last_attempt_is_paused(const struct last_attempt *attempt, int64_t wall_ms);
 bool last_attempt_is_running(const struct last_attempt *attempt, const char *own_process_id, int64_t wall_ms);
 
+/** The pause that a request after a desktop's denial begins. */
+int64_t last_attempt_next_pause_ms(const struct last_attempt *attempt, int64_t wall_ms);
+
 /** The code of the activation's `problem`, or NULL. */
 const char *last_attempt_problem(const struct last_attempt *attempt, int64_t wall_ms);
 

@@ -4,16 +4,6 @@
 
 #include "activation/service.h"
 
-/** Adds nothing unless the URL is usable. It always gets its port, since HTTP libraries differ in their default. */
-static void write_proxy(struct buffer *out, const char *url) {
-  struct proxy proxy;
-  lic_error ignored;
-  if (!proxy_parse(&proxy, url, &ignored) || proxy.address.port == 0) return;
-  const char *at = strrchr(url, '@');
-  buffer_add(out, url, at == NULL ? strlen("http://") : (size_t)(at + 1 - url));
-  buffer_add_text(out, address_format(&proxy.address).text + strlen("tls://"));
-}
-
 static bool is_within(const char *host, const char *domain) {
   if (strlen(domain) > strlen(host)) return false;
   const char *end = host + strlen(host) - strlen(domain);
@@ -37,25 +27,59 @@ static bool is_exempt(const struct address *service, const char *list) {
   return false;
 }
 
-struct route route_choose(const struct address *service, const char *option, variable_reader *read) {
+bool route_read_variables(struct proxy_settings *settings, variable_reader *read) {
   static const char *const names[] = {"https_proxy", "HTTPS_PROXY"};
-  struct route route = {0};
-  if (service_is_loopback(service)) return route;
-  write_proxy(&route.proxy, option);
-  if (route.proxy.length > 0 || read == NULL) return route;
-  struct buffer value = {0};
-  read("no_proxy", &value);
-  if (value.length == 0) read("NO_PROXY", &value);
-  route.has_fallback = !is_exempt(service, buffer_text(&value));
-  for (size_t i = 0; i < 2 && route.has_fallback && route.proxy.length == 0; i++) {
-    buffer_free(&value);
+  if (read == NULL) return true;
+  read("no_proxy", &settings->exempt);
+  if (settings->exempt.length == 0) read("NO_PROXY", &settings->exempt);
+  bool has_memory = !settings->exempt.has_failed;
+  char *advice = settings->advice;
+  for (size_t i = 0; i < sizeof names / sizeof *names && !proxy_is_set(&settings->of_variable); i++) {
+    struct buffer value = {0};
     read(names[i], &value);
-    // Sites often leave the scheme out, since curl allows that.
-    char url[4 * SENTENCE_SIZE];
-    text_format(url, sizeof url, "%s%s", strstr(buffer_text(&value), "://") ? "" : "http://", buffer_text(&value));
-    write_proxy(&route.proxy, url);
+    has_memory = has_memory && !value.has_failed;
+    const char *problem = proxy_read(&settings->of_variable, buffer_text(&value));
+    buffer_free(&value);
+    if (problem == NULL) continue;
+    size_t used = strlen(advice);
+    text_format(advice + used, sizeof settings->advice - used, "%s%s is ignored: %s.", used == 0 ? "" : " ", names[i],
+                problem);
   }
-  buffer_free(&value);
-  route.has_fallback = route.proxy.length > 0;
+  if (advice[0] == '\0')
+    text_copy(advice, sizeof settings->advice, "If this network needs a proxy, name it in HTTPS_PROXY.");
+  return has_memory;
+}
+
+bool route_needs_system(const struct proxy_settings *settings, const struct address *target) {
+  return settings->find_proxy != NULL && !proxy_is_set(&settings->of_option) && !proxy_is_set(&settings->of_variable) &&
+         !service_is_loopback(target) && !is_exempt(target, buffer_text(&settings->exempt));
+}
+
+void route_ask_system(const struct proxy_settings *settings, const char *url, struct proxy *proxy) {
+  char answer[LIC_PROXY_SIZE] = "";
+  settings->find_proxy(url, answer);
+  answer[sizeof answer - 1] = '\0';
+  proxy_read(proxy, answer);
+}
+
+struct route route_choose(const struct proxy_settings *settings, const struct address *target,
+                          const struct proxy *of_system) {
+  struct route route = {.advice = ""};
+  if (service_is_loopback(target)) return route;
+  if (proxy_is_set(&settings->of_option)) {
+    route.proxy = &settings->of_option;
+    return route;
+  }
+  if (is_exempt(target, buffer_text(&settings->exempt))) return route;
+  if (proxy_is_set(&settings->of_variable)) {
+    route.proxy = &settings->of_variable;
+    route.origin = "HTTPS_PROXY";
+  } else if (of_system != NULL && proxy_is_set(of_system)) {
+    route.proxy = of_system;
+    route.origin = "the system";
+  } else {
+    route.advice = settings->advice;
+  }
+  route.has_fallback = route.proxy != NULL;
   return route;
 }

@@ -12,7 +12,8 @@ enum { REQUEST_MS = 30000, HTTP_OK = 200, HTTP_PROXY_REFUSAL = 407 };
 
 /** One way to the service, and its result. */
 struct leg {
-  const char *proxy;
+  /** NULL for the direct way. */
+  const struct proxy *proxy;
   int64_t until_ms;
   int32_t status;
   /** Empty if there is a whole answer. Two causes fit into one message, with the advice before them. */
@@ -25,6 +26,8 @@ struct posting {
   lic_client *client;
   struct buffer url;
   struct buffer body;
+  struct proxy proxy;
+  struct buffer proxy_url;
   /** The caller has stopped waiting, and reads the posting no more. */
   struct atomic is_abandoned;
 
@@ -47,7 +50,8 @@ int lic_post_is_cancelled(const lic_post *post) {
 void lic_post_fail(lic_post *post, const char *cause) {
   struct posting *posting = (void *)post;
   if (posting == NULL || posting->cause[0] != '\0') return;
-  text_copy(posting->cause, sizeof posting->cause, cause == NULL || cause[0] == '\0' ? "there is no answer" : cause);
+  if (cause == NULL || cause[0] == '\0') cause = "there is no answer";
+  proxy_hide_credentials(posting->cause, sizeof posting->cause, cause, &posting->proxy);
 }
 
 int lic_post_receive(lic_post *post, const void *bytes, size_t length) {
@@ -58,26 +62,30 @@ int lic_post_receive(lic_post *post, const void *bytes, size_t length) {
   return posting->cause[0] == '\0' && !posting->answer.has_failed;
 }
 
+/** `function` points to the pointer to a function: ISO C has no cast from one to an address. */
+static void pin_library_of(const void *function) {
+  const void *address = NULL;
+  memcpy(&address, function, sizeof address);
+  if (address != NULL) system_pin_library_at(address);
+}
+
 bool poster_init(struct poster *poster, const lic_options *options, lic_error *error) {
-  struct address service;
-  const char *proxy = options->activation_proxy;
+  struct proxy_settings *proxies = &poster->proxies;
   poster->context = options->post_context;
-  if (!proxy_parse(&(struct proxy){0}, proxy, error)) return fail_argument(error, "activation_proxy", PROXY_FORM);
+  if (!proxy_parse(&proxies->of_option, options->activation_proxy, "activation_proxy", error)) return false;
   if (options->activation == NULL) return true;
-  if (!service_check_url(options->activation, &service, error) || !site_check_vendor(options->vendor, error))
+  if (!service_check_url(options->activation, &poster->service, error) || !site_check_vendor(options->vendor, error))
     return false;
   if (options->post == NULL) return fail_argument(error, "post", "is required with \"activation\"");
   if (options->post_context != NULL && options->free_post_context == NULL)
     return fail_argument(error, "free_post_context",
                          "is required with \"post_context\", which may outlast lic_close()");
-  if (proxy == NULL || proxy[0] == '\0') proxy = options->proxy;
-  poster->route = route_choose(&service, proxy, machine_is_privileged() ? NULL : system_variable);
+  if (!proxy_is_set(&proxies->of_option)) proxy_read(&proxies->of_option, options->proxy);
+  proxies->find_proxy = options->find_proxy;
   poster->post = options->post;
-  // ISO C has no cast from a function to an address.
-  const void *address = NULL;
-  memcpy(&address, &poster->post, sizeof address);
-  system_pin_library_at(address);
-  return !poster->route.proxy.has_failed || fail_without_memory(error);
+  pin_library_of(&poster->post);
+  pin_library_of(&proxies->find_proxy);
+  return route_read_variables(proxies, machine_is_privileged() ? NULL : system_variable) || fail_without_memory(error);
 }
 
 static void free_postings(struct posting *first) {
@@ -85,6 +93,7 @@ static void free_postings(struct posting *first) {
     next = first->next;
     buffer_free(&first->url);
     buffer_free(&first->body);
+    buffer_free(&first->proxy_url);
     buffer_free(&first->answer);
     free(first);
   }
@@ -92,7 +101,7 @@ static void free_postings(struct posting *first) {
 
 void poster_free(struct poster *poster) {
   free_postings(poster->postings);
-  buffer_free(&poster->route.proxy);
+  buffer_free(&poster->proxies.exempt);
 }
 
 static void run(void *argument) {
@@ -142,10 +151,15 @@ static struct posting *start(lic_client *client, const struct exchange *exchange
   posting->canceller = exchange->canceller;
   BUFFER_JOIN(&posting->url, client->activations.url.bytes, exchange->path);
   buffer_add_text(&posting->body, buffer_text(&exchange->body));
+  if (leg->proxy != NULL) {
+    posting->proxy = *leg->proxy;
+    proxy_write_url(&posting->proxy_url, leg->proxy);
+  }
+  const char *proxy_url = buffer_text(&posting->proxy_url);
   int32_t timeout_ms = (int32_t)greater(leg->until_ms - client->clock.now.monotonic_ms, 1);
-  posting->post = (lic_post){sizeof(lic_post), posting->url.bytes, posting->body.bytes, leg->proxy, timeout_ms};
+  posting->post = (lic_post){sizeof(lic_post), posting->url.bytes, posting->body.bytes, proxy_url, timeout_ms};
   if (exchange->body.has_failed || posting->url.has_failed || posting->body.has_failed ||
-      !thread_start(&posting->thread, run, posting)) {
+      posting->proxy_url.has_failed || !thread_start(&posting->thread, run, posting)) {
     free_postings(posting);
     return NULL;
   }
@@ -184,29 +198,43 @@ static bool travel(lic_client *client, struct exchange *exchange, struct leg *le
   return !exchange->answer.has_failed || fail_without_memory(error);
 }
 
+static bool fail_with_advice(const char *url, const struct leg *leg, const struct route *route, lic_error *error) {
+  service_fail(url, leg->cause, error);
+  size_t used = strlen(error->message);
+  if (leg->status <= 0 && route->advice[0] != '\0')
+    text_format(error->message + used, sizeof error->message - used, " %s", route->advice);
+  return false;
+}
+
 /** With the lock. */
-static bool await_answer(lic_client *client, struct exchange *exchange, struct leg *leg, lic_error *error) {
+static bool await_answer(lic_client *client, struct exchange *exchange, const struct route *route, struct leg *leg,
+                         lic_error *error) {
   const char *url = client->activations.url.bytes;
-  const struct route *route = &client->poster.route;
   if (client->site.is_offline) return service_fail(url, "the product has opened its client offline", error);
-  int64_t until_ms = client->clock.now.monotonic_ms + REQUEST_MS;
-  *leg = (struct leg){.proxy = buffer_text(&route->proxy), .until_ms = until_ms};
+  int64_t until_ms = leg->until_ms;
+  leg->proxy = route->proxy;
   if (route->has_fallback) leg->until_ms -= REQUEST_MS / 2;
   if (!travel(client, exchange, leg, error)) return false;
   if (!route->has_fallback || (leg->status > 0 && leg->status != HTTP_PROXY_REFUSAL))
-    return leg->cause[0] == '\0' || service_fail(url, leg->cause, error);
+    return leg->cause[0] == '\0' || fail_with_advice(url, leg, route, error);
   const struct leg first = *leg;
-  *leg = (struct leg){.proxy = "", .until_ms = until_ms};
+  *leg = (struct leg){.until_ms = until_ms};
   if (!travel(client, exchange, leg, error)) return false;
   char causes[sizeof error->message];
-  text_format(causes, sizeof causes, "through the proxy of HTTPS_PROXY, %s; directly, %s", first.cause, leg->cause);
+  text_format(causes, sizeof causes, "through the proxy of %s, %s; directly, %s", route->origin, first.cause,
+              leg->cause);
   return leg->cause[0] == '\0' || service_fail(url, causes, error);
 }
 
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error) {
-  struct leg leg = {0};
+  const struct poster *poster = &client->poster;
+  struct leg leg = {.until_ms = system_now().monotonic_ms + REQUEST_MS};
+  struct proxy of_system = {0};
+  if (!client->site.is_offline && route_needs_system(&poster->proxies, &poster->service))
+    route_ask_system(&poster->proxies, client->activations.url.bytes, &of_system);
+  struct route route = route_choose(&poster->proxies, &poster->service, &of_system);
   client_lock(client);
-  bool is_answered = await_answer(client, exchange, &leg, error);
+  bool is_answered = await_answer(client, exchange, &route, &leg, error);
   poster_reap_and_unlock(client, false);
   buffer_free(&exchange->body);
   return is_answered && (leg.status == HTTP_OK ||

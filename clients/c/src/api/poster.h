@@ -9,7 +9,8 @@ struct posting;
 
 struct poster {
   // These never change once the client is open.
-  struct route route;
+  struct address service;
+  struct proxy_settings proxies;
   /** NULL if the product has no activation. */
   lic_post_function *post;
   void *context;

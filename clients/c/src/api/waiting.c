@@ -82,8 +82,25 @@ static bool has_news(const lic_client *client, const void *subject) {
          !waiting_may_continue(client, wait->request->canceller, &ignored);
 }
 
+/** The first call at hosted addresses asks the product for the system's proxies, without the lock. */
+static void find_proxies(lic_client *client, struct triad *triad) {
+  struct ways *ways = &triad->network.ways;
+  if (client->poster.proxies.find_proxy == NULL || !access_is_set(&triad->engine.access) || ways->of_system != NULL)
+    return;
+  monitor_unlock(&client->monitor);
+  struct proxy *proxies = ways_ask_system(ways);
+  client_lock(client);
+  if (ways->of_system == NULL) {
+    ways->of_system = proxies;
+  } else {
+    free(proxies);
+  }
+}
+
 bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,
                  lic_error *error) {
+  find_proxies(client, triad);
+  int64_t began_ms = client->clock.now.monotonic_ms;
   call->has_caller = true;
   call->fails_fast = request->fail_fast != 0;
   engine_begin(&triad->engine, call);
@@ -99,6 +116,7 @@ bool waiting_run(lic_client *client, struct triad *triad, struct call *call, con
   }
   call->has_caller = false;
   *error = call->error;
+  network_advise(&triad->network, began_ms, error);
   triad_note_result(triad, error);
   return error->status == LIC_OK;
 }

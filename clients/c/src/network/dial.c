@@ -1,7 +1,5 @@
 #include "network/dial.h"
 
-#include "system/system.h"
-
 enum {
   /** How long a lookup is waited for if the name has a previous answer. */
   LOOKUP_WAIT_MS = 200,
@@ -21,7 +19,8 @@ static void try_next(struct dial *dial, struct link *link, size_t count) {
   size_t index = (link->dials - 1 + dial->tried++) % count;
   socket_handle attempt = NO_SOCKET;
   int error = socket_connect(&attempt, lookup_address(dial->name->answer, index));
-  link_connecting(link);
+  // Another way may have got further.
+  if (link->stage == LINK_DIALING) link_connecting(link);
   clock_step_again(link->clock);
   if (error != 0) {
     dial->error = error;
@@ -36,19 +35,25 @@ static void try_next(struct dial *dial, struct link *link, size_t count) {
 static bool awaits_lookup(const struct name *name, struct link *link) {
   if (name->running == NULL) return false;
   if (name->answer != NULL) return !clock_reached(link->clock, name->asked_ms + LOOKUP_WAIT_MS);
-  link_looking_up(link);
+  if (link->stage == LINK_DIALING) link_looking_up(link);
   return true;
 }
 
-void dial_advance(struct dial *dial, struct link *link) {
+bool dial_advance(struct dial *dial, struct link *link) {
   const struct name *name = dial->name;
-  if (dial->tried == 0 && awaits_lookup(name, link)) return;
+  if (dial->tried == 0 && awaits_lookup(name, link)) return true;
   size_t count = name->answer == NULL ? 0 : lookup_count(name->answer);
   while (dial->tried < count && (dial->attempt_count == 0 || clock_reached(link->clock, dial->next_ms))) {
     try_next(dial, link, count);
   }
-  if (dial->attempt_count > 0) return;
-  link_fail(link, "NO_SERVER", count == 0 ? name->failure : system_describe(dial->error).text);
+  return dial->attempt_count > 0;
+}
+
+struct system_message dial_failure(const struct dial *dial) {
+  if (dial->name->answer != NULL) return system_describe(dial->error);
+  struct system_message message;
+  text_copy(message.text, sizeof message.text, dial->name->failure);
+  return message;
 }
 
 size_t dial_watch(const struct dial *dial, struct watch *watches, size_t room) {

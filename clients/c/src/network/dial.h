@@ -3,6 +3,7 @@
 #define LIC_NETWORK_DIAL_H
 
 #include "network/names.h"
+#include "system/system.h"
 
 /** A further attempt ends the oldest. */
 enum { ATTEMPTS_MAX = 8 };
@@ -21,8 +22,10 @@ struct dial {
   size_t attempt_count;
 };
 
-/** Begins the attempts that are due, or fails the link. The dial must have a name. */
-void dial_advance(struct dial *dial, struct link *link);
+/** Begins the attempts that are due. Returns false if the dial has failed. It must have a name. */
+bool dial_advance(struct dial *dial, struct link *link);
+
+struct system_message dial_failure(const struct dial *dial);
 
 /** Adds a watch for each attempt, as far as there is room. Returns how many. */
 size_t dial_watch(const struct dial *dial, struct watch *watches, size_t room);

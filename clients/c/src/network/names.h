@@ -19,8 +19,8 @@ struct name {
 
 struct names {
   struct waker waker;
-  /** Enough for every address of a server, and that of a proxy. */
-  struct name entries[LINKS_MAX];
+  /** Enough for every address of a server, and those of the proxies. */
+  struct name entries[LINKS_MAX + ADDRESSES_MAX];
   size_t count;
 };
 

@@ -1,20 +1,21 @@
 #include "network/network.h"
 
-#include "system/system.h"
+#include "base/failure.h"
 
 enum {
-  READ_BYTES_MAX = 32768,
-  /** Many times the longest request. A server that pings without ever reading can't make the client hoard pongs. */
-  UNSENT_BYTES_MAX = 4 * 1024 * 1024,
+  CHANNEL_COUNT = 2,
+  /** How long the first way to hosted seats is the only one. */
+  SECOND_WAY_MS = 1000,
 };
 
 _Static_assert(LINKS_MAX + 1 + ATTEMPTS_MAX <= WATCHES_MAX, "one wait has to watch all links, the waker and a dial");
 
-void network_init(struct network *network, struct engine *engine, struct waker waker, const struct proxy *proxy,
-                  struct log *log) {
-  *network = (struct network){.engine = engine, .proxy = proxy, .log = log};
+void network_init(struct network *network, struct engine *engine, struct waker waker, struct way_settings *settings,
+                  const struct address_list *addresses, struct log *log) {
+  *network = (struct network){.engine = engine, .log = log};
+  network->ways =
+      (struct ways){.settings = settings, .addresses = addresses, .got_out_ms = LONG_AGO_MS, .silent_ms = LONG_AGO_MS};
   network->names.waker = waker;
-  for (size_t i = 0; i < LINKS_MAX; i++) network->connections[i].socket = NO_SOCKET;
 }
 
 void network_free(struct network *network) {
@@ -23,27 +24,66 @@ void network_free(struct network *network) {
   tls_free_context(network->context);
 }
 
-static void fail_link(struct link *link, const char *why) { link_fail(link, "NO_SERVER", why); }
+static struct route route_to(const struct network *network, const struct link *link) {
+  return ways_choose(&network->ways, &link->address, access_is_set(&network->engine->access));
+}
 
-static void close_socket(struct connection *connection, bool resets) {
-  if (connection->socket != NO_SOCKET) socket_close(connection->socket, resets);
-  connection->socket = NO_SOCKET;
+/** The channel that has finished its TLS handshake, or NULL. */
+static struct channel *secure_channel(struct connection *connection) {
+  for (size_t i = 0; i < CHANNEL_COUNT; i++) {
+    if (connection->channels[i].is_secure) return &connection->channels[i];
+  }
+  return NULL;
+}
+
+static bool has_stage(const struct connection *connection, enum channel_stage stage) {
+  return connection->channels[0].stage == stage || connection->channels[1].stage == stage;
+}
+
+static bool has_trusted_link(const struct network *network) {
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
+    if (engine_link(network->engine, i)->stage == LINK_TRUSTED) return true;
+  }
+  return false;
+}
+
+/** A second dial avoids the way of the first, which may be silent because a proxy inspects it. */
+static bool begins_directly(struct network *network, const struct link *link) {
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
+    const struct link *other = engine_link(network->engine, i);
+    const struct channel *channel = secure_channel(&network->connections[i]);
+    if (channel != NULL && other->stage == LINK_GREETING && address_equal(&other->address, &link->address))
+      return channel->proxy != NULL;
+  }
+  return network->ways.settings->prefers_direct;
+}
+
+static void begin_channel(struct network *network, struct channel *channel, const struct proxy *proxy,
+                          const struct link *link) {
+  log_add(network->log, "connecting to %s%s", address_format(&link->address).text,
+          proxy == NULL ? "" : " through the proxy");
+  channel_begin(channel, proxy, &network->names, link);
 }
 
 static void dial(struct network *network, struct connection *connection, struct link *link) {
-  if (connection->dial.name == NULL) {
-    bool has_proxy = network->proxy->address.port != 0;
-    log_add(network->log, "connecting to %s%s", address_format(&link->address).text,
-            has_proxy ? " through the proxy" : "");
-    const struct address *address = has_proxy ? &network->proxy->address : &link->address;
-    connection->dial.name = names_ask(&network->names, address, link->clock->now.monotonic_ms);
+  struct channel *first = &connection->channels[0];
+  struct channel *second = &connection->channels[1];
+  const struct route *route = &connection->route;
+  if (first->stage == CHANNEL_UNUSED) {
+    connection->route = route_to(network, link);
+    connection->began_ms = link->clock->now.monotonic_ms;
+    begin_channel(network, first, route->has_fallback && begins_directly(network, link) ? NULL : route->proxy, link);
   }
-  dial_advance(&connection->dial, link);
+  if (first->stage == CHANNEL_DIALING) channel_dial(first, link);
+  if (route->has_fallback && second->stage == CHANNEL_UNUSED &&
+      (channel_has_failed(first) || clock_reached(link->clock, connection->began_ms + SECOND_WAY_MS))) {
+    begin_channel(network, second, first->proxy == NULL ? route->proxy : NULL, link);
+  }
+  if (second->stage == CHANNEL_DIALING) channel_dial(second, link);
 }
 
 /** After a welcome, looks up the names that a failover may need. A proxy resolves them itself. */
 static void prefetch(struct network *network) {
-  if (network->proxy->address.port != 0) return;
   const struct servers *servers = &network->engine->servers;
   int64_t welcomed_ms = LONG_AGO_MS;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
@@ -51,30 +91,63 @@ static void prefetch(struct network *network) {
   }
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (link->address.port == 0) continue;
+    struct route route = route_to(network, link);
+    if (route.proxy != NULL && !(route.has_fallback && network->ways.settings->prefers_direct)) continue;
     names_prefetch(&network->names, &link->address, welcomed_ms, link->clock->now.monotonic_ms);
   }
 }
 
-static void flush(struct connection *connection, struct link *link) {
-  struct buffer *unsent = &connection->unsent;
-  if ((connection->tls != NULL && !tls_send(connection->tls, &link->outbox, unsent)) ||
-      unsent->length > UNSENT_BYTES_MAX) {
-    fail_link(link, "it takes no more data");
-    return;
-  }
-  size_t length = unsent->length;
-  int error = length == 0 ? 0 : socket_send(connection->socket, unsent->bytes, &length);
-  buffer_drop(unsent, length);
-  if (error != 0) fail_link(link, system_describe(error).text);
+static void fail_both_ways(const struct connection *connection, struct link *link) {
+  size_t direct = connection->channels[0].proxy == NULL ? 0 : 1;
+  char causes[sizeof link->failure.message];
+  text_format(causes, sizeof causes, "through the proxy of %s, %s; directly, %s", connection->route.origin,
+              connection->channels[1 - direct].failure, connection->channels[direct].failure);
+  link_fail(link, "NO_SERVER", causes);
 }
 
-static void close_connection(struct connection *connection, struct link *link) {
-  if (connection->tls != NULL && !link->has_carried_session) flush(connection, link);
-  close_socket(connection, link->has_carried_session);
-  tls_free_client(connection->tls);
-  dial_end(&connection->dial);
-  buffer_free(&connection->unsent);
-  *connection = (struct connection){.socket = NO_SOCKET};
+/** Closes the channels that have failed, and fails the link if it has no way left. */
+static void review(struct connection *connection, struct link *link) {
+  const struct channel *only = connection->route.has_fallback ? secure_channel(connection) : &connection->channels[0];
+  if (only != NULL) {
+    if (channel_has_failed(only)) link_fail(link, "NO_SERVER", only->failure);
+    return;
+  }
+  for (struct channel *channel = connection->channels; channel < connection->channels + CHANNEL_COUNT; channel++) {
+    if (!channel_has_failed(channel) || channel->stage == CHANNEL_CLOSED) continue;
+    channel_close(channel, false);
+    clock_step_again(link->clock);
+  }
+  if (channel_has_failed(&connection->channels[0]) && channel_has_failed(&connection->channels[1])) {
+    fail_both_ways(connection, link);
+  } else if (link->stage == LINK_ACCEPTED && !has_stage(connection, CHANNEL_CONNECTED)) {
+    link_dialing_again(link);
+  }
+}
+
+static void flush(struct connection *connection, struct link *link) {
+  for (struct channel *channel = connection->channels; channel < connection->channels + CHANNEL_COUNT; channel++) {
+    if (channel->stage == CHANNEL_CONNECTED) channel_flush(channel, &link->outbox);
+  }
+}
+
+/** Keeps what the advice in an error needs to know about a connection. */
+static void note_state(struct network *network, struct connection *connection, const struct link *link) {
+  int64_t now_ms = link->clock->now.monotonic_ms;
+  if (connection->route.proxy != NULL || has_stage(connection, CHANNEL_CONNECTED)) network->ways.got_out_ms = now_ms;
+  if (secure_channel(connection) == NULL || link->has_spoken || has_trusted_link(network)) return;
+  network->ways.silent_ms = now_ms;
+  network->ways.silent = link->address;
+}
+
+static void close_connection(struct network *network, struct connection *connection, struct link *link) {
+  const struct channel *secure = secure_channel(connection);
+  note_state(network, connection, link);
+  // A connection that has only lost against another says nothing about its way.
+  if (secure != NULL && connection->route.has_fallback && !connection->is_verified && !has_trusted_link(network))
+    network->ways.settings->prefers_direct = secure->proxy != NULL;
+  if (!link->has_carried_session) flush(connection, link);
+  for (size_t i = 0; i < CHANNEL_COUNT; i++) channel_close(&connection->channels[i], link->has_carried_session);
+  *connection = (struct connection){0};
   link_closed(link);
   clock_step_again(link->clock);
 }
@@ -85,101 +158,94 @@ void network_act(struct network *network) {
   for (size_t i = 0; i < engine_link_count(network->engine); i++) {
     struct link *link = engine_link(network->engine, i);
     struct connection *connection = &network->connections[i];
-    if (link->stage == LINK_DIALING) dial(network, connection, link);
-    if (link_is_open(link) && (connection->tls != NULL || connection->unsent.length > 0)) flush(connection, link);
+    if (link->stage == LINK_DIALING || link->stage == LINK_ACCEPTED) dial(network, connection, link);
+    if (link_is_open(link)) {
+      flush(connection, link);
+      review(connection, link);
+    }
     if (link->stage == LINK_CLOSING) {
       log_add(network->log, "closing %s %s", address_format(&link->address).text,
               link->failure.code[0] == '\0' ? "" : link->failure.message);
-      close_connection(connection, link);
+      close_connection(network, connection, link);
     }
   }
 }
 
 size_t network_watch_connections(struct network *network, struct watch *watches, size_t room) {
   size_t count = 0;
-  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
-    struct connection *connection = &network->connections[i];
-    connection->watch = NULL;
-    if (connection->socket == NO_SOCKET || count == room) continue;
-    watches[count] = (struct watch){.handle = connection->socket, .wants_to_write = connection->unsent.length > 0};
-    connection->watch = &watches[count++];
+  for (size_t i = 0; i < engine_link_count(network->engine) * CHANNEL_COUNT; i++) {
+    struct channel *channel = &network->connections[i / CHANNEL_COUNT].channels[i % CHANNEL_COUNT];
+    channel->watch = NULL;
+    if (channel->stage != CHANNEL_CONNECTED || count == room) continue;
+    watches[count] = (struct watch){.handle = channel->socket, .wants_to_write = channel->unsent.length > 0};
+    channel->watch = &watches[count++];
   }
   return count;
 }
 
 size_t network_watch_dials(const struct network *network, struct watch *watches, size_t room) {
   size_t count = 0;
-  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
-    count += dial_watch(&network->connections[i].dial, watches + count, room - count);
+  for (size_t i = 0; i < engine_link_count(network->engine) * CHANNEL_COUNT; i++) {
+    const struct channel *channel = &network->connections[i / CHANNEL_COUNT].channels[i % CHANNEL_COUNT];
+    count += dial_watch(&channel->dial, watches + count, room - count);
   }
   return count;
 }
 
-static void start_tls(struct network *network, struct connection *connection, struct link *link) {
-  if (network->context == NULL) network->context = tls_new_context();
-  connection->tls = tls_new_client(network->context, link->address.host);
-  if (connection->tls == NULL || !tls_receive(connection->tls, NULL, 0, &link->inbox)) {
-    fail_link(link, "TLS could not be started");
-  }
+/** The first channel that finishes its TLS handshake carries the link. */
+static void use_channel(struct network *network, struct connection *connection, struct channel *channel,
+                        struct link *link, const char *certificate_hash) {
+  channel->is_secure = true;
+  channel_close(&connection->channels[channel == connection->channels ? 1 : 0], false);
+  // A proxy would forward a reset as a FIN (guarantee L6 Release on disconnect).
+  if (channel->proxy == NULL) link_announce_resets(link);
+  engine_link_opened(network->engine, link, certificate_hash);
 }
 
-static void finish_dial(struct network *network, struct connection *connection, struct link *link) {
-  connection->socket = dial_take_winner(&connection->dial);
-  if (connection->socket == NO_SOCKET) return;
-  dial_end(&connection->dial);
-  link_accepted(link);
-  if (network->proxy->address.port == 0) {
-    start_tls(network, connection, link);
-  } else {
-    proxy_write_request(&connection->unsent, network->proxy, &link->address);
-  }
-}
-
-static void receive_from_proxy(struct network *network, struct connection *connection, struct link *link) {
-  char text[SENTENCE_SIZE];
-  size_t length = sizeof text;
-  int error = socket_receive(connection->socket, text, &length);
-  if (error == 0) buffer_add(&link->inbox, text, length);
-  int status = error == 0 ? proxy_status(&link->inbox) : PROXY_MALFORMED;
-  if (status == PROXY_INCOMPLETE) return;
-  buffer_free(&link->inbox);
-  if (status / 100 == 2) {
-    start_tls(network, connection, link);
-  } else {
-    text_format(text, sizeof text, "the proxy answered with status %d", status);
-    fail_link(link, status == PROXY_MALFORMED ? "the proxy gave no HTTP answer" : text);
-  }
-}
-
-static const char *why_ended(const struct link *link, int error) {
-  if (link->stage == LINK_ACCEPTED) return "the TLS handshake failed (does the server listen on tls:// at this port?)";
-  return error == 0 ? "the TLS connection ended" : "the connection was closed";
-}
-
-static void receive(struct network *network, struct connection *connection, struct link *link) {
-  char bytes[READ_BYTES_MAX];
-  size_t length = sizeof bytes;
-  int error = socket_receive(connection->socket, bytes, &length);
-  bool is_alive = error == 0 && tls_receive(connection->tls, bytes, length, &link->inbox);
+static void receive(struct network *network, struct connection *connection, struct channel *channel,
+                    struct link *link) {
+  channel_receive(channel, &network->context, &link->address, &link->inbox);
   char hash[HASH_SIZE];
-  if (link->stage == LINK_ACCEPTED && tls_certificate_hash(connection->tls, hash)) {
-    // A proxy would forward a reset as a FIN (guarantee L6 Release on disconnect).
-    if (network->proxy->address.port == 0) link_announce_resets(link);
-    engine_link_opened(network->engine, link, hash);
+  if (!channel->is_secure && channel->tls != NULL && tls_certificate_hash(channel->tls, hash))
+    use_channel(network, connection, channel, link, hash);
+  if (!channel->is_secure) {
+    // Nothing can be known about the sender of these bytes.
+    if (link->inbox.length > 0) channel_fail(channel, "its certificate can't be read");
+    buffer_free(&link->inbox);
+    return;
   }
   // The last bytes before the end may hold a message, such as the reason for that end.
-  if (link->stage != LINK_ACCEPTED) engine_link_received(network->engine, link);
-  if (!is_alive || (link->stage == LINK_ACCEPTED && link->inbox.length > 0)) fail_link(link, why_ended(link, error));
+  engine_link_received(network->engine, link);
+  if (link->stage != LINK_TRUSTED || connection->is_verified) return;
+  connection->is_verified = true;
+  if (connection->route.has_fallback) network->ways.settings->prefers_direct = channel->proxy == NULL;
+}
+
+static void report_channel(struct network *network, struct connection *connection, struct channel *channel,
+                           struct link *link) {
+  if (channel->stage == CHANNEL_DIALING) {
+    channel_finish_dial(channel, &network->context, &link->address);
+    if (channel->stage == CHANNEL_CONNECTED && link->stage == LINK_DIALING) link_accepted(link);
+  } else if (channel->watch != NULL && channel->watch->is_ready) {
+    receive(network, connection, channel, link);
+  }
 }
 
 void network_report(struct network *network) {
   for (size_t i = 0; i < engine_link_count(network->engine); i++) {
     struct link *link = engine_link(network->engine, i);
     struct connection *connection = &network->connections[i];
-    if (link->stage == LINK_DIALING) {
-      finish_dial(network, connection, link);
-    } else if (connection->watch != NULL && connection->watch->is_ready && link_is_open(link)) {
-      (connection->tls == NULL ? receive_from_proxy : receive)(network, connection, link);
+    for (size_t way = 0; way < CHANNEL_COUNT && link_is_open(link); way++) {
+      report_channel(network, connection, &connection->channels[way], link);
+      review(connection, link);
     }
   }
+}
+
+void network_advise(struct network *network, int64_t since_ms, lic_error *error) {
+  if (!access_is_set(&network->engine->access) || !failure_is(error, "NO_SERVER")) return;
+  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
+    note_state(network, &network->connections[i], engine_link(network->engine, i));
+  }
+  ways_advise(&network->ways, since_ms, error);
 }

@@ -3,26 +3,24 @@
 #define LIC_NETWORK_NETWORK_H
 
 #include "logic/engine.h"
-#include "logic/proxy.h"
-#include "network/dial.h"
-#include "network/tls.h"
+#include "network/channel.h"
+#include "network/ways.h"
 #include "system/log.h"
 
-/** The I/O of one link. */
+/** The I/O of one link. All zeros has not begun. */
 struct connection {
-  struct dial dial;
-  socket_handle socket;
-  /** NULL until the proxy, if there is one, has opened the tunnel. */
-  struct tls *tls;
-  /** Encrypted bytes that the socket has not taken yet. */
-  struct buffer unsent;
-  /** Its entry in the last wait, or NULL. */
-  const struct watch *watch;
+  struct route route;
+  /** In the order in which they begin. Only a route with a fallback has the second. */
+  struct channel channels[2];
+  /** When the first began, monotonic. */
+  int64_t began_ms;
+  /** It has brought a verified welcome. */
+  bool is_verified;
 };
 
 struct network {
   struct engine *engine;
-  const struct proxy *proxy;
+  struct ways ways;
   struct log *log;
   /** Made for the first connection. */
   struct tls_context *context;
@@ -31,8 +29,8 @@ struct network {
 };
 
 /** The arguments belong to the caller. */
-void network_init(struct network *network, struct engine *engine, struct waker waker, const struct proxy *proxy,
-                  struct log *log);
+void network_init(struct network *network, struct engine *engine, struct waker waker, struct way_settings *settings,
+                  const struct address_list *addresses, struct log *log);
 
 /** Call engine_stop() first. */
 void network_free(struct network *network);
@@ -46,5 +44,8 @@ size_t network_watch_dials(const struct network *network, struct watch *watches,
 
 /** Reports what the wait has found. */
 void network_report(struct network *network);
+
+/** Any thread, with the lock: if the error is a NO_SERVER of hosted seats, adds what could help since that time. */
+void network_advise(struct network *network, int64_t since_ms, lic_error *error);
 
 #endif

@@ -64,6 +64,9 @@ int file_rename(const char *from, const char *to);
 /** A missing file is no error. */
 int file_remove(const char *path);
 
+/** What file_remove() would return, as far as permissions tell. It changes nothing. */
+int file_check_removal(const char *path);
+
 /** Makes a path independent of the working directory. */
 int file_absolute_path(const char *path, struct buffer *absolute);
 

@@ -160,6 +160,20 @@ int file_remove(const char *path) {
   return 0;
 }
 
+int file_check_removal(const char *path) {
+  // POSIX declares S_ISVTX only as an extension.
+  enum { STICKY = 01000 };
+  char directory[PATH_MAX];
+  struct stat file;
+  struct stat parent;
+  if (lstat(path, &file) != 0) return file_is_missing(errno) ? 0 : errno;
+  directory_of(path, directory);
+  if (faccessat(AT_FDCWD, directory, W_OK | X_OK, AT_EACCESS) != 0 || stat(directory, &parent) != 0) return errno;
+  uid_t user = geteuid();
+  bool is_owner = user == 0 || user == file.st_uid || user == parent.st_uid;
+  return is_owner || (parent.st_mode & STICKY) == 0 ? 0 : EPERM;
+}
+
 int file_absolute_path(const char *path, struct buffer *absolute) {
   if (path[0] != '/') {
     char directory[PATH_MAX];

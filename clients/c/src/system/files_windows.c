@@ -125,6 +125,17 @@ int file_remove(const char *path) {
   return file_is_missing(error) ? 0 : error;
 }
 
+int file_check_removal(const char *path) {
+  wchar_t *wide = wide_from_text(path);
+  if (wide == NULL) return ERROR_INVALID_NAME;
+  HANDLE file = open_file(wide, DELETE, OPEN_EXISTING);
+  int error = file == INVALID_HANDLE_VALUE ? last_error() : 0;
+  if (file != INVALID_HANDLE_VALUE) CloseHandle(file);
+  if (error == 0 && (GetFileAttributesW(wide) & FILE_ATTRIBUTE_READONLY) != 0) error = ERROR_ACCESS_DENIED;
+  free(wide);
+  return file_is_missing(error) ? 0 : error;
+}
+
 int file_absolute_path(const char *path, struct buffer *absolute) {
   wchar_t *wide = wide_from_text(path);
   wchar_t *full = wide == NULL ? NULL : _wfullpath(NULL, wide, 0);

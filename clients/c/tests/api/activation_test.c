@@ -216,6 +216,45 @@ static void shares_the_last_attempt(void) {
   close_with(&first);
 }
 
+static void await_refreshes(lic_client *client) {
+  for (bool is_idle = false; !is_idle; yield()) {
+    client_lock(client);
+    is_idle = refresher_is_idle(client);
+    client_unlock(client);
+  }
+}
+
+/** Returns the pause after a denial. */
+static int64_t probe(const struct service *service) {
+  lic_request request = request_for("optional");
+  lic_seat *seat = NULL;
+  lic_error error;
+  CHECK(lic_checkout(service->client, &request, &seat, &error) == LIC_DENIED && failure_is(&error, "UNKNOWN_FEATURE"));
+  return last_attempt_of(service->client).pause_ms;
+}
+
+static void pauses_between_refreshes_for_a_missing_feature(void) {
+  static const int64_t minutes[] = {1, 2, 4, 8, 16, 32, 60, 60};
+  struct service service = {0};
+  lic_request request = request_for("solve");
+  CHECK(lic_activate(open_with(&service, JSON_WHOLE_MAX), "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  // The seat keeps a slow request from being cut short.
+  lic_seat *seat = take(service.client, &request);
+  for (size_t i = 0; i < sizeof minutes / sizeof *minutes; i++) {
+    probe(&service);
+    await_count(&service.returned, (int64_t)i + 2);
+    await_refreshes(service.client);
+    int64_t pause_ms = probe(&service);
+    CHECK(pause_ms == minutes[i] * 60000 && atomic_get(&service.begun) == (int64_t)i + 2);
+    save_attempt(service.client, (struct last_attempt){.at_ms = system_now().wall_ms - pause_ms, .pause_ms = pause_ms});
+  }
+  CHECK(lic_refresh(service.client, NULL, NULL) == LIC_OK && last_attempt_of(service.client).pause_ms == 3600000);
+  CHECK(lic_activate(service.client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  CHECK(last_attempt_of(service.client).pause_ms == 0);
+  lic_checkin(seat);
+  close_with(&service);
+}
+
 static int32_t fail_either_way(void *context, lic_post *post) {
   (void)context;
   CHECK(post->timeout_ms <= (post->proxy[0] == '\0' ? 30000 : 15000));
@@ -223,15 +262,27 @@ static int32_t fail_either_way(void *context, lic_post *post) {
   return 0;
 }
 
-static void tries_directly_after_the_proxy_of_the_site(void) {
+static void find_proxy(const char *url, char proxy[LIC_PROXY_SIZE]) {
+  if (text_equal(url, "https://vendor.example")) text_copy(proxy, LIC_PROXY_SIZE, "ivo:r@ven22@site.example:1");
+}
+
+static lic_error activate_by_the_system(const char *url) {
   lic_error error;
-  lic_client *client = open_local((lic_options){
-      .activation = "https://vendor.example", .activation_proxy = "http://site.example:1", .post = fail_either_way});
-  // The unit tests choose the route, so this one needs no variable.
-  client->poster.route.has_fallback = true;
+  lic_client *client = open_local((lic_options){.activation = url, .find_proxy = find_proxy, .post = fail_either_way});
+  // The unit tests read the variables, and this machine's must not count.
+  client->poster.proxies.of_variable = (struct proxy){0};
+  buffer_free(&client->poster.proxies.exempt);
+  text_copy(client->poster.proxies.advice, sizeof client->poster.proxies.advice, "Name a proxy.");
   CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, &error) == LIC_UNAVAILABLE);
-  CHECK_FOR(error.message, strstr(error.message, "HTTPS_PROXY, http://site.example:1; directly, no route.") != NULL);
   lic_close(client);
+  return error;
+}
+
+static void tries_directly_after_the_proxy_of_the_site(void) {
+  lic_error error = activate_by_the_system("https://vendor.example");
+  CHECK_FOR(error.message, strstr(error.message, "the system, http://***@site.example:1; directly, no route.") != NULL);
+  error = activate_by_the_system("https://other.example");
+  CHECK_FOR(error.message, strstr(error.message, "is unavailable: no route. Name a proxy.") != NULL);
 }
 
 static void advises_a_key(void) {
@@ -302,6 +353,7 @@ void test_activation(void) {
   ends_the_request_with_the_last_call();
   ends_the_request_with_the_last_seat();
   shares_the_last_attempt();
+  pauses_between_refreshes_for_a_missing_feature();
   tries_directly_after_the_proxy_of_the_site();
   serves_many_threads();
   advises_a_key();

@@ -127,8 +127,9 @@ void fuzz_proxy(const struct buffer *input) {
   CHECK(status == PROXY_INCOMPLETE || status == PROXY_MALFORMED || (status >= 100 && status <= 999));
   struct proxy proxy;
   lic_error error;
-  if (!proxy_parse(&proxy, input->bytes, &error)) return;
-  CHECK((proxy.address.port == 0) == (input->bytes[0] == '\0'));
+  if (!proxy_parse(&proxy, input->bytes, "proxy", &error)) return;
+  CHECK(proxy_is_set(&proxy) == (input->bytes[strspn(input->bytes, WHITE_SPACE)] != '\0'));
+  CHECK(text_consists_of(proxy.encoded, LETTERS DIGITS "-._~%:"));
   CHECK(text_consists_of(proxy.credentials, LETTERS DIGITS "+/=") && strlen(proxy.credentials) % 4 == 0);
 }
 

@@ -10,6 +10,7 @@ import { compileCpp, compileFortran, dotnetProgram, missingFor } from '@lic/supp
 import { needs } from '@lic/support/built-once';
 import { cSources } from '@lic/support/c-build';
 import { spawnSync } from '@lic/support/children';
+import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { NetworkNamespace } from '@lic/support/network-namespace';
 import { inRepository } from '@lic/support/repository';
 import { outputOf, sh } from '@lic/support/shell';
@@ -34,8 +35,9 @@ const trial = await signLicense({
 });
 
 /** The first part of the path selects what goes wrong. */
-const faulty = createServer(({ url = '' }, response) => {
-  if (url.startsWith('/redirect')) response.writeHead(307, { location: '/huge?secret' }).end();
+const faulty = createServer(({ url = '', headers }, response) => {
+  if (url.startsWith('/agent')) response.writeHead(headers['user-agent']?.startsWith('lic-') ? 418 : 403).end();
+  else if (url.startsWith('/redirect')) response.writeHead(307, { location: '/huge?secret' }).end();
   else if (url.startsWith('/huge')) response.writeHead(200).end(' '.repeat(4 * 2 ** 20 + 1));
   else {
     const timer = setInterval(() => response.write(' '), 100);
@@ -43,7 +45,16 @@ const faulty = createServer(({ url = '' }, response) => {
   }
 });
 
+/** As a proxy, it opens no tunnel: it shows whether there is a `User-Agent`, or keeps silent for hosted seats. */
+faulty.on('connect', ({ url = '', headers }, socket) => {
+  socket.on('error', () => {}).on('end', () => socket.end());
+  if (url.endsWith(`:${hostingPort}`)) socket.resume();
+  else socket.end(`HTTP/1.1 ${headers['user-agent']?.startsWith('lic-') ? 418 : 403} No\r\nContent-Length: 0\r\n\r\n`);
+});
+
 let served: ServedOffice;
+let hosting: RunningProcess;
+let hostingPort: number;
 let network: NetworkNamespace;
 const at = (...names: string[]): string => served.folder.at(...names);
 const faultyPort = (): number => (faulty.address() as AddressInfo).port;
@@ -51,9 +62,28 @@ const serviceAt = (host: string): string => served.url.replace('127.0.0.1', host
 const withCurl = (): readonly string[] => [at('curl_post.o'), '-lcurl'];
 const unavailable = (cause: string) => expect.stringMatching(new RegExp(`^ACTIVATION_UNAVAILABLE: .*(${cause})`, 'i'));
 
+const writeCatalog = (address: string) =>
+  served.writeCatalog({ products: { studio: { features: [feature] } }, hosting: { addresses: [address] } });
+
+async function startHosting(): Promise<void> {
+  const files = ['--secret', at('hosting.secret'), '--data', at('seats')];
+  const ports = ['--listen', '127.0.0.1:0', '--http-listen', '127.0.0.1:0'];
+  const command = ['hosting', 'serve', '--office-url', serviceAt('localhost'), ...files, ...ports, '--json'];
+  hosting = new RunningProcess(
+    'env',
+    `NODE_EXTRA_CA_CERTS=${at('ours/ca-certificates.crt')}`,
+    ...licCommand,
+    ...command,
+  );
+  hostingPort = Number(new URL(JSON.parse(await hosting.line('"ready"')).address).port);
+  await writeCatalog(`tls://vendor.test:${hostingPort}`);
+}
+
 async function setUp(): Promise<void> {
   served = await ServedOffice.make();
-  await served.writeCatalog({ products: { studio: { features: [feature] } } });
+  // The secret needs an address in the catalog, before the hosting has its port.
+  await writeCatalog('tls://127.0.0.1:1');
+  await served.lic(`office hosting-secret -o ${at('hosting.secret')}`);
   const request = 'openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30';
   await sh(
     `for ca in ours other; do mkdir $ca; ${request} -keyout $ca.key -out $ca/ca-certificates.crt -subj /CN=$ca; done
@@ -63,13 +93,15 @@ async function setUp(): Promise<void> {
     at(),
   );
   await served.start('--tls-cert', at('cert.pem'), '--tls-key', at('key.pem'));
+  await startHosting();
   await once(faulty.listen(0, '127.0.0.1'), 'listening');
   // Only the proxy knows the name vendor.test.
   writeFileSync(at('hosts'), '127.0.0.1 vendor.test\n');
   writeFileSync(at('proxy.conf'), 'Port 3128\nListen 127.0.0.1\nBasicAuth ann secret\n');
   const proxy = `mount --bind '${at('hosts')}' /etc/hosts; tinyproxy -d -c '${at('proxy.conf')}' &
-    until [ $(ss -Hltn | wc -l) = 3 ]; do sleep 0.05; done`;
-  network = await NetworkNamespace.start(served.folder, [Number(new URL(served.url).port), faultyPort()], proxy);
+    until [ $(ss -Hltn | wc -l) = 4 ]; do sleep 0.05; done`;
+  const ports = [Number(new URL(served.url).port), faultyPort(), hostingPort];
+  network = await NetworkNamespace.start(served.folder, ports, proxy);
 }
 
 interface Run {
@@ -79,14 +111,18 @@ interface Run {
   readonly url?: string;
   readonly proxy?: string;
   readonly trusts?: 'ours' | 'other';
+  /** Shell commands that set the machine's proxy variables and names. */
+  readonly site?: string;
 }
 
 async function run(product: readonly string[], steps: string, options: Run): Promise<readonly string[]> {
   const { machine, key, url = serviceAt('localhost'), proxy = '', trusts = 'ours' } = options;
+  const { site = 'export https_proxy=http://127.0.0.1:1 no_proxy=vendor.test' } = options;
   mkdirSync(at(machine), { recursive: true });
   writeFileSync(at(machine, 'machine-id'), sha256Hex(machine).slice(0, 32));
   const script = `export HOME="$PWD" XDG_CONFIG_HOME="$PWD" XDG_STATE_HOME="$PWD" LC_ALL=C.UTF-8
-    export SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt https_proxy=http://127.0.0.1:1 no_proxy=vendor.test
+    export SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt
+    unset https_proxy HTTPS_PROXY http_proxy HTTP_PROXY all_proxy ALL_PROXY no_proxy NO_PROXY; ${site}
     mount --bind machine-id /etc/machine-id; mount --bind ../${trusts} /etc/ssl/certs
     for path in /sys/class /sys/block /var/lib; do mount -t tmpfs none $path; done; exec "$@"`;
   const command = [...product, vendorKey.publicKey, trial, url, proxy, key, ...steps.split(' ')];
@@ -110,6 +146,7 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
   afterAll(async () => {
     faulty.close().closeAllConnections();
     await network?.[Symbol.asyncDispose]();
+    await hosting?.[Symbol.asyncDispose]();
     await served?.[Symbol.asyncDispose]();
   });
 
@@ -132,6 +169,43 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
     ]);
   });
 
+  const sellHosted = (customer: string) =>
+    served.sell(customer, { licensee: 'Änn', hosted: true, machines: undefined });
+  const hostedSeat = ['a hosted seat of Änn', 'server'];
+  const workingProxy = 'http://ann:secret@127.0.0.1:3128';
+
+  it.for([
+    ['cpp', 'tests/license_key.cpp'],
+    ['fortran', 'tests/license_key.f90'],
+    ['dotnet', 'LicenseKey/Program.cs'],
+  ] as const)("%s takes a hosted seat through the site's proxy, as its README does", async ([language, source]) => {
+    const unindented = (name: string) =>
+      readFileSync(inRepository(`clients/${language}/${name}`), 'utf8').replaceAll(/^ +/gm, '');
+    const [, lines] = /## Hosted seats.*?```\w+\n(.*?)```/s.exec(unindented('README.md')) ?? [];
+    expect(unindented(source)).toContain(lines);
+    const machine = `${language}-hosted`;
+    const options = { machine, key: await sellHosted(machine), site: `export https_proxy=${workingProxy}` };
+    expect(await runIn(language, 'hosted', options)).toEqual(hostedSeat);
+  });
+
+  it("reaches hosted seats directly beside a site's proxy that is silent or dead", async () => {
+    const key = await sellHosted('direct');
+    for (const port of [faultyPort(), 1]) {
+      const site = `export https_proxy=http://127.0.0.1:${port}; mount --bind ../hosts /etc/hosts`;
+      expect(await runIn('cpp', 'hosted', { machine: 'direct', key, site })).toEqual(hostedSeat);
+    }
+  });
+
+  it("dotnet follows the system's proxy, and goes directly if that fails", async () => {
+    const options = { machine: 'system', key: await sellHosted('system'), url: serviceAt('vendor.test') };
+    // On Linux, .NET takes the system's proxy from this variable, which the C library does not read.
+    expect(await runIn('dotnet', 'hosted', { ...options, site: `export all_proxy=${workingProxy}` })).toEqual(
+      hostedSeat,
+    );
+    const site = 'export all_proxy=http://127.0.0.1:1; mount --bind ../hosts /etc/hosts';
+    expect(await runIn('dotnet', 'hosted', { ...options, site })).toEqual(hostedSeat);
+  });
+
   // Fortran posts with the same function as C++.
   describe.concurrent.for(['cpp', 'dotnet'])('the HTTP client of %s', (language) => {
     it('uses the proxy with its password, except on loopback', async () => {
@@ -146,6 +220,14 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
       expect(refusal).not.toContain('hunter2');
       expect(await through('s%65cret', 'vendor.test')).toContain(' short ');
       expect(await through('hunter2', 'localhost')).toContain(' short ');
+    });
+
+    it('sends a User-Agent, also to a proxy', async () => {
+      const origin = `http://127.0.0.1:${faultyPort()}`;
+      const options = { machine: `${language}-agent`, key: 'KEY' };
+      expect(await runIn(language, 'activate', { ...options, url: `${origin}/agent` })).toEqual([unavailable(' 418')]);
+      const proxied = { ...options, url: serviceAt('vendor.test'), proxy: origin };
+      expect(await runIn(language, 'activate', proxied)).toEqual([unavailable("[ ']418\\b")]);
     });
 
     it("refuses another name's certificate, a redirect and a huge answer", async () => {

@@ -1,0 +1,66 @@
+#include "network/ways.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/** The first label of a hosted address names the customer. A message is cut so that later additions leave it whole. */
+enum { CUSTOMER_LABEL_CHARS = 20, ADVISED_BYTES_MAX = 620 };
+
+static const struct proxy *system_proxy_for(const struct ways *ways, const struct address *address) {
+  if (ways->of_system == NULL) return NULL;
+  for (size_t i = 0; i < ways->addresses->count; i++) {
+    if (address_equal(&ways->addresses->addresses[i], address)) return &ways->of_system[i];
+  }
+  // A server has named this address, and the client's thread can't ask the product.
+  return &ways->of_system[0];
+}
+
+struct route ways_choose(const struct ways *ways, const struct address *address, bool is_hosted) {
+  if (is_hosted) return route_choose(ways->settings->for_hosted, address, system_proxy_for(ways, address));
+  const struct proxy *proxy = ways->settings->for_servers;
+  return (struct route){.proxy = proxy_is_set(proxy) ? proxy : NULL, .advice = ""};
+}
+
+struct proxy *ways_ask_system(const struct ways *ways) {
+  const struct proxy_settings *settings = ways->settings->for_hosted;
+  // A list may be empty.
+  struct proxy *proxies = calloc(ways->addresses->count + 1, sizeof *proxies);
+  for (size_t i = 0; proxies != NULL && i < ways->addresses->count; i++) {
+    const struct address *address = &ways->addresses->addresses[i];
+    char url[SENTENCE_SIZE];
+    text_format(url, sizeof url, "https://%s/", address_format(address).text + strlen("tls://"));
+    if (route_needs_system(settings, address)) route_ask_system(settings, url, &proxies[i]);
+  }
+  return proxies;
+}
+
+static void add_sentence(lic_error *error, const char *sentence) {
+  if (strstr(error->message, sentence) != NULL) return;
+  char before[ADVISED_BYTES_MAX];
+  text_copy(before, sizeof before - strlen(sentence), error->message);
+  bool has_stop = text_equal(strrchr(before, '.'), ".");
+  text_format(error->message, sizeof error->message, "%s%s %s", before, has_stop ? "" : ".", sentence);
+}
+
+void ways_advise_on_inspection(const struct address *address, lic_error *error) {
+  const char *domain = address->host;
+  if (strspn(domain, LETTERS DIGITS) == CUSTOMER_LABEL_CHARS && domain[CUSTOMER_LABEL_CHARS] == '.')
+    domain += CUSTOMER_LABEL_CHARS + 1;
+  char sentence[SENTENCE_SIZE];
+  text_format(
+      sentence, sizeof sentence,
+      "A proxy that inspects TLS can't carry hosted seats: ask your administrator to exempt %s from inspection.",
+      domain);
+  add_sentence(error, sentence);
+}
+
+void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error) {
+  if (ways->silent_ms >= since_ms) {
+    ways_advise_on_inspection(&ways->silent, error);
+    return;
+  }
+  for (size_t i = 0; ways->got_out_ms < since_ms && i < ways->addresses->count; i++) {
+    const char *advice = ways_choose(ways, &ways->addresses->addresses[i], true).advice;
+    if (advice[0] != '\0') add_sentence(error, advice);
+  }
+}

@@ -1,0 +1,41 @@
+// The ways to the addresses of one source: through a proxy, directly, or both (docs/reference/activation.md, The way to
+// hosted seats). Nothing here does I/O.
+#ifndef LIC_NETWORK_WAYS_H
+#define LIC_NETWORK_WAYS_H
+
+#include "activation/route.h"
+
+/** What all sources of a client share. */
+struct way_settings {
+  /** For servers that are not hosted. */
+  const struct proxy *for_servers;
+  const struct proxy_settings *for_hosted;
+  /** The direct way has led to a verified welcome, or the proxy has not. Guarded by the client's lock. */
+  bool prefers_direct;
+};
+
+struct ways {
+  struct way_settings *settings;
+  /** As configured. */
+  const struct address_list *addresses;
+  /** The system's proxy for each of those, or NULL if it was not asked. */
+  struct proxy *of_system;
+  /** When a connection was last known to have a proxy, or to be at its address; monotonic. */
+  int64_t got_out_ms;
+  /** When and where a connection was last known to have finished its TLS handshake without a message after it. */
+  int64_t silent_ms;
+  struct address silent;
+};
+
+struct route ways_choose(const struct ways *ways, const struct address *address, bool is_hosted);
+
+/** Without the client's lock: the value for `of_system`. NULL if there is no memory. */
+struct proxy *ways_ask_system(const struct ways *ways);
+
+/** Adds what could help to a NO_SERVER of hosted seats, for a call that began at `since_ms`. */
+void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error);
+
+/** Adds the sentence on proxies that inspect TLS, unless the message has it. */
+void ways_advise_on_inspection(const struct address *address, lic_error *error);
+
+#endif
