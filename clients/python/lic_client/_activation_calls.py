@@ -25,6 +25,7 @@ class ActivationCalls:
     def activate(self, key: str) -> Activation:
         """Takes one of the key's places for this machine, and saves its license, which the next checkout uses.
 
+        A key for hosted seats takes no place: the client saves their addresses instead.
         Repeating it takes no further place. Raises `Denied`, `Unavailable`, `HOST_ID_UNKNOWN` or `STORE_FAILED`.
         """
         with ShortTraceback():
@@ -47,7 +48,7 @@ class ActivationCalls:
         """Releases this machine's place, and removes its files. Seats that are held stay.
 
         Without an id, it also releases the vendor's other products.
-        Raises what `refresh` does, or `STORE_FAILED` if the place is released and a file remains.
+        Raises what `refresh` does, or `STORE_FAILED`: a user who can't remove the machine's record releases nothing.
         """
         with ShortTraceback():
             self._with_activations(lambda calls: calls.deactivate(license_id))

@@ -12,20 +12,25 @@ from typing import Iterator, NamedTuple
 from ._encoding import Message
 from ._host_facts import host_facts
 from ._host_ids import is_host
-from ._lease import Clock, Instant
+from ._lease import Clock
 from ._license_texts import LicenseChecks, Usable
-from ._permissions import make_machine_directory, make_own_directory
-from ._refresh_attempts import Attempts
+from ._record_files import ID_FORM, files_in, has_forms, remove_files, write_file
+from ._refresh_attempts import Attempt, Attempts
 from ._settings import Site
-from ._shared_file import SharedFile, has_ended
 from ._text_files import content_of
 from ._vendor_service import ANSWER_BYTES_MAX, object_in
 from .errors import LicenseError
 
-DIRECTORY_RECORDS_MAX, HOUR_MS, RUNNING_MS, WAIT_MS = 256, 3_600_000, 40_000, 5_000
+DIRECTORY_RECORDS_MAX = 256
 
-_ID = "[A-Za-z0-9._-]{1,128}"
-_TEXTS = {"license": ".*", "licenseId": _ID, "keyId": _ID, "hostId": ".+", "licensee": ".*", "token": ".{1,1024}"}
+_TEXTS = {
+    "license": ".*",
+    "licenseId": ID_FORM,
+    "keyId": ID_FORM,
+    "hostId": ".+",
+    "licensee": ".*",
+    "token": ".{1,1024}",
+}
 # Only the optional times have a default that is valid.
 _TIMES: Message = {"issuedAtMs": None, "refreshAtMs": None, "urgentAtMs": None, "paidUntilMs": 0, "fileEndsAtMs": 0}
 
@@ -38,9 +43,7 @@ class Record(NamedTuple):
     license: Usable | LicenseError
     directory: str
     read_at_ms: float
-    # The fields of the last attempt that count for this record.
-    attempt: Message = {}
-    attempt_age_ms: float = math.inf
+    attempt: Attempt = Attempt({}, {}, 0)
 
     @property
     def id(self) -> str:
@@ -54,19 +57,18 @@ class Record(NamedTuple):
     def is_wanted(self) -> bool:
         """Whether it is due, and no process has taken the hour."""
         is_due = self.is_spent or self.read_at_ms >= self.time_ms("refreshAtMs")
-        return is_due and not 0 <= self.attempt_age_ms < HOUR_MS
+        return is_due and not self.attempt.has_hour
 
     @property
-    def is_being_refreshed(self) -> bool:
-        process = self.attempt.get("processId")
-        return process is not None and 0 <= self.attempt_age_ms < RUNNING_MS and not has_ended(process)
+    def purchased(self) -> list[Message] | None:
+        """The features of its license without their dates, which every refresh moves."""
+        if not isinstance(self.license, Usable):
+            return None
+        features = self.license.file["features"]
+        return [{name: one[name] for name in one.keys() - {"startsAt", "expiresAt"}} for one in features]
 
     def is_paid_after(self, time_ms: float) -> bool:
         return time_ms < self.time_ms("paidUntilMs") and "refusal" not in self.attempt
-
-    def request(self, began: Instant) -> Message:
-        """The first fields of an attempt to replace it."""
-        return {"atMs": int(began.wall_ms), "issuedAtMs": int(self.fields["issuedAtMs"])}
 
     def is_of_this_host(self) -> bool:
         # The check of a usable license has read the machine's facts already, which starts programs on some systems.
@@ -95,7 +97,7 @@ class Records:
     def parse(self, content: bytes, directory: str = "") -> Record | None:
         """Returns None if the content is no record, or has another license than it says."""
         fields = {name: value for name, value in object_in(content).items() if value is not None}
-        if not _is_well_formed(fields):
+        if not has_forms(fields, _TEXTS, _TIMES):
             return None
         license, *others = self._checks.of(fields["license"], f"The activated license {fields['licenseId']}")
         key = f"{self._site.vendor} {fields['licenseId']}"
@@ -124,29 +126,26 @@ class Records:
             self._unsaved[record.id], causes = record._replace(directory=directories[0]), []
             for placed in (record._replace(directory=one) for one in dict.fromkeys(directories)):
                 try:
-                    mode = 0o600 if placed.directory == self._of_user else 0o644
-                    self._write(placed.path("json"), record.content, mode)
-                    self._write(placed.path("lic"), record.fields["license"].encode(errors="replace"))
+                    write_file(placed.path("json"), record.content, self._of_user, is_private=True)
+                    write_file(placed.path("lic"), record.fields["license"].encode(errors="replace"), self._of_user)
                     del self._unsaved[record.id]
                     return
                 except LicenseError as error:
                     causes.append(error.message)
         raise LicenseError("STORE_FAILED", f"The license can't be saved, so only this run has it. {' '.join(causes)}")
 
+    def paths_of(self, id: str) -> list[str]:
+        """The files that have a record of this id."""
+        return self._files(rf"activated-{re.escape(id)}\.[^.]+\.json")
+
     def remove(self, id: str) -> None:
         """Removes the files of a released place. Raises `STORE_FAILED` if one remains."""
-        causes, name = [], rf"activated-{re.escape(id)}\.([^.]+\.(json|lic|attempt)|paused)"
         with self._lock:
             self._unsaved.pop(id, None)
             self.attempts.forget(id)
-            for path in (one for directory in self._site.directories for one in _files_in(directory, name)):
-                try:
-                    with suppress(FileNotFoundError):
-                        os.remove(path)
-                except OSError as error:
-                    causes.append(f"{path} can't be removed: {error.strerror}")
+            causes = remove_files(self._files(rf"activated-{re.escape(id)}\.([^.]+\.(json|lic|attempt)|paused)"))
         if causes:
-            raise LicenseError("STORE_FAILED", f"This machine's place is released, but {'; '.join(causes)}.")
+            raise LicenseError("STORE_FAILED", f"This machine's place is released, but {causes}.")
 
     def note(self, id: str, result: Message) -> None:
         if any(one.id == id for one in self.read()):
@@ -155,11 +154,13 @@ class Records:
     def _now(self, record: Record, attempt: Message) -> Record:
         # The clock is read last, so that an attempt that has just begun is not in the future.
         now_ms = self._clock().wall_ms
-        fields = attempt if attempt.get("issuedAtMs") == record.fields["issuedAtMs"] else {}
-        return record._replace(read_at_ms=now_ms, attempt=fields, attempt_age_ms=now_ms - attempt.get("atMs", math.inf))
+        return record._replace(read_at_ms=now_ms, attempt=Attempt(attempt, record.fields, now_ms))
+
+    def _files(self, pattern: str) -> list[str]:
+        return [one for directory in self._site.directories for one in files_in(directory, pattern)]
 
     def _in(self, directory: str) -> Iterator[Record]:
-        for path in _files_in(directory, r"activated-.+\.json")[:DIRECTORY_RECORDS_MAX]:
+        for path in files_in(directory, r"activated-.+\.json")[:DIRECTORY_RECORDS_MAX]:
             with suppress(OSError):
                 content = content_of(path, ANSWER_BYTES_MAX)
                 if path not in self._known or self._known[path][0] != content:
@@ -167,21 +168,3 @@ class Records:
                     self._known[path] = content, parsed if parsed and parsed.is_of_this_host() else None
                 if record := self._known[path][1]:
                     yield record
-
-    def _write(self, path: str, content: bytes, mode: int = 0o644) -> None:
-        make = make_own_directory if os.path.dirname(path) == self._of_user else make_machine_directory
-        SharedFile(path, make, mode).write(lambda: content)
-
-
-def _is_well_formed(fields: Message) -> bool:
-    for name, form in _TEXTS.items():
-        if not (isinstance(fields.get(name), str) and re.fullmatch(form, fields[name], re.DOTALL)):
-            return False
-    times = [fields.get(name, default) for name, default in _TIMES.items()]
-    return all(type(one) in (int, float) and abs(one) < 2**53 and one % 1 == 0 for one in times)
-
-
-def _files_in(directory: str, pattern: str) -> list[str]:
-    with suppress(OSError, ValueError):
-        return [os.path.join(directory, name) for name in sorted(os.listdir(directory)) if re.fullmatch(pattern, name)]
-    return []

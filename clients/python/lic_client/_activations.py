@@ -5,15 +5,17 @@ from __future__ import annotations
 import json
 from contextlib import suppress
 from datetime import datetime
-from typing import Callable, NamedTuple, Sequence
+from typing import Callable, NamedTuple, Sequence, Union
 
 from . import _arguments as checked
-from ._activation_records import WAIT_MS, Record, Records
+from ._activation_records import Record, Records
 from ._encoding import Message
 from ._host_facts import host_facts, known_host_id
 from ._host_ids import built_in
+from ._hosted_records import HostedRecord, HostedRecords, parse_hosted_record
 from ._lease import Clock
-from ._refresh_attempts import MESSAGE_CHARACTERS_MAX
+from ._record_files import may_remove
+from ._refresh_attempts import MESSAGE_CHARACTERS_MAX, Attempt, request_for
 from ._terms import utc_time
 from ._vendor_service import VendorService, object_in
 from .errors import Denied, LicenseError
@@ -21,15 +23,18 @@ from .errors import Denied, LicenseError
 KEY_BYTES_MAX = 200
 FINAL_REFUSALS = ("SALE_ENDED", "MACHINE_RELEASED", "LICENSE_KEY_UNKNOWN")
 
+AnyRecord = Union[Record, HostedRecord]
+
 
 class Activation(NamedTuple):
-    """This machine's place of one license key.
+    """This machine's place of one license key, or its right to hosted seats.
 
     Attributes:
         paid_until: The end of what was paid for, without grace. None if the license is permanent.
         file_ends_at: When the license file stops working unless it is refreshed. None if it never does.
         is_running_out: The file ends soon, and before the paid end: ask the user to go online.
         problem: The error code of this user's last refresh, if that failed.
+        is_hosted: The key is for seats on a server that the vendor runs.
     """
 
     license_id: str
@@ -38,21 +43,100 @@ class Activation(NamedTuple):
     file_ends_at: datetime | None
     is_running_out: bool
     problem: str | None
+    is_hosted: bool = False
 
 
 class Activations:
     """Its methods block, and any thread may call them. `product` has the `vendor`, `name` and `vendorKeys`."""
 
     def __init__(
-        self, service: VendorService, records: Records, product: Message, clock: Clock, log: Callable[[str], None]
+        self,
+        service: VendorService,
+        records: Records,
+        hosted: HostedRecords,
+        product: Message,
+        clock: Clock,
+        log: Callable[[str], None],
     ) -> None:
-        self.service, self.records, self._product, self._clock, self._log = service, records, product, clock, log
+        self.service, self.records, self.hosted = service, records, hosted
+        self._product, self._clock, self._log = product, clock, log
 
     def request(self, key: str) -> str:
-        return json.dumps(self._request(key))
+        return json.dumps({**self._request(key), **_machine()})
 
     def activate(self, key: str) -> Activation:
-        record = self._fetch("/v1/activate", self._request(key))
+        request = self._request(key)
+        try:
+            request.update(_machine())
+        except LicenseError as no_host_id:
+            # Only hosted seats need no host id.
+            try:
+                hosted = self.redeem(key)
+            except LicenseError:
+                raise no_host_id from None
+            return self._activate_hosted(hosted)
+        answer = self.service.post("/v1/activate", request)
+        if record := parse_hosted_record(answer):
+            return self._activate_hosted(record)
+        return self._activate_desktop(self._accepted(answer))
+
+    def redeem(self, key: str) -> HostedRecord:
+        """Exchanges a hosted key without a host id, and saves nothing."""
+        return self._accepted_hosted(self.service.post("/v1/activate", self._request(key)))
+
+    def current(self) -> list[Activation]:
+        return list(map(self._described, self._all()))
+
+    def refresh(self) -> list[Activation]:
+        _for_each(self._chosen(None), self._refresh_now, FINAL_REFUSALS)
+        return self.current()
+
+    def deactivate(self, license_id: str | None) -> None:
+        records = self._chosen(checked.optional_name("license_id", license_id))
+        # Otherwise the other users would lose the machine's place, and keep a record that hides it.
+        for record in records:
+            paths_of = self.records.paths_of if isinstance(record, Record) else self.hosted.paths_of
+            for path in paths_of(record.id):
+                if not may_remove(path):
+                    why = f"This user can't remove {path}, so nothing was released."
+                    raise LicenseError("STORE_FAILED", f"{why} Ask an administrator to deactivate.", {"file": path})
+        _for_each(records, self._release)
+
+    def refresh_one(self, old: Record, request: Message) -> None:
+        try:
+            new = self._accepted(self._post_token(old))
+            if isinstance(new.license, LicenseError):
+                raise new.license
+            if new.id != old.id:
+                raise self.service.unavailable("it answered with another license")
+        except LicenseError as error:
+            if failure := self._failed(old, request, error):
+                self.records.note(old.id, failure)
+            raise
+        try:
+            self.records.save(new, old)
+        except LicenseError as error:
+            self._log(error.message)
+        ended_pause = {} if new.purchased == old.purchased else {"pauseMs": None}
+        self.records.note(old.id, {"atMs": request["atMs"], **ended_pause})
+
+    def refresh_hosted(self, old: HostedRecord, request: Message) -> None:
+        try:
+            new = self._accepted_hosted(self._post_token(old), old.id)
+        except LicenseError as error:
+            with self.hosted.lock:
+                if (failure := self._failed(old, request, error)) and self.hosted.is_current(old):
+                    self.records.attempts.write(old.id, failure)
+            raise
+        with self.hosted.lock:
+            if self.hosted.is_current(old):
+                try:
+                    self.hosted.save(new, old)
+                except LicenseError as error:
+                    self._log(error.message)
+                self.records.attempts.write(old.id, {"atMs": request["atMs"]})
+
+    def _activate_desktop(self, record: Record) -> Activation:
         self.records.attempts.forget(record.id)
         if isinstance(record.license, LicenseError):
             # The place is taken, and only the record's token can free it.
@@ -61,88 +145,102 @@ class Activations:
                     self.records.save(record)
             raise record.license
         self.records.save(record)
-        return _described(record)
+        return self._described(record)
 
-    def current(self) -> list[Activation]:
-        return list(map(_described, self.records.read()))
+    def _activate_hosted(self, record: HostedRecord) -> Activation:
+        with self.hosted.lock:
+            # The refusal of a replaced key must neither be reported nor delay a refresh.
+            self.records.attempts.forget(record.id)
+            self.hosted.save(record)
+        return self._described(record)
 
-    def refresh(self) -> list[Activation]:
-        self._for_each(None, lambda one: self.refresh_one(one, one.request(self._clock())), FINAL_REFUSALS)
-        return self.current()
+    def _refresh_now(self, record: AnyRecord) -> None:
+        request = request_for(record.fields, self._clock())
+        if isinstance(record, Record):
+            self.refresh_one(record, request)
+        else:
+            self.refresh_hosted(record, request)
 
-    def deactivate(self, license_id: str | None) -> None:
-        self._for_each(checked.optional_name("license_id", license_id), self._release)
-
-    def refresh_one(self, old: Record, request: Message) -> None:
-        body = {"token": old.fields["token"], "vendorKeys": self._product["vendorKeys"]}
-        with suppress(LicenseError):
-            body.update(_machine())
-        try:
-            new = self._fetch("/v1/refresh", body)
-            if isinstance(new.license, LicenseError):
-                raise new.license
-            if new.id != old.id:
-                raise self.service.unavailable("it answered with another license")
-        except LicenseError as error:
-            # A refresh that closing has cut short says nothing about the service.
-            if self.service.closed.is_set():
-                self.records.attempts.cut_short()
-                raise
-            self._log(f"the refresh of {old.id} failed: {error}")
-            failure = {**request, "code": error.code, "message": error.message[:MESSAGE_CHARACTERS_MAX]}
-            self.records.note(old.id, {**failure, "refusal": error.code} if error.code in FINAL_REFUSALS else failure)
-            raise
-        try:
-            self.records.save(new, old)
-        except LicenseError as error:
-            self._log(error.message)
-        self.records.note(old.id, {"atMs": request["atMs"]})
+    def _failed(self, old: AnyRecord, request: Message, error: LicenseError) -> Message | None:
+        """Returns the attempt to write. A refresh that closing has cut short says nothing about the service."""
+        if self.service.closed.is_set():
+            self.records.attempts.cut_short()
+            return None
+        self._log(f"the refresh of {old.id} failed: {error}")
+        failure = {**request, "code": error.code, "message": error.message[:MESSAGE_CHARACTERS_MAX]}
+        return {**failure, "refusal": error.code} if error.code in FINAL_REFUSALS else failure
 
     def _request(self, key: str) -> Message:
         if not isinstance(key, str):
             raise checked.invalid("key", "must be a string")
         if not 1 <= len(key.encode(errors="replace")) <= KEY_BYTES_MAX:
             raise Denied("LICENSE_KEY_INVALID", f"A license key has 1 to {KEY_BYTES_MAX} bytes. Check what was typed.")
-        return {"licActivation": 1, "key": key, **_machine(), **self._product}
+        return {"licActivation": 1, "key": key, **self._product, "hosted": True}
 
-    def _fetch(self, path: str, body: Message) -> Record:
+    def _post_token(self, record: AnyRecord) -> bytes:
+        body = {"token": record.fields["token"], "vendorKeys": self._product["vendorKeys"]}
+        with suppress(LicenseError):
+            body.update(_machine())
+        return self.service.post("/v1/refresh", body)
+
+    def _accepted(self, answer: bytes) -> Record:
         """The record's license is usable, or has a term that this client does not support."""
-        record = self.records.parse(self.service.post(path, body))
+        record = self.records.parse(answer)
         if record and isinstance(record.license, LicenseError) and record.license.code != "LICENSE_TERM_UNSUPPORTED":
             raise record.license
         if record is None or not record.is_of_this_host():
             raise self.service.unavailable("its answer is no license for this machine")
         return record
 
-    def _release(self, record: Record) -> None:
+    def _accepted_hosted(self, answer: bytes, id: str | None = None) -> HostedRecord:
+        record = parse_hosted_record(answer)
+        if record is None or id not in (None, record.id):
+            raise self.service.unavailable("its answer is not the record of these hosted seats")
+        return record
+
+    def _release(self, record: AnyRecord) -> None:
+        if isinstance(record, HostedRecord):
+            # The service records no machines.
+            self.hosted.remove(record.id)
+            return
         answer = self.service.post("/v1/deactivate", {"token": record.fields["token"]})
         if object_in(answer).get("isReleased") is not True:
             raise self.service.unavailable("its answer does not confirm the release")
         self.records.remove(record.id)
 
-    def _for_each(self, license_id: str | None, action: Callable[[Record], None], excused: Sequence[str] = ()) -> None:
-        """Tries each activation, or the named one. Raises the first error, but no `excused` one beside a success."""
-        if not (records := [one for one in self.records.read() if license_id in (None, one.id)]):
+    def _all(self) -> list[AnyRecord]:
+        records: list[AnyRecord] = [*self.records.read(), *self.hosted.read()]
+        return sorted(records, key=lambda one: one.id)
+
+    def _chosen(self, license_id: str | None) -> list[AnyRecord]:
+        """All activations, or the named one."""
+        if not (records := [one for one in self._all() if license_id in (None, one.id)]):
             raise LicenseError("NOT_ACTIVATED", f"This machine has no {'such ' if license_id else ''}activation.")
-        errors = []
-        for record in records:
-            try:
-                action(record)
-            except LicenseError as error:
-                errors.append(error)
-        for failure in errors:
-            if failure.code not in excused or len(errors) == len(records):
-                raise failure
+        return records
+
+    def _described(self, record: AnyRecord) -> Activation:
+        licensee, paid_until = record.fields["licensee"], utc_time(record.fields.get("paidUntilMs"))
+        if isinstance(record, HostedRecord):
+            attempt = Attempt(self.records.attempts.read(record.id), record.fields, self._clock().wall_ms)
+            return Activation(record.id, licensee, paid_until, None, False, attempt.problem, is_hosted=True)
+        is_urgent = record.is_spent or record.read_at_ms >= record.time_ms("urgentAtMs")
+        is_running_out = is_urgent and record.is_paid_after(record.time_ms("fileEndsAtMs"))
+        file_ends_at = utc_time(record.fields.get("fileEndsAtMs"))
+        return Activation(record.id, licensee, paid_until, file_ends_at, is_running_out, record.attempt.problem)
+
+
+def _for_each(records: Sequence[AnyRecord], action: Callable[[AnyRecord], None], excused: Sequence[str] = ()) -> None:
+    """Tries each record. Raises the first error, but no `excused` one beside a success."""
+    errors = []
+    for record in records:
+        try:
+            action(record)
+        except LicenseError as error:
+            errors.append(error)
+    for failure in errors:
+        if failure.code not in excused or len(errors) == len(records):
+            raise failure
 
 
 def _machine() -> Message:
     return {"hostId": known_host_id(facts := host_facts()), "cardsVary": not built_in(facts)["cards"]}
-
-
-def _described(record: Record) -> Activation:
-    paid_until, file_ends_at = (utc_time(record.fields.get(one)) for one in ("paidUntilMs", "fileEndsAtMs"))
-    is_urgent = record.is_spent or record.read_at_ms >= record.time_ms("urgentAtMs")
-    is_running_out = is_urgent and record.is_paid_after(record.time_ms("fileEndsAtMs"))
-    is_unanswered = record.attempt and record.attempt_age_ms >= WAIT_MS
-    problem = record.attempt.get("code", "ACTIVATION_UNAVAILABLE" if is_unanswered else record.attempt.get("refusal"))
-    return Activation(record.id, record.fields["licensee"], paid_until, file_ends_at, is_running_out, problem)

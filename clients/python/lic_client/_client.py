@@ -41,6 +41,7 @@ if TYPE_CHECKING:
     from ._borrow_source import BorrowSource
     from ._borrowing import Borrowing
     from ._consumption import Consumption
+    from ._hosted_keys import HostedKeys
     from ._license_texts import LicenseChecks
     from ._proxy import Proxy
     from ._refresher import Refresher
@@ -77,7 +78,8 @@ class Client(ActivationCalls):
         license_store: The file in which such licenses keep their first use, time and seats, in place of the default.
         retake: A seat that was reclaimed, as after a laptop's sleep, is `lost` until the client has taken it again.
         activation: The URL of the vendor's service, for `activate`. It implies `local_licenses`, and needs `vendor`.
-        activation_proxy: A proxy for that service alone. By default `proxy`, or else the variable `HTTPS_PROXY`.
+            The client then also takes a key for hosted seats from `ACME_LICENSE_KEY`, for the vendor "acme".
+        activation_proxy: A proxy for that service and for hosted seats. By default `proxy`, or else `HTTPS_PROXY`.
     """
 
     def __init__(
@@ -128,7 +130,7 @@ class Client(ActivationCalls):
             new_session = partial(Session, identity, system_clock, random_id, _booking_key(booking))
             service_proxy = _proxy(activation_proxy, "activation_proxy") or _proxy(proxy)
             self._refresher = None if activation is None else self._open_activation(activation, service_proxy)
-            self._sources = self._open_sources(trial, store)
+            self._sources = self._open_sources(trial, store, service_proxy)
             routing = Routing(self._sources, new_session, checked.flag("retake", retake))
             checked.flag("close_at_exit", close_at_exit)
             try:
@@ -274,7 +276,7 @@ class Client(ActivationCalls):
     def __exit__(self, *_: object) -> None:
         self.close()
 
-    def _open_sources(self, trial: str | None, store: str | None) -> Sources:
+    def _open_sources(self, trial: str | None, store: str | None, service_proxy: Proxy | None) -> Sources:
         if trial is not None and not (isinstance(trial, str) and "{" in trial):
             raise checked.invalid("trial", f"must be the text of a license, not {trial!r:.40}")
         site, trial = self._site, trial if self._site.allows_trial else None
@@ -284,17 +286,31 @@ class Client(ActivationCalls):
         from ._local_license import Holder
 
         holder = Holder(self._user, self._host, store, system_clock, lambda message: self._runner.log(message))
-        return LicenseFiles(site, self._license_checks(), holder, trial, self._refresher)
+        return LicenseFiles(
+            site, self._license_checks(), holder, trial, self._refresher, self._hosted_keys(service_proxy)
+        )
+
+    def _hosted_keys(self, proxy: Proxy | None) -> HostedKeys | None:
+        if (refresher := self._refresher) is None or self._site.vendor is None:
+            return None
+        from ._hosted_keys import HostedKeys, KeyParts
+        from ._hosted_servers import Ways
+
+        parts = KeyParts(refresher.activations, system_clock, refresher.in_thread, Ways(proxy), self._tls_only)
+        return HostedKeys(self._site.vendor, parts)
 
     def _open_activation(self, url: str, proxy: Proxy | None) -> Refresher:
         from ._activation_records import Records
         from ._activations import Activations
+        from ._hosted_records import HostedRecords
         from ._refresher import Refresher
         from ._vendor_service import VendorService
 
         service, records = VendorService(url, proxy), Records(self._site, self._license_checks(), system_clock)
         product = {"vendor": self._site.vendor, "name": self._host, "vendorKeys": self._trust.key_ids}
-        activations = Activations(service, records, product, system_clock, lambda text: self._runner.log(text))
+        origin = {"url": url.rstrip("/"), "vendorKeys": self._trust.key_texts}
+        hosted = HostedRecords(self._site.directories, records.attempts, origin)
+        activations = Activations(service, records, hosted, product, system_clock, lambda text: self._runner.log(text))
         return Refresher(activations, system_clock)
 
     def _license_checks(self) -> LicenseChecks:
@@ -354,7 +370,7 @@ class Client(ActivationCalls):
 
         if refusal := self._runner.refusal():
             raise refusal
-        if not any(one.addresses for one in self._sources.current):
+        if not any(one.has_servers for one in self._sources.current):
             # Unless a new license names servers, this raises before a return disables the borrow.
             ask({"t": "status"})
         return Borrowing(borrow_file(file), self._trust, self._host, ask, system_clock)

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Callable, Iterable
 
 from ._address_race import connect_to_first
 from ._addresses import Address
-from ._link import Link
+from ._link import Listener
 from ._loop import Loop
 from ._names import Names
 from ._threads import start_thread
@@ -33,7 +33,7 @@ WOULD_BLOCK = (BlockingIOError, ssl.SSLWantReadError, ssl.SSLWantWriteError)
 class SocketConnection:
     """It connects at once, and reports to its link in the loop's thread. No method raises."""
 
-    def __init__(self, loop: Loop, names: Names, proxy: Proxy | None, address: Address, link: Link) -> None:
+    def __init__(self, loop: Loop, names: Names, proxy: Proxy | None, address: Address, link: Listener) -> None:
         self._loop, self._names, self._proxy, self._address, self._link = loop, names, proxy, address, link
         self._socket: socket.socket | None = None
         self._is_closed = self._is_open = False

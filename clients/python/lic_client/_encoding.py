@@ -18,7 +18,7 @@ def given(**fields: object) -> Message:
 
 
 def random_id(byte_count: int) -> str:
-    return _to_base64url(os.urandom(byte_count))
+    return to_base64url(os.urandom(byte_count))
 
 
 def random_fraction() -> float:
@@ -34,14 +34,14 @@ def unique_keys(pairs: list[tuple[str, Any]]) -> Message:
     return fields
 
 
-def _to_base64url(data: bytes) -> str:
+def to_base64url(data: bytes) -> str:
     return base64.urlsafe_b64encode(data).decode().rstrip("=")
 
 
 def from_base64url(text: str) -> bytes:
     """Raises ValueError for any but the one spelling of the bytes."""
     data = base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
-    if _to_base64url(data) != text:
+    if to_base64url(data) != text:
         raise ValueError("the text is not base64url")
     return data
 

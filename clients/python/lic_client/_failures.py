@@ -16,10 +16,19 @@ if TYPE_CHECKING:
 
 # What a source leaves for the trial. The strictest is the largest.
 MAY_START, IF_BEGUN, NEVER = range(3)
-# With these codes, no trusted server has answered.
-OUTAGES = ("NO_SERVER", "SERVER_NOT_TRUSTED")
+# With these codes, no trusted server has answered. The vendor's service gives all but the first two, for a hosted key.
+OUTAGES = (
+    "NO_SERVER",
+    "SERVER_NOT_TRUSTED",
+    "ACTIVATION_UNAVAILABLE",
+    "LICENSE_KEY_INVALID",
+    "LICENSE_KEY_UNKNOWN",
+    "LICENSE_KEY_WRONG_KIND",
+    "SALE_ENDED",
+)
+NOT_LICENSED = ("UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "RELEASE_NOT_COVERED")
 
-_NOT_LICENSED = ("UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "RELEASE_NOT_COVERED")
+_PURCHASABLE = (*NOT_LICENSED, "NO_SEATS", "COUNT_TOO_HIGH")
 _RANKS = {"NO_SEATS": -1, "WAIT_OVER": -1, "UNKNOWN_FEATURE": 1, "LICENSE_SIGNATURE": 2}
 _FOREIGN_SERVERS_RANK = 3
 
@@ -36,6 +45,11 @@ class Failures(dict[Source, LicenseError]):
         denials = (one for one, why in self.items() if one.error or why.code == "EXPIRED")
         return {one: by_path[one.name.path] for one in denials if one.name.path in by_path}
 
+    def lacking_of(self, records: Sequence[Record]) -> list[Record]:
+        """The activations that are not spent, and have denied what a purchase could add."""
+        paths = {one.name.path for one, why in self.items() if one.local and why.code in _PURCHASABLE}
+        return [one for one in records if not one.is_spent and one.path("lic") in paths]
+
     @property
     def trial_use(self) -> int:
         others = (one for one in self if one.name.kind != "trial" and not one.is_fallback)
@@ -43,12 +57,12 @@ class Failures(dict[Source, LicenseError]):
 
     @property
     def have_servers_answered(self) -> bool:
-        return any(one.addresses and why.code not in OUTAGES for one, why in self.items())
+        return any(one.has_servers and why.code not in OUTAGES for one, why in self.items())
 
     @property
     def have_servers_decided(self) -> bool:
-        own = (why for one, why in self.items() if one.addresses and not self._is_foreign(why))
-        return any(why.code not in ("NO_SERVER", "NO_QUORUM") for why in own)
+        own = ((one, why) for one, why in self.items() if one.has_servers and not self._is_foreign(why))
+        return any(why.code not in (*(OUTAGES if one.hosted else ["NO_SERVER"]), "NO_QUORUM") for one, why in own)
 
     @property
     def is_worth_waiting(self) -> bool:
@@ -82,7 +96,7 @@ class Failures(dict[Source, LicenseError]):
 
     def _rank_of(self, source: Source) -> tuple[int, bool, bool]:
         error = self[source]
-        rank = _FOREIGN_SERVERS_RANK if source.addresses and self._is_foreign(error) else _RANKS.get(error.code, 0)
+        rank = _FOREIGN_SERVERS_RANK if source.has_servers and self._is_foreign(error) else _RANKS.get(error.code, 0)
         return rank, source.name.kind != "trial", source.name != SERVER
 
     def _trial_use_after(self, source: Source) -> int:
@@ -90,8 +104,13 @@ class Failures(dict[Source, LicenseError]):
         is_of_others = error.code in ("HOST_ID_MISMATCH", "LICENSE_SIGNATURE") and is_activated_file(source.name.path)
         if is_of_others or self._is_foreign(error):
             return MAY_START
-        if not source.addresses:
-            return MAY_START if error.code in _NOT_LICENSED else NEVER if error.code == "NO_SEATS" else IF_BEGUN
+        if source.hosted and error.code in NOT_LICENSED:
+            # As with a desktop's key, the seats of one product don't rule out the trial of another.
+            return MAY_START
+        if source.hosted and source.hosted.record is None:
+            return IF_BEGUN
+        if not source.has_servers:
+            return MAY_START if error.code in NOT_LICENSED else NEVER if error.code == "NO_SEATS" else IF_BEGUN
         is_unknown = error.code in (*OUTAGES, "PROTOCOL_UNSUPPORTED") and self._vendor not in _vendors_in(error)
         return IF_BEGUN if is_unknown else NEVER
 

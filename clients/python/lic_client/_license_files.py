@@ -6,7 +6,7 @@ import errno
 import os
 from typing import TYPE_CHECKING, Union
 
-from ._held import SeatSource
+from ._held import SERVER, SeatSource
 from ._host_facts import host_facts, host_id_clause
 from ._license_texts import FILE_BYTES_MAX, LicenseChecks, Usable, unusable
 from ._local_license import Holder, LocalLicense
@@ -17,6 +17,7 @@ from ._text_files import content_of, is_activated_file, license_files_in
 from .errors import LicenseError
 
 if TYPE_CHECKING:
+    from ._hosted_keys import HostedKeys
     from ._refresher import Refresher
 
 DIRECTORY_FILES_MAX = 256
@@ -34,10 +35,16 @@ class LicenseFiles(Sources):
     """A path or license that can't be used becomes a source that answers with its error."""
 
     def __init__(
-        self, site: Site, checks: LicenseChecks, holder: Holder, trial: str | None, refresher: Refresher | None = None
+        self,
+        site: Site,
+        checks: LicenseChecks,
+        holder: Holder,
+        trial: str | None,
+        refresher: Refresher | None = None,
+        hosted: HostedKeys | None = None,
     ) -> None:
         super().__init__(site)
-        self._checks, self.refresher = checks, refresher
+        self._checks, self.refresher, self._hosted = checks, refresher, hosted
         self._holder = holder if refresher is None else holder._replace(before_renewal=self.scan)
         in_trial = [] if trial is None else checks.of(trial, "The trial", is_trial=True)
         self._trial: _Found = [(SeatSource("trial"), one) for one in in_trial]
@@ -59,7 +66,9 @@ class LicenseFiles(Sources):
         found.append((Setting(), self._trial))
         editions = [one for _, ones in found for _, one in ones if isinstance(one, Usable) and not one.addresses]
         latest = {one.key: one for one in sorted(reversed(editions), key=lambda one: start_ms(one.file["issuedAt"]))}
-        sources = [one for setting, ones in found for one in sources_of(setting, self._sources_in(ones, latest))]
+        in_directories, *others = (sources_of(setting, self._sources_in(ones, latest)) for setting, ones in found)
+        hosted = [Source(SERVER, hosted=key) for key in self._hosted.scan()] if self._hosted else []
+        sources = [*in_directories, *hosted, *(one for ones in others for one in ones)]
         self.current, self.activated = without_repeats(sources), activated
 
     def _sources_in(self, found: _Found, latest: dict[str, Usable]) -> list[Source]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import math
-from typing import Callable, Iterable, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Callable, Iterable, NamedTuple, Protocol
 
 from ._addresses import Address
 from ._encoding import Message, given
@@ -14,6 +14,9 @@ from ._messages import parse_message
 from ._trust import Trust
 from ._version import __version__
 from .errors import LicenseError
+
+if TYPE_CHECKING:
+    from ._proxy import Proxy
 
 HANDSHAKE_S_MAX = 60
 # How long a dial waits for the resolver: glibc asks three name servers twice, for 5 s each.
@@ -32,6 +35,28 @@ class Connection(Protocol):
         """Ends the connection in order, or resets it. Idempotent."""
 
 
+class Listener(Protocol):
+    """What a connection reports to: a link, or one of several ways to a link's address. `Link` describes the calls."""
+
+    def looking_up(self) -> None:
+        """The resolver is asked."""
+
+    def resolved(self) -> None:
+        """The resolver has answered."""
+
+    def accepted(self) -> None:
+        """The address is reached."""
+
+    def opened(self, certificate_sha256: str | None) -> None:
+        """Messages can be sent."""
+
+    def receive(self, payload: bytes) -> None:
+        """A message has arrived."""
+
+    def fail(self, error: Exception) -> None:
+        """The listener closes the connection."""
+
+
 class Dialler(NamedTuple):
     """What all links of a client share."""
 
@@ -42,6 +67,10 @@ class Dialler(NamedTuple):
     log: Callable[[int, str], None]
     # Looks names up in the background.
     prefetch: Callable[[Iterable[Address]], None] = lambda _addresses: None
+    # Connects through this proxy in place of the client's, or directly. A virtual network has no proxies.
+    connect_through: Callable[[Proxy | None, Address, Listener], Connection] | None = None
+    # For hosted seats: returns the `access` of a hello from its nonce and the hash of the certificate.
+    prove: Callable[[str, str], Message] | None = None
 
 
 class Link:
@@ -109,8 +138,9 @@ class Link:
         """Messages can be sent from here on. A connection without TLS has no certificate."""
         self._certificate_sha256 = certificate_sha256
         hello = {"t": "hello", "protocol": {"min": 1, "max": 3}, "agent": f"lic-python {__version__}"}
-        known = self._dialler.trust.license_hash
-        self.send(given(**hello, nonce=self._nonce, relay=True, patient=True, licenseHash=known))
+        known, prove = self._dialler.trust.license_hash, self._dialler.prove
+        access = prove(self._nonce, certificate_sha256) if prove and certificate_sha256 else None
+        self.send(given(**hello, nonce=self._nonce, relay=True, patient=True, licenseHash=known, access=access))
 
     def receive(self, payload: bytes) -> None:
         """Raises if the server can't be used any more."""

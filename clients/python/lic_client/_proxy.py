@@ -5,16 +5,19 @@ from __future__ import annotations
 import base64
 import os
 import re
-import sys
-from contextlib import suppress
-from typing import Callable, Protocol, TypeVar
-from urllib.parse import unquote_to_bytes, urlsplit
+from typing import Callable, NamedTuple, Protocol, TypeVar
+from urllib.parse import unquote_to_bytes
 
 from ._addresses import Address
 from ._arguments import invalid
+from ._user import is_setuid
 
 ANSWER_BYTES_MAX = 16 * 1024
-_HOST = re.compile(r"[\w-]{1,63}(\.[\w-]{1,63})*\.?|\w*:[\w:.%-]+")
+USER_AGENT = "lic-client"
+LOOPBACK = r"localhost|::1|127(\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}"
+
+_SCHEME = re.compile(r"([A-Za-z][A-Za-z0-9+.-]*)://")
+_HOST_AND_PORT = re.compile(r"(?a)([\w-]{1,63}(?:\.[\w-]{1,63})*\.?|\[\w*:[\w:.%-]+\])(?::([0-9]{0,5}))?/?")
 _ADVICE = {
     403: ": its administrator has to allow CONNECT to this host and port",
     407: ": it needs a valid user and password in its URL",
@@ -55,7 +58,8 @@ class Proxy:
         return connected
 
     def _open_tunnel(self, connected: Stream, target: str) -> None:
-        connected.sendall(f"CONNECT {target} HTTP/1.1\r\nHost: {target}\r\n{self._authorization}\r\n".encode())
+        headers = f"Host: {target}\r\nUser-Agent: {USER_AGENT}\r\n{self._authorization}"
+        connected.sendall(f"CONNECT {target} HTTP/1.1\r\n{headers}\r\n".encode())
         answer = b""
         # What follows the answer belongs to the server, so bytes are read one by one.
         while not answer.endswith((b"\n\r\n", b"\n\n")) and len(answer) < ANSWER_BYTES_MAX:
@@ -68,28 +72,69 @@ class Proxy:
             raise OSError(f"it answered with status {status}{_ADVICE.get(status, '')}")
 
 
+class ProxyChoice(NamedTuple):
+    """The way to an address on the internet (docs/reference/activation.md, The proxy)."""
+
+    proxy: Proxy | None = None
+    # The variable that has named the proxy. Only then does the client try directly too.
+    variable: str | None = None
+    # What could help if the address does not answer without a proxy.
+    advice: str = ""
+
+
 def parse_proxy(url: object, option: str = "proxy") -> Proxy:
     """No message contains the password."""
-    with suppress(ValueError):
-        parts = urlsplit(url if "://" in url else f"http://{url}") if isinstance(url, str) else urlsplit("")
-        host = parts.hostname or ""
-        if parts.scheme == "http" and _HOST.fullmatch(host) and parts.port != 0 and "".join(parts[2:]) in ("", "/"):
-            credentials = base64.b64encode(unquote_to_bytes(f"{parts.username}:{parts.password or ''}")).decode()
-            authorization = f"Proxy-Authorization: Basic {credentials}\r\n" if parts.username else ""
-            return Proxy(Address("http", host, parts.port or 80), authorization)
-    raise invalid(option, "must be http://host:port or http://user:password@host:port")
+    try:
+        return _parsed(url if isinstance(url, str) else "")
+    except ValueError as error:
+        raise invalid(option, f"must be http://host:port or http://user:password@host:port: {error}") from None
 
 
-def site_proxy(to: Address) -> Proxy | None:
-    """The proxy that the variables name for the vendor's service (docs/reference/activation.md, The proxy)."""
-    if sys.platform != "win32" and (os.getuid(), os.getgid()) != (os.geteuid(), os.getegid()):
-        return None
-    host = f"[{to.host}]" if ":" in to.host else to.host
+def choose_proxy(to: Address, named: Proxy | None) -> ProxyChoice:
+    """`named` is the proxy of the options."""
+    if re.fullmatch(LOOPBACK, to.host.lower()):
+        return ProxyChoice()
+    if named is not None or is_setuid() or _is_exempt(to):
+        return ProxyChoice(named)
+    ignored = []
+    # On Windows both names are one variable.
+    for variable in ("HTTPS_PROXY",) if os.name == "nt" else ("https_proxy", "HTTPS_PROXY"):
+        try:
+            if value := os.environ.get(variable, "").strip():
+                return ProxyChoice(_parsed(value), variable)
+        except ValueError as error:
+            ignored.append(f"{variable} is ignored: {error}.")
+    return ProxyChoice(advice=" ".join(ignored) or "If this network needs a proxy, name it in HTTPS_PROXY.")
+
+
+def _parsed(url: str) -> Proxy:
+    """Raises a ValueError that does not quote the value. `urlsplit` would end a password at # or /."""
+    if re.search(r"[\x00-\x1f\x7f]", url := url.strip()):
+        raise ValueError("it has a control character")
+    if scheme := _SCHEME.match(url):
+        if scheme[1].lower() != "http":
+            raise ValueError("only http:// proxies are supported")
+        url = url[scheme.end() :]
+    credentials, _, location = url.rpartition("@")
+    if not (match := _HOST_AND_PORT.fullmatch(location)) or not 0 < (port := int(match[2] or 80)) < 65536:
+        raise ValueError("it does not end with a valid host and port")
+    address = Address("http", match[1].lower().strip("[]"), port)
+    user, _, password = credentials.partition(":")
+    if not user:
+        return Proxy(address, "")
+    try:
+        # A variable's bytes that are not UTF-8 arrive as surrogates.
+        sent = unquote_to_bytes(f"{user}:{password}".encode(errors="surrogateescape"))
+    except UnicodeError:
+        raise ValueError("its credentials are not valid text") from None
+    return Proxy(address, f"Proxy-Authorization: Basic {base64.b64encode(sent).decode()}\r\n")
+
+
+def _is_exempt(to: Address) -> bool:
+    bare = to.host.lower()
+    host = f"[{bare}]" if ":" in bare else bare
     for entry in (os.environ.get("no_proxy") or os.environ.get("NO_PROXY") or "").lower().replace(",", " ").split():
         suffix = "." + re.sub(r"^\*?\.", "", entry)
-        if entry == "*" or any(f".{one}".endswith(suffix) for one in (to.host, host, f"{host}:{to.port}")):
-            return None
-    for variable in ("https_proxy", "HTTPS_PROXY"):
-        with suppress(ValueError):
-            return parse_proxy(os.environ.get(variable))
-    return None
+        if entry == "*" or any(f".{one}".endswith(suffix) for one in (bare, host, f"{host}:{to.port}")):
+            return True
+    return False

@@ -3,19 +3,66 @@
 from __future__ import annotations
 
 import json
+import math
 import os
 import threading
 from contextlib import suppress
+from typing import Any
 
 from ._encoding import Message, given
+from ._lease import Instant
 from ._permissions import make_own_directory
-from ._shared_file import SharedFile
+from ._shared_file import SharedFile, has_ended
 from ._text_files import content_of
 from ._vendor_service import object_in
 from .errors import LicenseError
 
 FILE_BYTES_MAX, MESSAGE_CHARACTERS_MAX = 65_536, 4096
-_TYPES = {"atMs": int, "issuedAtMs": int, "processId": str, "code": str, "message": str, "refusal": str}
+HOUR_MS, RUNNING_MS, WAIT_MS = 3_600_000, 40_000, 5_000
+# How often the attempt of another process is looked at.
+LOOK_S = 0.1
+_TYPES = {
+    "atMs": int,
+    "pauseMs": int,
+    "issuedAtMs": int,
+    "processId": str,
+    "code": str,
+    "message": str,
+    "refusal": str,
+}
+
+
+def request_for(record: Message, began: Instant) -> Message:
+    """The first fields of an attempt to replace a record."""
+    return {"atMs": int(began.wall_ms), "issuedAtMs": int(record["issuedAtMs"])}
+
+
+class Attempt(dict[str, Any]):
+    """The fields of the last attempt that count for a record. `whole` has the others too."""
+
+    def __init__(self, whole: Message, record: Message, now_ms: float) -> None:
+        super().__init__(whole if record and whole.get("issuedAtMs") == record["issuedAtMs"] else {})
+        self.whole = whole
+        self.age_ms: float = now_ms - whole.get("atMs", math.inf)
+        self.pause_ms: int = whole.get("pauseMs", 0)
+
+    @property
+    def has_hour(self) -> bool:
+        return 0 <= self.age_ms < HOUR_MS
+
+    @property
+    def is_paused(self) -> bool:
+        return 0 <= self.age_ms < self.pause_ms
+
+    @property
+    def is_running(self) -> bool:
+        return "processId" in self and 0 <= self.age_ms < RUNNING_MS and not has_ended(self["processId"])
+
+    @property
+    def problem(self) -> str | None:
+        is_unanswered = self and self.age_ms >= WAIT_MS
+        problem: str | None = self.get("code", "ACTIVATION_UNAVAILABLE" if is_unanswered else self.get("refusal"))
+        return problem
 
 
 class Attempts:
@@ -32,14 +79,18 @@ class Attempts:
         return own if beside == saved else saved
 
     def write(self, id: str, attempt: Message, seen: Message | None = None) -> bool:
-        """Keeps a final refusal of the same record. Returns False if another attempt has followed the `seen` one."""
+        """Returns False if another attempt has followed the `seen` one.
+
+        It keeps a final refusal of the same record, and the pause unless the attempt has that field.
+        """
         new: Message = {}
 
         def content() -> bytes | None:
             nonlocal new
             last = self.read(id)
             refusal = last.get("refusal") if last.get("issuedAtMs") == attempt.get("issuedAtMs") else None
-            new = given(**{"refusal": refusal, **attempt}) if seen in (None, last) else {}
+            kept = {"refusal": refusal, "pauseMs": last.get("pauseMs")}
+            new = given(**{**kept, **attempt}) if seen in (None, last) else {}
             return json.dumps(new).encode() if new else None
 
         with self._lock:

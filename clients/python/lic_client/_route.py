@@ -4,21 +4,24 @@ from __future__ import annotations
 
 import math
 from functools import partial
-from typing import TYPE_CHECKING, Callable, Generator, NamedTuple, TypeVar, Union
+from typing import TYPE_CHECKING, Callable, Generator, NamedTuple, Sequence, TypeVar, Union
 
 from ._addresses import Address
 from ._calls import Call, wait_over
 from ._encoding import Message
-from ._failures import IF_BEGUN, NEVER, OUTAGES, Failures, with_origin
+from ._failures import IF_BEGUN, NEVER, NOT_LICENSED, OUTAGES, Failures, with_origin
 from ._features import Feature
 from ._file_sources import FileSources, Post
 from ._held import SERVER
+from ._hosted_call import HostedCall
 from ._lease import Clock
 from ._sources import Source, Sources
 from ._triad import Triad
 from .errors import Denied, LicenseError
 
 if TYPE_CHECKING:
+    from ._activation_records import Record
+    from ._hosted_servers import HostedServers
     from ._refresher import Flight
 
 # How often a checkout that waits for a local seat tries again.
@@ -27,6 +30,8 @@ RETRY_S = 0.5
 SCAN_WAIT_S = 10
 # A denied call may wait for another process's refresh and then for its own. Only a disk that hangs takes longer.
 REFRESH_WAIT_S = 80
+# How long a denied call waits for files that may have a new purchase.
+PURCHASE_WAIT_S = 1
 
 Result = Union[Message, LicenseError]
 Value = TypeVar("Value")
@@ -39,7 +44,7 @@ class Parts(NamedTuple):
 
     sources: Sources
     files: FileSources
-    triad_at: Callable[[tuple[Address, ...]], Triad]
+    triad_at: Callable[[tuple[Address, ...], HostedServers | None], Triad]
     clock: Clock
     on_update: Callable[[Route], None]
 
@@ -58,6 +63,9 @@ class Route:
         self._kind: str = call.body["t"]
         self._needs_servers = self._kind not in ("checkout", "features")
         self._has_borrow = self._is_polling = False
+        # Whether an error has ruled out all further attempts.
+        self._is_over = False
+        self._hosted = HostedCall(self, parts)
         self._failures = Failures(parts.sources)
         self._answers: dict[Source, Message] = {}
         self.steps = {"checkout": self._checkout, "activation": self._activation}.get(self._kind, self._round)()
@@ -94,21 +102,36 @@ class Route:
         sources, refresher = self._parts.sources, self._parts.sources.refresher
         if refresher is None or self._is_polling or self._kind not in ("checkout", "consume", "features"):
             return (yield from self._try_sources())
-        yield from self._await(awaited := refresher.for_due(sources.activated), is_denied=False)
+        awaited = refresher.for_due(sources.activated)
+        yield from self._await(awaited)
+        # A scan for another call may find a new file meanwhile.
         tried = sources.activated
-        if isinstance(result := (yield from self._try_sources()), dict):
-            return result
-        # A scan for another call may have found the new file meanwhile.
-        if not (spent := self._failures.spent_of(tried)):
-            return result
-        yield from self._await(refresher.for_denied(spent.values(), awaited), is_denied=True)
-        if [one.content for one in tried] == [one.content for one in sources.activated]:
-            return self._failures.most_telling()
-        return (yield from self._try_sources())
+        result = yield from self._try_sources()
+        if self._may_repeat(result) and (spent := self._failures.spent_of(tried)):
+            flights = refresher.for_denied(spent.values(), awaited)
+            awaited += flights
+            yield from self._await(flights, REFRESH_WAIT_S)
+            if self._has_news(tried):
+                tried = sources.activated
+                result = yield from self._try_sources()
+            else:
+                result = self._failures.most_telling()
+        if self._may_repeat(result) and (lacking := self._failures.lacking_of(tried)):
+            yield from self._await(refresher.for_purchases(lacking, awaited), PURCHASE_WAIT_S)
+            if self._has_news(tried):
+                result = yield from self._try_sources()
+        return result
 
-    def _await(self, flights: list[Flight], is_denied: bool) -> Steps[None]:
-        until = (now := self._parts.clock().monotonic) + REFRESH_WAIT_S
-        while any(one.is_running and now < (until if is_denied else one.awaited_until) for one in flights):
+    def _may_repeat(self, result: Result) -> bool:
+        return isinstance(result, LicenseError) and not self._is_over
+
+    def _has_news(self, tried: Sequence[Record]) -> bool:
+        return [one.content for one in tried] != [one.content for one in self._parts.sources.activated]
+
+    def _await(self, flights: list[Flight], wait_s: float | None = None) -> Steps[None]:
+        """Without `wait_s`, each flight says for how long."""
+        began_at = now = self._parts.clock().monotonic
+        while any(one.is_running and now < (began_at + wait_s if wait_s else one.awaited_until) for one in flights):
             # The router resumes the route at its next tick.
             self.resume_at = now
             yield
@@ -124,11 +147,13 @@ class Route:
     def _try_sources(self) -> Steps[Result]:
         self._failures.clear()
         sources = [one for one in self._parts.sources.current if one.name == SERVER or not self._needs_servers]
-        outages = {one: why for one in sources if one.addresses and (why := self._parts.triad_at(one.addresses).outage)}
+        outages = {one: why for one in sources if (why := self._outage_of(one))}
         result = yield from self._walk(sources, outages)
         if result is None and outages and not (self._answers or self._is_polling):
             # A trial that was passed over may start if the servers turn out to be another vendor's.
             result = yield from self._walk([one for one in sources if one in outages or one not in self._failures], {})
+        if result is None and not (self._answers or self._is_polling):
+            result = yield from self._review_hosted()
         if result is not None:
             return result
         if self._answers:
@@ -136,25 +161,51 @@ class Route:
         site = self._parts.sources.site
         return self._failures.most_telling() if self._failures else site.not_configured(not self._needs_servers)
 
+    def _outage_of(self, source: Source) -> LicenseError | None:
+        if source.hosted is not None:
+            return self._hosted.outage_of(source.hosted)
+        return self._parts.triad_at(source.addresses, None).outage if source.addresses else None
+
+    def _review_hosted(self) -> Steps[Result | None]:
+        """All sources have failed, so the call waits for records that may be outdated, unless a borrow serves it."""
+        if self._has_borrow and not self._failures.have_servers_decided:
+            return None
+        yield from self._hosted.await_refreshes()
+        for source in list(self._failures):
+            if source.hosted is None:
+                continue
+            before = self.attempt
+            if (result := (yield from self._hosted.review(source.hosted))) is None:
+                continue
+            if self._ends_with(source, result, was_asked=self.attempt is not before):
+                return result
+        # An outage keeps a trial from starting, but a license without the feature does not.
+        trials = [one for one in self._parts.sources.current if one.name.kind == "trial" and one not in self._failures]
+        return None if self._needs_servers else (yield from self._walk(trials, {}))
+
     def _walk(self, sources: list[Source], outages: dict[Source, LicenseError]) -> Steps[Result | None]:
         """Returns the result that ends the call, if there is one. Sources in `outages` are not asked."""
         for source in sources:
             if not (yield from self._may_use(source)):
                 continue
             result = (known := source.error or outages.get(source)) or (yield from self._ask(source))
-            if isinstance(result, LicenseError):
-                self._failures[source] = with_origin(source, result)
-                if not known and self._is_final(result):
-                    return self._failures[source]
-            elif self._kind == "features":
-                self._answers[source] = result
-            else:
-                return result
+            if self._ends_with(source, result, was_asked=not known):
+                return self._failures[source] if isinstance(result, LicenseError) else result
         return None
+
+    def _ends_with(self, source: Source, result: Result, was_asked: bool) -> bool:
+        """Notes a source's result, and returns whether it ends the call."""
+        if isinstance(result, LicenseError):
+            self._failures[source] = with_origin(source, result)
+            self._is_over = was_asked and self._is_final(source, result)
+            return self._is_over
+        if self._kind == "features":
+            self._answers[source] = result
+        return self._kind != "features"
 
     def _may_use(self, source: Source) -> Steps[bool]:
         if source in self._failures:
-            return not self._failures.have_servers_answered
+            return source.hosted is not None or not self._failures.have_servers_answered
         if source.name.kind != "trial" and not source.is_fallback:
             return True
         use = NEVER if any(one.addresses for one in self._answers) else self._failures.trial_use
@@ -162,10 +213,13 @@ class Route:
             return use != NEVER
         return source.local is not None and (yield from self._with_files(source.local.has_begun)) == {"value": True}
 
-    def _is_final(self, error: LicenseError) -> bool:
+    def _is_final(self, source: Source, error: LicenseError) -> bool:
         """Other servers would count the units again, and know nothing of a borrow that these may have lent."""
         if self._kind == "consume":
-            return self.attempt.was_sent and not isinstance(error, Denied)
+            return self.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
+        if source.hosted is not None and error.code in NOT_LICENSED:
+            # The next hosted key, or the customer's own servers, may have the feature.
+            return False
         return self._needs_servers and (self.attempt.was_sent or error.code not in OUTAGES)
 
     def _features(self) -> list[Feature]:
@@ -177,9 +231,17 @@ class Route:
         if source.local is not None:
             self._parts.files.ask(source.local, self._begin_attempt(self.call.body, self._parts.files.abandon))
             return (yield)
-        triad, lists = self._parts.triad_at(source.addresses), self._kind == "features"
+        if source.hosted is not None:
+            # A key without a record makes no attempt, and that of the last source must not count for it.
+            self._begin_attempt({}, lambda _: None)
+            return (yield from self._hosted.ask(source.hosted, may_wait=not self._is_polling))
+        return (yield from self.ask_triad(self._parts.triad_at(source.addresses, None)))
+
+    def ask_triad(self, triad: Triad, early_failure: Callable[[], LicenseError | None] = lambda: None) -> Steps[Result]:
+        lists, began_at = self._kind == "features", self._parts.clock().monotonic
+        self.early_failure = early_failure
         if self._has_borrow or self._is_polling:
-            self.early_failure = partial(triad.failure_since, self._parts.clock().monotonic)
+            self.early_failure = lambda: early_failure() or triad.failure_since(began_at)
         triad.calls.add(self._begin_attempt({"t": "status"} if lists else self.call.body, triad.calls.abandon))
         if isinstance(result := (yield), LicenseError) and result.code in OUTAGES:
             triad.note_outage(result)

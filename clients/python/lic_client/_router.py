@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections import deque
 from functools import partial
-from typing import Callable, NamedTuple
+from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ._addresses import Address
 from ._calls import Call
@@ -21,6 +21,9 @@ from ._sources import Sources
 from ._triad import TICK_S, Triad
 from ._watchers import Watchers
 from .errors import LicenseError
+
+if TYPE_CHECKING:
+    from ._hosted_servers import HostedServers
 
 # How often the clocks are read for local seats.
 MAINTAIN_S = 1
@@ -41,7 +44,7 @@ class Router:
         self._clock, self._log = dialler.clock, partial(dialler.log, TRACE)
         self.files, self.watchers = FileSources(routing.wake), Watchers()
         # A triad outlasts the license file that named it, since its seats stay.
-        self._triads: dict[frozenset[Address], Triad] = {}
+        self._triads: dict[frozenset[Address] | HostedServers, Triad] = {}
         self._routes: dict[Call, Route] = {}
         # The thread of the files appends too.
         self._updated: deque[Route] = deque()
@@ -52,7 +55,9 @@ class Router:
     def step(self) -> float:
         """Does what is due. Returns the seconds until the next step, unless a call or a connection needs one sooner."""
         now, triads = self._clock().monotonic, self._triads.values()
-        for triad in triads:
+        for servers, triad in self._triads.items():
+            if not isinstance(servers, frozenset):
+                servers.poll(now)
             triad.poll(now)
         self._poll(now)
         for triad in triads:
@@ -125,9 +130,11 @@ class Router:
             for call in list(calls.awaited):
                 calls.finish(call, error())
 
-    def _triad_at(self, addresses: tuple[Address, ...]) -> Triad:
-        if (key := frozenset(addresses)) not in self._triads:
-            self._triads[key] = Triad(self._routing.new_session(), list(addresses), self._dialler)
+    def _triad_at(self, addresses: tuple[Address, ...], hosted: HostedServers | None) -> Triad:
+        # Customers may share the addresses of hosted seats, so each key has its own session there.
+        if (key := hosted or frozenset(addresses)) not in self._triads:
+            dialler = self._dialler if hosted is None else hosted.dialler(self._dialler)
+            self._triads[key] = Triad(self._routing.new_session(), list(addresses), dialler)
         return self._triads[key]
 
     def _end_all(self, reason: str, error: Callable[[], LicenseError]) -> None:

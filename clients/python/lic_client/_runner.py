@@ -45,8 +45,9 @@ class Runner:
         self._diagnostics = DiagnosticLog()
         self._loop, self._callbacks = Loop(), Callbacks()
         names = Names(self._loop.guard)
-        connect = partial(SocketConnection, self._loop, names, proxy)
-        dialler = Dialler(connect, trust, system_clock, random_id, self._log)
+        connect_through = partial(SocketConnection, self._loop, names)
+        dialler = Dialler(partial(connect_through, proxy), trust, system_clock, random_id, self._log)
+        dialler = dialler._replace(connect_through=connect_through)
         # A proxy resolves the servers' names.
         if proxy is None:
             dialler = dialler._replace(prefetch=names.prefetch)

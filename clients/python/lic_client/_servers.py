@@ -48,7 +48,7 @@ class _Server:
 
     def fail(self, error: Exception, now: float) -> None:
         self.close()
-        self.failure, self.failed_at = _as_failure(error), now
+        self.failure, self.failed_at = as_failure(error), now
         self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
 
 
@@ -202,8 +202,9 @@ class Servers:
         self._on_message(link, message)
 
     def _learn(self, hint: Message) -> list[Address]:
-        addresses = []
-        for text in hint["addresses"]:
+        addresses: list[Address] = []
+        # Only the record has the present addresses of hosted seats.
+        for text in hint["addresses"] if self._dialler.prove is None else ():
             with suppress(InvalidArgument):
                 address = parse_address(text)
                 if address.scheme in self._schemes and (address in self._servers or len(self._servers) < ADDRESSES_MAX):
@@ -220,7 +221,7 @@ def _state_of(server: _Server) -> str:
     return "no answer" if server.failure is None else server.failure.message
 
 
-def _as_failure(error: Exception) -> LicenseError:
+def as_failure(error: Exception) -> LicenseError:
     if isinstance(error, LicenseError):
         return error
     if isinstance(error, (EOFError, ConnectionResetError, ssl.SSLEOFError, ssl.SSLZeroReturnError)):

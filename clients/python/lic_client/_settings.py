@@ -142,8 +142,17 @@ def _settings_of(vendor: str) -> Iterator[Setting]:
                 yield Setting([], file, is_general=owner != vendor, error=error)
 
 
+def key_variable(vendor: str) -> str:
+    """The variable in which a job gets a hosted key."""
+    return f"{_variable_prefix(vendor)}_LICENSE_KEY"
+
+
 def _variables_of(vendor: str) -> list[str]:
-    return [re.sub("[^A-Z0-9]", "_", vendor.upper()) + "_LICENSE_SERVERS", "LIC_SERVERS"]
+    return [f"{_variable_prefix(vendor)}_LICENSE_SERVERS", "LIC_SERVERS"]
+
+
+def _variable_prefix(vendor: str) -> str:
+    return re.sub("[^A-Z0-9]", "_", vendor.upper())
 
 
 def _files_of(owner: str) -> list[str]:

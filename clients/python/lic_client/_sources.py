@@ -12,11 +12,12 @@ from .errors import InvalidArgument, LicenseError
 
 if TYPE_CHECKING:
     from ._activation_records import Record
+    from ._hosted_keys import HostedKey
     from ._refresher import Refresher
 
 
 class Source(NamedTuple):
-    """It has either a `local` license, or the `addresses` of a triad, or the `error` with which it answers."""
+    """It has one of these: a `local` license, a triad's `addresses`, a `hosted` key, or the `error` that it answers."""
 
     name: SeatSource
     local: FileSource | None = None
@@ -25,8 +26,15 @@ class Source(NamedTuple):
     # The variable or files that the addresses come from.
     origin: str | None = None
     is_fallback: bool = False
+    hosted: HostedKey | None = None
+
+    @property
+    def has_servers(self) -> bool:
+        return bool(self.addresses or self.hosted)
 
     def __str__(self) -> str:
+        if self.hosted is not None:
+            return f"the hosted seats of {self.hosted.name}"
         return ", ".join(map(str, self.addresses or [self.name]))
 
 
@@ -59,5 +67,5 @@ def sources_of(setting: Setting, in_files: Sequence[Source]) -> list[Source]:
 def without_repeats(sources: Sequence[Source]) -> list[Source]:
     firsts: dict[object, Source] = {}
     for one in sources:
-        firsts.setdefault(frozenset(one.addresses) or one.local or (one.name, str(one.error)), one)
+        firsts.setdefault(frozenset(one.addresses) or one.local or one.hosted or (one.name, str(one.error)), one)
     return list(firsts.values())

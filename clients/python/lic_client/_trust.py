@@ -39,7 +39,8 @@ class Trust:
             self._keys = []
         if not self._keys:
             raise invalid("vendor_key", "must be the text in vendor.pub (ed25519:... or rsa:...), or a list of them")
-        self.key_ids = [sha256(text.strip().encode()).hexdigest()[:16] for text in texts]
+        self.key_texts = [text.strip() for text in texts]
+        self.key_ids = [sha256(text.encode()).hexdigest()[:16] for text in self.key_texts]
         self._revoked_ids = _listed("revoked_licenses", revoked_licenses, _LICENSE_ID, "license ids")
         self._revoked_keys = _listed("revoked_server_keys", revoked_server_keys, _SERVER_KEY, "keys (ed25519:...)")
         self._verified: dict[str, License] = {}

@@ -69,3 +69,8 @@ def _registered_home() -> str:
     with suppress(KeyError):
         return pwd.getpwuid(os.geteuid()).pw_dir or "/"
     return "/"
+
+
+def is_setuid() -> bool:
+    """Whether the program is setuid or setgid, so that a less privileged caller has chosen its variables."""
+    return sys.platform != "win32" and (os.getuid(), os.getgid()) != (os.geteuid(), os.getegid())

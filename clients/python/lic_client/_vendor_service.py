@@ -21,7 +21,7 @@ from ._connection import WOULD_BLOCK
 from ._encoding import Message
 from ._fork_guard import ForkGuard
 from ._names import Names
-from ._proxy import Proxy, site_proxy
+from ._proxy import LOOPBACK, USER_AGENT, Proxy, choose_proxy
 from .errors import Denied, Unavailable
 
 REQUEST_S_MAX, SITE_PROXY_S_MAX, ANSWER_BYTES_MAX, TARGET_CHARACTERS_MAX = 30, 15, 4 * 1024 * 1024, 200
@@ -33,7 +33,6 @@ REFUSALS = (
 ).split()
 
 _URL = r"(?i)(https?)://([\w.-]+|\[[0-9a-f:.]+\])(?::([0-9]{1,5}))?(/[^?#\s\\]*)?"
-_LOOPBACK = r"localhost|::1|127(\.(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])){3}"
 
 Result = TypeVar("Result")
 
@@ -43,7 +42,7 @@ def parse_url(url: object) -> tuple[Address, str]:
     if isinstance(url, str) and url.isprintable() and (match := re.fullmatch(_URL, url)):
         scheme, host = match[1].lower(), match[2].lower().strip("[]")
         port = int(match[3] or (443 if scheme == "https" else 80))
-        if 0 < port < 65536 and (scheme == "https" or re.fullmatch(_LOOPBACK, host)):
+        if 0 < port < 65536 and (scheme == "https" or re.fullmatch(LOOPBACK, host)):
             return Address(scheme, host, port), quote((match[4] or "").rstrip("/"), "/%:@!$&'()*+,;=")
     raise invalid("activation", "must be an https URL without credentials, query or fragment; http is for loopback")
 
@@ -64,31 +63,33 @@ class VendorService:
         # With a guard of its own, loading the trust store delays no heartbeat.
         self._url, self._guard, self.closed = url, ForkGuard(), threading.Event()
         self._names = Names(self._guard)
-        is_remote = not re.fullmatch(_LOOPBACK, self._address.host)
-        self._proxy = proxy if is_remote else None
-        self._site_proxy = site_proxy(self._address) if is_remote and proxy is None else None
+        self._way = choose_proxy(self._address, proxy)
 
     def post(self, path: str, body: Message) -> bytes:
         """Returns an answer with status 200. Raises the service's refusal, or `ACTIVATION_UNAVAILABLE`."""
         stream, first_cause = _Stream(self._names, self._guard, self.closed), ""
+        way = self._way
         try:
             with closing(stream.sockets):
-                if self._site_proxy is not None:
+                if way.variable is not None:
                     try:
-                        stream.reach(self._address, self._site_proxy, SITE_PROXY_S_MAX)
+                        stream.reach(self._address, way.proxy, SITE_PROXY_S_MAX)
                     except (OSError, UnicodeError) as error:
-                        first_cause = f"through the proxy of HTTPS_PROXY, {_cause_of(error)}; directly, "
-                if self._site_proxy is None or first_cause:
-                    stream.reach(self._address, self._proxy, REQUEST_S_MAX)
+                        first_cause = f"through the proxy of {way.variable}, {_cause_of(error)}; directly, "
+                        stream.reach(self._address, None, REQUEST_S_MAX)
+                else:
+                    stream.reach(self._address, way.proxy, REQUEST_S_MAX)
                 return self._exchange(stream, path, json.dumps(body).encode())
         except OSError as error:
-            raise self.unavailable(first_cause + _cause_of(error)) from None
+            cause = _cause_of(error)
         except (http.client.HTTPException, ValueError) as error:
             # The error's text may quote the answer, and so an echo of the key.
-            raise self.unavailable(f"{first_cause}the HTTP exchange failed ({type(error).__name__})") from None
+            cause = f"the HTTP exchange failed ({type(error).__name__})"
+        raise self.unavailable(first_cause + cause, "" if stream.has_answer else way.advice)
 
-    def unavailable(self, cause: str) -> Unavailable:
-        return Unavailable("ACTIVATION_UNAVAILABLE", f"The vendor's service at {self._url} can't be used: {cause}.")
+    def unavailable(self, cause: str, advice: str = "") -> Unavailable:
+        message = f"The vendor's service at {self._url} can't be used: {cause}. {advice}"
+        return Unavailable("ACTIVATION_UNAVAILABLE", message.rstrip())
 
     def close(self) -> None:
         """Ends all requests. It waits for one that is inside OpenSSL, which the program's exit would free."""
@@ -101,9 +102,10 @@ class VendorService:
         connection.sock = stream
         if self._address.scheme == "https":
             connection.default_port = http.client.HTTPS_PORT
-        headers = {"Content-Type": "application/json", "User-Agent": "lic-client", "Connection": "close"}
+        headers = {"Content-Type": "application/json", "User-Agent": USER_AGENT, "Connection": "close"}
         connection.request("POST", self._prefix + path, body, headers)
         with connection.getresponse() as response:
+            stream.has_answer = True
             if len(answer := response.read(ANSWER_BYTES_MAX + 1)) > ANSWER_BYTES_MAX:
                 raise OSError(f"its answer has more than {ANSWER_BYTES_MAX} bytes")
         if response.status == 200:
@@ -128,6 +130,7 @@ class _Stream(io.RawIOBase):
         self._names, self._guard, self._client_closed = names, guard, closed
         self._began_at, self._limit_s = time.monotonic(), REQUEST_S_MAX
         self.sockets = ExitStack()
+        self.has_answer = False
 
     def reach(self, address: Address, proxy: Proxy | None, limit_s: int) -> None:
         """Reaches the service within `limit_s` of the request's beginning, in place of an earlier connection."""

@@ -229,6 +229,7 @@ def _activation(one: Activation) -> Fields:
         "paidUntilMs": one.paid_until and round(one.paid_until.timestamp() * 1000),
         "fileEndsAtMs": one.file_ends_at and round(one.file_ends_at.timestamp() * 1000),
         "isRunningOut": one.is_running_out,
+        "isHosted": one.is_hosted,
         "problem": one.problem,
     }
 

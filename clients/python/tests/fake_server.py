@@ -6,13 +6,14 @@ import base64
 import hashlib
 import json
 import socket
+import ssl
 import threading
 from contextlib import suppress
 from functools import lru_cache
 from queue import SimpleQueue
 from typing import Any, Callable
 
-from lic_client._connection import HEADER, TEXT
+from lic_client._connection import HEADER, PONG, TEXT
 from lic_client._ed25519 import BASE, ORDER, _encode, _sum_of_multiples
 from lic_client._encoding import Message, canonical, given
 
@@ -104,6 +105,7 @@ class FakeServer:
         self.handlers: dict[str, Callable[[Message], Message]] = {}
         # Types of requests that get no answer.
         self.ignored: set[str] = set()
+        self.tls: ssl.SSLContext | None = None
         self.grants: dict[str, Message] = {}
         self.connections: list[socket.socket] = []
         self._requests: SimpleQueue[Message] = SimpleQueue()
@@ -175,9 +177,17 @@ class FakeServer:
                 self.connections.append(self._listener.accept()[0])
                 threading.Thread(target=self._serve, args=[self.connections[-1]], daemon=True).start()
 
+    def _secured(self, connection: socket.socket) -> socket.socket:
+        # With a duplicate, `disconnect` can still use the plain socket.
+        return connection if self.tls is None else self.tls.wrap_socket(connection.dup(), server_side=True)
+
     def _serve(self, connection: socket.socket) -> None:
-        with suppress(OSError), connection, connection.makefile("rb") as stream:
-            while (header := stream.read(HEADER.size)) and header[-1] == TEXT:
+        with suppress(OSError), connection, self._secured(connection) as connection, connection.makefile(
+            "rb"
+        ) as stream:
+            while (header := stream.read(HEADER.size)) and header[-1] in (TEXT, PONG):
+                if header[-1] == PONG:
+                    continue
                 request = json.loads(stream.read(HEADER.unpack(header)[0]))
                 if request["t"] in self.ignored:
                     continue

@@ -82,6 +82,6 @@ class FakeService:
 
     def _read(self, client: socket.socket) -> None:
         with client.makefile("rb") as stream:
-            line, headers = stream.readline().decode(), http.client.parse_headers(stream)
+            line, headers = stream.readline().decode(errors="replace"), http.client.parse_headers(stream)
             body = stream.read(int(headers.get("Content-Length", 0))).decode()
         self.heads.put(f"{line}{headers}{body}")

@@ -150,7 +150,10 @@ class Proxies(unittest.TestCase):
                 self.assertNotIn("secret", str(error))
                 continue
             self.assertNotRegex(dialed.host, r"^$|[^\w.-]|\.\.|\w{64}")
-            self.assertRegex(request, rb"\ACONNECT \S+ \S+\r\nHost: \S+\r\n(Proxy-Authorization: Basic \S+\r\n)?\r\n\Z")
+            self.assertRegex(
+                request,
+                rb"\ACONNECT \S+ \S+\r\nHost: \S+\r\nUser-Agent: \S+\r\n(Proxy-Authorization: Basic \S+\r\n)?\r\n\Z",
+            )
 
     def test_only_a_whole_answer_of_success_opens_the_tunnel(self) -> None:
         for answer in mutations(OK.decode(), ".", SIGNS):

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import base64
 import json
 import os
+import re
 import select
 import shutil
 import socket
@@ -15,8 +17,8 @@ from typing import Any
 from unittest import mock
 
 from lic_client import InvalidArgument, Unavailable, host_id
-from lic_client._proxy import parse_proxy
-from lic_client._vendor_service import ANSWER_BYTES_MAX, VendorService, parse_url
+from lic_client._proxy import choose_proxy
+from lic_client._vendor_service import ANSWER_BYTES_MAX, parse_url
 
 from .desktop import DesktopCase
 from .fake_service import FakeService, hanging, record, sending
@@ -83,9 +85,42 @@ class Requests(DesktopCase):
     def test_the_variables_choose_the_proxy(self) -> None:
         for case in cases("proxies"):
             with self.subTest(case), mock.patch.dict(os.environ, case["environment"]):
-                with closing(VendorService(case["url"], None)) as service:
-                    expected = case["proxy"] and vars(parse_proxy(case["proxy"]))
-                    self.assertEqual(service._site_proxy and vars(service._site_proxy), expected)
+                proxy, _, advice = choose_proxy(parse_url(case["url"])[0], None)
+                via = None
+                if proxy is not None:
+                    credentials = proxy._authorization.split()[-1] if proxy._authorization else None
+                    via = {"host": proxy._address.host, "port": proxy._address.port, "credentials": credentials}
+                self.assertEqual(via, case["via"])
+                self.assertEqual(re.findall(r"(\w+) is ignored", advice), [] if via else case["ignored"])
+
+    def test_a_request_without_a_proxy_and_an_answer_says_what_could_help(self) -> None:
+        certificate, advice = self.serve_tls(), "If this network needs a proxy, name it in HTTPS_PROXY."
+        self.assertTrue(self.failure("https://vendor.test").endswith(f". {advice}"))
+        self.assertNotIn("proxy", self.failure("https://localhost"))
+        with mock.patch.dict(os.environ, no_proxy=".test"):
+            self.assertNotIn("proxy", self.failure("https://vendor.test"))
+        with mock.patch.dict(os.environ, https_proxy="https://ann:hidden@proxy.test"):
+            message = self.failure("https://vendor.test")
+        self.assertTrue(message.endswith(". https_proxy is ignored: only http:// proxies are supported."), message)
+        self.assertNotIn("hidden", message)
+        os.environ["SSL_CERT_FILE"], self.service.answer = certificate, sending(b"", 503)
+        self.assertNotIn("proxy", self.failure("https://vendor.test"))
+
+    def test_an_odd_password_reaches_the_proxy_and_no_error_log_or_file(self) -> None:
+        proxy = self.site_proxy()
+        proxy.answer, self.service.answer = sending(b"", 407), sending(b"", 503)
+        self.write("home/acme/licenses/activated-L1.k1.json", record().decode())
+        for password in ("r@ven22", "100%ven22", "no#ven22", "a/b?:ven22", "ä ven22"):
+            os.environ.update(HTTPS_PROXY=f"http://WERK\\ivo:{password}@proxy.test:1", LIC_LOG=str(self.root / "log"))
+            with self.client(activation="https://vendor.test") as client, self.assertRaises(Unavailable) as raised:
+                client.refresh()
+            head = proxy.heads.get_nowait()
+            self.assertIn(base64.b64encode(f"WERK\\ivo:{password}".encode()).decode(), head)
+            self.assertIn("User-Agent: lic-client", head)
+            [attempt] = self.root.glob("**/*.attempt")
+            for text in (str(raised.exception), attempt.read_text(), (self.root / "log").read_text()):
+                self.assertIn("status 407", text)
+                self.assertNotIn("ven22", text)
 
     def test_the_proxy_of_the_variable_is_tried_first_unless_the_program_is_setuid(self) -> None:
         proxy = self.site_proxy()

@@ -3,6 +3,7 @@ import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execFileAsync, spawnSync } from '@lic/support/children';
+import { HostingVendor } from '@lic/support/hosting-vendor';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { TriadUnderTest } from '@lic/support/triad-under-test';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -62,16 +63,34 @@ describe.skipIf(!hasVenv)(
         expect(stdout).toMatch(line);
     });
 
+    async function readmeProgram(at: number, vendorKey: string): Promise<string> {
+      const programs = (await readFile(join(sources, 'README.md'), 'utf8')).match(/(?<=```python\n).*?(?=```)/gs);
+      return programs?.[at]?.replace('ed25519:…', vendorKey) ?? '';
+    }
+
     it.each([
       [0, 'working with compare 12.0\n'],
       [1, 'working with compare\n'],
       [2, 'working offline: True\n'],
       [3, 'licensed by server\n'],
     ])('runs program %i of its README', async (at, stdout) => {
-      const programs = (await readFile(join(sources, 'README.md'), 'utf8')).match(/(?<=```python\n).*?(?=```)/gs);
-      const program = programs?.[at]?.replace('ed25519:…', triad.vendorKey) ?? '';
+      const program = await readmeProgram(at, triad.vendorKey);
       const env = { ACME_LICENSE_SERVERS: `${triad.basePort}@127.0.0.1` };
       expect(await python(['-c', program], env)).toEqual({ stdout, stderr: '' });
+    });
+
+    it('runs the program for hosted seats of its README, with a key in a variable and a typed one', async () => {
+      await using vendor = await HostingVendor.start([{ name: 'compare', version: '12.0', count: 1 }]);
+      const key = await vendor.sell('example', '1y');
+      const program = (await readmeProgram(4, vendor.vendorKey)).replace('https://keys.acme.example', vendor.officeUrl);
+      const home = { HOME: directory.at('home'), XDG_CONFIG_HOME: '', XDG_STATE_HOME: '' };
+      const licensed = { stdout: 'licensed by server\n', stderr: '' };
+
+      expect(await python(['-c', program], { ...home, ACME_LICENSE_KEY: key })).toEqual(licensed);
+      expect(existsSync(home.HOME)).toBe(false);
+      expect((await python(['-c', program, key], home)).stdout).toBe(`hosted: True\n${licensed.stdout}`);
+      await vendor.stopOffice();
+      expect(await python(['-c', program], home)).toEqual(licensed);
     });
 
     async function passes(testCase: string, facts: object = {}): Promise<void> {

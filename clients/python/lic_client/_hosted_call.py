@@ -1,0 +1,143 @@
+"""Leads one call to hosted seats (docs/reference/activation.md, Refreshing hosted seats). It does no I/O."""
+
+from __future__ import annotations
+
+import math
+from typing import TYPE_CHECKING, Iterable
+
+from ._failures import OUTAGES
+from ._triad import OUTAGE_S, Triad
+from .errors import LicenseError, Unavailable
+
+if TYPE_CHECKING:
+    from ._hosted_keys import HostedKey
+    from ._hosted_records import HostedRecord
+    from ._route import Parts, Result, Route, Steps
+
+# How long a call waits for all records that are due, and for all that may be outdated.
+DUE_WAIT_S, OUTDATED_WAIT_S = 1, 5
+# The wait for the first record of the key in a variable. The request itself ends sooner.
+FIRST_WAIT_S = 60
+
+
+class HostedCall:
+    """The part of a route that deals with hosted keys. Times are monotonic."""
+
+    def __init__(self, route: Route, parts: Parts) -> None:
+        self._route, self._parts = route, parts
+        self._due_until = self._outdated_until = math.inf
+        # For each key whose servers were not found: the record that was tried, the error, and whether it was sent.
+        self._unreached: dict[HostedKey, tuple[HostedRecord, LicenseError, bool]] = {}
+
+    def outage_of(self, key: HostedKey) -> LicenseError | None:
+        """The error of a recent call, unless a server has answered or the record has changed since."""
+        if key.outage is None:
+            return None
+        (route, until, error), record = key.outage, key.record
+        if self._now() >= until or route != (record and record.route):
+            return None
+        return error if record is None or self._triad_of(key, record).outage else None
+
+    def ask(self, key: HostedKey, may_wait: bool) -> Steps[Result]:
+        self._unreached.pop(key, None)
+        if key.is_due:
+            key.refresh(is_outdated=False)
+            self._due_until = min(self._due_until, self._now() + DUE_WAIT_S)
+            until = min(self._due_until, key.refreshed_at + DUE_WAIT_S) if key.record else self._now() + FIRST_WAIT_S
+            yield from self._await([key], until if may_wait else -math.inf)
+        if (record := key.record) is None:
+            return self._noted(key, None, _missing_record(key))
+        result = yield from self._ask_at(key, record)
+        if isinstance(result, LicenseError) and result.code == "NO_SERVER" and self._has_moved(key, record):
+            record = key.record or record
+            result = yield from self._ask_at(key, record)
+        if isinstance(result, dict):
+            return result
+        if result.code == "NO_SERVER":
+            self._unreached[key] = record, result, self._route.attempt.was_sent
+            key.refresh(is_outdated=True)
+            result = self._explained(key, record, result)
+        return self._noted(key, record, result)
+
+    def await_refreshes(self) -> Steps[None]:
+        """For a call that all sources have failed."""
+        if self._unreached:
+            self._outdated_until = min(self._outdated_until, self._now() + OUTDATED_WAIT_S)
+            yield from self._await(self._unreached, self._outdated_until)
+
+    def review(self, key: HostedKey) -> Steps[Result | None]:
+        """After the refreshes, tries a changed record, or says what the service has answered. None: nothing is new."""
+        if key not in self._unreached:
+            return None
+        record, error, was_sent = self._unreached.pop(key)
+        if key.record is not None and key.record.route != record.route and not was_sent:
+            record = key.record
+            if isinstance(result := (yield from self._ask_at(key, record)), dict):
+                return result
+            error = result
+        return self._noted(key, record, self._explained(key, record, error) if error.code == "NO_SERVER" else error)
+
+    def _ask_at(self, key: HostedKey, record: HostedRecord) -> Steps[Result]:
+        if not key.addresses_in(record):
+            return Unavailable("NO_SERVER", f"This product can dial none of {', '.join(record.fields['addresses'])}.")
+        servers = key.servers_of(record)
+        refusals = servers.refusals if servers else 0
+
+        def early_failure() -> LicenseError | None:
+            if self._has_moved(key, record):
+                return Unavailable("NO_SERVER", "They have moved to other addresses.")
+            # Anybody on the way can forge a refusal, so only the service's word ends the call.
+            return key.refusal if servers and servers.refusals > refusals else None
+
+        return (yield from self._route.ask_triad(self._triad_of(key, record), early_failure))
+
+    def _has_moved(self, key: HostedKey, old: HostedRecord) -> bool:
+        """Whether the call may go to other servers. Those that it was sent to may have carried it out."""
+        if (new := key.record) is None or self._route.attempt.was_sent:
+            return False
+        return new.fields["addresses"] != old.fields["addresses"] or (new.access is None) != (old.access is None)
+
+    def _explained(self, key: HostedKey, record: HostedRecord, error: LicenseError) -> LicenseError:
+        if refusal := key.refusal:
+            return refusal
+        servers = key.servers_of(record)
+        has_fresh_record = key.error is None and not key.is_refreshing
+        if servers is None or not servers.is_refused:
+            message = f"The hosted seats are out of reach. {error.message.removesuffix('.')}."
+        elif has_fresh_record:
+            message = (
+                f"The hosted server has refused {key.name}, although the vendor's service has not refused it. "
+                "Try again in a minute, and tell the vendor if this lasts."
+            )
+        else:
+            message = f"The hosted server has refused {key.name}, and the vendor's service could not say why. "
+            message += _why_no_record(key)
+        advice = servers.advice(has_fresh_record) if servers else ""
+        return Unavailable("NO_SERVER", f"{message} {advice}".rstrip(), error.details)
+
+    def _noted(self, key: HostedKey, record: HostedRecord | None, error: LicenseError) -> LicenseError:
+        if error.code in OUTAGES:
+            key.outage = record and record.route, self._now() + OUTAGE_S, error
+        return error
+
+    def _triad_of(self, key: HostedKey, record: HostedRecord) -> Triad:
+        return self._parts.triad_at(key.addresses_in(record), key.servers_of(record))
+
+    def _await(self, keys: Iterable[HostedKey], until: float) -> Steps[None]:
+        while any(key.is_refreshing for key in keys) and (now := self._now()) < until:
+            # The router resumes the route at its next tick.
+            self._route.resume_at = now
+            yield
+
+    def _now(self) -> float:
+        return self._parts.clock().monotonic
+
+
+def _why_no_record(key: HostedKey) -> str:
+    return "It has not answered yet." if key.is_refreshing or key.error is None else key.error.message
+
+
+def _missing_record(key: HostedKey) -> LicenseError:
+    if (error := key.error) is None:
+        error = Unavailable("ACTIVATION_UNAVAILABLE", "The vendor's service has not answered yet.")
+    return type(error)(error.code, f"No hosted seats were found for {key.name}. {error.message}")

@@ -1,0 +1,224 @@
+"""A client's keys for hosted seats, and their refreshes (docs/reference/activation.md, Refreshing hosted seats)."""
+
+from __future__ import annotations
+
+import math
+import os
+import threading
+from abc import ABC, abstractmethod
+from contextlib import suppress
+from typing import Callable, NamedTuple
+
+from ._activations import Activations
+from ._addresses import Address, parse_address
+from ._encoding import Message, random_fraction
+from ._hosted_records import HostedRecord
+from ._hosted_servers import HostedServers, Ways
+from ._lease import Clock
+from ._refresh_attempts import LOOK_S, Attempt, request_for
+from ._settings import key_variable
+from ._shared_file import process_id
+from ._threads import no_resources
+from ._user import is_setuid
+from .errors import Denied, InvalidArgument, LicenseError, Unavailable
+
+PAUSE_MS_MIN, PAUSE_MS_MAX, JITTER = 10_000, 300_000, 1 / 5
+
+
+def next_pause_ms(last: Attempt) -> int:
+    doubled_ms = 2 * last.pause_ms if last.has_hour else 0
+    return int(min(max(doubled_ms, PAUSE_MS_MIN), PAUSE_MS_MAX) * (1 - JITTER * random_fraction()))
+
+
+class KeyParts(NamedTuple):
+    """What the keys of a client share."""
+
+    activations: Activations
+    clock: Clock
+    # Runs a job in a new thread, or raises OSError.
+    in_thread: Callable[[Callable[[], object]], None]
+    ways: Ways
+    tls_only: bool
+
+
+class HostedKey(ABC):
+    """A customer's right to hosted seats. For the client's thread; a refresh runs in a thread of its own."""
+
+    def __init__(self, name: str, parts: KeyParts) -> None:
+        self.name, self._parts = name, parts
+        # The key in the variable has none until the service has answered.
+        self.record: HostedRecord | None = None
+        # Why the service has sent no record when it was last asked.
+        self.error: LicenseError | None = None
+        self.is_refreshing = False
+        # When the last refresh began, monotonic.
+        self.refreshed_at = -math.inf
+        # The route at which a call has last found an outage, until when that counts, and the call's error.
+        self.outage: tuple[object, float, LicenseError] | None = None
+        self._lock = threading.Lock()
+        self._is_outdated = False
+        # The servers at earlier addresses stay, because they may hold seats.
+        self._servers: dict[tuple[Address, ...], HostedServers] = {}
+
+    @property
+    def is_due(self) -> bool:
+        return self.record is None or self._parts.clock().wall_ms >= self.record.fields["refreshAtMs"]
+
+    @property
+    def refusal(self) -> LicenseError | None:
+        """The service's final refusal, with what the user can do."""
+        if (error := self.error) is None or self.is_refreshing:
+            return None
+        if error.code == "LICENSE_KEY_UNKNOWN":
+            cure = "Ask your administrator for the new key, and enter it."
+            cause = f"The vendor no longer knows {self.name}: the license key has been replaced."
+            return Denied(error.code, f"{cause} {cure}")
+        if error.code == "SALE_ENDED":
+            return Denied(error.code, f"The hosted seats of {self.name} have ended. {error.message}")
+        return None
+
+    def addresses_in(self, record: HostedRecord) -> tuple[Address, ...]:
+        """Those that this client can dial."""
+        schemes, addresses = ("tls://",) if self._parts.tls_only else ("tls://", "tcp://"), []
+        for text in record.fields["addresses"]:
+            with suppress(InvalidArgument):
+                if text.startswith(schemes):
+                    addresses.append(parse_address(text))
+        return tuple(addresses)
+
+    def servers_of(self, record: HostedRecord) -> HostedServers | None:
+        """None for the customer's own servers."""
+        if record.access is None:
+            return None
+        if (addresses := self.addresses_in(record)) not in self._servers:
+            self._servers[addresses] = HostedServers(self, addresses, record.access, self._parts.ways)
+        return self._servers[addresses]
+
+    def refresh(self, is_outdated: bool) -> None:
+        """Begins a refresh of a record that is due or may be outdated, unless one is running."""
+        with self._lock:
+            self._is_outdated |= is_outdated
+            if self.is_refreshing:
+                return
+            self.is_refreshing, self.refreshed_at = True, self._parts.clock().monotonic
+        try:
+            self._parts.in_thread(self._run)
+        except OSError as error:
+            self.error = Unavailable("ACTIVATION_UNAVAILABLE", no_resources(error).message)
+            self.is_refreshing = self._is_outdated = False
+
+    def _run(self) -> None:
+        try:
+            was_outdated = self._is_outdated
+            is_settled = self._refresh(was_outdated) or was_outdated
+            with self._lock:
+                # The servers may have failed while the hour of a due record was being looked at.
+                if is_settled or not self._is_outdated:
+                    self.is_refreshing = self._is_outdated = False
+                    return
+        except BaseException:
+            self.is_refreshing = False
+            raise
+        self._run()
+
+    @abstractmethod
+    def _refresh(self, is_outdated: bool) -> bool:
+        """Sets `record` and `error`. Returns whether it has asked the service, which a pause or the hour prevents."""
+
+
+class ActivatedKey(HostedKey):
+    """Its record is in a file, and a user's processes share its refreshes."""
+
+    def __init__(self, id: str, parts: KeyParts) -> None:
+        super().__init__(f"activation {id}", parts)
+        self._id, self._records = id, parts.activations.hosted
+        self._attempts = parts.activations.records.attempts
+
+    def _refresh(self, is_outdated: bool) -> bool:
+        has_asked = self._ask(is_outdated)
+        record, attempt = self._read()
+        while is_outdated and attempt.is_running and not self._parts.activations.service.closed.wait(LOOK_S):
+            record, attempt = self._read()
+        self.error = None
+        if record is None or attempt:
+            code = attempt.get("code", "ACTIVATION_UNAVAILABLE")
+            self.error = LicenseError(code, attempt.get("message", "It has not answered."))
+        return has_asked
+
+    def _ask(self, is_outdated: bool) -> bool:
+        record, attempt = self._read()
+        if record is None:
+            return False
+        request = request_for(record.fields, self._parts.clock())
+        claim: Message = {**request, "processId": process_id()}
+        if is_outdated:
+            is_free = not (attempt.is_paused or attempt.is_running)
+            claim["pauseMs"] = next_pause_ms(attempt)
+        else:
+            is_free = self.is_due and not attempt.has_hour
+        if not (is_free and self._attempts.write(self._id, claim, attempt.whole)):
+            return False
+        # The attempt has the error.
+        with suppress(LicenseError):
+            self._parts.activations.refresh_hosted(record, request)
+        return True
+
+    def _read(self) -> tuple[HostedRecord | None, Attempt]:
+        """Reads the attempt first: whoever has finished it has saved the record before."""
+        seen = self._attempts.read(self._id)
+        with self._records.lock:
+            record = next((one for one in self._records.read() if one.id == self._id), None)
+            self.record = record or self.record
+        return record, Attempt(seen, record.fields if record else {}, self._parts.clock().wall_ms)
+
+
+class VariableKey(HostedKey):
+    """Its record and its pause stay in memory."""
+
+    def __init__(self, variable: str, key: str, parts: KeyParts) -> None:
+        super().__init__(f"the key in {variable}", parts)
+        self._key = key
+        self._asked_ms, self._pause_ms = -math.inf, 0
+
+    def _refresh(self, is_outdated: bool) -> bool:
+        now_ms = 1000 * self._parts.clock().monotonic
+        last = Attempt({"atMs": self._asked_ms, "pauseMs": self._pause_ms}, {}, now_ms)
+        if self.record is None:
+            is_free = last.age_ms >= PAUSE_MS_MIN
+        else:
+            is_free = not (last.is_paused if is_outdated else last.has_hour)
+        if not is_free:
+            return False
+        self._asked_ms = now_ms
+        if is_outdated:
+            self._pause_ms = next_pause_ms(last)
+        try:
+            self.record, self.error = self._parts.activations.redeem(self._key), None
+        except LicenseError as error:
+            # A new error has no traceback, whose frames have the key.
+            self.error = type(error)(error.code, error.message)
+        if self.record is None:
+            # Otherwise a silent service would hold up every call.
+            self._asked_ms = 1000 * self._parts.clock().monotonic
+        return True
+
+
+class HostedKeys:
+    """A key stays the same object, so that its sessions do."""
+
+    def __init__(self, vendor: str, parts: KeyParts) -> None:
+        self._parts, variable = parts, key_variable(vendor)
+        key = "" if is_setuid() else os.environ.get(variable, "").strip()
+        self._in_variable: list[HostedKey] = [VariableKey(variable, key, parts)] if key else []
+        self._activated: dict[str, HostedKey] = {}
+
+    def scan(self) -> list[HostedKey]:
+        """Blocks on the disk. Returns the key in the variable, and then the activations with their present records."""
+        keys, records = list(self._in_variable), self._parts.activations.hosted
+        with records.lock:
+            for record in records.read():
+                if record.id not in self._activated:
+                    self._activated[record.id] = ActivatedKey(record.id, self._parts)
+                self._activated[record.id].record = record
+                keys.append(self._activated[record.id])
+        return keys
