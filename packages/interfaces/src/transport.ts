@@ -149,6 +149,11 @@ export interface DialOptions {
   readonly onLookup?: LookupListener;
   /** The longest wait for the resolver, in milliseconds. Default: the transport's own limit. */
   readonly lookupMsMax?: number;
+  /**
+   * Replaces the transport's option `proxy` for this dial, and null dials directly. A transport without that option
+   * ignores it.
+   */
+  readonly proxy?: ((to: never) => Promise<unknown>) | null;
 }
 
 /** Options of {@link Transport.listen}. */

@@ -2,12 +2,14 @@ import type { ClientOptions } from '@lic/client';
 import {
   checkedVendorUrl,
   type HostedChoice,
+  HostedWays,
   keyVariable,
   listHostedActivations,
   presentRecord,
 } from '@lic/client/internal';
 import type { VendorProxy } from '@lic/client/node';
 import { readVendorKey } from '../keys/key-files.ts';
+import { printError } from '../output/print.ts';
 import { usageError } from '../system/usage-error.ts';
 import { refreshableAccess } from './follow-access.ts';
 import { vendorAt } from './vendor-at.ts';
@@ -32,6 +34,8 @@ export interface HostedSeats {
   readonly vendorKey: string;
   /** Whether the user has named one activation. */
   readonly isById: boolean;
+  /** Dials the addresses of a record with an access. */
+  readonly ways: HostedWays;
   /** Where the seats are served now. Throws a usage error if the service has several activations here. */
   route(): Promise<Route>;
 }
@@ -56,10 +60,16 @@ export async function findHostedSeats(
   const [first, ...others] = found.map((choice) => ({ ...choice, vendorKeys: own ?? choice.vendorKeys }));
   if (first === undefined || others.some((one) => one.vendor !== first.vendor || one.url !== first.url))
     throw ambiguous(found);
+  const ways = new HostedWays(proxy);
   let route: Promise<Route> | undefined;
   const fetchRoute = async (): Promise<Route> => {
     if (others.length > 0) throw ambiguous(found);
     const { addresses, access } = await presentRecord(first, proxy);
+    // Each command reports unreachable servers in its own way, so the advice follows whatever it has printed.
+    process.once('exit', (code) => {
+      const advice = code === 0 ? undefined : ways.advice();
+      if (advice !== undefined) printError(advice);
+    });
     const fetchAccess = async () => (await presentRecord(first, proxy, refreshWaitMs)).access;
     return { servers: addresses, access: access && refreshableAccess(access, fetchAccess) };
   };
@@ -68,6 +78,7 @@ export async function findHostedSeats(
     url: first.url,
     vendorKey: first.vendorKeys.join('\n'),
     isById: named !== undefined && !isUrl(named),
+    ways,
     route() {
       route ??= fetchRoute();
       return route;

@@ -208,10 +208,12 @@ export async function resolveAccess(options: ServerListOptions, isListed = true)
   const hosted = isListed ? await hostedSeatsOf(options) : undefined;
   if (hosted === undefined) return { ...(await resolveTrust(options, isListed)), transports };
   const { access } = await hosted.route();
-  return { vendorKey: hosted.vendorKey, transports, ...(access && { access }) };
+  // A record without it names the customer's own servers.
+  if (access === undefined) return { vendorKey: hosted.vendorKey, transports };
+  return { vendorKey: hosted.vendorKey, transports: hosted.ways.over(transports), access };
 }
 
-/** `HTTPS_PROXY` is meant for the internet, where license servers usually are not. Only `postToVendor` reads it. */
+/** `HTTPS_PROXY` is meant for the internet, where license servers usually are not. It serves only the vendor's service and hosted seats. */
 export function resolveProxy({ proxy }: ServerListOptions): TcpOptions['proxy'] {
   try {
     return httpProxy(proxy ?? process.env['LIC_PROXY']);

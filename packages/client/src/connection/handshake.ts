@@ -23,6 +23,7 @@ import { ClientError } from '../errors.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { KnownLicenses } from '../logic/grants/known-license.ts';
 import type { LinkFailure } from '../logic/inputs.ts';
+import { handshakeStages } from './handshake-stages.ts';
 import { type Send, sendSigned } from './send-signed.ts';
 import { checkCertificate, type Trust } from './trust.ts';
 
@@ -123,10 +124,12 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
       }),
     );
     const text = await inbox.first(address, limit.signal);
+    handshakeStages.set(connection, 'answered');
     const welcome = readWelcome(text, address);
     const licenses = await trust.check(welcome, JSON.parse(text) as object, nonce);
     checkCertificate({ welcome, remote: connection.remote, dialled: address });
     limit.signal.throwIfAborted();
+    handshakeStages.set(connection, 'verified');
     const send = sendSigned({
       connection,
       welcome,

@@ -15,7 +15,7 @@ import { UnfinishedFrames } from '../unfinished-frames.ts';
 import { dialWithin } from './dial-within.ts';
 import { type ConnectionEnds, endsOf } from './ends.ts';
 import { listenOnSocket, type ProtocolServer } from './listen-on-socket.ts';
-import { openSocket, prefetchHost } from './open-socket.ts';
+import { openSocket, prefetchHost, type Tunnel } from './open-socket.ts';
 import type { SocketOptions } from './options.ts';
 import { ReadScheduler } from './overload/read-scheduler.ts';
 import { ProxiedClients } from './proxies/proxied-clients.ts';
@@ -127,8 +127,11 @@ interface Parts {
 function dial(
   { protocol, options, limits, silence, context: { runtime } }: Parts,
   address: Address,
-  { signal, silenceMsMax, takesAnyCertificate = false, isPeer = false, onAccepted, onLookup, lookupMsMax }: DialOptions,
+  { proxy: chosen = options.proxy, ...dialOptions }: DialOptions,
 ): Promise<Connection> {
+  const { signal, silenceMsMax, takesAnyCertificate = false, isPeer = false } = dialOptions;
+  const { onAccepted, onLookup, lookupMsMax } = dialOptions;
+  const proxy = (chosen ?? undefined) as Tunnel | undefined;
   const { dialMsMax, handshakesMsMax } = limits;
   const isTls = address.scheme === protocol.schemes.secure;
   // A caller that checks the certificate itself relies on the connection being that certificate's alone.
@@ -136,7 +139,7 @@ function dial(
   const tls = isTls ? { options: options.tls?.dial, takesAnyCertificate, isPeer, hidesKeys: isPinned } : undefined;
   const bounds = { address, runtime, dialMsMax, handshakesMsMax, signal, onAccepted, onLookup };
   return dialWithin(bounds, async (end, accepted, lookingUp) => {
-    const { lookup, proxy } = options;
+    const { lookup } = options;
     const naming = { lookup, lookupMsMax: lookupMsMax ?? options.dialMsMax, onLookup: lookingUp };
     const socket = await openSocket({ address, runtime, signal: end, ...naming, proxy, tls, onAccepted: accepted });
     const isForwarded = proxy !== undefined;

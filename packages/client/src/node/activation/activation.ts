@@ -63,7 +63,8 @@ export interface ActivationCalls {
    * Frees this machine's place for another machine, and removes the license files. Without `licenseId`, it does so for
    * every activation, also those of the vendor's other products.
    *
-   * @throws `NOT_ACTIVATED` if there is no such activation, or `STORE_FAILED` if the place was freed but files remain.
+   * @throws `NOT_ACTIVATED` if there is no such activation, or `STORE_FAILED` if this user can't remove its record. Nothing
+   * is released then, unless the message says so.
    */
   deactivate(licenseId?: string): Promise<void>;
   /**

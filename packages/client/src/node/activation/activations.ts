@@ -13,9 +13,10 @@ import { Attempts, isFinalRefusal } from './attempts.ts';
 import { HostedActivations } from './hosted-activations.ts';
 import { HostedStore, type StoredHostedRecord } from './hosted-store.ts';
 import { postToVendor } from './post-to-vendor.ts';
-import { fieldsIn, pathOf } from './record.ts';
+import { fieldsIn, haveSameFeatures, pathOf } from './record.ts';
 import { type CheckedRecord, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
 import { isSpent, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
+import { canRemove } from './removal.ts';
 import { unavailable, type VendorProxy } from './vendor-request.ts';
 
 const keyBytesMax = 200;
@@ -26,7 +27,7 @@ const isHosted = (record: AnyRecord): record is StoredHostedRecord => 'addresses
 
 interface ActivationsParts extends RecordStoreParts {
   readonly url: string;
-  readonly proxy: VendorProxy | undefined;
+  readonly proxy?: VendorProxy | undefined;
   readonly identity: Identity;
   readonly logger: Logger;
   /** The only directory that `activate` tries. */
@@ -87,8 +88,8 @@ export class Activations implements ActivationCalls {
     const record = await this.#accepted(answer);
     const failure = await runSerially(this, () => this.#store.save(record, places));
     // The service may repeat a record whose refresh has failed.
-    const { issuedAtMs, atMs = 0 } = await this.attempts.read(record);
-    if (issuedAtMs !== undefined) await this.attempts.end(record, atMs, 'refreshed');
+    const { issuedAtMs, pauseMs, atMs = 0 } = await this.attempts.read(record);
+    if ((issuedAtMs ?? pauseMs) !== undefined) await this.attempts.end(record, atMs, 'changed');
     await rescan?.();
     if (failure === undefined) return this.#shown(record);
     throw new LicError('STORE_FAILED', `${failure} Check the disk and the permissions, and activate again.`);
@@ -106,13 +107,15 @@ export class Activations implements ActivationCalls {
       await this.hosted.refresh(record, atMs, true);
       await this.#parts.rescan?.();
     };
-    await this.#forEach(undefined, refreshOne, isFinalRefusal);
+    await forEach(await this.#chosen(undefined), refreshOne, isFinalRefusal);
     return this.activations();
   }
 
   async deactivate(licenseId?: string): Promise<void> {
     if (licenseId !== undefined && typeof licenseId !== 'string') throw mustBe('licenseId', 'a text', licenseId);
-    await this.#forEach(licenseId, async (record) => {
+    const records = await this.#chosen(licenseId);
+    for (const record of records) await this.#checkRemovable(record);
+    await forEach(records, async (record) => {
       if (isHosted(record)) return this.hosted.deactivate(record);
       const { isReleased } = fieldsIn(await this.#post('/v1/deactivate', { token: record.token }));
       if (isReleased !== true) throw unavailable(this.#parts.url, 'the answer does not confirm the release');
@@ -178,22 +181,27 @@ export class Activations implements ActivationCalls {
     return records.sort((a, b) => (a.licenseId < b.licenseId ? -1 : 1));
   }
 
-  /** Acts on one activation or on all, and then rejects with the first error, unless that `isMinor` beside a success. */
-  async #forEach(
-    licenseId: string | undefined,
-    act: (record: AnyRecord) => Promise<void>,
-    isMinor = (_: unknown): boolean => false,
-  ): Promise<void> {
+  /** One activation or all. Throws `NOT_ACTIVATED` if that is none. */
+  async #chosen(licenseId: string | undefined): Promise<readonly AnyRecord[]> {
     const records = (await this.#records()).filter((one) => one.licenseId === (licenseId ?? one.licenseId));
     if (records.length === 0)
       throw new LicError(
         'NOT_ACTIVATED',
         `This machine has no activation${licenseId === undefined ? '' : ' with this license id'}.`,
       );
-    const results = await Promise.allSettled(records.map(act));
-    const hasSuccess = results.some(({ status }) => status === 'fulfilled');
-    for (const result of results)
-      if (result.status === 'rejected' && !(hasSuccess && isMinor(result.reason))) throw result.reason;
+    return records;
+  }
+
+  /** A record that stays would go on serving the machine's other users, until its file ends without a warning. */
+  async #checkRemovable(record: AnyRecord): Promise<void> {
+    const { licenseId } = record;
+    const paths = await (isHosted(record) ? this.hosted.pathsOf(record) : this.#store.pathsOf(record));
+    for (const path of paths)
+      if (!(await canRemove(path)))
+        throw new LicError(
+          'STORE_FAILED',
+          `This user can't remove ${path}, so nothing was released. Ask an administrator to deactivate ${licenseId}.`,
+        );
   }
 
   async #refresh(old: StoredRecord, atMs: number, keepAlive: boolean): Promise<void> {
@@ -212,7 +220,7 @@ export class Activations implements ActivationCalls {
       const record = await this.#accepted(answer, licenseId);
       const reason = await unlessRemoved(() => store.save(record, [directory, store.userDirectory]));
       if (reason !== undefined) logger.warn('a refreshed license is kept only in memory', { reason });
-      await unlessRemoved(() => this.attempts.end(old, atMs, 'refreshed'));
+      await unlessRemoved(() => this.attempts.end(old, atMs, haveSameFeatures(old, record) ? 'refreshed' : 'changed'));
     } catch (error) {
       await unlessRemoved(() => this.attempts.end(old, atMs, this.#closing.signal.aborted ? 'cutShort' : { error }));
       this.#closing.signal.throwIfAborted();
@@ -244,6 +252,18 @@ export class Activations implements ActivationCalls {
     const problem = this.attempts.problemOf(attempt);
     return { licenseId, licensee, paidUntilMs, fileEndsAtMs, isRunningOut, problem };
   }
+}
+
+/** Acts on each activation, and then rejects with the first error, unless that `isMinor` beside a success. */
+async function forEach(
+  records: readonly AnyRecord[],
+  act: (record: AnyRecord) => Promise<void>,
+  isMinor = (_: unknown): boolean => false,
+): Promise<void> {
+  const results = await Promise.allSettled(records.map(act));
+  const hasSuccess = results.some(({ status }) => status === 'fulfilled');
+  for (const result of results)
+    if (result.status === 'rejected' && !(hasSuccess && isMinor(result.reason))) throw result.reason;
 }
 
 /** What a request says about this machine. Throws `HOST_ID_UNKNOWN`. */

@@ -21,6 +21,7 @@ export const isFinalRefusal = (error: unknown): boolean => finalRefusals.has(err
 /** A user's last attempt to refresh an activation (docs/reference/activation.md, The last attempt). */
 export interface Attempt {
   readonly atMs?: number | undefined;
+  readonly pauseMs?: number | undefined;
   readonly issuedAtMs?: number | undefined;
   readonly processId?: string | undefined;
   readonly code?: string | undefined;
@@ -33,9 +34,10 @@ function parseAttempt(text: string, record: Refreshed): Attempt {
   const fields = fieldsIn(text);
   const { atMs, issuedAtMs } = fields;
   if (typeof atMs !== 'number') return {};
-  if (issuedAtMs !== record.issuedAtMs) return { atMs };
+  const pauseMs = typeof fields['pauseMs'] === 'number' && fields['pauseMs'] > 0 ? fields['pauseMs'] : undefined;
+  if (issuedAtMs !== record.issuedAtMs) return { atMs, pauseMs };
   const texts = ['processId', 'code', 'message', 'refusal'].filter((name) => typeof fields[name] === 'string');
-  return { ...Object.fromEntries(texts.map((name) => [name, fields[name]])), atMs, issuedAtMs };
+  return { ...Object.fromEntries(texts.map((name) => [name, fields[name]])), atMs, pauseMs, issuedAtMs };
 }
 
 /** Keeps the last attempt of each activation in the user's directory, or else in memory. */
@@ -63,6 +65,11 @@ export class Attempts {
     return atMs <= nowMs && nowMs < atMs + ms;
   }
 
+  /** Whether no denial, and no failure of hosted seats, may cause a request now. */
+  isPaused(attempt: Attempt): boolean {
+    return this.isWithin(attempt, attempt.pauseMs ?? 0);
+  }
+
   /** The `problem` of an activation with this last attempt. */
   problemOf(attempt: Attempt): string | undefined {
     const isUnanswered = attempt.issuedAtMs !== undefined && !this.isWithin(attempt, unansweredMsMax);
@@ -74,17 +81,32 @@ export class Attempts {
     return processId !== undefined && this.isWithin(attempt, runningMsMax) && !thisMachine.hasEnded(processId);
   }
 
-  /** Makes the next request this process's own, if `isFree` holds for the last attempt under the file's lock. */
-  claim(record: Refreshed, atMs: number, isFree: (last: Attempt) => boolean): Promise<boolean> {
+  /**
+   * Makes the next request this process's own, if `isFree` holds for the last attempt under the file's lock. The pause
+   * stays, unless `pauseAfter` chooses the next one.
+   */
+  claim(
+    record: Refreshed,
+    atMs: number,
+    isFree: (last: Attempt) => boolean,
+    pauseAfter = (last: Attempt): number | undefined => last.pauseMs,
+  ): Promise<boolean> {
     const own = { atMs, issuedAtMs: record.issuedAtMs, processId: thisMachine.processId() };
-    return this.#update(record, (last) => (isFree(last) ? { ...own, refusal: last.refusal } : undefined));
+    return this.#update(record, (last) =>
+      isFree(last) ? { ...own, pauseMs: pauseAfter(last), refusal: last.refusal } : undefined,
+    );
   }
 
-  /** Records how a request has ended. */
-  async end(record: Refreshed, atMs: number, result: 'refreshed' | 'cutShort' | { error: unknown }): Promise<void> {
-    await this.#update(record, ({ refusal }) => {
-      if (result === 'refreshed') return { atMs };
-      const unanswered = { atMs, issuedAtMs: record.issuedAtMs, refusal };
+  /** Records how a request has ended. `changed` is a success that also ends the pause. */
+  async end(
+    record: Refreshed,
+    atMs: number,
+    result: 'refreshed' | 'changed' | 'cutShort' | { error: unknown },
+  ): Promise<void> {
+    await this.#update(record, ({ refusal, pauseMs }) => {
+      if (result === 'changed') return { atMs };
+      if (result === 'refreshed') return { atMs, pauseMs };
+      const unanswered = { atMs, pauseMs, issuedAtMs: record.issuedAtMs, refusal };
       if (result === 'cutShort') return unanswered;
       const [code, message] = [errorCode(result.error), errorMessage(result.error)];
       return { ...unanswered, code, message, ...(isFinalRefusal(result.error) && { refusal: code }) };

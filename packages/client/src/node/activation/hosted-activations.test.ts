@@ -1,11 +1,12 @@
 import { once } from 'node:events';
-import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import { ed25519Scheme, signLicense } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { ed25519Scheme, keyIdOf, signLicense } from '@lic/core';
+import { errorCode, silentLogger } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { serveTriad } from '../../testing/served-triad.ts';
@@ -13,8 +14,11 @@ import { testDirectory } from '../../testing/test-directory.ts';
 import { licenseDirectories } from '../setting-locations.ts';
 import { createClient } from '../sources/node-client.ts';
 import { thisMachine } from '../this-machine.ts';
+import { Activations } from './activations.ts';
+import { hostedTiming } from './hosted-key.ts';
 import { listHostedActivations, presentRecord } from './hosted-lookup.ts';
 import { hostedAddressesMax, parseHostedRecord } from './hosted-record.ts';
+import { refreshTiming } from './refresh-schedule.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
 /** The machine's own license directory has nothing of this vendor. */
@@ -86,6 +90,36 @@ test('a replaced key is the problem of its activation, until the new one is type
   await client.activate('NEW');
   expect(await client.activations()).toMatchObject([{ problem: undefined }]);
   expect(await presentRecord(choice!, undefined)).toMatchObject({ token: 'token-2' });
+});
+
+test("a user's processes share one pause between the refreshes of an outdated record", async () => {
+  const { service, open, activation, directory } = await desk();
+  await using client = open();
+  await client.activate('KEY');
+  const product = { vendor, vendorKey, revoked: {}, localLicenses: true, url: activation };
+  const machine = { directories: [directory, testDirectory()], identity: thisMachine.identity() };
+  const refreshInNewProcess = async (): Promise<boolean> => {
+    const [key] = await new Activations({ ...product, ...machine, runtime, logger: silentLogger }).hosted.keys();
+    return (await key!.refresh('outdated')).isNew;
+  };
+  const path = join(directory, `activated-H-1.${keyIdOf(vendorKey)}.attempt`);
+  const pauseAfter = async (pauseMs: number, agoMs: number): Promise<number> => {
+    writeFileSync(path, JSON.stringify({ atMs: runtime.now() - agoMs, pauseMs }));
+    expect([await refreshInNewProcess(), await refreshInNewProcess()]).toEqual([true, false]);
+    return (JSON.parse(readFileSync(path, 'utf8')) as { pauseMs: number }).pauseMs;
+  };
+  const { pauseMsMin, pauseMsMax } = hostedTiming;
+  const cases = [
+    { lastMs: pauseMsMin, agoMs: pauseMsMin, fullMs: 2 * pauseMsMin },
+    { lastMs: pauseMsMax, agoMs: pauseMsMax, fullMs: pauseMsMax },
+    { lastMs: pauseMsMax, agoMs: 2 * refreshTiming.hourMs, fullMs: pauseMsMin },
+  ];
+  for (const { lastMs, agoMs, fullMs } of cases) {
+    const pauseMs = await pauseAfter(lastMs, agoMs);
+    expect(pauseMs).toBeLessThanOrEqual(fullMs);
+    expect(pauseMs).toBeGreaterThanOrEqual(0.8 * fullMs);
+  }
+  expect(service.bodies).toHaveLength(1 + cases.length);
 });
 
 test('the key in the variable sends no host id, and stores nothing', async () => {

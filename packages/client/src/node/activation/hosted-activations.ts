@@ -2,9 +2,20 @@ import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfac
 import { runSerially } from '../../run-serially.ts';
 import type { Activation } from './activation.ts';
 import type { Attempt, Attempts } from './attempts.ts';
-import { type HostedKey, keyVariable, VariableKey, type Verdict, verdictError } from './hosted-key.ts';
+import {
+  type HostedKey,
+  keyVariable,
+  nextPauseMs,
+  type RefreshCause,
+  restMs,
+  VariableKey,
+  type Verdict,
+  verdictError,
+} from './hosted-key.ts';
 import { type HostedRecord, parseHostedRecord } from './hosted-record.ts';
 import type { HostedStore, StoredHostedRecord } from './hosted-store.ts';
+import { refreshTiming } from './refresh-schedule.ts';
+import { trustedEnvironment } from './trusted-environment.ts';
 import { unavailable } from './vendor-request.ts';
 
 interface HostedParts {
@@ -38,7 +49,7 @@ export class HostedActivations {
     const { vendor, runtime, postKey } = parts;
     this.#parts = parts;
     const variable = vendor === undefined ? undefined : keyVariable(vendor);
-    const key = variable && process.env[variable]?.trim();
+    const key = variable && trustedEnvironment()[variable]?.trim();
     this.#variable = key ? [new VariableKey(variable, runtime, async () => this.#accepted(await postKey(key)))] : [];
   }
 
@@ -57,7 +68,7 @@ export class HostedActivations {
     const record = this.#accepted(answer);
     const failure = await runSerially(this, () => store.save(record, directories));
     // The refusal of the replaced key must neither be reported nor delay a refresh.
-    if ((await attempts.read(record)).atMs !== undefined) await attempts.end(record, 0, 'refreshed');
+    if ((await attempts.read(record)).atMs !== undefined) await attempts.end(record, 0, 'changed');
     await this.keys();
     if (failure === undefined) return this.shown(record);
     throw new LicError('STORE_FAILED', `${failure} Check the disk and the permissions, and activate again.`);
@@ -87,6 +98,11 @@ export class HostedActivations {
     }
   }
 
+  /** The paths of an activation's records. */
+  pathsOf({ licenseId }: HostedRecord): Promise<readonly string[]> {
+    return this.#parts.store.pathsOf(licenseId);
+  }
+
   /** Removes an activation. The service need not be told, since it records no machines. */
   async deactivate({ licenseId }: HostedRecord): Promise<void> {
     const causes = await runSerially(this, () => this.#parts.store.remove(licenseId));
@@ -107,26 +123,35 @@ export class HostedActivations {
     const key: ActivatedKey = this.#activated.get(record.licenseId) ?? {
       name: `activation ${record.licenseId}`,
       record,
-      refresh: (pauseMs) => this.#refreshAfter(key, pauseMs),
+      refresh: (cause) => this.#refreshFor(cause, key),
     };
     key.record = record;
     this.#activated.set(record.licenseId, key);
     return key;
   }
 
-  /** Refreshes, unless one of this user's processes has done so within `pauseMs`. */
-  async #refreshAfter(key: ActivatedKey, pauseMs: number): Promise<Verdict> {
-    const { attempts, runtime } = this.#parts;
+  /** Refreshes, unless one of this user's processes has done so too recently. */
+  async #refreshFor(cause: RefreshCause, key: ActivatedKey): Promise<Verdict> {
+    const { attempts, runtime, closed, url } = this.#parts;
     await this.keys();
     const { record } = key;
     const atMs = Math.floor(runtime.now());
-    const isFree = (last: Attempt): boolean => !attempts.isWithin(last, pauseMs);
-    const isNew = isFree(await attempts.read(record)) && (await attempts.claim(record, atMs, isFree));
+    const isFree = (last: Attempt): boolean =>
+      cause === 'outdated' ? !attempts.isPaused(last) : !attempts.isWithin(last, restMs[cause]);
+    const pauseAfter = (last: Attempt): number | undefined => {
+      if (cause !== 'outdated') return last.pauseMs;
+      return nextPauseMs(attempts.isWithin(last, refreshTiming.hourMs) ? (last.pauseMs ?? 0) : 0, runtime);
+    };
+    const isNew = isFree(await attempts.read(record)) && (await attempts.claim(record, atMs, isFree, pauseAfter));
     // The attempt has the error.
     if (isNew) await this.refresh(record, atMs, false).catch(() => {});
+    else if (cause === 'outdated')
+      while (!closed.aborted && attempts.isRunning(await attempts.read(record)))
+        await new Promise<void>((resolve) => runtime.setTimer(refreshTiming.pollMs, resolve, { keepAlive: false }));
     await this.keys();
-    const { code, message = '' } = await attempts.read(key.record);
-    return { isNew, error: code === undefined ? undefined : verdictError(code, message) };
+    const { code, message = '', issuedAtMs } = await attempts.read(key.record);
+    if (code !== undefined) return { isNew, error: verdictError(code, message) };
+    return { isNew, error: issuedAtMs === undefined ? undefined : unavailable(url, 'it has not answered') };
   }
 
   #accepted(answer: string, licenseId?: string): HostedRecord {

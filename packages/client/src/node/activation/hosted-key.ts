@@ -1,15 +1,35 @@
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol';
 import type { HostedRecord } from './hosted-record.ts';
+import { refreshTiming } from './refresh-schedule.ts';
 
 /** The waits and pauses of docs/reference/activation.md, Hosted seats. */
 export const hostedTiming = {
   waitMs: 1000,
   /** The wait for the first record of the key in a variable. The request itself ends sooner. */
   firstWaitMs: 60_000,
+  /** The wait of a call that has failed at every source. */
+  outageWaitMs: 5000,
   pauseMsMin: 10_000,
   pauseMsMax: 300_000,
 } as const;
+
+/**
+ * Why a record is refreshed: its time has come, its servers are of no use, or somebody needs the present one, as a
+ * command does, and a key that has none.
+ */
+export type RefreshCause = 'due' | 'outdated' | 'wanted';
+
+/** For how long the last request of any cause rules out another, ms. An outdated record has its pause instead. */
+export const restMs = { due: refreshTiming.hourMs, wanted: hostedTiming.pauseMsMin } as const;
+
+/** The pause after a request for an outdated record. `lastMs` is the pause of the last hour, or 0. */
+export function nextPauseMs(lastMs: number, runtime: Runtime): number {
+  const fullMs = Math.min(Math.max(2 * lastMs, hostedTiming.pauseMsMin), hostedTiming.pauseMsMax);
+  // The users of one outage should not all ask again in the same second.
+  const [byte = 0] = runtime.random(1);
+  return fullMs - Math.floor((fullMs / 5) * (byte / 256));
+}
 
 /** What the vendor's service has last said about a key. */
 export interface Verdict {
@@ -25,8 +45,8 @@ export interface HostedKey {
   readonly name: string;
   /** The newest record. The key in the variable has none until the service has answered. */
   readonly record: HostedRecord | undefined;
-  /** Asks the service for the present record, unless that was done within `pauseMs`. It never rejects. */
-  refresh(pauseMs: number): Promise<Verdict>;
+  /** Asks the service for the present record, unless the last request is too recent. It never rejects. */
+  refresh(cause: RefreshCause): Promise<Verdict>;
 }
 
 /** The variable in which a job gets a hosted key: `ACME_LICENSE_KEY` for the vendor `acme`. */
@@ -43,7 +63,10 @@ export class VariableKey implements HostedKey {
   record: HostedRecord | undefined;
   readonly #runtime: Runtime;
   readonly #fetch: () => Promise<HostedRecord>;
-  #askedMs = -Infinity;
+  /** When the last request began and ended, monotonic ms. */
+  #beganMs = -Infinity;
+  #endedMs = -Infinity;
+  #pauseMs = 0;
   #error: LicError | undefined;
 
   constructor(variable: string, runtime: Runtime, fetch: () => Promise<HostedRecord>) {
@@ -52,16 +75,20 @@ export class VariableKey implements HostedKey {
     this.#fetch = fetch;
   }
 
-  async refresh(pauseMs: number): Promise<Verdict> {
+  async refresh(cause: RefreshCause): Promise<Verdict> {
     const nowMs = this.#runtime.monotonic();
-    if (nowMs < this.#askedMs + pauseMs) return { isNew: false, error: this.#error };
+    const freeAtMs = cause === 'outdated' ? this.#beganMs + this.#pauseMs : this.#endedMs + restMs[cause];
+    if (nowMs < freeAtMs) return { isNew: false, error: this.#error };
+    const lastPauseMs = nowMs < this.#beganMs + refreshTiming.hourMs ? this.#pauseMs : 0;
+    if (cause === 'outdated') this.#pauseMs = nextPauseMs(lastPauseMs, this.#runtime);
+    this.#beganMs = nowMs;
     try {
       this.record = await this.#fetch();
       this.#error = undefined;
     } catch (error) {
       this.#error = verdictError(errorCode(error), errorMessage(error));
     }
-    this.#askedMs = this.#runtime.monotonic();
+    this.#endedMs = this.#runtime.monotonic();
     return { isNew: true, error: this.#error };
   }
 }

@@ -55,7 +55,7 @@ export async function presentRecord(
     const key = (await activations.hosted.keys()).find(({ record }) => record?.licenseId === licenseId);
     if (key === undefined) throw new LicError('NOT_ACTIVATED', 'This machine has no such hosted activation.');
     let verdict: Verdict = { isNew: false, error: undefined };
-    const flight = key.refresh(hostedTiming.pauseMsMin).then((result) => {
+    const flight = key.refresh('wanted').then((result) => {
       verdict = result;
     });
     await waitAtMost(runtime, flight, key.record === undefined ? hostedTiming.firstWaitMs : waitMs);

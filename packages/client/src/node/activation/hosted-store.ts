@@ -4,7 +4,7 @@ import { errorMessage } from '@lic/interfaces';
 import { directoryFilesMax } from '../sources/license-files.ts';
 import { type HostedRecord, isTextList, parseHostedRecord } from './hosted-record.ts';
 import { fieldsIn, isText } from './record.ts';
-import { namesIn, type RecordStore, textOf } from './record-store.ts';
+import { namesIn, pathsIn, type RecordStore, textOf } from './record-store.ts';
 
 /** Where a record is from. Only the `lic` command reads this, since a product has both built in. */
 export interface HostedService {
@@ -79,6 +79,10 @@ export class HostedStore {
     }
     this.#memory.set(licenseId, { ...record, directory: directories[0] });
     return `Activation ${licenseId} can't be saved ${causes.join(' or ') || 'for a user without a home directory'}.`;
+  }
+
+  pathsOf(licenseId: string): Promise<readonly string[]> {
+    return pathsIn(this.#directories, (name) => name === fileNameOf(licenseId));
   }
 
   /** Removes an activation's record and attempts. Returns the errors of the files that remain. */

@@ -94,6 +94,13 @@ export class RecordStore {
     return `License ${record.licenseId} can't be saved ${causes.join(' or ') || 'for a user without a home directory'}.`;
   }
 
+  /** The paths of an activation's records, for all vendor keys. */
+  pathsOf({ licenseId, keyId }: ActivationRecord): Promise<readonly string[]> {
+    const prefix = `activated-${licenseId}.`;
+    const isRecord = (rest: string): boolean => rest === `${keyId}.json` || /^[^.]+\.json$/.test(rest);
+    return pathsIn(this.#parts.directories, (name) => name.startsWith(prefix) && isRecord(name.slice(prefix.length)));
+  }
+
   /** Removes an activation's files for all vendor keys. Returns the errors of those that remain. */
   async remove({ licenseId, keyId }: ActivationRecord): Promise<readonly string[]> {
     this.#memory.delete(licenseId);
@@ -129,6 +136,15 @@ async function makeOwnDirectory(path: string): Promise<void> {
 
 /** Lists a directory. The list is empty if it can't be read. */
 export const namesIn = (directory: string): Promise<readonly string[]> => readdir(directory).catch(() => []);
+
+/** The paths of the files in these directories whose names match. */
+export async function pathsIn(
+  directories: readonly string[],
+  matches: (name: string) => boolean,
+): Promise<readonly string[]> {
+  const lists = directories.map(async (one) => (await namesIn(one)).filter(matches).map((name) => join(one, name)));
+  return (await Promise.all(lists)).flat();
+}
 
 /** Reads a file. Returns '' if it is unreadable, too large, or not a regular file, since a pipe would block. */
 export function textOf(path: string): Promise<string> {

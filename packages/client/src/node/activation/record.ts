@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 
 /** The service's answer to an activation or a refresh (docs/reference/activation.md, Records). */
 export interface ActivationRecord {
@@ -51,6 +52,13 @@ export function fieldsIn(text: string): Readonly<Record<string, unknown>> {
   } catch {
     return {};
   }
+}
+
+/** Whether two licenses have the same features, apart from the dates that each refresh moves. */
+export function haveSameFeatures(one: ActivationRecord, other: ActivationRecord): boolean {
+  const undated = ({ license }: ActivationRecord): readonly object[] =>
+    [fieldsIn(license)['features']].flat().map((feature) => ({ ...Object(feature), startsAt: 0, expiresAt: 0 }));
+  return isDeepStrictEqual(undated(one), undated(other));
 }
 
 /** Returns the known fields of a record, or undefined if the text is no record. */

@@ -10,6 +10,8 @@ export const refreshTiming = {
   checkMs: 600_000,
   retryMs: 10_000,
   pollMs: 100,
+  purchaseWaitMs: 1000,
+  pauseMsMin: 60_000,
 } as const;
 /** The longest wait of a denied call, for another process's request and then its own, and that of closing, ms. */
 const waitMsMax = { denied: 90_000, closing: 2000 } as const;
@@ -28,6 +30,15 @@ interface ScheduleParts {
   readonly refresh: (record: StoredRecord, atMs: number) => Promise<void>;
   readonly rescan?: () => Promise<unknown>;
 }
+
+interface Records {
+  readonly spent: readonly StoredRecord[];
+  readonly usable: readonly StoredRecord[];
+}
+
+/** The pause that a request after a denial begins. */
+const nextPauseMs = ({ pauseMs = 0 }: Attempt): number =>
+  Math.min(Math.max(2 * pauseMs, refreshTiming.pauseMsMin), refreshTiming.hourMs);
 
 /** This client's automatic refresh of one activation. */
 interface Flight {
@@ -50,16 +61,16 @@ export class RefreshSchedule {
     this.#parts = parts;
   }
 
-  /** Refreshes what is due, and waits a short time for that. Returns the activations that are spent afterwards. */
-  async beforeCall(signal?: AbortSignal): Promise<readonly StoredRecord[]> {
+  /** Refreshes what is due, and waits a short time for that. Returns the activations as they are afterwards. */
+  async beforeCall(signal?: AbortSignal): Promise<Records> {
     const { store, runtime } = this.#parts;
     if (this.#timer === undefined) this.#checkLater();
     const records = await this.#beginDue();
     const flights = [...this.#flights.values()].filter(({ waitUntilMs }) => waitUntilMs > runtime.monotonic());
-    if (flights.length === 0) return this.#spent(records);
+    if (flights.length === 0) return this.#split(records);
     const waitMs = Math.max(...flights.map(({ waitUntilMs }) => waitUntilMs)) - runtime.monotonic();
     await waitAtMost(runtime, Promise.all(flights.map(({ done }) => done)), waitMs, signal);
-    return this.#spent(await store.read());
+    return this.#split(await store.read());
   }
 
   /**
@@ -81,6 +92,27 @@ export class RefreshSchedule {
     return denying.some(({ licenseId }) => !still.some((one) => one.licenseId === licenseId));
   }
 
+  /**
+   * Refreshes activations that lack what a call has asked for, despite the hour, and waits a short time for that. Returns
+   * whether one of their records has changed. `beganMs` is as for {@link revive}.
+   */
+  async lookForPurchase(lacking: readonly StoredRecord[], beganMs: number, signal?: AbortSignal): Promise<boolean> {
+    const { store, runtime, attempts } = this.#parts;
+    const nowMs = Math.floor(runtime.now());
+    const isFree = (last: Attempt): boolean => !attempts.isPaused(last) && !attempts.isRunning(last);
+    const refreshOne = async (record: StoredRecord): Promise<void> => {
+      const { licenseId } = record;
+      if (!isFree(await attempts.read(record)) || this.#flights.has(licenseId)) return;
+      if ((this.#endedMs.get(licenseId) ?? -Infinity) < beganMs)
+        await this.#begin(record, 0, () => this.#request(record, nowMs, isFree, nextPauseMs));
+    };
+    await waitAtMost(runtime, Promise.all(lacking.map(refreshOne)), refreshTiming.purchaseWaitMs, signal);
+    const present = await store.read();
+    return lacking.some((old) =>
+      present.some(({ licenseId, text }) => licenseId === old.licenseId && text !== old.text),
+    );
+  }
+
   /** Stops the timer, and waits until the requests that closing has cut short are recorded. */
   async close(): Promise<void> {
     this.#timer?.cancel();
@@ -89,6 +121,11 @@ export class RefreshSchedule {
       Promise.all([...this.#flights.values()].map(({ done }) => done)),
       waitMsMax.closing,
     );
+  }
+
+  #split(records: readonly StoredRecord[]): Records {
+    const spent = this.#spent(records);
+    return { spent, usable: records.filter((one) => !spent.includes(one)) };
   }
 
   #spent(records: readonly StoredRecord[]): readonly StoredRecord[] {
@@ -125,9 +162,14 @@ export class RefreshSchedule {
   }
 
   /** Makes the request, unless another process claims it first. Returns whether it was made. */
-  async #request(record: StoredRecord, atMs: number, isFree: (last: Attempt) => boolean): Promise<boolean> {
+  async #request(
+    record: StoredRecord,
+    atMs: number,
+    isFree: (last: Attempt) => boolean,
+    pauseAfter?: (last: Attempt) => number,
+  ): Promise<boolean> {
     const { attempts, refresh, runtime } = this.#parts;
-    if (!(await attempts.claim(record, atMs, isFree))) return false;
+    if (!(await attempts.claim(record, atMs, isFree, pauseAfter))) return false;
     // The attempt has the error.
     await refresh(record, atMs).catch(() => {});
     this.#endedMs.set(record.licenseId, runtime.monotonic());

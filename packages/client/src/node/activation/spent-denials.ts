@@ -20,6 +20,21 @@ export function spentDenials(spent: readonly StoredRecord[], failures: Failures)
   );
 }
 
+const purchasable = new Set([
+  'UNKNOWN_FEATURE',
+  'VERSION_NOT_LICENSED',
+  'RELEASE_NOT_COVERED',
+  'NO_SEATS',
+  'COUNT_TOO_HIGH',
+]);
+
+/** Finds the activations that have denied a call for lack of something that the user may have bought since. */
+export function lackingRecords(usable: readonly StoredRecord[], failures: Failures): readonly StoredRecord[] {
+  return usable.filter((record) =>
+    [...failures].some(([{ name }, { code }]) => name.path === pathOf(record, 'lic') && purchasable.has(code)),
+  );
+}
+
 /** Chooses among the denials of ended files, and says why that file was not refreshed. */
 export async function explained(denials: readonly SpentDenial[], attempts: Attempts): Promise<Failure | undefined> {
   const ended = denials.filter(({ record }) => record.error === undefined);

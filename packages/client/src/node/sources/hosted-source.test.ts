@@ -3,11 +3,15 @@ import { type Access, accessProofOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
 import { expect, test } from 'vitest';
 import { createClient } from '../../client.ts';
+import type { ProductClient } from '../../client-interface.ts';
 import { connectTo } from '../../connection/direct.ts';
+import type { Grant } from '../../grant.ts';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { hostedTiming, VariableKey } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
+import { waitAtMost } from '../activation/wait-at-most.ts';
 import { HostedSource } from './hosted-source.ts';
+import type { SecondTry } from './source.ts';
 
 const certificateSha256 = 'c'.repeat(64);
 const first = { id: 'label.first', secret: 'the-first-secret' };
@@ -70,8 +74,20 @@ async function hosted({ shown }: { shown: string | undefined } = { shown: certif
     schemes: ['mem'],
     connect: ({ addresses, access }) => createClient({ ...options, servers: addresses, access }),
   });
-  const checkout = (beganMs = runtime.monotonic()) =>
-    served.run(source.run((client, signal) => client.checkout('compare', { signal }), { beganMs, signal: undefined }));
+  /** Checks out as if this were the only source. */
+  const tryTwice = async (beganMs: number): Promise<Grant> => {
+    const offered: SecondTry<Grant>[] = [];
+    const call = (client: ProductClient, signal: AbortSignal) => client.checkout('compare', { signal });
+    try {
+      return await source.run(call, { beganMs, signal: undefined }, (second) => offered.push(second));
+    } catch (error) {
+      const [second] = offered;
+      if (second === undefined) throw error;
+      await waitAtMost(runtime, second.refreshed, hostedTiming.outageWaitMs);
+      return second.run();
+    }
+  };
+  const checkout = (beganMs = runtime.monotonic()) => served.run(tryTwice(beganMs));
   return { served, runtime, record, vendor, key, source, checkout, proofs, logged };
 }
 
@@ -117,6 +133,7 @@ test('a proof for another certificate is refused, and no log or error has it', a
   const { checkout, proofs, logged } = await hosted({ shown: 'd'.repeat(64) });
   const error = await checkout().catch((cause: unknown) => cause);
   expect(errorMessage(error)).toContain("although the vendor's service has not refused it");
+  expect(errorMessage(error)).toContain('exempt primary from inspection');
   expect(logged).not.toEqual([]);
   for (const secret of [first.secret, ...proofs]) expect(JSON.stringify([logged, error])).not.toContain(secret);
 });
@@ -153,6 +170,23 @@ test('a refused call continues with the secret of the refreshed record', async (
 test('a call that reaches no address is repeated at the present ones', async () => {
   const { checkout, key, record } = await hosted();
   key.record = { ...record, addresses: ['wss://other:1', 'mem://gone:1'] };
+  expect((await checkout()).feature).toBe('compare');
+});
+
+test('a call that waits at old addresses goes to the new ones as soon as a slow refresh brings them', async () => {
+  const { checkout, key, record, vendor, runtime } = await hosted();
+  key.record = { ...record, refreshAtMs: 0, addresses: ['mem://gone:1'] };
+  const answerMs = 2 * hostedTiming.waitMs;
+  vendor.answer = () => new Promise((resolve) => runtime.setTimer(answerMs, () => resolve(record)));
+  const beganMs = runtime.monotonic();
+  await checkout();
+  expect(runtime.monotonic() - beganMs).toBeLessThan(answerMs + hostedTiming.waitMs);
+});
+
+test("a record without an access sends no proof to the customer's own servers", async () => {
+  const { checkout, key, record, served } = await hosted();
+  served.refuse = ({ access }) => access && { t: 'error', code: 'BAD_MESSAGE', message: 'A proof.', retryable: false };
+  key.record = { ...record, access: undefined };
   expect((await checkout()).feature).toBe('compare');
 });
 

@@ -98,11 +98,17 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
       logger.debug('the setting was read', { origin, servers: addresses, paths, error: error?.message });
     const transports = choice.transports.map((transport) => () => transport);
     const booking = shownKey(common.booking, logger) ?? false;
-    const connect: SourceListParts['connect'] = ({
-      addresses: servers,
-      origin: serversOrigin,
-      access = common.access,
-    }) => this.#connect({ ...common, servers, serversOrigin, access, transports, booking, logger, retake: false });
+    const connect: SourceListParts['connect'] = ({ addresses, origin, access = common.access, ways }) =>
+      this.#connect({
+        ...common,
+        servers: addresses,
+        serversOrigin: origin,
+        access,
+        transports: ways?.over(transports) ?? transports,
+        booking,
+        logger,
+        retake: false,
+      });
     const product = {
       vendor,
       localLicenses,
@@ -111,9 +117,9 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
       identity: common.identity,
       schemes: choice.schemes,
     };
-    this.#parts = { ...plan, ...trust, ...product, runtime, logger, connect };
     const proxy = options.proxy ?? (choice.transports.find((one) => one.proxy)?.proxy as VendorProxy | undefined);
-    this.#sources = activation === undefined ? openSources(this.#parts) : openActivated(this.#parts, activation, proxy);
+    this.#parts = { ...plan, ...trust, ...product, runtime, logger, proxy, connect };
+    this.#sources = activation === undefined ? openSources(this.#parts) : openActivated(this.#parts, activation);
     // Each call reports a failure.
     this.#sources.catch(() => {});
   }
@@ -231,10 +237,10 @@ function openSources(parts: SourceListParts): Promise<ProductClient | AllSources
   return import('./source-order.ts').then(({ SourceOrder }) => new SourceOrder(parts));
 }
 
-async function openActivated(parts: SourceListParts, url: string, proxy: VendorProxy | undefined): Promise<AllSources> {
+async function openActivated(parts: SourceListParts, url: string): Promise<AllSources> {
   const [{ SourceOrder }, { Activations }] = await Promise.all([
     import('./source-order.ts'),
     import('../activation/activations.ts'),
   ]);
-  return new SourceOrder(parts, (rescan) => new Activations({ ...parts, url, proxy, rescan }));
+  return new SourceOrder(parts, (rescan) => new Activations({ ...parts, url, rescan }));
 }

@@ -1,12 +1,17 @@
 import type { ProductClient } from '../../client-interface.ts';
 import type { ClientOptions } from '../../options/options.ts';
+import type { VendorProxy } from '../activation/vendor-request.ts';
 import type { FoundSetting, SourcePlan } from './find-settings.ts';
+import type { HostedWays } from './hosted-ways.ts';
 import type { LocalLicensesParts } from './local-licenses.ts';
 
 /** What the sources of one client are made from. */
 export interface SourceListParts extends SourcePlan, LocalLicensesParts {
+  /** The proxy that an option names for the vendor's service. */
+  readonly proxy?: VendorProxy | undefined;
   /** Creates a client of these servers. */
   readonly connect: (
-    setting: Pick<FoundSetting, 'addresses' | 'origin'> & Pick<ClientOptions, 'access'>,
+    setting: Pick<FoundSetting, 'addresses' | 'origin'> &
+      Pick<ClientOptions, 'access'> & { readonly ways?: HostedWays | undefined },
   ) => ProductClient;
 }

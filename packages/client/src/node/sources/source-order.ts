@@ -8,10 +8,12 @@ import { checkCall, checkedRequest, checkStore } from '../../options/arguments.t
 import type { CheckoutOptions } from '../../options/options.ts';
 import { waitForSeat } from '../../standalone/wait-for-seat.ts';
 import type { Activations } from '../activation/activations.ts';
-import { explained, spentDenials } from '../activation/spent-denials.ts';
+import { hostedTiming } from '../activation/hosted-key.ts';
+import { explained, lackingRecords, spentDenials } from '../activation/spent-denials.ts';
+import { waitAtMost } from '../activation/wait-at-most.ts';
 import { locationsOf, notConfigured } from '../setting-locations.ts';
 import { keyAdvice, reworded } from './key-advice.ts';
-import { type AllSources, isHosted, type Source, type SourceCalls, withStop } from './source.ts';
+import { type AllSources, isHosted, type SecondTry, type Source, type SourceCalls, withStop } from './source.ts';
 import {
   combinedError,
   type Failure,
@@ -42,8 +44,13 @@ interface Round<Result> {
   readonly needsServers?: boolean;
   /** Whether a waiting checkout repeats the call, which no refresh may then hold up. */
   readonly isPoll?: boolean;
+  /** Whether a borrow serves the call if no server decides it, so that it need not wait for the vendor's service. */
+  readonly hasBorrow?: boolean;
   readonly signal?: AbortSignal | undefined;
 }
+
+/** Only the error of a call that has failed at every source lists them. */
+const hasFailedEverywhere = (error: unknown): error is LicError => isLicError(error) && 'sources' in error.details;
 
 /** Tries a client's sources one after the other (docs/reference/local-licenses.md, The order). */
 export class SourceOrder implements AllSources {
@@ -67,12 +74,12 @@ export class SourceOrder implements AllSources {
     if (orBorrowed !== undefined) checkStore(orBorrowed, 'orBorrowed');
     const failures = new Map<Source, LicError>();
     let isPoll = false;
-    const ask = (how: CheckoutOptions): Promise<Grant> => {
+    const ask = (how: CheckoutOptions, hasBorrow = false): Promise<Grant> => {
       const call = (calls: SourceCalls, { servers }: Source, hosted?: HostedCall): Promise<Grant> => {
         const hasWaited = [...failures.values()].some(({ code }) => code === 'WAIT_OVER');
         return calls.checkout(feature, withStop(servers && !hasWaited ? how : { ...how, wait: 0 }, hosted?.stop));
       };
-      return this.#first({ call, isPoll, signal: how.signal }, failures);
+      return this.#first({ call, isPoll, hasBorrow, signal: how.signal }, failures);
     };
     const attempt = (): Promise<Grant> => {
       // While the checkout polls a local license, servers must not hold it up.
@@ -80,7 +87,7 @@ export class SourceOrder implements AllSources {
       const how = isPoll ? { ...first, wait: 0, failFast: true } : first;
       failures.clear();
       if (orBorrowed === undefined) return ask(how);
-      const askFirst = (hasBorrow: boolean) => ask({ ...how, failFast: how.failFast ?? hasBorrow });
+      const askFirst = (hasBorrow: boolean) => ask({ ...how, failFast: how.failFast ?? hasBorrow }, hasBorrow);
       const mayBorrow = (): boolean => isUndecided(failures) && !options.signal?.aborted;
       return this.#borrowed.checkout(orBorrowed, wanted, askFirst, mayBorrow);
     };
@@ -137,7 +144,7 @@ export class SourceOrder implements AllSources {
     return round.needsServers || round.isPoll ? attempt() : this.#refreshing(attempt, failures, round.signal);
   }
 
-  /** Makes a call after the refreshes that are due, and once more if a spent activation has denied it and is revived. */
+  /** Makes a call after the refreshes that are due, and once more if an activation has denied it and has a new file. */
   async #refreshing<Result>(
     attempt: () => Promise<Result>,
     failures: Map<Source, LicError>,
@@ -146,49 +153,110 @@ export class SourceOrder implements AllSources {
     const { activations } = this;
     if (activations === undefined) return attempt();
     const beganMs = this.#parts.runtime.monotonic();
-    const spent = await activations.schedule.beforeCall(signal);
+    const { schedule, attempts } = activations;
+    const { spent, usable } = await schedule.beforeCall(signal);
+    const again = (): Promise<Result> => {
+      for (const source of failures.keys()) if (!source.servers) failures.delete(source);
+      return attempt();
+    };
+    const explain = async (error: unknown): Promise<never> => {
+      const isExpired = hasFailedEverywhere(error) && error.code === 'EXPIRED';
+      const chosen = isExpired ? await explained(spentDenials(spent, failures), attempts) : undefined;
+      throw chosen ? combinedError(failures, chosen) : error;
+    };
     try {
       return await attempt();
     } catch (error) {
-      // Only the error of a call that has failed at every source lists them.
-      if (!isLicError(error) || !('sources' in error.details)) throw error;
-      const denying = spentDenials(spent, failures);
-      if (denying.length === 0) throw error;
-      const records = denying.map(({ record }) => record);
-      const isRevived = await activations.schedule.revive(records, beganMs, signal);
+      if (!hasFailedEverywhere(error)) throw error;
+      const denying = spentDenials(spent, failures).map(({ record }) => record);
+      const lacking = lackingRecords(usable, failures);
+      if (denying.length + lacking.length === 0) throw error;
+      const [isRevived, isChanged] = await Promise.all([
+        denying.length > 0 && schedule.revive(denying, beganMs, signal),
+        lacking.length > 0 && schedule.lookForPurchase(lacking, beganMs, signal),
+      ]);
       this.#list.checkOpen();
-      if (isRevived) {
-        for (const source of failures.keys()) if (!source.servers) failures.delete(source);
-        return attempt();
-      }
-      const chosen = error.code === 'EXPIRED' ? await explained(denying, activations.attempts) : undefined;
-      throw chosen ? combinedError(failures, chosen) : error;
+      if (isRevived) return again();
+      return isChanged ? again().catch(explain) : explain(error);
     }
   }
 
   /** Yields the result of each source that serves the call, and fills `failures`. Throws if there is no result. */
   async *#results<Result>(round: Round<Result>, failures: Map<Source, LicError>): AsyncGenerator<Result> {
-    const { runtime } = this.#parts;
-    const limits = { beganMs: runtime.monotonic(), signal: round.signal };
+    const { signal, isPoll } = round;
+    const limits = { beganMs: this.#parts.runtime.monotonic(), signal, isPoll };
+    const secondTries = new Map<Source, SecondTry<Result>>();
     let hasResult = false;
     for await (const source of this.#order(round, failures)) {
-      const { calls, servers } = source;
+      const { calls } = source;
       try {
         this.#list.checkOpen();
         if (isLicError(calls)) throw calls;
+        const offer = (second: SecondTry<Result>): void => void secondTries.set(source, second);
         yield await ('run' in calls
-          ? calls.run((client, stop) => round.call(client, source, { client, stop }), limits)
+          ? calls.run((client, stop) => round.call(client, source, { client, stop }), limits, offer)
           : round.call(calls, source));
         hasResult = true;
-      } catch (error) {
-        if (!isLicError(error) || error.code === 'INVALID_ARGUMENT' || error.code === 'CLOSED') throw error;
-        if (servers && isOutage(error)) servers.outage = { error, untilMs: runtime.monotonic() + outageMs };
-        if (round.isFinal?.(error, source)) throw error;
+      } catch (thrown) {
+        const error = this.#failureOf(source, thrown);
+        if (round.isFinal?.(error, source)) {
+          const second = secondTries.get(source);
+          if (second === undefined) throw error;
+          await this.#awaitRefreshes([second], signal);
+          yield await second.run();
+          return;
+        }
         failures.set(source, error);
       }
     }
-    if (!hasResult)
-      throw failures.size > 0 ? combinedError(failures, this.#mostTelling(failures)) : this.#noSource(round);
+    if (!hasResult) yield await this.#lastResort(round, secondTries, failures);
+  }
+
+  /** Makes the second tries of a call that has failed at every source. Throws the call's error if none serves it. */
+  async #lastResort<Result>(
+    round: Round<Result>,
+    secondTries: ReadonlyMap<Source, SecondTry<Result>>,
+    failures: Map<Source, LicError>,
+  ): Promise<Result> {
+    if (secondTries.size > 0 && !round.hasBorrow) {
+      await this.#awaitRefreshes([...secondTries.values()], round.signal);
+      for await (const [source, run] of this.#secondOrder(round, secondTries, failures)) {
+        try {
+          return await run();
+        } catch (thrown) {
+          const error = this.#failureOf(source, thrown);
+          if (round.isFinal?.(error, source)) throw error;
+          failures.set(source, error);
+        }
+      }
+    }
+    throw failures.size > 0 ? combinedError(failures, this.#mostTelling(failures)) : this.#noSource(round);
+  }
+
+  /** Yields the second tries, and then the trial, which a hosted license that lacks the feature lets start. */
+  async *#secondOrder<Result>(
+    round: Round<Result>,
+    secondTries: ReadonlyMap<Source, SecondTry<Result>>,
+    failures: Failures,
+  ): AsyncGenerator<readonly [Source, () => Promise<Result>]> {
+    for (const [source, second] of secondTries) yield [source, () => second.run()];
+    const [trial] = round.needsServers ? [] : await this.#trialAfter(failures);
+    if (trial === undefined || failures.has(trial)) return;
+    const { calls } = trial;
+    if (!('run' in calls)) yield [trial, () => (isLicError(calls) ? Promise.reject(calls) : round.call(calls, trial))];
+  }
+
+  async #awaitRefreshes(tries: readonly SecondTry<unknown>[], signal: AbortSignal | undefined): Promise<void> {
+    const refreshed = Promise.all(tries.map((second) => second.refreshed));
+    await waitAtMost(this.#parts.runtime, refreshed, hostedTiming.outageWaitMs, signal);
+    this.#list.checkOpen();
+  }
+
+  /** Notes an outage of a source's servers. Throws an error that is no failure of the source. */
+  #failureOf({ servers }: Source, error: unknown): LicError {
+    if (!isLicError(error) || error.code === 'INVALID_ARGUMENT' || error.code === 'CLOSED') throw error;
+    if (servers && isOutage(error)) servers.outage = { error, untilMs: this.#parts.runtime.monotonic() + outageMs };
+    return error;
   }
 
   /** Yields the sources to ask. The caller enters each failure before it takes the next source. */

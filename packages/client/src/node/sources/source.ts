@@ -23,12 +23,29 @@ export interface CallLimits {
   /** When the call began, monotonic ms. All its sources share one wait for the refreshes that are due. */
   readonly beganMs: number;
   readonly signal: AbortSignal | undefined;
+  /** Whether a waiting checkout repeats the call. Its failure then causes no refresh. */
+  readonly isPoll?: boolean | undefined;
+}
+
+/** What remains to be done for a call that has reached no hosted server, if no other source serves it. */
+export interface SecondTry<Result> {
+  /** Resolves when the record is as new as it can be. */
+  readonly refreshed: Promise<void>;
+  /** Repeats the call if the record now leads elsewhere. Otherwise it rejects with what the service has said. */
+  run(): Promise<Result>;
 }
 
 /** The seats of a hosted key. Their client changes with the key's record. */
 export interface HostedSeats {
-  /** Makes a call with the present client. `stop` aborts once the vendor has confirmed a refusal. */
-  run<Result>(call: (client: ProductClient, stop: AbortSignal) => Promise<Result>, limits: CallLimits): Promise<Result>;
+  /**
+   * Makes a call with the present client. `stop` aborts once the vendor has confirmed a refusal, or has named
+   * other addresses. A call that reaches no server offers a second try, and fails without waiting for the service.
+   */
+  run<Result>(
+    call: (client: ProductClient, stop: AbortSignal) => Promise<Result>,
+    limits: CallLimits,
+    offer: (second: SecondTry<Result>) => void,
+  ): Promise<Result>;
 }
 
 /** A local license, hosted seats or a setting's servers, or the reason why a setting or one of its files can't be used. */

@@ -1,0 +1,105 @@
+import { once } from 'node:events';
+import { chmodSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { ed25519Scheme, hostBindingOf, keyIdOf, signLicense } from '@lic/core';
+import { errorCode } from '@lic/interfaces';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { serveTriad } from '../../testing/served-triad.ts';
+import { testDirectory } from '../../testing/test-directory.ts';
+import { licenseDirectories } from '../setting-locations.ts';
+import { createClient } from '../sources/node-client.ts';
+import { thisMachine } from '../this-machine.ts';
+import type { Attempt } from './attempts.ts';
+import { refreshTiming } from './refresh-schedule.ts';
+
+const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
+/** The machine's own license directory has nothing of this vendor. */
+const vendor = 'purchase-test';
+const transports = [(await serveTriad()).network.transport('desk')];
+const facts = { machineId: '0123456789abcdef0123456789abcdef' };
+const keyId = keyIdOf(vendorKey);
+
+async function recordWith(names: readonly string[], issuedAtMs: number): Promise<object> {
+  const features = names.map((name) => ({ name, version: '1.0', count: 1 }));
+  const terms = { vendor, licensee: 'Ann', servers: [], features };
+  const license = await signLicense({ terms, id: 'D-1', issuedAt: '2026-01-01T00:00:00Z', privateKeyPem });
+  const never = { refreshAtMs: Number.MAX_SAFE_INTEGER, urgentAtMs: Number.MAX_SAFE_INTEGER };
+  return {
+    license,
+    licenseId: 'D-1',
+    keyId,
+    hostId: hostBindingOf(facts),
+    licensee: 'Ann',
+    token: 't',
+    issuedAtMs,
+    ...never,
+  };
+}
+
+/** An activated desktop in a new home, and a service on loopback that sells what the test says. */
+async function desktop() {
+  const home = testDirectory();
+  for (const name of ['HOME', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'APPDATA', 'LOCALAPPDATA']) vi.stubEnv(name, home);
+  const spy = vi.spyOn(thisMachine, 'hostFacts').mockResolvedValue(facts);
+  const service = { bought: ['compare'], paths: [] as unknown[] };
+  const server = createServer((request, response) => {
+    service.paths.push(request.url);
+    void recordWith(service.bought, service.paths.length).then((record) => response.end(JSON.stringify(record)));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const activation = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = createClient({ vendor, vendorKey, transports, activation });
+  onTestFinished(async () => {
+    await client.close();
+    server.close();
+    spy.mockRestore();
+    vi.unstubAllEnvs();
+  });
+  await client.activate('KEY');
+  const directory = licenseDirectories(vendor)[0]!;
+  const path = join(directory, `activated-D-1.${keyId}.attempt`);
+  const attempt = (): Attempt => JSON.parse(readFileSync(path, 'utf8')) as Attempt;
+  const endPause = (): void => writeFileSync(path, JSON.stringify({ ...attempt(), atMs: 0 }));
+  const use = (feature: string): Promise<string> => client.withLicense(feature, () => 'granted').catch(errorCode);
+  return { client, service, directory, attempt, endPause, use };
+}
+
+test('a denial fetches a feature that was just bought, which ends the pause', async () => {
+  const { service, attempt, endPause, use } = await desktop();
+  expect(await use('merge')).toBe('UNKNOWN_FEATURE');
+  service.bought.push('merge');
+  expect(await use('merge')).toBe('UNKNOWN_FEATURE');
+  expect(service.paths).toEqual(['/v1/activate', '/v1/refresh']);
+  endPause();
+  expect(await use('merge')).toBe('granted');
+  expect(attempt().pauseMs).toBeUndefined();
+});
+
+test('the pause doubles from a minute to an hour while nothing changes, and only activating removes it', async () => {
+  const { client, attempt, endPause, use } = await desktop();
+  const minutes: number[] = [];
+  for (let probe = 0; probe < 8; probe++) {
+    await use('merge');
+    minutes.push(attempt().pauseMs! / refreshTiming.pauseMsMin);
+    endPause();
+  }
+  expect(minutes).toEqual([1, 2, 4, 8, 16, 32, 60, 60]);
+  await client.refresh();
+  expect(attempt().pauseMs).toBe(refreshTiming.hourMs);
+  await client.activate('KEY');
+  expect(attempt().pauseMs).toBeUndefined();
+});
+
+test("a user who can't remove the record releases nothing", async ({ skip }) => {
+  skip((process.getuid?.() ?? 0) === 0, 'The modes of a directory stop neither root nor Windows.');
+  const { client, service, directory } = await desktop();
+  const files = readdirSync(directory);
+  chmodSync(directory, 0o555);
+  const error = await client.deactivate().catch((cause: unknown) => cause);
+  chmodSync(directory, 0o700);
+  expect(error).toMatchObject({ code: 'STORE_FAILED', message: expect.stringContaining('Ask an administrator') });
+  expect(service.paths).toEqual(['/v1/activate']);
+  expect(readdirSync(directory)).toEqual(files);
+});
