@@ -61,7 +61,7 @@ void FreesForgottenSeats()
 void ReadsWhatWasGranted()
 {
     Expect(client.Features()[1] is { Feature: "many", VendorData: "größe", Source: "server", ExpiresAt.Year: 3000 });
-    Expect(Thrown<LicenseException>(() => new LicenseClient(options with { Proxy = "x" })).Reason == "proxy");
+    Expect(Thrown<LicenseException>(() => new LicenseClient(options with { Proxy = "x:0" })).Reason == "proxy");
     var seats = client.CheckoutAll([one, new("many", 8) { CountMin = 2, ReleasedAt = new(2020, 1, 2) }]);
     using Seat first = seats[0], second = seats[1];
     Expect(first is { Count: 1, ExpiresAt: null, VendorData: null });

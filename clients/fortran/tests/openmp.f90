@@ -11,7 +11,7 @@ program openmp
   integer :: task, solved
 
   call get_environment_variable('LIC_VENDOR_KEY', key)
-  call client%open('acme', key, error, proxy='x')
+  call client%open('acme', key, error, proxy='x:0')
   if (error%status /= lic_invalid) error stop 'a bad proxy was accepted'
   call client%open('acme', key, error)
   if (error%status /= lic_ok) error stop error%message
