@@ -20,6 +20,8 @@ final class HostedVisit extends ServerSource {
   /** Null unless the last attempt has missed the servers. */
   private Miss miss;
 
+  private boolean mayRefresh = true;
+
   HostedVisit(HostedSource source, HostedSources all) {
     super(all.options, source.outage);
     this.source = source;
@@ -45,7 +47,9 @@ final class HostedVisit extends ServerSource {
           throw route.servers().explained(cause);
         }
         miss = new Miss(record, route, call.wasSent(), route.servers().explained(cause));
-        source.refreshIfFree();
+        if (mayRefresh) {
+          source.refreshIfFree();
+        }
         throw outageError();
       }
     }
@@ -59,6 +63,11 @@ final class HostedVisit extends ServerSource {
     }
     boolean isUnusable = FailedSource.isKeyFailure(cause) || cause.code().equals("ADDRESS_INVALID");
     return isUnusable ? TrialUse.IF_BEGUN : super.trialUse(cause);
+  }
+
+  /** A call that is repeated, as when a checkout polls, refreshes no record. */
+  void forbidRefresh() {
+    mayRefresh = false;
   }
 
   /**
@@ -99,7 +108,7 @@ final class HostedVisit extends ServerSource {
     if (source.record() == null) {
       source.refreshIfFree();
       flights.await(key.name(), Double.POSITIVE_INFINITY);
-    } else if (source.refreshIfDue()) {
+    } else if (mayRefresh && source.refreshIfDue()) {
       flights.awaitBriefly(key.name(), beganMs + HostedSource.DUE_WAIT_MS);
     }
     if (source.record() == null) {

@@ -46,6 +46,9 @@ abstract class Round<T> {
     var postponed = new ArrayDeque<SeatSource>();
     lastSources = plan.last();
     for (SeatSource source : plan.first()) {
+      if (!retriesOutages && source instanceof HostedVisit hosted) {
+        hosted.forbidRefresh();
+      }
       tryOrPostpone(source, postponed);
     }
     tryLast(plan.last(), postponed);

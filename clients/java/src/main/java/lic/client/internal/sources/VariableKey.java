@@ -10,6 +10,9 @@ import lic.client.internal.time.Clocks;
 
 /** The hosted key in the vendor's variable. Its record and its last attempt stay in memory. */
 final class VariableKey implements HostedKey {
+  /** For so long, calls repeat the error of a key that has no record. */
+  private static final long RETRY_MS = 10_000;
+
   private final String variable;
   private final Supplier<HostedRecord> post;
   private final Clocks clocks;
@@ -44,14 +47,17 @@ final class VariableKey implements HostedKey {
     if (!isFree.test(last)) {
       return;
     }
-    Attempt begun = pause.apply(last).succeeded(clocks.now().wallMs());
-    last = begun;
+    // The pause after a failed first request must not delay a refresh of the record.
+    Attempt kept = record == null ? Attempt.at(0) : pause.apply(last);
+    last = kept.succeeded(clocks.now().wallMs());
     try {
       newest = post.get();
-      // The pause before another first request must not delay a refresh of this record.
-      last = record == null ? Attempt.at(begun.atMs()) : begun;
     } catch (LicenseException cause) {
-      last = new Attempt(begun.fields().with(Attempt.failure(cause)));
+      JsonObject failed =
+          record == null
+              ? Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", RETRY_MS)
+              : last.fields();
+      last = new Attempt(failed.with(Attempt.failure(cause)));
     }
   }
 }
