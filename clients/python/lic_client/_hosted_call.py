@@ -38,13 +38,14 @@ class HostedCall:
             return None
         return error if record is None or self._triad_of(key, record).outage else None
 
-    def ask(self, key: HostedKey, may_wait: bool) -> Steps[Result]:
+    def ask(self, key: HostedKey, is_poll: bool) -> Steps[Result]:
+        """The poll of a waiting checkout neither waits for the service nor finds a record outdated."""
         self._unreached.pop(key, None)
         if key.is_due:
             key.refresh(is_outdated=False)
             self._due_until = min(self._due_until, self._now() + DUE_WAIT_S)
             until = min(self._due_until, key.refreshed_at + DUE_WAIT_S) if key.record else self._now() + FIRST_WAIT_S
-            yield from self._await([key], until if may_wait else -math.inf)
+            yield from self._await([key], -math.inf if is_poll else until)
         if (record := key.record) is None:
             return self._noted(key, None, _missing_record(key))
         result = yield from self._ask_at(key, record)
@@ -55,7 +56,8 @@ class HostedCall:
             return result
         if result.code == "NO_SERVER":
             self._unreached[key] = record, result, self._route.attempt.was_sent
-            key.refresh(is_outdated=True)
+            if not is_poll:
+                key.refresh(is_outdated=True)
             result = self._explained(key, record, result)
         return self._noted(key, record, result)
 

@@ -153,7 +153,7 @@ class Route:
             # A trial that was passed over may start if the servers turn out to be another vendor's.
             result = yield from self._walk([one for one in sources if one in outages or one not in self._failures], {})
         if result is None and not (self._answers or self._is_polling):
-            result = yield from self._review_hosted()
+            result = yield from self._review_hosted(sources)
         if result is not None:
             return result
         if self._answers:
@@ -166,22 +166,21 @@ class Route:
             return self._hosted.outage_of(source.hosted)
         return self._parts.triad_at(source.addresses, None).outage if source.addresses else None
 
-    def _review_hosted(self) -> Steps[Result | None]:
+    def _review_hosted(self, sources: list[Source]) -> Steps[Result | None]:
         """All sources have failed, so the call waits for records that may be outdated, unless a borrow serves it."""
         if self._has_borrow and not self._failures.have_servers_decided:
             return None
         yield from self._hosted.await_refreshes()
+        last_attempt = self.attempt
         for source in list(self._failures):
-            if source.hosted is None:
-                continue
             before = self.attempt
-            if (result := (yield from self._hosted.review(source.hosted))) is None:
-                continue
-            if self._ends_with(source, result, was_asked=self.attempt is not before):
+            result = source.hosted and (yield from self._hosted.review(source.hosted))
+            if result is not None and self._ends_with(source, result, was_asked=self.attempt is not before):
                 return result
-        # An outage keeps a trial from starting, but a license without the feature does not.
-        trials = [one for one in self._parts.sources.current if one.name.kind == "trial" and one not in self._failures]
-        return None if self._needs_servers else (yield from self._walk(trials, {}))
+        if self.attempt is last_attempt:
+            return None
+        # A trial that was passed over may start if the hosted license turns out to lack the feature.
+        return (yield from self._walk([one for one in sources if one not in (*self._failures, *self._answers)], {}))
 
     def _walk(self, sources: list[Source], outages: dict[Source, LicenseError]) -> Steps[Result | None]:
         """Returns the result that ends the call, if there is one. Sources in `outages` are not asked."""
@@ -234,7 +233,7 @@ class Route:
         if source.hosted is not None:
             # A key without a record makes no attempt, and that of the last source must not count for it.
             self._begin_attempt({}, lambda _: None)
-            return (yield from self._hosted.ask(source.hosted, may_wait=not self._is_polling))
+            return (yield from self._hosted.ask(source.hosted, self._is_polling))
         return (yield from self.ask_triad(self._parts.triad_at(source.addresses, None)))
 
     def ask_triad(self, triad: Triad, early_failure: Callable[[], LicenseError | None] = lambda: None) -> Steps[Result]:

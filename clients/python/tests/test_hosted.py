@@ -95,6 +95,9 @@ class HostedCase(DesktopCase):
     def replace_secret(self) -> None:
         self.access = {"id": "customer.2", "secret": "second-secret"}
 
+    def deny(self, code: str) -> None:
+        self.server.handlers["checkout"] = lambda _: {"t": "denied", "denial": {"code": code, "message": "No."}}
+
     def saved(self) -> list[Path]:
         return sorted(self.root.glob("home/acme/licenses/*"))
 
@@ -160,8 +163,7 @@ class Records(HostedCase):
         self.assertNotIn("access", self.server.next("hello"))
 
     def test_a_trial_starts_for_a_feature_that_the_hosted_license_lacks(self) -> None:
-        denial = {"code": "UNKNOWN_FEATURE", "message": "No."}
-        self.server.handlers["checkout"] = lambda _: {"t": "denied", "denial": denial}
+        self.deny("UNKNOWN_FEATURE")
         self.assertEqual(self.activated(trial=local(id="T1")).seat("compare").source.kind, "trial")
 
 
@@ -205,6 +207,13 @@ class Refreshes(HostedCase):
         client = self.activated(timeout=1)
         self.serve_record()
         self.assertTrue(client.seat("compare").holds)
+
+    def test_a_trial_starts_if_the_moved_seats_lack_the_feature(self) -> None:
+        self.serve_record("old.test")
+        client = self.activated(timeout=1, trial=local(id="T1"))
+        self.serve_record()
+        self.deny("UNKNOWN_FEATURE")
+        self.assertEqual(client.seat("compare").source.kind, "trial")
 
     def test_an_outage_is_named_and_shares_one_request(self) -> None:
         self.serve_record("old.test")
