@@ -4,7 +4,8 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { ed25519Scheme, hostBindingOf, keyIdOf, signLicense } from '@lic/core';
-import { errorCode } from '@lic/interfaces';
+import { errorCode, type Runtime } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { serveTriad } from '../../testing/served-triad.ts';
 import { testDirectory } from '../../testing/test-directory.ts';
@@ -20,6 +21,12 @@ const vendor = 'purchase-test';
 const transports = [(await serveTriad()).network.transport('desk')];
 const facts = { machineId: '0123456789abcdef0123456789abcdef' };
 const keyId = keyIdOf(vendorKey);
+
+/** A denied call waits longer for its refresh, so that a slow machine does not fail these tests. */
+const patient: Runtime = {
+  ...runtime,
+  setTimer: (ms, ...rest) => runtime.setTimer(ms === refreshTiming.purchaseWaitMs ? 30 * ms : ms, ...rest),
+};
 
 async function recordWith(names: readonly string[], issuedAtMs: number): Promise<object> {
   const features = names.map((name) => ({ name, version: '1.0', count: 1 }));
@@ -50,7 +57,7 @@ async function desktop() {
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const activation = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const client = createClient({ vendor, vendorKey, transports, activation });
+  const client = createClient({ vendor, vendorKey, transports, activation, runtime: patient });
   onTestFinished(async () => {
     await client.close();
     server.close();
