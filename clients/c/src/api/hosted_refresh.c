@@ -15,7 +15,9 @@ enum {
 bool hosted_refresh_is_busy(const struct hosted_key *key) { return key->is_due || key->is_outdated || key->is_running; }
 
 void hosted_refresh_due(lic_client *client, struct hosted_key *key) {
-  if (hosted_refresh_is_busy(key) || !key->worker.has_thread || !refresher_is_in_use(client)) return;
+  // A request that the end of an earlier call has cancelled will bring no record.
+  if (hosted_refresh_is_busy(key) && !atomic_get(&key->canceller.is_cancelled)) return;
+  if (!key->worker.has_thread || !refresher_is_in_use(client)) return;
   key->is_due = true;
   key->awaited_until_ms = client->clock.now.monotonic_ms + HOSTED_DUE_WAIT_MS;
   client_wake_waiters(client);
@@ -89,10 +91,6 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is
   return true;
 }
 
-static bool pause_for(void *canceller, int64_t pause_ms) {
-  return waiting_pause(((lic_canceller *)canceller)->client, canceller, system_now().monotonic_ms + pause_ms);
-}
-
 /** Without the lock: waits while another process asks the service about the record. */
 static void await_other_process(const struct refresh_claim *claim) {
   for (;;) {
@@ -117,7 +115,8 @@ static void read_result(lic_client *client, struct hosted_key *key) {
 
 /** Releases the lock meanwhile. Returns whether it has made a request. */
 static bool refresh_activation(lic_client *client, struct hosted_key *key, bool is_outdated) {
-  struct refresh_claim claim = {.activations = &client->activations, .pause = pause_for, .context = &key->canceller};
+  struct refresh_claim claim = {.activations = &client->activations, .pause = refresher_pause};
+  claim.context = &key->canceller;
   claim.at_ms = client->clock.now.wall_ms;
   claim.is_outdated = is_outdated;
   // Until the result is read, an earlier refusal must not pass for this request's.

@@ -100,7 +100,7 @@ bool refresher_refresh(lic_client *client, const struct record *old, const lic_c
   return is_done;
 }
 
-static bool pause_for(void *canceller, int64_t pause_ms) {
+bool refresher_pause(void *canceller, int64_t pause_ms) {
   return waiting_pause(((lic_canceller *)canceller)->client, canceller, system_now().monotonic_ms + pause_ms);
 }
 
@@ -127,7 +127,7 @@ static bool has_work(const lic_client *client) { return first_queued(client) != 
 
 static void work(lic_client *client) {
   struct refresh *refresh = first_queued(client);
-  struct refresh_claim claim = {.activations = &client->activations, .pause = pause_for};
+  struct refresh_claim claim = {.activations = &client->activations, .pause = refresher_pause};
   claim.context = &refresh->canceller;
   claim.at_ms = refresh->at_ms;
   claim.is_denied = refresh->is_denied;

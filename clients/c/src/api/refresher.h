@@ -46,6 +46,9 @@ struct record *refresher_accept(lic_client *client, const struct buffer *answer,
 /** Refreshes in this thread, whatever other threads and processes do. */
 bool refresher_refresh(lic_client *client, const struct record *old, const lic_canceller *canceller, lic_error *error);
 
+/** The `pause` of a claim whose `context` is a canceller. */
+bool refresher_pause(void *canceller, int64_t pause_ms);
+
 /** Makes the request for the claim's record, and saves the answer and the result. */
 bool refresher_request(lic_client *client, const struct refresh_claim *claim, const lic_canceller *canceller,
                        lic_error *error);

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "activation/hosted_record.h"
 #include "activation/record.h"
 #include "activation/service.h"
 #include "check.h"
@@ -133,6 +134,21 @@ void fuzz_proxy(const struct buffer *input) {
   CHECK(text_consists_of(proxy.credentials, LETTERS DIGITS "+/=") && strlen(proxy.credentials) % 4 == 0);
 }
 
+/** The saved file must be a record with the same addresses and access. */
+static void check_hosted_record(const struct record *record) {
+  struct buffer text = {0};
+  struct address_list addresses;
+  hosted_record_addresses(record, &addresses);
+  hosted_record_write(&text, record, "https://vendor.example", "key");
+  struct record *saved = record_parse(&text);
+  CHECK(saved != NULL && json_equal(json_list(&saved->fields, "addresses"), json_list(&record->fields, "addresses")));
+  struct access before = hosted_record_access(record);
+  struct access after = hosted_record_access(saved);
+  CHECK(text_equal(before.id, after.id) && text_equal(before.secret, after.secret));
+  records_free(saved);
+  buffer_free(&text);
+}
+
 void fuzz_activation(const struct buffer *input) {
   lic_error error;
   struct address service;
@@ -144,6 +160,7 @@ void fuzz_activation(const struct buffer *input) {
   struct record *record = record_parse(input);
   if (record == NULL) return;
   CHECK_FOR(record->stem, text_consists_of(record->stem, LETTERS DIGITS "._-") && strstr(record->stem, record->id));
+  if (record->is_hosted) check_hosted_record(record);
   record->is_usable = true;
   CHECK(!record_is_due(record, LONG_AGO_MS) && record_is_spent(record, NEVER_MS));
   records_add(&record, record_parse(input));

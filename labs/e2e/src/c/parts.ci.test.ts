@@ -32,6 +32,13 @@ const record = {
   ...{ issuedAtMs: 1, refreshAtMs: 2, urgentAtMs: 3, fileEndsAtMs: 4e12, paidUntilMs: 5e15 },
 };
 
+const hostedRecord = {
+  ...record,
+  kind: 'hosted',
+  addresses: ['tls://a:1', 'wss://b'],
+  access: { id: 'i', secret: 's' },
+};
+
 /** Letters are actions of the product or the network: see clients/c/tests/fuzz/fuzz.c. */
 const sessions = [
   [
@@ -67,6 +74,7 @@ function seeds(): readonly string[] {
     ...['phttp://ann:p%40ss@[::1]:3128/', 'pHTTP/1.1 407 Who?\r\nVia: a\r\n\r\n'],
     ...['khttp://127.0.0.1:80/a/', 'khttps://[::1]', 'k{"error":{"code":"NO_PLACES","message":"a\\nb"}}'],
     `k${JSON.stringify(record)}`,
+    `k${JSON.stringify(hostedRecord)}`,
     ...sessions.map((steps) => `s${steps.map(lineOf).join('\n')}`),
   ];
 }
