@@ -110,10 +110,14 @@ async function listenWithTls(files: TemporaryDirectory, officePort: number): Pro
   const cert = await readFile(files.at('service.pem'));
   const secureContext = createSecureContext({ cert, key: await readFile(files.at('service.key')) });
   return listen((socket) => {
-    const near = new TLSSocket(socket, { isServer: true, secureContext });
-    const far = connect(officePort, '127.0.0.1');
-    near.on('error', () => far.destroy()).pipe(far);
-    far.on('error', () => near.destroy()).pipe(near);
+    const near = new TLSSocket(socket, { isServer: true, secureContext }).on('error', () => {});
+    // The office ends a connection that is silent for as long as a handshake can take on a busy machine.
+    near.once('data', (request: Buffer) => {
+      const far = connect(officePort, '127.0.0.1').on('error', () => near.destroy());
+      near.on('close', () => far.destroy());
+      far.write(request);
+      near.pipe(far).pipe(near);
+    });
   });
 }
 

@@ -19,8 +19,9 @@ let results: readonly Result[] = [];
 
 beforeAll(async () => {
   if (missing === '') await company.start();
-  const suites = [runSuite({ clients, scenarios }), runSuite({ clients: java, scenarios: onJvm })];
-  results = (await Promise.all(suites)).flat();
+  // Each scenario starts drivers, and a client that is starved of CPU for 15 s gives up its proxy.
+  const ofAll = await runSuite({ clients, scenarios, fakesAtOnce: 3 });
+  results = [...ofAll, ...(await runSuite({ clients: java, scenarios: onJvm }))];
 }, suiteMsMax);
 
 afterAll(async () => {

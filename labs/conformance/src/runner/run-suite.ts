@@ -25,6 +25,8 @@ export interface Result {
 export interface SuiteOptions {
   readonly clients: readonly ClientUnderTest[];
   readonly scenarios: readonly Scenario[];
+  /** How many scenarios run at once, of those that bring their own servers. */
+  readonly fakesAtOnce?: number;
   /** The limit of each wait. */
   readonly timeoutMs?: number;
   /** Gets the results of all clients whenever a scenario has ended. */
@@ -96,14 +98,14 @@ class Run {
    */
   async play(): Promise<void> {
     if (this.#entrants.length === 0) return;
-    const { scenarios } = this.#options;
+    const { scenarios, fakesAtOnce = concurrency } = this.#options;
     const onFakes = scenarios.filter((one) => one.triad === undefined);
     const onTriads = scenarios.filter((one) => one.triad !== undefined && one.triad !== 'hosted');
     const onHostedSeats = scenarios.filter((one) => one.triad === 'hosted');
     const playOn = (kind: TriadKind) => this.#playOnTriad(kind, onTriads);
     const releases = [...new Set(onTriads.map(({ triad }) => triad))].filter((kind) => typeof kind === 'object');
     const playOnFakes = () =>
-      inParallel(onFakes, concurrency, (scenario) =>
+      inParallel(onFakes, fakesAtOnce, (scenario) =>
         this.#playAll(scenario, this.#entrants, (player) => scenario.play(player)),
       );
     await Promise.all([
