@@ -4,6 +4,7 @@ import { dayMs, errorMessage } from '@lic/interfaces';
 import { sleep } from '@lic/support/waiting';
 import * as z from 'zod';
 import { expectEqual, expectThat, Refusal } from '../../runner/expectations.ts';
+import type { Product } from '../../runner/product.ts';
 import { type Customer, expectMessage, playStory, shortWaitMs, tooLongMs } from '../activation/customer.ts';
 import { proxyAdvice } from '../activation/network.ts';
 import { down } from '../activation/vendor-site.ts';
@@ -193,7 +194,9 @@ class Performance {
   async #refresh(process: number): Promise<void> {
     const world = this.#begin();
     const token = this.#record()?.token;
-    const result = await orRefusal(this.#ann.run((one) => one.refresh(), {}, process));
+    const product = await this.#open(process);
+    const result = await orRefusal(product.refresh());
+    await product.close();
     expectEqual('the result', codeOf(result), refreshResult(world));
     expectEqual('the number of requests', this.#requestsWith(token), Number(token !== undefined));
     expectEqual('the pause', this.#begin().attempt?.pauseMs, world.attempt?.pauseMs);
@@ -202,8 +205,9 @@ class Performance {
   async #deactivate(process: number): Promise<void> {
     const record = this.#record();
     if (record === undefined) return;
-    this.#begin();
-    await this.#ann.run((one) => one.deactivate(record.licenseId), {}, process);
+    const product = await this.#open(process);
+    await product.deactivate(record.licenseId);
+    await product.close();
     expectEqual('the record and the requests', [this.#record(), this.#ann.site.requests], [undefined, []]);
   }
 
@@ -224,7 +228,7 @@ class Performance {
     const token = this.#record()?.token;
     const plan = planOf(world, { process: processes[0]!, feature });
     const options = { trial: this.#trial, controlWaitMs: controlWaitOf(plan) };
-    const products = await Promise.all(processes.map((process) => ann.open(options, process)));
+    const products = await Promise.all(processes.map((process) => this.#open(process, options)));
     if (pace !== 'quick') ann.site.delay = () => (pace === 'slow' ? sleep(50) : new Promise(() => {}));
     const beganMs = performance.now();
     const seats = await Promise.all(products.map((product) => orRefusal(product.checkout(feature))));
@@ -271,11 +275,17 @@ class Performance {
     );
   }
 
-  /** Forgets the traffic of earlier programs, and lets a pause end that is about to. */
+  /** Starts a program. The traffic counts from then, since a request that the last one has cut short may arrive late. */
+  async #open(process: number, options: Parameters<Customer['open']>[0] = {}): Promise<Product> {
+    const product = await this.#ann.open(options, process);
+    this.#ann.site.requests.length = 0;
+    this.#hosting.proxied = 0;
+    return product;
+  }
+
+  /** Reads the state before a program, and lets a pause end that is about to. */
   #begin(): World {
     const ann = this.#ann;
-    ann.site.requests.length = 0;
-    this.#hosting.proxied = 0;
     const attempt = this.#attempt();
     const pauseLeftMs = pauseEndOf(attempt) - ann.nowMs();
     if (pauseLeftMs > 0 && pauseLeftMs < marginMs) ann.pass(marginMs / dayMs);
