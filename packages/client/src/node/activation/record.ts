@@ -57,7 +57,9 @@ export function fieldsIn(text: string): Readonly<Record<string, unknown>> {
 /** Whether two licenses have the same features, apart from the dates that each refresh moves. */
 export function haveSameFeatures(one: ActivationRecord, other: ActivationRecord): boolean {
   const undated = ({ license }: ActivationRecord): readonly object[] =>
-    [fieldsIn(license)['features']].flat().map((feature) => ({ ...Object(feature), startsAt: 0, expiresAt: 0 }));
+    [fieldsIn(license)['features']]
+      .flat()
+      .map((feature) => ({ ...(Object(feature) as object), startsAt: 0, expiresAt: 0 }));
   return isDeepStrictEqual(undated(one), undated(other));
 }
 

@@ -132,7 +132,7 @@ export class HostedSource implements HostedSeats {
       });
     } catch (error) {
       const isMoved = isLicError(visit.stop.signal.reason, 'NO_SERVER');
-      if (isMoved && !visit.hadConnection) return this.#follow(call, onOutage);
+      if (isMoved && !visit.hadConnection) return await this.#follow(call, onOutage);
       if (!isLicError(error, 'NO_SERVER')) throw error;
       onOutage?.(visit, error);
       throw this.#explained(visit, error);
