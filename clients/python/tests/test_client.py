@@ -86,7 +86,7 @@ class WithoutServers(unittest.TestCase):
                 Client(servers_from("acme"), VALID["vendorKey"], tls_only=True)
 
     def test_a_product_for_tls_learns_no_plain_address_and_not_too_many(self) -> None:
-        servers = Servers(parse_addresses(["a"], tls_only=True), mock.Mock(), mock.Mock())
+        servers = Servers(parse_addresses(["a"], tls_only=True), mock.Mock(prove=None), mock.Mock())
         servers._learn({"addresses": ["tcp://a:1", "ws://b:2", "tcp://3@b", "tls://b:4"]})
         self.assertEqual(list(servers.failure().details["servers"]), ["tls://a:7411", "tls://b:4"])
         servers._learn({"addresses": [f"tls://c:{port}" for port in range(1, 1000)]})
@@ -98,7 +98,7 @@ class WithoutServers(unittest.TestCase):
         modules = Path(lic_client.__file__).parent.glob("*.py")
         reading = {one.name: len(settings.findall(one.read_text("utf-8"))) for one in modules}
         self.assertEqual(reading.pop("_client.py"), 1)
-        known = "borrow_file diagnostic_log host_facts proxy settings shared_file text_files user".split()
+        known = "borrow_file diagnostic_log host_facts hosted_keys proxy settings shared_file text_files user".split()
         self.assertEqual({name for name, count in reading.items() if count}, {f"_{one}.py" for one in known})
 
     def test_an_error_names_the_addresses_and_has_no_inner_frames(self) -> None:
