@@ -6,7 +6,7 @@ using System.Text;
 
 namespace Lic;
 
-/// <summary>The function of lic.h that finds a proxy. It asks for the one that the program's HTTP clients use.</summary>
+/// <summary>The function of lic.h that finds a proxy. It asks for that of the program's HTTP clients.</summary>
 internal static class SystemProxy
 {
     /// <summary>The system may search the network for a script, and a call of the product waits meanwhile.</summary>
