@@ -173,8 +173,10 @@ class Route:
         yield from self._hosted.await_refreshes()
         last_attempt = self.attempt
         for source in list(self._failures):
+            if source.hosted is None:
+                continue
             before = self.attempt
-            result = source.hosted and (yield from self._hosted.review(source.hosted))
+            result = yield from self._hosted.review(source.hosted)
             if result is not None and self._ends_with(source, result, was_asked=self.attempt is not before):
                 return result
         if self.attempt is last_attempt:
