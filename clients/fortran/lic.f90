@@ -221,7 +221,7 @@ contains
 
   !> Makes the client, which connects at its first checkout. `vendor_keys` is the text of vendor.pub.
   !> `activation` is the URL of the vendor's service for license keys, and needs `post`.
-  !> `activation_proxy` is an HTTP proxy for that service alone.
+  !> `activation_proxy` is an HTTP proxy for that service and for hosted seats.
   subroutine open_client(client, vendor, vendor_keys, error, servers, local_licenses, trial, license_store, retake, &
     proxy, activation, post, activation_proxy)
     class(lic_client), intent(out) :: client

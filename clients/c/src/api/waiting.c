@@ -82,19 +82,14 @@ static bool has_news(const lic_client *client, const void *subject) {
          !waiting_may_continue(client, wait->request->canceller, &ignored);
 }
 
-/** The first call at hosted addresses asks the product for the system's proxies, without the lock. */
+/** A call at hosted addresses may ask the product for the system's proxies, without the lock. */
 static void find_proxies(lic_client *client, struct triad *triad) {
   struct ways *ways = &triad->network.ways;
-  if (client->poster.proxies.find_proxy == NULL || !access_is_set(&triad->engine.access) || ways->of_system != NULL)
-    return;
+  if (!access_is_set(&triad->engine.access) || !ways_need_system(ways)) return;
   monitor_unlock(&client->monitor);
   struct proxy *proxies = ways_ask_system(ways);
   client_lock(client);
-  if (ways->of_system == NULL) {
-    ways->of_system = proxies;
-  } else {
-    free(proxies);
-  }
+  ways_adopt_system(ways, proxies);
 }
 
 bool waiting_run(lic_client *client, struct triad *triad, struct call *call, const lic_request *request,

@@ -244,6 +244,7 @@ void network_report(struct network *network) {
 
 void network_advise(struct network *network, int64_t since_ms, lic_error *error) {
   if (!access_is_set(&network->engine->access) || !failure_is(error, "NO_SERVER")) return;
+  network->ways.has_failed = true;
   for (size_t i = 0; i < engine_link_count(network->engine); i++) {
     note_state(network, &network->connections[i], engine_link(network->engine, i));
   }

@@ -21,6 +21,30 @@ struct route ways_choose(const struct ways *ways, const struct address *address,
   return (struct route){.proxy = proxy_is_set(proxy) ? proxy : NULL, .advice = ""};
 }
 
+bool ways_need_system(const struct ways *ways) {
+  if (ways->settings->for_hosted->find_proxy == NULL) return false;
+  if (ways->of_system == NULL) return true;
+  // The system may have been too slow to name its proxy, or the machine has moved to a network that has one.
+  for (size_t i = 0; ways->has_failed && i < ways->addresses->count; i++) {
+    if (!proxy_is_set(&ways->of_system[i])) return true;
+  }
+  return false;
+}
+
+void ways_adopt_system(struct ways *ways, struct proxy *proxies) {
+  if (proxies == NULL) return;
+  ways->has_failed = false;
+  if (ways->of_system == NULL) {
+    ways->of_system = proxies;
+    return;
+  }
+  // A proxy that was named stays, because connections refer to it.
+  for (size_t i = 0; i < ways->addresses->count; i++) {
+    if (!proxy_is_set(&ways->of_system[i])) ways->of_system[i] = proxies[i];
+  }
+  free(proxies);
+}
+
 struct proxy *ways_ask_system(const struct ways *ways) {
   const struct proxy_settings *settings = ways->settings->for_hosted;
   // A list may be empty.

@@ -20,6 +20,8 @@ struct ways {
   const struct address_list *addresses;
   /** The system's proxy for each of those, or NULL if it was not asked. */
   struct proxy *of_system;
+  /** A call has reached no address since the system was last asked. */
+  bool has_failed;
   /** When a connection was last known to have a proxy, or to be at its address; monotonic. */
   int64_t got_out_ms;
   /** When and where a connection was last known to have finished its TLS handshake without a message after it. */
@@ -31,6 +33,12 @@ struct route ways_choose(const struct ways *ways, const struct address *address,
 
 /** Without the client's lock: the value for `of_system`. NULL if there is no memory. */
 struct proxy *ways_ask_system(const struct ways *ways);
+
+/** Whether the system was never asked, or has named no proxy for an address and a call has failed since. */
+bool ways_need_system(const struct ways *ways);
+
+/** Takes over the result of ways_ask_system(). */
+void ways_adopt_system(struct ways *ways, struct proxy *proxies);
 
 /** Adds what could help to a NO_SERVER of hosted seats, for a call that began at `since_ms`. */
 void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error);

@@ -2,7 +2,9 @@
 #include <string.h>
 
 #include "activation/hosted_record.h"
+#include "base/failure.h"
 #include "check.h"
+#include "network/network.h"
 #include "scene.h"
 #include "unit.h"
 
@@ -70,7 +72,45 @@ static void learns_addresses_only_without_access(bool has_access) {
   scene_free(scene);
 }
 
+static void find_no_proxy(const char *url, char proxy[LIC_PROXY_SIZE]) {
+  (void)url;
+  proxy[0] = '\0';
+}
+
+static void find_a_proxy(const char *url, char proxy[LIC_PROXY_SIZE]) {
+  (void)url;
+  text_copy(proxy, LIC_PROXY_SIZE, "http://proxy.example:3128");
+}
+
+/** The network never acts, so nothing is dialled. */
+static void asks_the_system_again_after_a_failure(void) {
+  static struct network network;
+  struct scene *scene = scene_new();
+  struct proxy_settings proxies = {.find_proxy = find_no_proxy};
+  struct way_settings settings = {.for_hosted = &proxies};
+  struct address_list list = {.count = 1};
+  struct ways *ways = &network.ways;
+  lic_error error;
+  CHECK(address_parse(&list.addresses[0], "tls://hosted.example:443") == ADDRESS_TLS);
+  scene->engine.access = (struct access){"id", "secret"};
+  network_init(&network, &scene->engine, (struct waker){NO_SOCKET, NO_SOCKET}, &settings, &list, NULL);
+  CHECK(ways_need_system(ways));
+  ways_adopt_system(ways, ways_ask_system(ways));
+  CHECK(!ways_need_system(ways) && ways_choose(ways, &list.addresses[0], true).proxy == NULL);
+  fail(&error, "NO_SERVER", "No address has answered.");
+  network_advise(&network, 0, &error);
+  CHECK(ways_need_system(ways));
+  proxies.find_proxy = find_a_proxy;
+  ways_adopt_system(ways, ways_ask_system(ways));
+  CHECK(ways_choose(ways, &list.addresses[0], true).proxy != NULL);
+  network_advise(&network, 0, &error);
+  CHECK(!ways_need_system(ways));
+  free(ways->of_system);
+  scene_free(scene);
+}
+
 void test_hosted(void) {
+  asks_the_system_again_after_a_failure();
   checks_records();
   doubles_the_pause();
   learns_addresses_only_without_access(false);
