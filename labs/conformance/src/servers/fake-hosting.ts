@@ -33,7 +33,7 @@ const refusal = { t: 'error', code: 'ACCESS_REFUSED', message: 'Access is refuse
 export class FakeHosting implements Target, AsyncDisposable {
   readonly vendorKeys = [vendor.publicKey];
   readonly key = `ACME-${randomBytes(12).toString('hex').toUpperCase()}`;
-  readonly licenseId = `hosted-${randomBytes(4).toString('hex')}`;
+  readonly licenseId = `hosted-${randomBytes(10).toString('hex')}`;
   readonly paidUntilMs = Date.now() + 365 * dayMs;
   readonly #token = randomText(24);
   /** All that a client must keep out of logs and errors. It grows with each access and proof. */

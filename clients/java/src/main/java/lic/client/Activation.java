@@ -14,7 +14,6 @@ import java.util.Optional;
  *     final refusal: ask the user to go online
  * @param problem the error code of this user's last refresh, if that failed, also in another
  *     process
- * @param isHosted whether the key is for seats on a server that the vendor runs
  */
 public record Activation(
     String licenseId,
@@ -22,25 +21,14 @@ public record Activation(
     Optional<Instant> paidUntil,
     Optional<Instant> fileEndsAt,
     boolean isRunningOut,
-    Optional<String> problem,
-    boolean isHosted) {
+    Optional<String> problem) {
   /**
-   * Makes the activation of a desktop's key.
+   * Tells the kind of the key. It is no component, so that existing record patterns still compile.
    *
-   * @param licenseId the id of the license
-   * @param licensee the customer that the license is for
-   * @param paidUntil the end of what was paid for
-   * @param fileEndsAt when the license file stops working unless it is refreshed
-   * @param isRunningOut whether the user should go online
-   * @param problem the error code of the last refresh
+   * @return whether the key is for seats on a server that the vendor runs
    */
-  public Activation(
-      String licenseId,
-      String licensee,
-      Optional<Instant> paidUntil,
-      Optional<Instant> fileEndsAt,
-      boolean isRunningOut,
-      Optional<String> problem) {
-    this(licenseId, licensee, paidUntil, fileEndsAt, isRunningOut, problem, false);
+  public boolean isHosted() {
+    // The service gives ids of this form to all hosted activations, and to no others.
+    return licenseId.matches("hosted-[\\da-z]{20}");
   }
 }

@@ -331,8 +331,7 @@ public final class Activations {
         Dates.instantIfEver(paidUntilMs),
         Dates.instantIfEver(fileEndsAtMs),
         isUrgent && fileEndsAtMs < paidUntilMs && !attempt.isRefused(),
-        attempt.problem(nowMs),
-        record instanceof HostedRecord);
+        attempt.problem(nowMs));
   }
 
   private List<String> vendorKeys() {

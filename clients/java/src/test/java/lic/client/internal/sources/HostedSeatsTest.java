@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import lic.client.Activation;
 import lic.client.Source;
 import lic.client.internal.Log;
 import lic.client.internal.json.JsonObject;
@@ -32,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HostedSeatsTest extends ActivatedDesktop {
   private static final String HOST = "k3v9x0c2m7q1w5e8r4t6.seats.test";
+  private static final String ID = "hosted-k3v9x0c2m7q1w5e8r4t6";
   private static final String SECRET = "the-secret-of-the-record";
 
   private SSLContext tls;
@@ -42,7 +45,8 @@ class HostedSeatsTest extends ActivatedDesktop {
   void startHosting(@TempDir Path directory) throws Exception {
     tls = Certificates.ofVendor(directory);
     hosting = new RefusingHosting(tls);
-    hostedFile = file.resolveSibling("hosted-ACME-1.json");
+    hostedFile = file.resolveSibling("hosted-" + ID + ".json");
+    attemptFile = file.resolveSibling(attemptFile.getFileName().toString().replace("ACME-1", ID));
     Files.delete(file);
     // A call that is to end at once would otherwise outlast the test.
     desktop.controlWaitMs = 60_000;
@@ -57,6 +61,7 @@ class HostedSeatsTest extends ActivatedDesktop {
     return recordOf(0)
         .without("license", "keyId", "hostId", "urgentAtMs", "fileEndsAtMs")
         .with("kind", "hosted")
+        .with("licenseId", ID)
         .with("addresses", List.of("wss://127.0.0.1:1", address))
         .with("access", JsonObject.EMPTY.with("id", "customer").with("secret", SECRET));
   }
@@ -97,9 +102,19 @@ class HostedSeatsTest extends ActivatedDesktop {
         "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(hostedFile)));
     JsonObject saved = JsonParser.object(Files.readString(hostedFile));
     assertEquals(desktop.activation.toString(), saved.object("service").text("url"));
-    restart().activations().deactivate("ACME-1");
+    restart().activations().deactivate(ID);
     assertFalse(Files.exists(hostedFile));
     assertEquals(0, service.heads.size());
+  }
+
+  @Test
+  void tellsTheKindByTheIdSoThatRecordPatternsStillCompile() {
+    assertEquals(6, Activation.class.getRecordComponents().length);
+    // A customer may be named "hosted".
+    for (String id : List.of(ID, "hosted-0001", "hosted-m0123456789ab", "hosted-abcdefg-0001")) {
+      var one = new Activation(id, "", Optional.empty(), Optional.empty(), false, Optional.empty());
+      assertEquals(id.equals(ID), one.isHosted(), id);
+    }
   }
 
   @Test
@@ -118,10 +133,10 @@ class HostedSeatsTest extends ActivatedDesktop {
     for (String code : List.of("LICENSE_KEY_UNKNOWN", "SALE_ENDED")) {
       activate(recordAt(hosting.at("tls://127.0.0.1")));
       service.answer = refusing(code);
-      assertDenied(code, "activation ACME-1");
+      assertDenied(code, "activation " + ID);
       // Another process learns the answer from the attempt.
       restart();
-      assertDenied(code, "activation ACME-1");
+      assertDenied(code, "activation " + ID);
       assertEquals(1, service.heads.size());
       assertTrue(Files.exists(hostedFile));
     }
