@@ -54,4 +54,40 @@ describe.skipIf(missing !== '')(`the Java client${missing && ` (${missing})`}`, 
     await vendor.stopOffice();
     expect(await outputOf([...home, ...java])).toBe(seat);
   });
+
+  it("presents and returns a borrow to the site's servers that have lent what hosted seats lack", async () => {
+    await using directory = await TemporaryDirectory.make();
+    await using vendor = await HostingVendor.start([{ name: 'compare', version: '12.0', count: 1 }]);
+    const merge = { name: 'merge', version: '12.0', count: 1, borrow: { longestSeconds: 7200, countMax: 1 } };
+    await using triad = await TriadUnderTest.start([merge], [], 'tls');
+    const program = `
+      import java.nio.file.Path;
+      import java.time.Duration;
+      import lic.client.*;
+
+      public class Traveller {
+        public static void main(String[] args) {
+          var builder = LicenseClient.builder("acme", "${vendor.vendorKey}", "${triad.vendorKey}");
+          try (var client = builder.activation("${vendor.officeUrl}").build()) {
+            for (String file : args) {
+              client.borrow(Request.of("merge"), Duration.ofHours(1), Path.of(file));
+              client.presentBorrow(Path.of(file));
+              client.returnBorrow(Path.of(file));
+              System.out.println("returned");
+            }
+          }
+        }
+      }`;
+    writeFileSync(directory.at('Traveller.java'), program);
+    const jar = await builtJar();
+    await compileJava([directory.at('Traveller.java')], [jar], directory.path);
+    const home = ['env', `HOME=${directory.path}`, `XDG_CONFIG_HOME=${directory.at('config')}`];
+    const key = await vendor.sell('test', '1y');
+    const site = [`ACME_LICENSE_KEY=${key}`, `ACME_LICENSE_SERVERS=${triad.basePort}@127.0.0.1`];
+    const java = ['java', ...shortRun, '-cp', [jar, directory.path].join(delimiter), 'Traveller'];
+
+    // The second borrow needs the only seat.
+    const files = [directory.at('first'), directory.at('second')];
+    expect(await outputOf([...home, ...site, ...java, ...files])).toBe('returned\nreturned\n');
+  });
 });

@@ -311,8 +311,10 @@ public final class LicenseClient implements AutoCloseable {
    *     NO_SERVER} and others
    */
   public void presentBorrow(Path file) {
-    String token = borrowing(file).tokenToPresent();
-    sources.ask(() -> Call.present(token, options.controlWaitMs()));
+    Borrowing borrowing = borrowing(file);
+    String token = borrowing.tokenToPresent();
+    sources.askLender(
+        () -> Call.present(token, options.controlWaitMs()), borrowing.serverOf(token));
   }
 
   /**

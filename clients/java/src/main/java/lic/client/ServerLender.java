@@ -21,7 +21,7 @@ record ServerLender(Sources sources, double timeoutMs) implements Borrowing.Lend
   }
 
   @Override
-  public void giveBack(String id) {
-    sources.ask(() -> Call.giveBack(id, timeoutMs));
+  public void giveBack(String id, String server) {
+    sources.askLender(() -> Call.giveBack(id, timeoutMs), server);
   }
 }

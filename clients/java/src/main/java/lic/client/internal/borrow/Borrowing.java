@@ -51,8 +51,8 @@ public final class Borrowing {
     /** Returns the token. */
     String borrow(String id, Claim.Wanted wanted, JsonObject ends);
 
-    /** Succeeds also if the servers don't know the id. */
-    void giveBack(String id);
+    /** Succeeds also if the servers don't know the id. {@code server} has lent it, or is null. */
+    void giveBack(String id, String server);
   }
 
   private final BorrowFile file;
@@ -130,6 +130,15 @@ public final class Borrowing {
     return usable.token();
   }
 
+  /** The server that has signed a token. Null if the token is not valid. */
+  public String serverOf(String token) {
+    try {
+      return BorrowToken.verify(token, vendor).server();
+    } catch (LicenseException invalid) {
+      return null;
+    }
+  }
+
   /** Throws if no server is reached. */
   private ClockCheck compareClocks() {
     try {
@@ -159,7 +168,8 @@ public final class Borrowing {
   private void send(StoredBorrow.Returning returning) {
     disable(returning);
     try {
-      lender.giveBack(returning.id());
+      StoredBorrow.Usable disabled = returning.disabled();
+      lender.giveBack(returning.id(), disabled == null ? null : serverOf(disabled.token()));
     } catch (LicenseException cause) {
       if (!cause.reason().orElse("").equals(NOT_RETURNABLE)) {
         throw cause;

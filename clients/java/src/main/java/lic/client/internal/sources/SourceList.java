@@ -24,7 +24,24 @@ import lic.client.internal.time.Clocks;
  */
 final class SourceList {
   /** The customer's sources in order, and then the product's fallback servers or its trial. */
-  record Plan(List<SeatSource> first, List<SeatSource> last) {}
+  record Plan(List<SeatSource> first, List<SeatSource> last) {
+    /** A plan for each hosted key, and then one for all other sources. */
+    List<Plan> byLender() {
+      var plans = new ArrayList<Plan>();
+      var others = new ArrayList<SeatSource>();
+      for (SeatSource source : first) {
+        if (source instanceof HostedVisit) {
+          plans.add(new Plan(List.of(source), List.of()));
+        } else {
+          others.add(source);
+        }
+      }
+      if (!others.isEmpty() || !last.isEmpty()) {
+        plans.add(new Plan(others, last));
+      }
+      return plans;
+    }
+  }
 
   /** The licenses of a setting. The license directories and the trial have no {@code setting}. */
   private record Group(Setting setting, List<LicenseChecks.Checked> licenses) {}

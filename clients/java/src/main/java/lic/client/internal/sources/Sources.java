@@ -115,6 +115,40 @@ public final class Sources {
     return resultsOf(new AtServers(calls, false), servers()).get(0);
   }
 
+  /**
+   * Makes a call about a borrow at each hosted key and then at the other servers, until the lender
+   * has answered. The first answer proves nothing, since servers confirm any unknown id's return.
+   *
+   * @param server the server that has signed the borrow; null if that is unknown
+   */
+  public void askLender(Supplier<Call> calls, String server) {
+    var errors = new ArrayList<LicenseException>();
+    boolean isAnswered = false;
+    for (SourceList.Plan plan : servers().byLender()) {
+      var round = new AtServers(calls, false);
+      try {
+        resultsOf(round, plan);
+        isAnswered = true;
+      } catch (LicenseException cause) {
+        if (round.hasReached(server) || cause.code().matches("CANCELLED|CLOSED|BORROW_REFUSED")) {
+          throw cause;
+        }
+        errors.add(cause.code().equals("NO_SERVER") ? 0 : errors.size(), cause);
+        continue;
+      }
+      if (round.hasReached(server)) {
+        return;
+      }
+    }
+    if (isAnswered) {
+      // Neither an ended key nor a request that got no token may block the file for good.
+      errors.removeIf(error -> server == null || Attempt.isFinalRefusal(error));
+    }
+    if (!errors.isEmpty()) {
+      throw errors.get(0);
+    }
+  }
+
   /** Makes a consumption at the first servers that have the units. */
   public Body consume(Supplier<Call> calls) {
     refreshIfDue();
@@ -324,6 +358,14 @@ public final class Sources {
         throw broken.error();
       }
       return ((ServerSource) source).ask(this::nextCall, null).done().answer();
+    }
+
+    /** Whether the last call has met a license that names this server, which may be null. */
+    boolean hasReached(String server) {
+      return server != null
+          && last != null
+          && last.license() != null
+          && last.license().names(server);
     }
 
     private Call nextCall() {

@@ -89,7 +89,7 @@ class BorrowTest implements Borrowing.Lender {
   }
 
   @Override
-  public void giveBack(String id) {
+  public void giveBack(String id, String server) {
     requests.add("return " + id);
     Failures.assertFails("BORROW_UNKNOWN", this::open);
     if (returnError != null) {
