@@ -157,7 +157,7 @@ class Route:
         if result is not None:
             return result
         if self._answers:
-            return {"features": self._features()}
+            return {"features": self._features()} if self._kind == "features" else {}
         site = self._parts.sources.site
         return self._failures.most_telling() if self._failures else site.not_configured(not self._needs_servers)
 
@@ -200,9 +200,11 @@ class Route:
             self._failures[source] = with_origin(source, result)
             self._is_over = was_asked and self._is_final(source, result)
             return self._is_over
-        if self._kind == "features":
+        # Hosted seats also confirm the return of a borrow that a later source has lent.
+        goes_on = self._kind == "features" or (self._kind == "return" and source.hosted is not None)
+        if goes_on:
             self._answers[source] = result
-        return self._kind != "features"
+        return not goes_on
 
     def _may_use(self, source: Source) -> Steps[bool]:
         if source in self._failures:
@@ -218,6 +220,8 @@ class Route:
         """Other servers would count the units again, and know nothing of a borrow that these may have lent."""
         if self._kind == "consume":
             return self.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
+        if error.details.get("reason") == "BORROW_OTHER_TRIAD":
+            return False
         if source.hosted is not None and error.code in NOT_LICENSED:
             # The next hosted key, or the customer's own servers, may have the feature.
             return False

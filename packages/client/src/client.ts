@@ -2,7 +2,7 @@ import { type LicError, type Runtime, SmallMap } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
-import { Borrowing, type NewBorrow } from './borrow/borrowing.ts';
+import { Borrowing, borrowings, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
 import { callBack } from './call-back.ts';
 import type { AdminResult, ClientEvents, ProductClient } from './client-interface.ts';
@@ -130,6 +130,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
         return message.t === 'statusAnswer' ? message.report.licenseTime : null;
       },
     });
+    borrowings.set(this, this.#borrowing);
     this.#borrowedGrants = new BorrowedGrants({
       runtime,
       logger,

@@ -79,6 +79,10 @@ static bool ask_to_return(const struct borrowing *borrowing, const char *id) {
   return run_call(borrowing, call, NULL);
 }
 
+bool borrowing_finish_return(const struct borrowing *borrowing) {
+  return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+}
+
 static bool run_return(struct pending_return *pending) {
   const struct borrowing *borrowing = pending->borrowing;
   lic_error ignored;
@@ -90,7 +94,7 @@ static bool run_return(struct pending_return *pending) {
   if (is_refused && pending->has_spare && borrow_file_move(pending->spare.bytes, borrowing->path, &ignored))
     return false;
   borrow_file_save(pending->spare.bytes, &no_borrow, &ignored);
-  if (is_returned) return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+  if (is_returned) return (borrowing->keeps_record && pending->is_recorded) || borrowing_finish_return(borrowing);
   if (is_refused) {
     save_if_possible(borrowing, &pending->restored);
   } else if (is_disabled && !pending->is_recorded) {

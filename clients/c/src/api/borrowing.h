@@ -17,6 +17,8 @@ struct borrowing {
   struct wanted wanted;
   /** Of a new borrow: receives the difference to the servers' clock, if that is worth a report. */
   int64_t *clock_ahead_ms;
+  /** A return leaves the disabled borrow in the file, since other servers may have lent it. */
+  bool keeps_record;
   lic_error *error;
 };
 
@@ -24,6 +26,9 @@ bool borrowing_take(const struct borrowing *borrowing);
 
 /** Returns the borrow in the file, whichever host it is for, and removes the file. */
 bool borrowing_return(const struct borrowing *borrowing);
+
+/** Removes the file after a return that has kept its record. */
+bool borrowing_finish_return(const struct borrowing *borrowing);
 
 bool borrowing_present(const struct borrowing *borrowing);
 

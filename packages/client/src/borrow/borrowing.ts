@@ -59,6 +59,17 @@ export interface NewBorrow extends Borrowed {
 /** A function that gives a store's old borrow back to the servers. Undefined if there is nothing to give back. */
 type Emptying = (() => Promise<void>) | undefined;
 
+/** The borrowing of each client of servers, for the client that has several sources. */
+export const borrowings = new WeakMap<object, Borrowing>();
+
+/** Empties a store after `sendReturn`, unless it has got a new borrow since. */
+export function finishReturn(store: BorrowStore): Promise<void> {
+  return runSerially(store, async () => {
+    const stored = await loadBorrow(store);
+    if (stored !== undefined && 'returning' in stored) await removeBorrow(store);
+  });
+}
+
 /**
  * Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the store before
  * it is sent, and a borrow is disabled before its return is sent.
@@ -146,12 +157,22 @@ export class Borrowing {
     return runSerially(store, () => this.#giveBack(store));
   }
 
+  /** Like `giveBack`, but leaves the disabled borrow in the store, since other servers may have lent it. */
+  sendReturn(store: BorrowStore): Promise<void> {
+    return runSerially(store, () => this.#sendReturn(store)).then(() => undefined);
+  }
+
   async #giveBack(store: BorrowStore): Promise<void> {
+    if (await this.#sendReturn(store)) await removeBorrow(store);
+  }
+
+  /** Returns whether the store had anything to return. */
+  async #sendReturn(store: BorrowStore): Promise<boolean> {
     await this.#refuseIfForbidden(store);
     // A client stops holding before it sends a return (guarantee L5 Ending grants).
     await stopUsing(store);
     const stored = await loadBorrow(store);
-    if (stored === undefined) return;
+    if (stored === undefined) return false;
     const borrow = await this.#idOf(stored);
     const before =
       'token' in stored ? stored : 'disabled' in stored ? { token: stored.disabled, markMs: stored.markMs } : undefined;
@@ -173,7 +194,7 @@ export class Borrowing {
       // The outcome is unknown, and the backup may have taken the room for the record.
       if (isRecordDue) await saveBorrow(store, returning).catch(() => undefined);
     }
-    await removeBorrow(store);
+    return true;
   }
 
   /**

@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
+import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
 import type { Player, ProductOptions } from '../../runner/player.ts';
 import type { Product } from '../../runner/product.ts';
@@ -114,6 +116,34 @@ export const recordScenarios: readonly FakeScenario[] = [
     await expectError(product.checkout('compare'), ['NO_QUORUM', 'NO_SERVER']);
     await standBy.untilHeard('hello');
     expectEqual('the number of connections to other addresses', connections, 0);
+  }),
+
+  scenario('a borrow is presented and returned to a later source that has lent it', async (customer) => {
+    const { player, hosting, server, laptop } = customer;
+    const own = await player.fake({ features, id: 'OWN' });
+    const file = await player.file('compare.borrow');
+    await (await laptop.open(own)).borrow({ file, feature: 'compare', forMs: dayMs });
+    const both = await Workstation.start(player, { ACME_LICENSE_KEY: hosting.key, ACME_LICENSE_SERVERS: own.address });
+    server.answers = (message) => {
+      if (message.t !== 'present') return true;
+      const details = { reason: 'BORROW_OTHER_TRIAD' };
+      const refusal = { t: 'error', id: message.id, code: 'BORROW_REFUSED', message: 'No.', retryable: false, details };
+      for (const socket of server.sockets) server.write(socket, JSON.stringify(refusal));
+      return false;
+    };
+    const product = await both.open(hosting);
+    await product.presentBorrow(file);
+    await product.returnBorrow(file);
+    expectThat(own.all('return').length > 0, 'The servers that have lent got no return.');
+    expectThat(!existsSync(file), 'The file of the borrow remains.');
+  }),
+
+  scenario('a return removes the file of a borrow that hosted seats have lent', async ({ player, activated }) => {
+    const product = await activated();
+    const file = await player.file('compare.borrow');
+    await product.borrow({ file, feature: 'compare', forMs: dayMs });
+    await product.returnBorrow(file);
+    expectThat(!existsSync(file), 'The file of the borrow remains.');
   }),
 
   scenario('ACCESS_REFUSED is not final', async ({ player, hosting, activated }) => {

@@ -149,7 +149,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     this.#atServers((client, stop) => client.book(wanted, withStop(options, stop)));
   borrow: ProductClient['borrow'] = (feature, options) =>
     this.#atServers((client, stop) => client.borrow(feature, withStop(options, stop)));
-  returnBorrow: ProductClient['returnBorrow'] = (store) => this.#atServers((client) => client.returnBorrow(store));
+  returnBorrow: ProductClient['returnBorrow'] = async (store) => (await this.#openSources()).returnBorrow(store);
   presentBorrow: ProductClient['presentBorrow'] = (store) => this.#atServers((client) => client.presentBorrow(store));
   status: ProductClient['status'] = (options) => this.#atServers((client) => client.status(options));
   admin: ProductClient['admin'] = (...args) => this.#atServers((client) => client.admin(...args));

@@ -1,5 +1,7 @@
 import { isLicError, type LicError } from '@lic/interfaces';
 import { BorrowedGrants } from '../../borrow/borrowed-grants.ts';
+import { borrowings, finishReturn } from '../../borrow/borrowing.ts';
+import type { BorrowStore } from '../../borrow/stored-borrow.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import { ClientError, isDenialError } from '../../errors.ts';
 import type { Grant } from '../../grant.ts';
@@ -51,6 +53,14 @@ interface Round<Result> {
 
 /** Only the error of a call that has failed at every source lists them. */
 const hasFailedEverywhere = (error: unknown): error is LicError => isLicError(error) && 'sources' in error.details;
+
+/** Other servers know nothing of a borrow that these may have lent. */
+function isFinalAtServers(error: LicError, source: Source): boolean {
+  if (source.servers === undefined || error.details['reason'] === 'BORROW_OTHER_TRIAD') return false;
+  // The next hosted key, or the customer's own servers, may have the feature.
+  if (isHosted(source) && isNotLicensed(error)) return false;
+  return source.servers.wasReached || !isOutage(error);
+}
 
 /** Tries a client's sources one after the other (docs/reference/local-licenses.md, The order). */
 export class SourceOrder implements AllSources {
@@ -112,14 +122,21 @@ export class SourceOrder implements AllSources {
   atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result> {
     return this.#first({
       call: (_, { servers }, hosted) => (hosted ? call(hosted.client, hosted.stop) : call(servers!.client!)),
-      // Other servers know nothing of a borrow that these may have lent.
-      isFinal: (error, source) => {
-        // The next hosted key, or the customer's own servers, may have the feature.
-        if (source.servers === undefined || (isHosted(source) && isNotLicensed(error))) return false;
-        return source.servers.wasReached || !isOutage(error);
-      },
+      isFinal: isFinalAtServers,
       needsServers: true,
     });
+  }
+
+  /** Hosted seats also confirm the return of a borrow that a later source has lent, so the return goes on. */
+  async returnBorrow(store: BorrowStore): Promise<void> {
+    checkStore(store);
+    const call: Round<Source>['call'] = async (_, source, hosted) => {
+      await (hosted ? borrowings.get(hosted.client)!.sendReturn(store) : source.servers!.client!.returnBorrow(store));
+      return source;
+    };
+    for await (const source of this.#results({ call, isFinal: isFinalAtServers, needsServers: true }, new Map()))
+      if (!isHosted(source)) return;
+    await finishReturn(store);
   }
 
   features(): Promise<readonly LicensedFeature[]> {

@@ -74,7 +74,7 @@ export interface Trial extends Source {
 }
 
 /** All sources of a client together. */
-export interface AllSources extends SourceCalls {
+export interface AllSources extends SourceCalls, Pick<ProductClient, 'returnBorrow'> {
   /** The calls for license keys, if the product has the option `activation`. */
   readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
   /** Makes a call at the first servers that are reachable and trusted. */
