@@ -100,11 +100,14 @@ test('the pause doubles from a minute to an hour while nothing changes, and only
 });
 
 test("a user who can't remove the record releases nothing", async ({ skip }) => {
-  skip((process.getuid?.() ?? 0) === 0, 'The modes of a directory stop neither root nor Windows.');
+  skip(process.platform === 'win32', 'The modes of a directory do not stop Windows.');
   const { client, service, directory } = await desktop();
   const files = readdirSync(directory);
-  chmodSync(directory, 0o555);
+  // No mode stops root, so root poses as a user who owns nothing in a sticky directory.
+  const posing = process.geteuid?.() === 0 ? vi.spyOn(process, 'geteuid').mockReturnValue(65_534) : undefined;
+  chmodSync(directory, posing ? 0o1777 : 0o555);
   const error = await client.deactivate().catch((cause: unknown) => cause);
+  posing?.mockRestore();
   chmodSync(directory, 0o700);
   expect(error).toMatchObject({ code: 'STORE_FAILED', message: expect.stringContaining('Ask an administrator') });
   expect(service.paths).toEqual(['/v1/activate']);
