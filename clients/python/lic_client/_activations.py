@@ -179,8 +179,9 @@ class Activations:
 
     def _post_token(self, record: AnyRecord) -> bytes:
         body = {"token": record.fields["token"], "vendorKeys": self._product["vendorKeys"]}
-        with suppress(LicenseError):
-            body.update(_machine())
+        if isinstance(record, Record):
+            with suppress(LicenseError):
+                body.update(_machine())
         return self.service.post("/v1/refresh", body)
 
     def _accepted(self, answer: bytes) -> Record:
