@@ -2,6 +2,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -40,6 +41,8 @@ final class Build {
             .toString();
     Path classes = directory.resolve("modules").resolve(MODULE);
 
+    // javac would keep the class of an unchanged file, even if a method that it calls has changed.
+    remove(classes);
     String checks = List.of(args).contains("--strict") ? STRICT : "";
     // Without inline concatenation, the first use of each + of strings would generate classes when
     // a product starts.
@@ -61,6 +64,17 @@ final class Build {
       Files.copy(pom, Path.of(stem + ".pom"), StandardCopyOption.REPLACE_EXISTING);
     }
     System.out.println("Wrote " + stem + ".jar");
+  }
+
+  private static void remove(Path directory) throws IOException {
+    if (!Files.exists(directory)) {
+      return;
+    }
+    try (Stream<Path> paths = Files.walk(directory)) {
+      for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(path);
+      }
+    }
   }
 
   /** Spaces separate the options, but not the further arguments, which may be paths. */
