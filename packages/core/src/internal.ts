@@ -2,8 +2,10 @@
 
 export { type Access, accessProofOf, type ProofBinding } from './hosting/access-proof.ts';
 export {
+  type HostedFigures,
   type HostingPullAnswer,
   type HostingPullBody,
+  hostedFiguresSchema,
   hostingPull,
   labelOfAccessId,
   labelOfTlsName,

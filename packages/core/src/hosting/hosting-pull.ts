@@ -16,6 +16,22 @@ export function labelOfTlsName(tlsName: string): string | undefined {
   return /^([\da-z]{20})(?:\.|$)/.exec(tlsName.toLowerCase())?.[1];
 }
 
+/** What the vendor learns about the use of one feature. It names no user. */
+const featureFiguresSchema = z.object({
+  feature: z.string().max(200),
+  licensed: z.int().min(0),
+  inUse: z.int().min(0),
+  days: z
+    .array(z.object({ day: z.iso.date(), peak: z.int().min(0), denials: z.int().min(0) }))
+    .max(30)
+    .describe('those of the last 30 days in UTC on which the feature was used or denied'),
+});
+
+/** A hosted customer's use of its seats at one time. */
+export const hostedFiguresSchema = z.object({ atMs: z.int(), features: z.array(featureFiguresSchema).max(500) });
+/** See {@link hostedFiguresSchema}. */
+export type HostedFigures = z.infer<typeof hostedFiguresSchema>;
+
 /** The request by which a hosting process learns what the vendor has sold to a customer. It carries the pull token. */
 export const hostingPull = {
   path: '/v1/hosting/pull',
@@ -29,6 +45,12 @@ export const hostingPull = {
       .regex(/^[\w-]{16,64}$/, 'expected a random id in base64url')
       .optional()
       .describe('sent by a process that has no log of this customer, and kept for its repeats'),
+    figures: hostedFiguresSchema.optional().describe("sent by the process that has run the customer's server"),
+    closedFor: z
+      .string()
+      .max(64)
+      .optional()
+      .describe("the `id` of the move for which the customer's server is durably closed in all processes"),
   }),
   answer: z.object({
     revision: z.int().describe("rises with each change of the customer's journal; a lower one is outdated"),
@@ -38,6 +60,15 @@ export const hostingPull = {
     accessIds: z.array(z.string()).describe('the access ids that are valid'),
     hasEnded: z.boolean().describe('whether the sale has expired with its grace, or was cancelled'),
     isFirstStart: z.boolean().describe("whether the office has recorded `startId` as the customer's first start ever"),
+    adminKey: z
+      .string()
+      .optional()
+      .describe('the public key of the first administrator; a process adds each such key once'),
+    renewUrl: z.string().optional().describe('where the customer renews, from the catalog'),
+    move: z
+      .object({ id: z.string(), isSigned: z.boolean() })
+      .optional()
+      .describe("present while the customer moves out, and for good once its own servers' license is signed"),
   }),
 } as const;
 
