@@ -38,6 +38,8 @@ export interface CustomerServerOptions {
   readonly ledgerVersionMax?: number | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
   readonly beforeDenial: () => Promise<void>;
+  /** Where the customer renews, according to the office's latest answer. */
+  readonly renewUrl?: (() => string | undefined) | undefined;
   /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */
   readonly onIdle: () => void;
   /** Called when the server can't go on, as after damage to its log. The process then stops it. */

@@ -154,6 +154,7 @@ class RunningCustomer implements CustomerServer {
       delayAfter: (message) => rules.delayAfter(message),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
+      renewUrl: () => this.#options.renewUrl?.(),
       onServing: (controls) => this.#settleStart.resolve(controls),
       onChange: () => this.#changed(),
       onFailed: (error) => this.#fail(error),

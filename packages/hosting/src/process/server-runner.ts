@@ -175,6 +175,7 @@ export class ServerRunner {
       // In a shared storage, another process may have confirmed a heartbeat just before the takeover.
       silentSinceMs: storage.sharing === undefined ? silence.sinceMs : undefined,
       beforeDenial: () => pulls.pull('denial').endedOrOverdue,
+      renewUrl: () => pulls.record.sale?.renewUrl,
       onIdle: () => this.#owner.onIdle(),
       onFailed: (error) => void this.#owner.lifecycle.run(() => this.#stopIfFailed(tenure, error)),
     });

@@ -21,6 +21,10 @@ export const callerSchema = z.object({
     .object({ provider: z.string(), loginRedirect: z.string() })
     .optional()
     .describe('if people can sign in: the name of the `provider`, and the `loginRedirect` of `lic login`'),
+  hosted: z
+    .object({ renewUrl: z.string().optional().describe('where the customer renews, and buys more') })
+    .optional()
+    .describe('present if the vendor hosts these seats'),
 });
 
 export const licensesSchema = z.object({

@@ -27,6 +27,8 @@ export interface ServerHost {
   checkPolicy(document: PolicyDocument): void;
   /** Lets the host install a newer license before a request is denied. Resolves soon, and never rejects. */
   beforeDenial(): Promise<void>;
+  /** Where the customer renews, for the answer to `me`. */
+  renewUrl?(): string | undefined;
   /** Called once the server has passed what it missed, and serves sessions. */
   onServing(controls: HostControls): void;
   /** Called when a command was applied or the server's state has changed. It must not stop the server synchronously. */

@@ -9,7 +9,7 @@ const request = { feature: true, user: personalName, host: personalName } as con
 
 /** What callers without a role see of each public query. They see only the numbers of a query that is missing here. */
 const publicAnswerFields: { readonly [Name in Verb]?: PublicFields<VerbResult<Name>> } = {
-  me: { server: true, signIn: { provider: true, loginRedirect: true } },
+  me: { server: true, signIn: { provider: true, loginRedirect: true }, hosted: { renewUrl: true } },
   site: {
     triads: {
       vendor: true,

@@ -101,9 +101,11 @@ export class QueryService {
     const { administrators, options, roster, self } = this.#parts;
     const { name = null, role = null } = (by === undefined ? undefined : administrators.find(by)) ?? {};
     const seesNames = hasPermission(role, 'seeNames') || options.areNamesPublic === true;
-    const { signIn } = options;
+    const { signIn, host } = options;
     const offered = signIn && { signIn: { provider: signIn.provider.name, loginRedirect: signIn.loginRedirect } };
-    return { name, role, seesNames, server: roster.nameOf(self), ...offered };
+    const renewUrl = host?.renewUrl?.();
+    const hosted = host && { hosted: renewUrl === undefined ? {} : { renewUrl } };
+    return { name, role, seesNames, server: roster.nameOf(self), ...offered, ...hosted };
   }
 
   /** The caller's permission must have been checked. Rejects with `BUSY` if too many queries wait. */
