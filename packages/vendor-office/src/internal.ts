@@ -8,6 +8,14 @@ export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { withPaidStart } from './issuing/first-days.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { withProof } from './servers/messages.ts';
+export {
+  callOffBody,
+  type MoveAnswer,
+  type MoveBody,
+  type MoveCall,
+  moveBody,
+  moveCalls,
+} from './servers/move-messages.ts';
 export { ServerDesk } from './servers/server-desk.ts';
 export { whyNotUnattended } from './servers/unattended-change.ts';
 export { boundedLogger } from './service/bounded-logger.ts';

@@ -11,7 +11,7 @@ const proved = {
   proof: z.string().regex(/^[\w-]{86}$/, 'expected an Ed25519 signature in base64url'),
 };
 
-const registrationSchema = z
+export const registrationSchema = z
   .strictObject({
     licSetup: z.literal(1, 'expected 1, as in a file that "lic setup" has written'),
     key,
@@ -32,7 +32,7 @@ const registrationSchema = z
 /** The servers of one license file, by rank. */
 const serverListSchema = z.array(z.object({ address: z.string(), key: z.string() }));
 
-const issuedSchema = z.object({
+export const issuedSchema = z.object({
   customer: customerIdSchema,
   license: z.string().describe("the customer's last file"),
   vendorKey: z.string().describe('the public key that has signed it'),
@@ -51,6 +51,7 @@ export const serverCalls = {
       isIssued: z.boolean(),
       servers: addresses.describe('the servers of the license, or else of the latest registration'),
       identities: z.array(z.string()).optional().describe("the identity keys of the license's servers, by rank"),
+      moveId: z.string().optional().describe('the move by which the sale has left hosted seats, if it has'),
     }),
   },
   register: {
