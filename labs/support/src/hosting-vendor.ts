@@ -84,6 +84,22 @@ export class HostingVendor implements AsyncDisposable {
     return JSON.parse(await this.#lic('sell', customer, ...order, '--json')).key;
   }
 
+  /** Sells as {@link sell} does, and also returns what the customer's first administrator gets. */
+  async sellWithAdmin(
+    customer: string,
+    term = '1y',
+  ): Promise<{ key: string; adminSecret: string; label: string; consoleUrl?: string }> {
+    const order = ['--product', 'studio=1', '--licensee', 'Test', '--for', term, '--hosted'];
+    const { key, adminSecret, consoleUrl } = JSON.parse(await this.#lic('sell', customer, ...order, '--json'));
+    const { label } = JSON.parse(await this.#lic('customers', customer, '--json'));
+    return { key, adminSecret, label, consoleUrl };
+  }
+
+  /** Gives the customer's first administrator a new secret, which ends the old one. */
+  async replaceAdminSecret(customer: string): Promise<string> {
+    return JSON.parse(await this.#lic('office', 'admin-secret', customer, '--replace', '--json')).adminSecret;
+  }
+
   /** Gives the customer a new key, which ends the old one. */
   async replaceKey(customer: string): Promise<void> {
     await this.#lic('office', 'key', customer, '--replace');

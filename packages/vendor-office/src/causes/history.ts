@@ -13,6 +13,7 @@ export const historyWordings = {
   }),
   statementFiled: ({ file }: { file: string }) => ({ command: `filed: ${file}`, page: `Usage statement\n${file}` }),
   keyReplaced: { command: 'replaced the key', page: 'New license key' },
+  adminSecretReplaced: { command: "replaced the administrator's secret", page: "New administrator's secret" },
   machineReleased: ({ id, name }: { id: string; name: string }) => ({
     command: `released: ${id}`,
     page: `Release of ${name}`,

@@ -40,7 +40,7 @@ export interface CustomerRecord extends Customer, Pick<LicenseEntry, 'servers' |
   readonly hasServersByKey?: true;
   /** The customer's orders, revocations and statements, oldest first. */
   readonly history: readonly HistoryItem[];
-  /** The keys that clerks have replaced and the machines that they have released, oldest first. Absent if none. */
+  /** The keys and secrets that clerks have replaced and the machines that they have released, oldest first. Absent if none. */
   readonly actions?: readonly Pick<HistoryItem, 'at' | 'by' | 'text' | 'cause'>[];
   /** The description in `fork`, as a value. */
   readonly forkCause?: Cause;
@@ -75,6 +75,7 @@ function actionsIn(history: CustomerHistory): NonNullable<CustomerRecord['action
   return (history.activity ?? []).flatMap((entry) => {
     if (entry.type === 'machine' || entry.type === 'label' || entry.by === undefined) return [];
     const { at, by } = entry;
+    if (entry.type === 'administrator') return { at, by, ...described({ code: 'adminSecretReplaced' }) };
     if (entry.type === 'key') return entry.number === 1 ? [] : { at, by, ...described({ code: 'keyReplaced' }) };
     const { id } = entry;
     return { at, by, ...described({ code: 'machineReleased', id, name: names.get(id) ?? id }) };

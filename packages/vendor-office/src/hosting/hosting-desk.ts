@@ -13,6 +13,7 @@ import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { folders } from '../store/documents.ts';
 import { FileReplacement } from './file-replacement.ts';
+import { firstAdminKeyOf } from './first-administrator.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { accessIdOf, type HostedSale, isHostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
 
@@ -68,6 +69,8 @@ export class HostingDesk {
     const sale = await this.#withFileFor(await this.#find(label), identity, at);
     this.#replacement.ensure(secret);
     const file = sequenceNumberOf(sale.history.licenses);
+    const { hosting, page } = await office.catalog();
+    const renewUrl = hosting?.renew ?? page?.renew;
     return {
       revision: revisionOf(sale.history),
       file,
@@ -76,6 +79,8 @@ export class HostingDesk {
       accessIds: [accessIdOf(label, sale.key)],
       hasEnded: whyEnded(sale, at) !== undefined,
       isFirstStart: startId !== undefined && (await this.#isFirstStart(sale, startId)),
+      adminKey: await firstAdminKeyOf(sale, await this.#context.startup.secret()),
+      ...(renewUrl !== undefined && { renewUrl }),
     };
   }
 

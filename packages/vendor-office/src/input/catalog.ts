@@ -100,6 +100,8 @@ const catalogSchema = z.strictObject({
         .refine(({ length }) => length <= hostingAddressesMax, `expected at most ${hostingAddressesMax} addresses`),
       /** The generation of the hosting secret. Raising it replaces a secret that has leaked. */
       generation: z.int().min(1).max(999_999).default(1),
+      /** The URL at which hosted customers renew, which their consoles show. Default: `page.renew`. */
+      renew: linkSchema.optional(),
     })
     .optional(),
   /** What customers see of the vendor. */
@@ -189,8 +191,8 @@ localSeats: uncounted
 activation: { days: 30, earlyMoves: 25%, offline: false }
 # The customers' page: its public URL, your name, and where customers get help and renew.
 # page: { url: "https://licenses.example.com", name: Example Ltd, support: help@example.com, renew: "https://example.com/renew" }
-# Hosted seats: where clients reach lic hosting serve. A * stands for a label of the customer.
-# hosting: { addresses: ["tls://*.seats.example.com:443"] }
+# Hosted seats: where clients reach lic hosting serve, and where customers renew. A * stands for a label of the customer.
+# hosting: { addresses: ["tls://*.seats.example.com:443"], renew: "https://example.com/renew" }
 
 # A product lists features as in a license, without dates. "count" is for one unit, and defaults to 1.
 products:

@@ -233,6 +233,19 @@ const keyEntrySchema = z.object({
  */
 const labelEntrySchema = z.object({ type: z.literal('label'), at, customer: customerIdSchema, label: labelSchema });
 
+/** A new secret for a hosted customer's first administrator. Deriving it from its nonce needs the office's secret. */
+const administratorEntrySchema = z.object({
+  type: z.literal('administrator'),
+  at,
+  by,
+  customer: customerIdSchema,
+  /** The key of the entry that began the sale. */
+  sale: z.string(),
+  /** Counts the replacements, from 1. Only the last one is valid. */
+  number: z.int().min(1),
+  nonce: z.string(),
+});
+
 /** A desktop that has taken a place. A further line with its id records longer files, or another license id. */
 export const machineEntrySchema = z.object({
   type: z.literal('machine'),
@@ -272,6 +285,7 @@ export const journalEntrySchema = z.discriminatedUnion('type', [
   statementEntrySchema,
   keyEntrySchema,
   labelEntrySchema,
+  administratorEntrySchema,
   machineEntrySchema,
   releaseEntrySchema,
 ]);
@@ -294,6 +308,8 @@ export type StatementEntry = z.infer<typeof statementEntrySchema>;
 export type KeyEntry = z.infer<typeof keyEntrySchema>;
 /** The journal's record of a hosted server's label. */
 export type LabelEntry = z.infer<typeof labelEntrySchema>;
+/** The journal's record of a replaced secret of a hosted customer's first administrator. */
+export type AdministratorEntry = z.infer<typeof administratorEntrySchema>;
 /** The journal's record of an activated desktop. */
 export type MachineEntry = z.infer<typeof machineEntrySchema>;
 /** The journal's record of a released desktop. */

@@ -2,6 +2,7 @@ import { canonicalize } from '@lic/core';
 import type { LicError } from '@lic/interfaces';
 import { refusal } from '../causes/cause.ts';
 import type {
+  AdministratorEntry,
   JournalEntry,
   KeyEntry,
   LabelEntry,
@@ -26,8 +27,8 @@ export interface CustomerHistory {
   readonly revocations: readonly RevocationEntry[];
   /** The customer's filed usage statements. */
   readonly statements: readonly StatementEntry[];
-  /** The records of license keys, labels, activations and releases, if any. A merge may have repeated a line. */
-  readonly activity?: readonly (KeyEntry | LabelEntry | MachineEntry | ReleaseEntry)[];
+  /** The records of license keys, labels, secrets, activations and releases, if any. A merge may have repeated a line. */
+  readonly activity?: readonly (KeyEntry | LabelEntry | AdministratorEntry | MachineEntry | ReleaseEntry)[];
   /** The same orders, revocations and statements in one list, in the journal's order. Without it, their times decide. */
   readonly timeline?: readonly (LicenseEntry | RevocationEntry | StatementEntry)[];
 }
@@ -45,7 +46,7 @@ interface GrowingHistory extends CustomerHistory {
   readonly revocations: RevocationEntry[];
   readonly statements: StatementEntry[];
   readonly timeline: TimelineEntry[];
-  activity?: (KeyEntry | LabelEntry | MachineEntry | ReleaseEntry)[];
+  activity?: (KeyEntry | LabelEntry | AdministratorEntry | MachineEntry | ReleaseEntry)[];
 }
 
 /** Sorts entries by customer. An entry that a merge has recorded twice counts once. */
@@ -83,6 +84,7 @@ export function journalOf(entries: Iterable<JournalEntry>): Journal {
         break;
       case 'key':
       case 'label':
+      case 'administrator':
       case 'machine':
       case 'release':
         history.activity ??= [];

@@ -10,6 +10,9 @@ import { Restores } from './restores.ts';
 
 const tagBytes = 16;
 
+/** The beginning of each secret of a first administrator, by which people tell it from a license key. */
+export const adminSecretPrefix = 'lic-admin-';
+
 /** An office's secret, which derives license keys, authenticates tokens, and encrypts the states of views. */
 export class Secret {
   /** The length of the random nonce that {@link encrypt} needs. */
@@ -70,6 +73,11 @@ export class Secret {
   /** The license key for a nonce of the journal. */
   licenseKey(nonce: string): string {
     return licenseKeyOf(this.#mac(`key ${nonce}`));
+  }
+
+  /** The secret of a hosted customer's first administrator, for a nonce of the journal. */
+  adminSecret(nonce: string): string {
+    return `${adminSecretPrefix}${this.#mac(`administrator ${nonce}`).toString('hex')}`;
   }
 
   /** The secret of the vendor's hosting processes. It reveals neither this secret nor another generation. */

@@ -3,6 +3,8 @@ import type { LicError } from '@lic/interfaces';
 import { refusal } from '../causes/cause.ts';
 import { customerOf, describeProducts } from '../customers/customer-list.ts';
 import { Emails, emailSchema } from '../customers/emails.ts';
+import { type AdminAccess, adminAccessOf, adminReplacement } from '../hosting/first-administrator.ts';
+import { isHostedSale } from '../hosting/hosted-sale.ts';
 import { dayOf } from '../input/calendar.ts';
 import { checkInput } from '../input/check-input.ts';
 import { hashOfKey } from '../input/license-key.ts';
@@ -22,7 +24,7 @@ import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } fr
 import { sharedPlaces } from './seen-hosts.ts';
 
 /** A sale that the journal records. */
-export interface RecordedSale {
+export interface RecordedSale extends AdminAccess {
   /** The license key for the customer. */
   readonly key: string;
   /** The journal's record of the order. */
@@ -58,7 +60,7 @@ export class Sales {
 
   /**
    * Records a sale before any machine is known, and returns its license key. The key is for desktops if the order has
-   * `machines`, for hosted seats if it has `hosted`, and otherwise for servers.
+   * `machines`, for hosted seats if it has `hosted`, and otherwise for servers. Hosted seats also get `adminSecret`.
    * `email` is kept outside the journal, and a repeated order does not replace it.
    *
    * @throws `OFFICE_SECRET_MISSING`, and the errors of {@link Office.issue}.
@@ -69,14 +71,15 @@ export class Sales {
   ): Promise<RecordedSale> {
     const sale = checkOrder({ ...order, sale: true });
     const address = checkInput(emailSchema.optional(), email, { code: 'ORDER_INVALID', subject: 'The address' });
-    await Secret.load(this.#office);
+    const secret = await Secret.load(this.#office);
     return this.#store.exclusively(async () => {
       const { entry, plan } = await this.#office.issue(sale, options);
       if (plan !== undefined) await this.#restores.noteSale(order.customer);
       const key = await this.key(order.customer, { by: options.by });
       const emails = new Emails(this.#store);
       if (address !== undefined) await emails[plan === undefined ? 'offer' : 'set'](order.customer, address);
-      return { key, entry, ...(plan !== undefined && { plan }) };
+      const access = entry.isHosted === true && (await this.#adminAccess(order.customer, secret));
+      return { key, ...access, entry, ...(plan !== undefined && { plan }) };
     }, order.customer);
   }
 
@@ -102,6 +105,33 @@ export class Sales {
     return this.#store.change(async (journal) => keyChange(saleIn(journal, customer), keyOptions), {
       customers: [customer],
     });
+  }
+
+  /**
+   * Returns the secret of a hosted customer's first administrator, and the address of its console. With `replace`, a new
+   * secret is created, and the old one stops working at the hosting process's next pull. The license key stays.
+   *
+   * @throws `UNKNOWN_CUSTOMER`, `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` unless the customer has hosted seats.
+   */
+  async adminSecret(
+    customer: string,
+    { replace = false, by }: Author & { readonly replace?: boolean | undefined } = {},
+  ): Promise<AdminAccess> {
+    const secret = await Secret.load(this.#office);
+    return this.#store.exclusively(async (journal) => {
+      const sale = saleIn(journal, customer);
+      if (!isHostedSale(sale))
+        throw orderInvalid(`${customer} has no hosted seats, so the office has no secret of its administrator.`);
+      if (replace) {
+        const entries = [adminReplacement(sale, this.#store, { by })];
+        await this.#store.change(async () => ({ entries, result: undefined }), { customers: [customer] });
+      }
+      return this.#adminAccess(customer, secret);
+    }, customer);
+  }
+
+  async #adminAccess(customer: string, secret: Secret): Promise<AdminAccess> {
+    return adminAccessOf(await readSale(this.#store, customer), secret, await this.#office.catalog());
   }
 
   /** Reads a customer's sale. Throws `UNKNOWN_CUSTOMER`, or `ORDER_INVALID` if the customer has no license key. */

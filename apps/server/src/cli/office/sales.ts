@@ -25,9 +25,10 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
   const { issued } = await desk.call('find', order);
   const sold = issued === undefined ? await carryOut(await desk.call('plan', order), options, record) : await record();
   if (typeof sold === 'number') return sold;
-  const { entry, plan } = sold;
+  const { entry, plan, adminSecret, consoleUrl } = sold;
   if (json === true) {
-    print(JSON.stringify({ ok: true, customer, key: sold.key, ...plan, repeated: plan === undefined }));
+    const secrets = { key: sold.key, adminSecret, consoleUrl };
+    print(JSON.stringify({ ok: true, customer, ...secrets, ...plan, repeated: plan === undefined }));
     return 0;
   }
   if (plan === undefined) print(`This reference was sold at ${entry.at}. Nothing new was recorded.`);
