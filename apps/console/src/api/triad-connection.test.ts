@@ -1,15 +1,17 @@
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
+import { Rest, restLimits } from './rest.ts';
 import { connectionLimits, TriadConnection } from './triad-connection.ts';
 
 // The tests in labs/e2e/src/console have real servers. These are for the failures that are hard to arrange there.
 
 const { silenceMs, withoutQuorumMs } = connectionLimits;
 
-function setUp(origins = ['https://a', 'https://b', 'https://c']) {
+function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: object) {
   const world = createVirtualWorld({ seed: 1 });
   const clock = world.runtime('page');
   const servers = origins.map((origin) => ({ origin, quorum: true, isSilent: false, knowsToken: true, tokensSeen: 0 }));
+  const requests: string[] = [];
   const streamOf = (server: (typeof servers)[number], signal?: AbortSignal | null) =>
     new ReadableStream<Uint8Array>({
       start(controller) {
@@ -30,14 +32,15 @@ function setUp(origins = ['https://a', 'https://b', 'https://c']) {
     async fetch(url, { headers, signal }) {
       const server = servers.find(({ origin }) => url.startsWith(origin))!;
       const hasToken = new Headers(headers).has('authorization');
+      requests.push(new URL(url).pathname);
       if (hasToken) server.tokensSeen++;
       if (hasToken && !server.knowsToken) return Response.json({ code: 'UNAUTHORIZED' }, { status: 401 });
       return url.endsWith('/me')
-        ? Response.json({ server: server.origin, origins })
+        ? Response.json({ server: server.origin, origins, hosted, role: hasToken ? 'admin' : null })
         : new Response(streamOf(server, signal));
     },
   });
-  return { world, connection, servers, first: servers[0]! };
+  return { world, connection, rest: new Rest(connection, clock), requests, servers, first: servers[0]! };
 }
 
 it('leaves a server that is cut off from the other two', async () => {
@@ -109,4 +112,54 @@ it('drops the role at a sign-out, also while no server answers', async () => {
   expect(connection.session.value).toBeUndefined();
   expect(connection.status.value).toBeUndefined();
   expect(connection.outage.value).toMatchObject({ lastMessageMs: undefined });
+});
+
+it('asks hosted seats for nothing more until it has a secret', async () => {
+  const { world, connection, requests } = setUp(['https://a'], {});
+  connection.start();
+  await world.run({ forMs: 10 * silenceMs });
+  expect(requests).toEqual(['/api/v1/me']);
+  expect(connection.outage.value).toBeUndefined();
+  await connection.signIn('secret');
+  await world.run({ forMs: 500 });
+  expect(connection.status.value).toBeDefined();
+});
+
+it('drops the data of hosted seats once they refuse the secret', async () => {
+  const { world, connection, first } = setUp(['https://a'], {});
+  connection.setToken('secret');
+  await world.run({ forMs: 500 });
+  Object.assign(first, { knowsToken: false, isSilent: true });
+  await world.run({ forMs: 10 * silenceMs });
+  expect(connection.status.value).toBeUndefined();
+  expect(connection.current.isTokenUnused).toBe(true);
+});
+
+it('rests from hosted seats without input or while hidden, and resumes', async () => {
+  const { world, connection, rest } = setUp(['https://a'], {});
+  connection.setToken('secret');
+  rest.setHidden(false);
+  await world.run({ forMs: restLimits.unusedMs - 1_000 });
+  rest.noteInput();
+  await world.run({ forMs: restLimits.unusedMs - 1_000 });
+  expect(connection.current.signal.aborted).toBe(false);
+  await world.run({ forMs: 2_000 });
+  expect(connection.current.signal.aborted).toBe(true);
+  expect(rest.isResting.value).toBe(true);
+
+  rest.noteInput();
+  await world.run({ forMs: 500 });
+  expect(connection.current.signal.aborted).toBe(false);
+  expect(rest.isResting.value).toBe(false);
+
+  rest.setHidden(true);
+  await world.run({ forMs: restLimits.hiddenMs + 1 });
+  expect(connection.current.signal.aborted).toBe(true);
+});
+
+it('stays connected to a triad without input', async () => {
+  const { world, connection, rest } = setUp();
+  rest.setHidden(false);
+  await world.run({ forMs: 2 * restLimits.unusedMs });
+  expect(connection.current.signal.aborted).toBe(false);
 });

@@ -51,6 +51,10 @@ export class TriadConnection {
     undefined,
   );
   readonly token = signal<string | undefined>(undefined);
+  /** Whether any server has answered, so that {@link hosted} is known. */
+  readonly hasAnswer = signal(false);
+  /** Set if the vendor hosts the seats. Without a valid token, there is then a session and no report. */
+  readonly hosted = signal<Me['hosted']>(undefined);
 
   readonly #options: ConnectionOptions;
   /** The first server is the current one, or the next to try. */
@@ -73,7 +77,7 @@ export class TriadConnection {
     const attempt = new AbortController();
     this.#attempt = attempt;
     void this.#follow(attempt).then(
-      () => this.#tryNext(attempt, 'The server has ended the connection.'),
+      (end) => end === 'closed' && this.#tryNext(attempt, 'The server has ended the connection.'),
       (error: unknown) => this.#tryNext(attempt, errorMessage(error)),
     );
   }
@@ -99,7 +103,7 @@ export class TriadConnection {
   /** Throws `UNAUTHORIZED`, and changes nothing, unless the server knows the token. */
   async signIn(token: string): Promise<void> {
     if (!/^[!-~]+$/.test(token)) throw new LicError('UNAUTHORIZED', 'A token is one line without spaces.');
-    await new Endpoint(this.#options.fetch, this.current.endpoint.address, token).get('me', {}, this.current.signal);
+    await new Endpoint(this.#options.fetch, this.current.endpoint.address, token).get('me', {}, this.#requestSignal);
     this.setToken(token);
   }
 
@@ -107,7 +111,7 @@ export class TriadConnection {
   admin<Verb extends ControlRequest['verb']>(
     request: ControlRequest & { readonly verb: Verb },
   ): Promise<OutcomeOf<Verb>> {
-    return this.current.endpoint.admin<Verb>(request, this.current.signal);
+    return this.current.endpoint.admin<Verb>(request, this.#requestSignal);
   }
 
   /** The latest session. Throws `NO_ANSWER` before the first one. */
@@ -115,6 +119,12 @@ export class TriadConnection {
     const session = this.session.value;
     if (session === undefined) throw new LicError('NO_ANSWER', 'No server has answered yet.', { retryable: true });
     return session;
+  }
+
+  /** Hosted seats keep their address, so the click that ends a rest need not wait for the next session. */
+  get #requestSignal(): AbortSignal | undefined {
+    const { me, signal } = this.current;
+    return me.hosted !== undefined && signal.aborted ? undefined : signal;
   }
 
   /** Data that was loaded with a token must not stay on the page until a server answers again. */
@@ -127,7 +137,7 @@ export class TriadConnection {
     });
   }
 
-  async #follow(attempt: AbortController): Promise<void> {
+  async #follow(attempt: AbortController): Promise<'closed' | 'needsSecret'> {
     const { clock, home } = this.#options;
     const [address = home] = this.#addresses;
     const token = this.#refusing.has(address) ? undefined : this.token.value;
@@ -136,6 +146,13 @@ export class TriadConnection {
     let withoutQuorum: Timer | undefined;
     try {
       const session = await this.#open(address, token, attempt.signal);
+      if (session.me.hosted !== undefined && session.me.role === null) {
+        batch(() => {
+          this.#forget();
+          this.session.value = session;
+        });
+        return 'needsSecret';
+      }
       for await (const events of session.endpoint.events(attempt.signal)) {
         silence.cancel();
         silence = leaveIn(connectionLimits.silenceMs);
@@ -149,6 +166,7 @@ export class TriadConnection {
           withoutQuorum = undefined;
         }
       }
+      return 'closed';
     } finally {
       silence.cancel();
       withoutQuorum?.cancel();
@@ -161,6 +179,10 @@ export class TriadConnection {
     const endpoint = new Endpoint(fetch, address, token);
     try {
       const me = await endpoint.get('me', {}, signal);
+      batch(() => {
+        this.hasAnswer.value = true;
+        this.hosted.value = me.hosted;
+      });
       const all = [...new Set([home, ...me.origins.map((origin) => `${origin}/`), address])];
       this.#addresses = rotated(all, all.indexOf(address));
       return { endpoint, me, signal, isTokenUnused: this.token.value !== undefined && !endpoint.hasToken };

@@ -1,14 +1,12 @@
 import type { Me } from '@lic/http-api';
-import type { Timer } from '@lic/interfaces';
 import { mayActAs } from '@lic/protocol/api';
+import { Rest } from '../api/rest.ts';
 import { TriadConnection } from '../api/triad-connection.ts';
 import { clock } from './clock.ts';
 import { stored } from './stored.ts';
 
 export type Role = NonNullable<Me['role']>;
 
-/** A tab that is hidden for this long closes its connection. */
-const hiddenMs = 10_000;
 const tokenSource = stored('sessionStorage', 'lic.tokenSource');
 
 /** Where the page was loaded from, with a slash at its end. */
@@ -26,6 +24,10 @@ export const connection = new TriadConnection({
   fetch: (url, init) => fetch(url, init),
   clock,
 });
+export const rest = new Rest(connection, clock);
+
+/** Whether the vendor hosts the seats. The page then has nothing about servers or license files. */
+export const isHosted = (): boolean => connection.hosted.value !== undefined;
 
 /**
  * Whether the user has this role or one that includes it. This only decides what the page offers; the servers enforce roles.
@@ -54,18 +56,14 @@ export function keepConnected(): void {
     const token = takeTokenFromAddress();
     if (token !== undefined) connection.setToken(token);
   });
-  restWhileHidden();
+  restWhileUnused();
 }
 
-/** A browser allows six connections to a server across all tabs, and each stream takes one. */
-function restWhileHidden(): void {
-  let timer: Timer | undefined;
-  const look = () => {
-    timer?.cancel();
-    if (document.hidden) timer = clock.setTimer(hiddenMs, () => connection.stop());
-    else if (connection.isStopped) connection.start();
-  };
+function restWhileUnused(): void {
+  const look = () => rest.setHidden(document.hidden);
   document.addEventListener('visibilitychange', look);
+  for (const type of ['pointermove', 'pointerdown', 'keydown', 'wheel', 'focusin'])
+    addEventListener(type, () => rest.noteInput(), { capture: true, passive: true });
   look();
 }
 

@@ -1,4 +1,5 @@
 import { signal } from '@preact/signals';
+import { isHosted } from './connection.ts';
 import { goTo, route } from './route.ts';
 
 /** Files that were chosen or dropped on the page, until the license view takes them. */
@@ -16,6 +17,7 @@ export function acceptDroppedFiles(): void {
   const onDrag = (event: DragEvent) => {
     if (!event.dataTransfer?.types.includes('Files')) return;
     event.preventDefault();
+    if (isHosted()) return;
     isDraggingFiles.value = event.type === 'dragover';
     if (event.type === 'drop') offerFiles([...event.dataTransfer.files]);
   };

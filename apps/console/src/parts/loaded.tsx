@@ -1,6 +1,6 @@
 import { errorMessage } from '@lic/interfaces';
 import type { ComponentChildren } from 'preact';
-import { connection } from '../page/connection.ts';
+import { connection, isHosted } from '../page/connection.ts';
 import type { Answer } from '../page/use-answer.ts';
 import { Callout } from './blocks.tsx';
 import { Message } from './texts.tsx';
@@ -22,7 +22,8 @@ interface LoadedProps<Value> {
 
 /** Shows an answer, or why there is none. The previous answer fades if the new request is slow. */
 export function Loaded<Value>({ answer: { value, error, isPending }, children }: LoadedProps<Value>) {
-  const wait = connection.outage.value === undefined ? 'Loading…' : 'Waiting for a server…';
+  const awaited = isHosted() ? 'the connection' : 'a server';
+  const wait = connection.outage.value === undefined ? 'Loading…' : `Waiting for ${awaited}…`;
   return (
     <div class="loaded" aria-busy={isPending}>
       <Failure error={error} />

@@ -1,4 +1,4 @@
-import { connection, hasRole, isThroughCommand, type Role } from '../page/connection.ts';
+import { connection, hasRole, isHosted, isThroughCommand, type Role } from '../page/connection.ts';
 import { isSigningIn, maySignIn, signInAtProvider, signInFailure } from '../page/sign-in.ts';
 import type { Parent } from './blocks.tsx';
 import { type Action, ActionButton } from './confirmation.tsx';
@@ -60,6 +60,7 @@ export function Restricted({ needs, to, children }: Parent & { readonly needs: R
 
 function WayIn({ who, to }: { readonly who: string; readonly to: string }) {
   if (isHelpdesk()) return <p>The role helpdesk does not allow you to {to}.</p>;
+  if (isHosted()) return <p>Your role does not allow you to {to}.</p>;
   if (maySignIn())
     return (
       <>

@@ -1,6 +1,6 @@
 import { plain } from '@lic/interfaces';
 import { useEffect, useErrorBoundary, useRef, useState } from 'preact/hooks';
-import { connection, isThroughCommand } from '../page/connection.ts';
+import { connection, isHosted, isThroughCommand, rest } from '../page/connection.ts';
 import { linkTo, route } from '../page/route.ts';
 import { isSigningIn, signInFailure, usesSignIn } from '../page/sign-in.ts';
 import { useLicenses } from '../page/use-answer.ts';
@@ -9,13 +9,21 @@ import { Confirmations } from '../parts/confirmation.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { Message, Moment, Name } from '../parts/texts.tsx';
 import { userZone } from '../text/times.ts';
+import { withHostedNotices } from '../views/overview/hosted-health.ts';
+import { HostedSignIn } from './hosted-sign-in.tsx';
 import { Tools } from './tools.tsx';
 import { menu, type View, viewNamed } from './views.ts';
 
-/** The whole page: menu, tools, and the view that the URL names. */
+/** The whole page. */
 export function Shell() {
+  return isHosted() && connection.session.value?.me.role === null ? <HostedSignIn /> : <Console />;
+}
+
+/** The menu, the tools, and the view that the URL names. */
+function Console() {
   const view = viewNamed(route.value.view);
-  const status = connection.status.value;
+  const report = connection.status.value;
+  const status = report && isHosted() ? withHostedNotices(report) : report;
   const subject = view.heading === undefined ? route.value.parameters['name'] : undefined;
   const heading = useRef<HTMLHeadingElement>(null);
   const [isMenuOpen, setMenuOpen] = useState(false);
@@ -84,9 +92,11 @@ export function Shell() {
 
 function Menu({ current }: { readonly current: View }) {
   const isForHelpdesk = connection.session.value?.me.role === 'helpdesk';
+  // The first answer decides which views there are.
+  if (!connection.hasAnswer.value && connection.outage.value === undefined) return null;
   return (
     <nav class="menu" aria-label="Views">
-      {menu
+      {menu()
         .filter(({ isForViewers }) => !(isForViewers && isForHelpdesk))
         .map(({ name, label }) => (
           <a key={name} href={linkTo(name)} aria-current={name === current.name ? 'page' : undefined}>
@@ -119,22 +129,34 @@ function Vendor({ page }: { readonly page: string }) {
 }
 
 function Source() {
-  const from = isThroughCommand() ? 'through lic console' : `from ${connection.current.me.server}`;
   return (
     <p class="source">
-      <span class="below">{connection.outage.value ? 'Not connected' : `Live ${from}`}</span>
+      <span class="below">{sourceText()}</span>
       Times in {userZone}
     </p>
   );
 }
 
+function sourceText(): string {
+  if (rest.isResting.value) return 'Paused';
+  if (connection.outage.value) return 'Not connected';
+  if (isThroughCommand()) return 'Live through lic console';
+  return isHosted() ? 'Live' : `Live from ${connection.current.me.server}`;
+}
+
 function ConnectionTrouble() {
   const outage = connection.outage.value;
   const me = connection.session.value?.me;
+  if (rest.isResting.value)
+    return (
+      <p class="resting" role="status">
+        Updates are paused. Move the pointer or press a key to resume.
+      </p>
+    );
   if (outage !== undefined)
     return (
       <Callout tone="critical" isAlert>
-        <b>No server is reachable. The page keeps trying.</b>{' '}
+        <b>{isHosted() ? 'The connection is interrupted.' : 'No server is reachable.'} The page keeps trying.</b>{' '}
         {outage.lastMessageMs === undefined ? (
           <Message text={outage.reason} />
         ) : (
@@ -182,7 +204,7 @@ function Contained({ children }: Parent) {
   if (useErrorBoundary(reportError)[0] === undefined) return <>{children}</>;
   return (
     <Callout tone="critical" isAlert>
-      This view can't be shown. Reload the page: the servers may have been upgraded.
+      This view can't be shown. Reload the page: {isHosted() ? 'the service' : 'the servers'} may have been upgraded.
     </Callout>
   );
 }

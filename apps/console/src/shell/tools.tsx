@@ -1,6 +1,6 @@
 import type { StatusEvent } from '@lic/http-api';
 import { useEffect, useRef } from 'preact/hooks';
-import { connection, isThroughCommand } from '../page/connection.ts';
+import { connection, isThroughCommand, rest } from '../page/connection.ts';
 import { goTo, linkTo, route, setParameters } from '../page/route.ts';
 import { maySignIn, signOut, usesSignIn } from '../page/sign-in.ts';
 import { switchTheme } from '../page/theme.ts';
@@ -8,16 +8,16 @@ import { Badge } from '../parts/blocks.tsx';
 import { Icon } from '../parts/icon.tsx';
 import { SignInButtons } from '../parts/permissions.tsx';
 import { LicenseBadge } from '../views/overview/license-badge.tsx';
-import { verdictOn } from '../views/overview/verdict.ts';
+import { serviceVerdictOn } from '../views/overview/service-verdict.ts';
 
 /** The toolbar above every view. */
 export function Tools({ status }: { readonly status: StatusEvent }) {
-  const { tone, title } = verdictOn(status, connection.outage.value === undefined);
+  const { tone, title } = serviceVerdictOn(status);
   return (
     <section class="tools" aria-label="Tools">
       <Search />
       <a href={linkTo('overview')} aria-live="polite">
-        <Badge tone={tone}>{title}</Badge>
+        {rest.isResting.value ? <Badge>Paused</Badge> : <Badge tone={tone}>{title}</Badge>}
       </a>
       <LicenseBadge status={status} />
       <div class="account">

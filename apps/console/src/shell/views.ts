@@ -1,5 +1,6 @@
 import type { StatusEvent } from '@lic/http-api';
 import type { FunctionComponent } from 'preact';
+import { isHosted } from '../page/connection.ts';
 import type { PageName, ViewName } from '../page/route.ts';
 import { AuditView } from '../views/audit/audit-view.tsx';
 import { FeatureView } from '../views/feature/feature-view.tsx';
@@ -27,7 +28,7 @@ export interface View<Name extends ViewName = ViewName> {
 type MenuView = View<Exclude<ViewName, PageName>>;
 
 /** The views, with the most common questions first. */
-export const menu: readonly [MenuView, ...MenuView[]] = [
+const views: readonly [MenuView, ...MenuView[]] = [
   { name: 'overview', label: 'Overview', heading: 'Overview', Content: OverviewView },
   { name: 'seats', label: 'Seats', heading: 'Seats', Content: SeatsView },
   { name: 'holders', label: 'Holders', heading: 'Holders', Content: HoldersView },
@@ -44,5 +45,8 @@ const pages: readonly View[] = [
   { name: 'feature', label: 'Feature', Content: FeatureView },
 ];
 
+/** The views of the menu. A hosted customer has no servers. */
+export const menu = (): readonly MenuView[] => views.filter(({ name }) => name !== 'servers' || !isHosted());
+
 /** An unknown name leads to the overview. */
-export const viewNamed = (name: string): View => [...menu, ...pages].find((view) => view.name === name) ?? menu[0];
+export const viewNamed = (name: string): View => [...menu(), ...pages].find((view) => view.name === name) ?? views[0];

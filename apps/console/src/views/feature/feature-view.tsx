@@ -1,7 +1,7 @@
 import type { StatusEvent } from '@lic/http-api';
 import { coveredBy, poolKey } from '../../api/pools.ts';
 import { nowMs } from '../../page/clock.ts';
-import { hasRole } from '../../page/connection.ts';
+import { hasRole, isHosted } from '../../page/connection.ts';
 import { linkTo, route } from '../../page/route.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
@@ -41,9 +41,11 @@ export function FeatureView({ status }: { readonly status: StatusEvent }) {
         <NamedUsers key={poolKey(pool)} pool={pool} />
       ))}
       <div class="halves">
-        <Card title="Terms">
-          <FeatureTerms feature={feature} />
-        </Card>
+        {!isHosted() && (
+          <Card title="Terms">
+            <FeatureTerms feature={feature} />
+          </Card>
+        )}
         <Card title="Timeline" note="The licensed count from now on; days in UTC">
           {pools.map((pool) => (
             <Timeline key={poolKey(pool)} pool={pool} />

@@ -1,6 +1,6 @@
 import type { Licenses } from '@lic/http-api';
 import { LicError, plain } from '@lic/interfaces';
-import { connection, hasRole } from '../../page/connection.ts';
+import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { saveFile } from '../../page/save-file.ts';
 import { useLicenses } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
@@ -54,9 +54,13 @@ export function LicenseFiles() {
       <Loaded answer={useLicenses()}>
         {({ licenses }) => (
           <Table
-            label="License files"
+            label={isHosted() ? 'Licenses' : 'License files'}
             rows={licenses}
-            columns={hasRole('viewer') ? [...columns, actions(hasRole('admin') && licenses.length > 1)] : columns}
+            columns={
+              hasRole('viewer') && !isHosted()
+                ? [...columns, actions(hasRole('admin') && licenses.length > 1)]
+                : columns
+            }
             keyOf={({ id }) => id}
             empty=""
           />

@@ -1,11 +1,13 @@
 import type { StatusEvent } from '@lic/http-api';
 import { type Pool, poolKey, poolOrders } from '../../api/pools.ts';
+import { isHosted } from '../../page/connection.ts';
 import { useSorted } from '../../page/use-sorted.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { isHelpdesk, Restricted } from '../../parts/permissions.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
 import { Name } from '../../parts/texts.tsx';
 import { featureColumn, timeLeftColumn, timelineText } from '../seats/pool-table.tsx';
+import { HostedRenewal } from './hosted-renewal.tsx';
 import { LicenseFiles } from './license-files.tsx';
 import { LicenseTerms } from './license-terms.tsx';
 import { NewLicense } from './new-license.tsx';
@@ -34,12 +36,14 @@ export function LicenseView({ status: { pools } }: { readonly status: StatusEven
           empty="No license is in force yet."
         />
       </Card>
-      {!isHelpdesk() && <RestrictedCards />}
+      {isHosted() && <HostedRenewal />}
+      {!isHelpdesk() && !isHosted() && <FileCards />}
+      {!isHelpdesk() && <PolicyCard />}
     </>
   );
 }
 
-function RestrictedCards() {
+function FileCards() {
   return (
     <>
       <Card title="Terms" note="As the license files state them">
@@ -52,11 +56,16 @@ function RestrictedCards() {
           <NewLicense />
         </Restricted>
       </Card>
-      <Card title="Policy" note="Who may have seats, and how many">
-        <Restricted needs="viewer" to="see the policy">
-          <Policy />
-        </Restricted>
-      </Card>
     </>
+  );
+}
+
+function PolicyCard() {
+  return (
+    <Card title="Policy" note="Who may have seats, and how many">
+      <Restricted needs="viewer" to="see the policy">
+        <Policy />
+      </Restricted>
+    </Card>
   );
 }

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useMemo, useRef } from 'preact/hooks';
 import { type PolicyInForce, type PolicyPreview, policyIssuesOf } from '../../api/admin-results.ts';
-import { connection, hasRole } from '../../page/connection.ts';
+import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { useTask } from '../../page/use-task.ts';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
@@ -123,7 +123,7 @@ const apply = (
 ): Action => ({
   buttonText: 'Apply',
   title: 'Apply the policy',
-  effect: `It replaces the policy in force, on all servers. ${deniedText(preview)}`,
+  effect: `It replaces the policy in force${isHosted() ? '' : ', on all servers'}. ${deniedText(preview)}`,
   isHarmful: preview.deniedCount > 0,
   async run() {
     const message = await send({ verb: 'policyApply', ...edited });

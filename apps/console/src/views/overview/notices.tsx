@@ -1,8 +1,9 @@
 import { isLicenseNotice, mayBeAcknowledged, type Notice, noticeText } from '@lic/protocol';
-import { connection, hasRole } from '../../page/connection.ts';
+import { connection, hasRole, isHosted } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';
 import { type Action, ActionButton, send } from '../../parts/confirmation.tsx';
 import { Icon } from '../../parts/icon.tsx';
+import { RenewLink, renewUrl } from '../../parts/renew-link.tsx';
 import { Message, Moment, Name } from '../../parts/texts.tsx';
 import { UploadButton } from '../../parts/upload-button.tsx';
 import { withUploadAdvice } from '../../text/upload-advice.ts';
@@ -54,6 +55,7 @@ function Acknowledged({ at, by, note }: NonNullable<Notice['acknowledged']>) {
 function linkFor({ code, feature, server }: Notice) {
   if (code === 'POOL_FULL' || code === 'MANY_DENIALS')
     return <a href={linkTo('holders', { feature })}>See the holders</a>;
+  if (isLicenseNotice({ code }) && renewUrl() !== undefined) return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code })) return <a href={linkTo('license')}>See the license</a>;
   return server !== undefined && <a href={linkTo('servers')}>See the servers</a>;
 }
@@ -63,8 +65,8 @@ const acknowledge = (notice: Notice): Action => ({
   title: `Acknowledge ${notice.code}`,
   effect: (
     <>
-      <Message text={noticeText(notice)} /> For everybody, this notice no longer colours the console or causes an alert,
-      until it changes or gets worse. The audit records who acknowledged it.
+      <Message text={noticeText(notice)} /> For everybody, this notice no longer colours the console
+      {!isHosted() && ' or causes an alert'}, until it changes or gets worse. The audit records who acknowledged it.
     </>
   ),
   input: { label: 'Note (optional)', isOptional: true },
@@ -74,6 +76,6 @@ const acknowledge = (notice: Notice): Action => ({
 const withdraw = ({ id, code }: Notice): Action => ({
   buttonText: 'Undo',
   title: `Undo the acknowledgement of ${code}`,
-  effect: 'For everybody, this notice colours the console and causes alerts again.',
+  effect: `For everybody, this notice colours the console${isHosted() ? '' : ' and causes alerts'} again.`,
   run: () => send({ verb: 'acknowledge', notice: id, undo: true }),
 });

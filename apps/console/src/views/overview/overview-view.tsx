@@ -2,7 +2,7 @@ import type { StatusEvent } from '@lic/http-api';
 import { isLicenseNotice } from '@lic/protocol';
 import { describeForming } from '@lic/protocol/api';
 import { poolOrders } from '../../api/pools.ts';
-import { connection } from '../../page/connection.ts';
+import { connection, isHosted } from '../../page/connection.ts';
 import { linkTo } from '../../page/route.ts';
 import { useSorted } from '../../page/use-sorted.ts';
 import { Banner, Card } from '../../parts/blocks.tsx';
@@ -13,18 +13,20 @@ import { RoleDescription, ServerCard, ServerHost } from '../servers/server-card.
 import { UserSetting } from '../servers/user-setting.tsx';
 import { ControlChanges } from './control-changes.tsx';
 import { Notices } from './notices.tsx';
+import { serviceVerdictOn } from './service-verdict.ts';
 import { SiteTriads } from './site-triads.tsx';
-import { licenseVerdictOn, verdictOn } from './verdict.ts';
+import { licenseVerdictOn } from './verdict.ts';
 
 const busiestShown = 5;
 
 export function OverviewView({ status }: { readonly status: StatusEvent }) {
   const { pools, servers, controlChanges = [] } = status;
-  const forming = describeForming(status);
+  const hasServers = !isHosted();
+  const forming = hasServers ? describeForming(status) : undefined;
   const notices = forming?.notices ?? status.noticeDetails ?? [];
   const isCurrent = connection.outage.value === undefined;
   const busiest = useSorted(pools, poolOrders.demand).slice(0, busiestShown);
-  const verdict = verdictOn(status, isCurrent);
+  const verdict = serviceVerdictOn(status);
   const license = licenseVerdictOn(status);
   // Features count different things, such as cores, tokens and seats, so their counts have no sum.
   const used = pools.filter(({ inUse }) => inUse > 0).length;
@@ -36,18 +38,20 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
   );
   return (
     <>
-      {isCurrent && <SiteTriads />}
+      {isCurrent && hasServers && <SiteTriads />}
       <Banner {...verdict} text={<Message text={verdict.text} />}>
         {isCurrent && <Notices label="Notices" notices={notices.filter((one) => !isLicenseNotice(one))} />}
       </Banner>
-      <div class="triad">
-        {servers.map((server) => (
-          <ServerCard key={server.name} server={server}>
-            <ServerHost server={server} servers={servers} />
-            <RoleDescription server={server} status={status} />
-          </ServerCard>
-        ))}
-      </div>
+      {hasServers && (
+        <div class="triad">
+          {servers.map((server) => (
+            <ServerCard key={server.name} server={server}>
+              <ServerHost server={server} servers={servers} />
+              <RoleDescription server={server} status={status} />
+            </ServerCard>
+          ))}
+        </div>
+      )}
       {license?.tone !== 'info' && licenseBanner}
       {forming === undefined && (
         <>
@@ -58,9 +62,9 @@ export function OverviewView({ status }: { readonly status: StatusEvent }) {
           >
             <PoolTable pools={busiest} />
           </Card>
-          <UserSetting servers={servers} noticeDetails={status.noticeDetails} />
+          {hasServers && <UserSetting servers={servers} noticeDetails={status.noticeDetails} />}
           {license?.tone === 'info' && licenseBanner}
-          <ControlChanges changes={controlChanges} />
+          {hasServers && <ControlChanges changes={controlChanges} />}
         </>
       )}
     </>

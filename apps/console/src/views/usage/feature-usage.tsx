@@ -14,6 +14,7 @@ import { DenialCounts } from './denial-counts.tsx';
 import { FeatureFigures } from './feature-figures.tsx';
 import { HeatMap } from './heat-map.tsx';
 import type { Period } from './period.ts';
+import { PurchaseLink } from './purchase-link.tsx';
 import { Ranking, type Share, sharesOf } from './ranking.tsx';
 import { WhatIf } from './what-if.tsx';
 import { actionOf, unitOf } from './wording.ts';
@@ -125,10 +126,13 @@ function AdviceBanner({ row, servedFeature, currency }: AdviceProps) {
       tone={tone === 'good' ? tone : 'info'}
       title={plain(`${poolKey(row)}: ${adviceSentence(row, advice)}`)}
       text={
-        <AdviceReasons row={row} currency={currency}>
-          {servedFeature && plain(`${servedFeature} takes its seats from ${row.feature}.`)}{' '}
-          {advice.due && `The decision is due on ${advice.due}.`}
-        </AdviceReasons>
+        <>
+          <AdviceReasons row={row} currency={currency}>
+            {servedFeature && plain(`${servedFeature} takes its seats from ${row.feature}.`)}{' '}
+            {advice.due && `The decision is due on ${advice.due}.`}
+          </AdviceReasons>
+          <PurchaseLink advice={advice} />
+        </>
       }
     />
   );

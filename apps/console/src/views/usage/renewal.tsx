@@ -13,6 +13,7 @@ import { AdviceBasis } from './advice-basis.tsx';
 import { AdviceReasons } from './advice-reasons.tsx';
 import { CsvButton } from './csv-button.tsx';
 import { linkToReport, type Period } from './period.ts';
+import { PurchaseLink } from './purchase-link.tsx';
 import { actionOf, hoursText, kindText, namesText, yearlyText } from './wording.ts';
 
 const actions = [
@@ -105,6 +106,7 @@ function Recommendation({ row: { advice, peopleShort } }: { readonly row: Featur
         <Badge tone={tone}>{text}</Badge>
       </span>{' '}
       {advice.due && <small class="below">due {advice.due}</small>}
+      <PurchaseLink advice={advice} />
     </>
   );
 }

@@ -1,5 +1,6 @@
 import type { Usage } from '@lic/http-api';
 import { nowMs } from '../../page/clock.ts';
+import { isHosted } from '../../page/connection.ts';
 import { route, setParameters } from '../../page/route.ts';
 import { useQuery } from '../../page/use-answer.ts';
 import { Callout } from '../../parts/blocks.tsx';
@@ -93,7 +94,11 @@ function Gaps({ usage: { features, skipped, missing = 0 } }: { readonly usage: U
     <Callout tone="warning">
       {skipped > 0 && `${countText(skipped, 'line')} of the record could not be read. `}
       {missing > 0 && `${countText(missing, 'record is', 'records are')} missing, so features may look less used. `}
-      <code>lic report verify</code> says where.
+      {!isHosted() && (
+        <>
+          <code>lic report verify</code> says where.
+        </>
+      )}
     </Callout>
   );
 }

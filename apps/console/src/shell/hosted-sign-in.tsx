@@ -1,0 +1,65 @@
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { connection } from '../page/connection.ts';
+import { useTask } from '../page/use-task.ts';
+import { Callout } from '../parts/blocks.tsx';
+import { Failure } from '../parts/loaded.tsx';
+
+/** All that a hosted console shows without a secret. It is the same at every address, so it names no customer. */
+export function HostedSignIn() {
+  const [secret, setSecret] = useState('');
+  const input = useRef<HTMLInputElement>(null);
+  const task = useTask<boolean>();
+  useEffect(() => {
+    document.title = 'Sign in · lic console';
+    input.current?.focus();
+  }, []);
+  const { isTokenUnused } = connection.current;
+  // The page stays until the first report has arrived.
+  const isBusy = task.isRunning === true || (task.value === true && !isTokenUnused);
+  const submit = (event: Event) => {
+    event.preventDefault();
+    if (isBusy) return;
+    task.run(async () => {
+      await connection.signIn(secret.trim());
+      return true;
+    });
+  };
+  return (
+    <main class="sign-in">
+      <div class="brand">
+        <b>lic console</b>
+      </div>
+      <form class="card" onSubmit={submit}>
+        <h1>Sign in</h1>
+        <p class="muted">
+          The first administrator's secret came with the purchase. It is not the license key that users enter.
+        </p>
+        <label class="field">
+          <span>Administrator's secret</span>
+          <input
+            ref={input}
+            type="password"
+            required
+            maxLength={256}
+            autocomplete="current-password"
+            value={secret}
+            onInput={(event) => setSecret(event.currentTarget.value)}
+          />
+        </label>
+        <Failure error={task.error} />
+        {isTokenUnused && !isBusy && task.error === undefined && (
+          <Callout tone="warning" isAlert>
+            Your secret is no longer valid.
+          </Callout>
+        )}
+        <button type="submit" class="primary" aria-disabled={isBusy}>
+          {isBusy ? 'Signing in…' : 'Sign in'}
+        </button>
+        <small>
+          The secret stays in this tab until you close it or sign out. If it is lost, the vendor's support can replace
+          it.
+        </small>
+      </form>
+    </main>
+  );
+}

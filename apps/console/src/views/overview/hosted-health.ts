@@ -1,0 +1,41 @@
+import type { Notice } from '@lic/protocol';
+import type { Health, Verdict } from './verdict.ts';
+
+const renew = 'Renew the license. The renewal arrives here by itself within ten minutes.';
+
+/** The notices that a hosted customer can act on, with advice that it can follow. The others are the vendor's business. */
+const adviceByCode: Readonly<Record<string, string>> = {
+  FEATURE_ENDING: renew,
+  FEATURE_IN_GRACE: renew,
+  FEATURE_ENDED: renew,
+  FEATURE_GAP: 'Ask the vendor for seats for the days between.',
+  WRONG_SECRETS: 'Correct the secret that is used there.',
+};
+
+/** A report as a hosted customer sees it. */
+export function withHostedNotices<Report extends Health>(report: Report): Report {
+  const noticeDetails = (report.noticeDetails ?? []).flatMap(({ server: _, ...notice }): Notice[] => {
+    const advice = adviceByCode[notice.code];
+    return advice === undefined ? [] : [{ ...notice, advice }];
+  });
+  return { ...report, noticeDetails };
+}
+
+/** The health of hosted seats. */
+export function hostedVerdictOn({ quorum, open }: Health, isCurrent: boolean): Verdict {
+  if (!isCurrent)
+    return {
+      tone: 'critical',
+      title: 'No connection',
+      text: "If this lasts, check this machine's connection to the internet, and then tell the vendor.",
+    };
+  if (!quorum)
+    return {
+      tone: 'critical',
+      title: 'Interrupted',
+      text: 'Nothing new is granted. Held seats last until their leases expire.',
+    };
+  if (!open)
+    return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once all earlier seats have expired.' };
+  return { tone: 'good', title: 'In service', text: 'The vendor hosts these seats, and they are available.' };
+}
