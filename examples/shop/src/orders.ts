@@ -47,7 +47,13 @@ export interface OfficeAccess {
   readonly token: string;
 }
 
-interface Answer {
+/** What the administrator of hosted seats gets besides the key. The buyer's users must not get the secret. */
+export interface AdminAccess {
+  readonly adminSecret?: string;
+  readonly consoleUrl?: string;
+}
+
+interface Answer extends AdminAccess {
   readonly state: 'recorded' | 'waiting' | 'ignored';
   readonly key?: string;
   readonly problem?: 'itemsDiffer';

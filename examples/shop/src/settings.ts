@@ -11,5 +11,10 @@ export function required(name: string): string {
 export const settings: Pick<Shop, 'office' | 'deliverKey'> = {
   office: { url: process.env['OFFICE_URL'] ?? 'http://127.0.0.1:8080', token: required('SHOP_TOKEN') },
   // Send your mail here, instead of printing the key.
-  deliverKey: (key, { email }) => void process.stdout.write(`To ${email}: your license key is ${key}\n`),
+  deliverKey(key, { email }, { adminSecret, consoleUrl = 'lic console' }) {
+    process.stdout.write(`To ${email}: your license key is ${key}\n`);
+    // Buyers forward the key to their users, so the secret gets a mail of its own.
+    if (adminSecret !== undefined)
+      process.stdout.write(`To ${email}: your administrator's secret is ${adminSecret}, for ${consoleUrl}\n`);
+  },
 };

@@ -1,7 +1,7 @@
 import Stripe from 'stripe';
 import { creditedEndOf, type Invoice, idOf, orderOf } from './invoice-order.ts';
 import { type Links, note } from './notes.ts';
-import { type OfficeAccess, post, type SubscriptionOrder } from './orders.ts';
+import { type AdminAccess, type OfficeAccess, post, type SubscriptionOrder } from './orders.ts';
 import { onCancellation, onCreditNote, onDispute, onRefund } from './refunds.ts';
 
 /** What the webhook needs. */
@@ -11,8 +11,8 @@ export interface Shop {
   readonly office: OfficeAccess;
   /** Links payments to invoices and invoices to subscriptions, since a refund names only its payment. It also has notes. */
   readonly links: Links;
-  /** Sends the buyer the license key. It runs again if Stripe repeats the event. */
-  readonly deliverKey: (key: string, order: SubscriptionOrder) => void | Promise<void>;
+  /** Sends the buyer the license key, and for hosted seats `admin`. It runs again if Stripe repeats the event. */
+  readonly deliverKey: (key: string, order: SubscriptionOrder, admin: AdminAccess) => void | Promise<void>;
 }
 
 /** Answers one request of Stripe, which repeats the event unless the status is 200. `body` must be unparsed. */
@@ -59,12 +59,12 @@ async function onInvoice(invoice: Invoice, shop: Shop): Promise<string> {
 }
 
 async function payPeriod(order: SubscriptionOrder, shop: Shop): Promise<string> {
-  const { state, key, problem } = await post(order, shop.office);
+  const { state, key, problem, ...admin } = await post(order, shop.office);
   // Only the office knows the items that the invoice omits. It keeps the order for a clerk.
   if (problem === 'itemsDiffer')
     throw new Error(
       `${order.reference} does not fit the other items of ${order.customer}: a key is either for floating seats, or for desktops that all get the same products. Use a subscription for each, and dismiss the waiting order.`,
     );
-  if (key !== undefined) await shop.deliverKey(key, order);
+  if (key !== undefined) await shop.deliverKey(key, order, admin);
   return `${order.reference} is ${state}.`;
 }

@@ -23,6 +23,8 @@ export class HostingVendor implements AsyncDisposable {
   officeUrl = 'http://127.0.0.1:0';
   address = 'tls://127.0.0.1:0';
   monitoringUrl = '';
+  /** The page for renewals in the next catalog. */
+  renewUrl: string | undefined;
   readonly #features: readonly object[];
   #addresses: readonly string[] = [];
   #generation = 1;
@@ -121,7 +123,11 @@ export class HostingVendor implements AsyncDisposable {
   writeCatalog(...addresses: readonly string[]): Promise<void> {
     this.#addresses = addresses;
     const products = { studio: { features: this.#features } };
-    const catalog = { vendor: 'acme', hosting: { addresses, generation: this.#generation }, products };
+    const catalog = {
+      vendor: 'acme',
+      hosting: { addresses, generation: this.#generation, renew: this.renewUrl },
+      products,
+    };
     return writeFile(`${this.office}/catalog.yaml`, JSON.stringify(catalog));
   }
 

@@ -1,8 +1,11 @@
+import { silentLogger } from '@lic/interfaces';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { expect, it } from 'vitest';
 import { HostedKeys } from '../../vendor-office/src/hosting/hosted-keys.ts';
 import { HostingDesk } from '../../vendor-office/src/hosting/hosting-desk.ts';
+import { FigureWriter, readSeatUse } from '../../vendor-office/src/hosting/seat-figures.ts';
 import { requestOf } from '../../vendor-office/src/testing/sales-office.ts';
+import { marksFolder } from './marks.ts';
 import { servedOffice } from './testing/served-office.ts';
 
 describePostgres('hosted seats in PostgreSQL', (cluster) => {
@@ -27,5 +30,22 @@ describePostgres('hosted seats in PostgreSQL', (cluster) => {
       expect(answer.license).toContain('compare');
     }
     expect(answers.filter(({ isFirstStart }) => isFirstStart)).toHaveLength(1);
+  });
+
+  it('keep the newest figures of several services, and leave no mark for them', async () => {
+    const serve = await servedOffice(await cluster().createDatabase());
+    const { store } = (await serve()).activations.office;
+    const other = (await serve()).activations.office.store;
+    const marks = await store.list(marksFolder);
+    const label = 'a'.repeat(20);
+    await Promise.all(
+      [4, 3, 2, 1].map((inUse) => {
+        const writer = new FigureWriter(inUse % 2 === 0 ? store : other, silentLogger);
+        writer.offer(label, { atMs: inUse, features: [{ feature: 'compare', licensed: 5, inUse, days: [] }] });
+        return writer.idle();
+      }),
+    );
+    expect((await readSeatUse(other, label))?.features).toMatchObject([{ inUse: 4 }]);
+    expect(await store.list(marksFolder)).toEqual(marks);
   });
 });

@@ -126,6 +126,19 @@ export class PostgresStore extends OfficeStore {
     return this.#database.transaction(() => this.#database.guard().then(put));
   }
 
+  /** It leaves no mark, because a failover that loses only such writes must stop no service. */
+  override reviseExpendable(
+    document: string,
+    revise: (contents: Buffer | undefined) => string | undefined,
+  ): Promise<void> {
+    return this.#database.transaction(async () => {
+      await this.#lock({ customers: [], mentioning: [document] });
+      await this.#database.guard();
+      const contents = revise(await this.read(document));
+      if (contents !== undefined) await putDocument(this.#database, document, contents);
+    });
+  }
+
   async list(folder: string): Promise<string[]> {
     const text = 'select name from lic_documents where folder = $1 order by name';
     return (await this.#database.read<{ name: string }>(text, folder)).map(({ name }) => name);

@@ -20,6 +20,7 @@ export {
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
 export { OfficeDirectory } from './directory/office-directory.ts';
+export type { AdminAccess } from './hosting/first-administrator.ts';
 export { parseLicenseKey } from './input/license-key.ts';
 export type { Order } from './input/order.ts';
 export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, requestBytesMax } from './input/request.ts';

@@ -33,7 +33,7 @@ export async function serveShop({ mayReduce = false } = {}) {
     secret: 'whsec_test',
     office: { url: listener.address.replace(/^ws/, 'http'), token: await clerk.newToken({ mayReduce }) },
     links: new Map<string, string>(),
-    deliverKey: (key, { email }) => void mails.push(`${email} ${key}`),
+    deliverKey: (key, { email }, admin) => void mails.push([email, key, ...Object.values(admin)].join(' ')),
   };
   return {
     office,

@@ -28,7 +28,10 @@ const featureFiguresSchema = z.object({
 });
 
 /** A hosted customer's use of its seats at one time. */
-export const hostedFiguresSchema = z.object({ atMs: z.int(), features: z.array(featureFiguresSchema).max(500) });
+export const hostedFiguresSchema = z.object({
+  atMs: z.int().min(0).max(8.64e15),
+  features: z.array(featureFiguresSchema).max(500),
+});
 /** See {@link hostedFiguresSchema}. */
 export type HostedFigures = z.infer<typeof hostedFiguresSchema>;
 
@@ -45,7 +48,10 @@ export const hostingPull = {
       .regex(/^[\w-]{16,64}$/, 'expected a random id in base64url')
       .optional()
       .describe('sent by a process that has no log of this customer, and kept for its repeats'),
-    figures: hostedFiguresSchema.optional().describe("sent by the process that has run the customer's server"),
+    figures: hostedFiguresSchema
+      .optional()
+      .catch(undefined)
+      .describe("sent by the process that has run the customer's server; invalid ones count as absent"),
     closedFor: z
       .string()
       .max(64)

@@ -16,6 +16,9 @@ export interface AdminAccess {
   readonly consoleUrl?: string;
 }
 
+/** The command that opens the console of a customer who has no `consoleUrl`. */
+export const consoleCommand = 'lic console';
+
 /** The present secret. It is derived from the sale, or from the entry that has replaced it, and is stored nowhere. */
 export function firstAdminSecretOf(sale: HostedSale, secret: Secret): string {
   return secret.adminSecret(`${sale.label} ${lastReplacementOf(sale)?.nonce ?? keyOf(sale.start)}`);

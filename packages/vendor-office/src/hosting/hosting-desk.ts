@@ -16,11 +16,13 @@ import { FileReplacement } from './file-replacement.ts';
 import { firstAdminKeyOf } from './first-administrator.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { accessIdOf, type HostedSale, isHostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
+import { FigureWriter } from './seat-figures.ts';
 
 /** Answers the pulls of the vendor's hosting processes. */
 export class HostingDesk {
   readonly #context: ServiceContext;
   readonly #replacement: FileReplacement;
+  readonly #figures: FigureWriter;
   /** The customer of each label that was found, which saves a search of the index. */
   readonly #customers = new Map<string, string>();
   /** The hash of the token that the last call of {@link authenticate} expected. */
@@ -29,11 +31,12 @@ export class HostingDesk {
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#replacement = new FileReplacement(context);
+    this.#figures = new FigureWriter(context.office.store, context.logger);
   }
 
   /** Ends the work that pulls have started in the background. */
-  close(): Promise<void> {
-    return this.#replacement.close();
+  async close(): Promise<void> {
+    await Promise.all([this.#replacement.close(), this.#figures.close()]);
   }
 
   /** Returns the hosting secret in force, if this is its pull token. Throws `UNAUTHORIZED`. */
@@ -56,7 +59,7 @@ export class HostingDesk {
 
   /**
    * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, and
-   * once after the hosting secret was replaced.
+   * once after the hosting secret was replaced. Its figures are stored in the background.
    *
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
@@ -68,6 +71,7 @@ export class HostingDesk {
     const at = await reachedNow(office.store);
     const sale = await this.#withFileFor(await this.#find(label), identity, at);
     this.#replacement.ensure(secret);
+    if (body.figures !== undefined) this.#figures.offer(label, body.figures);
     const file = sequenceNumberOf(sale.history.licenses);
     const { hosting, page } = await office.catalog();
     const renewUrl = hosting?.renew ?? page?.renew;

@@ -18,3 +18,12 @@ export const hostedRecordSchema = z.object({
 
 export type KeyRequest = z.infer<typeof keyRequestSchema>;
 export type HostedRecord = z.infer<typeof hostedRecordSchema>;
+
+/** The fields that accompany the license key of hosted seats. */
+export const adminAccessFields = {
+  adminSecret: z
+    .string()
+    .optional()
+    .describe("Hosted seats: the secret of the customer's first administrator. Its users must not get it."),
+  consoleUrl: z.string().optional().describe("Hosted seats whose address has a *: the customer's console."),
+};

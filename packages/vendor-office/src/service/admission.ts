@@ -4,6 +4,8 @@ import { type Clock, ConcurrencyLimiter, LowPriorityScheduler, limits, type Rate
 /** The limits of the vendor's service. A whole company may activate at once from one address. */
 export const serviceLimits = {
   bodyBytesMax: 65_536,
+  /** The largest body of a hosting process's pull, whose figures may have 30 days of 500 features. */
+  pullBytesMax: 1_048_576,
   /** The rate limit for each address. */
   rate: { perSecond: 20, burst: 500 },
   /** The rate limit for each address of a hosting process, which pulls for thousands of customers. */

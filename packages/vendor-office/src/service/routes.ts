@@ -15,6 +15,7 @@ import { serverCalls } from '../servers/messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
 import type { Shop } from '../shop/shop.ts';
 import { shopAnswerSchema, shopOrderSchema } from '../shop/shop-order.ts';
+import { serviceLimits } from './admission.ts';
 import { bearerToken, checkBody, parseJson, readBody } from './body.ts';
 import type { Refusal } from './refusals.ts';
 
@@ -95,7 +96,8 @@ export function hostingRoute(desk: HostingDesk): Route {
     caller: 'hosting',
     async respond(exchange) {
       const secret = await desk.authenticate(bearerToken(exchange));
-      return Response.json(await desk.pull(checkBody(hostingPull.body, parseJson(await readBody(exchange))), secret));
+      const body = parseJson(await readBody(exchange, serviceLimits.pullBytesMax));
+      return Response.json(await desk.pull(checkBody(hostingPull.body, body), secret));
     },
   };
 }

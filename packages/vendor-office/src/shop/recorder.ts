@@ -1,4 +1,5 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
+import { type AdminAccess, adminAccessOf } from '../hosting/first-administrator.ts';
 import type { Order } from '../input/order.ts';
 import { withEntries } from '../journal/with-entries.ts';
 import { Restores } from '../lifecycle/restores.ts';
@@ -56,14 +57,22 @@ export class Recorder {
     return changeFor(planned, customer, { ...options, store, signer });
   }
 
-  /** The key that a customer has after these lines, and its own line if it is new. Throws `OFFICE_SECRET_MISSING`. */
+  /**
+   * The key that a customer has after these lines, with what a hosted customer's administrator gets, and the key's own
+   * line if it is new. Throws `OFFICE_SECRET_MISSING`.
+   */
   async keyAfter(
     { entries }: Lines,
     { name, customer, by }: { readonly name: string; readonly customer: ShopCustomer } & Decider,
-  ): Promise<OfficeChange<string | undefined>> {
+  ): Promise<OfficeChange<({ readonly key: string } & AdminAccess) | undefined>> {
     const sale = saleIn(withEntries(customer.journal, entries), name);
     // A clerk may have replaced the sale with a single seat, which has no key.
     if (sale.kind === undefined) return { entries: [], result: undefined };
-    return keyChange(sale, { store: this.#office.store, secret: await Secret.load(this.#office), by });
+    const secret = await Secret.load(this.#office);
+    const { entries: keyEntries, result: key } = keyChange(sale, { store: this.#office.store, secret, by });
+    if (sale.kind !== 'hosted') return { entries: keyEntries, result: { key } };
+    // A new sale gets its label with its key.
+    const labelled = saleIn(withEntries(customer.journal, [...entries, ...keyEntries]), name);
+    return { entries: keyEntries, result: { key, ...adminAccessOf(labelled, secret, await this.#office.catalog()) } };
   }
 }

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { licenseLimits } from '@lic/core';
 import * as z from 'zod';
 import { emailSchema } from '../customers/emails.ts';
+import { adminAccessFields } from '../hosting/messages.ts';
 import { termSchema } from '../input/calendar.ts';
 import { nameSchema } from '../input/catalog.ts';
 import { licenseeSchema } from '../input/order.ts';
@@ -91,6 +92,7 @@ function itemsAddUp(period: Pick<Payment, 'products' | 'machines' | 'items'>): b
 export const shopAnswerSchema = z.object({
   state: z.enum(['recorded', 'waiting', 'ignored']),
   key: z.string().optional(),
+  ...adminAccessFields,
   problem: z
     .literal('itemsDiffer')
     .optional()
@@ -104,8 +106,8 @@ export type ShopOrderOf<Type extends ShopOrder['type']> = Extract<ShopOrder, { t
 /**
  * The outcome of a {@link ShopOrder}: `recorded`, `waiting` or `ignored`.
  *
- * A sale, or the period that has made one, also has its license `key`. An order is ignored if it was dismissed, or later orders have overtaken
- * it.
+ * A sale, or the period that has made one, also has its license `key`, and for hosted seats `adminSecret` and any
+ * `consoleUrl`. An order is ignored if it was dismissed, or later orders have overtaken it.
  */
 export type ShopAnswer = z.infer<typeof shopAnswerSchema>;
 

@@ -172,7 +172,7 @@ export class Shop {
     return {
       ...lines,
       entries: [...lines.entries, ...(key?.entries ?? [])],
-      result: key?.result === undefined ? outcome : { ...outcome, answer: { ...outcome.answer, key: key.result } },
+      result: { ...outcome, answer: { ...outcome.answer, ...key?.result } },
       afterwards: async () => {
         await lines.afterwards?.();
         await this.#updateDocuments(task, outcome);

@@ -1,11 +1,13 @@
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import type { CustomerRecord } from '../customers/customer-record.ts';
+import { consoleCommand } from '../hosting/first-administrator.ts';
 import { describeMachines } from '../issuing/plan-text.ts';
 import type { Sale } from '../sales/sale.ts';
 import type { CallResult } from '../staff/calls.ts';
 import { history } from './history.ts';
 import { badge, button, card, day, form, notice, products, table, urlOf } from './parts.ts';
+import { seatUseCard } from './seat-use.ts';
 import type { Content, View, Visit } from './visit.ts';
 import { waitingCard } from './waiting.ts';
 
@@ -18,12 +20,16 @@ const outcomes = new Map([
   ['cancel', 'The license is cancelled. Files that were already sent work until they end.'],
   ['release', 'The machine is released.'],
   ['replace-key', 'The key is replaced. Show the new one, and send it to the customer.'],
+  [
+    'replace-secret',
+    "The administrator's secret is replaced. Show the new one, and send it only to the administrator.",
+  ],
   ['email', 'The e-mail address is saved.'],
   ['erase', 'The e-mail address is erased.'],
 ]);
 
-/** Shows a customer. `key` is the license key, if the clerk has asked for it. */
-export async function customerView(visit: Visit, key?: string): Promise<View> {
+/** Shows a customer. `secrets` has the license key, if the clerk has asked for it. */
+export async function customerView(visit: Visit, secrets?: CallResult<'key'>): Promise<View> {
   const { customer = '', done = '' } = visit.fields;
   const shown = await visit.call('customer', { customer });
   const { record, sale, replacedServers = [] } = shown;
@@ -37,17 +43,31 @@ export async function customerView(visit: Visit, key?: string): Promise<View> {
     actions: visit.may('issue') && orderLinks(record),
     body: [
       outcomes.has(outcome) && notice('good', outcomes.get(outcome)),
-      key !== undefined && notice('good', html`The license key is <b><code>${key}</code></b>`),
+      secrets !== undefined && secretNotices(secrets),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
       sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
       replacedServers.map((server) => notice('warning', inWords({ code: 'replacedServerPulls', ...server }, 'page'))),
       await waitingCard(visit),
       html`<div class="columns">${holdings(shown)}${support(shown, visit)}</div>`,
+      record.isHosted === true && seatUseCard(shown.seatUse),
       sale?.kind === 'desktops' && machines(sale, visit),
       record.isHosted !== true && servers.length > 0 && card('Servers', table(['Rank', 'Server', 'Address'], servers)),
       history(record, visit),
     ],
   };
+}
+
+function secretNotices({ key, adminSecret, consoleUrl }: CallResult<'key'>): Content {
+  const keyNotice = notice('good', html`The license key is <b><code>${key}</code></b>`);
+  if (adminSecret === undefined) return keyNotice;
+  const lines = [
+    html`The administrator's secret is <b><code>${adminSecret}</code></b>\n`,
+    "Send it only to the customer's administrator, who ",
+    consoleUrl === undefined
+      ? html`opens the console with <code>${consoleCommand}</code>`
+      : html`signs in with it at <code>${consoleUrl}</code>`,
+  ];
+  return [keyNotice, notice('good', lines)];
 }
 
 /** The orders that suit the customer's state. */
@@ -81,13 +101,17 @@ function support({ record, email }: CallResult<'customer'>, { may }: Visit): Con
   const { customer, sale, hostId, trialDays } = record;
   const field = html`<label>E-mail address <input inputmode="email" name="email" value="${email}" autocomplete="off"></label><button>Save</button>`;
   const hasKey = trialDays === undefined && hostId === undefined;
+  const isHosted = record.isHosted === true;
   const buttons = [
-    hasKey && may('key') && button('Show the key', 'key', { customer }),
+    hasKey && may('key') && button(isHosted ? 'Show the key and the secret' : 'Show the key', 'key', { customer }),
     hasKey && may('replaceKey') && button('Replace the key', 'replace-key', { customer }),
+    isHosted &&
+      may('replaceAdminSecret') &&
+      button("Replace the administrator's secret", 'replace-secret', { customer }),
     // The key of a single seat takes an order.
     !hasKey && trialDays === undefined && may('sell') && button('Give a key', 'give-key', { customer }),
     sale === undefined &&
-      record.isHosted !== true &&
+      !isHosted &&
       record.state !== 'cancelled' &&
       may('lastFile') &&
       button('Download the latest file', 'file', { customer }),

@@ -1,6 +1,7 @@
 import type { HttpExchange } from '@lic/interfaces';
 import { html } from 'hono/html';
 import { hasLicenseKey } from '../input/license-key.ts';
+import { adminSecretPrefix } from '../lifecycle/secret.ts';
 import { assertMayCall, type CallName, type CallResult, staffCalls } from '../staff/calls.ts';
 import { type Clerk, hasRole } from '../staff/roles.ts';
 import { allCustomers, find, searchState } from './customer-lists.ts';
@@ -55,7 +56,7 @@ const forms: Readonly<Record<string, Handler>> = {
 };
 
 /** The forms that ask a question, and change something only once it is confirmed. */
-const questions = ['/release', '/replace-key', '/give-key', '/dismiss', '/approve-all'];
+const questions = ['/release', '/replace-key', '/replace-secret', '/give-key', '/dismiss', '/approve-all'];
 
 /** Whether a form only shows something, so that a browser may request its view again and again. */
 function isRepeatable(path: string, { step, confirmed }: Fields): boolean {
@@ -106,7 +107,8 @@ export class StaffPage {
 
   async #show(path: string, state: ViewState, visit: Visit): Promise<View | Response> {
     const text = await this.#options.states.encode(state, { clerk: visit.clerk, path });
-    const fitsUrl = text.length <= stateCharsMax && !Object.values(state.fields).some((one = '') => hasLicenseKey(one));
+    const hasSecret = (field = ''): boolean => hasLicenseKey(field) || field.includes(adminSecretPrefix);
+    const fitsUrl = text.length <= stateCharsMax && !Object.values(state.fields).some(hasSecret);
     // An order that is too long, or has a key in a field, still gets its view. Only going back to it posts it again.
     if (!fitsUrl) return answerForm(path, { ...visit, ...state });
     return redirect(urlOf(`.${path}`, { state: text }));

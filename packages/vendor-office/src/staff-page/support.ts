@@ -8,7 +8,7 @@ import type { Handler } from './visit.ts';
 export const supportForms: Readonly<Record<string, Handler>> = {
   async '/key'(visit) {
     const { customer = '' } = visit.fields;
-    return customerView(visit, (await visit.call('key', { customer })).key);
+    return customerView(visit, await visit.call('key', { customer }));
   },
 
   async '/give-key'(visit) {
@@ -33,6 +33,18 @@ export const supportForms: Readonly<Record<string, Handler>> = {
     }
     await call('replaceKey', { customer });
     return redirect(urlOf('customer', { customer, done: 'replace-key' }));
+  },
+
+  async '/replace-secret'({ call, fields: { customer = '', confirmed } }) {
+    if (confirmed === undefined) {
+      const text = `The present secret of the first administrator of ${customer} will stop working within ten minutes. The license key and the other administrators stay. Make sure that the request comes from the customer's administrator, since every user knows the key.`;
+      return question("Replace the administrator's secret", text, {
+        fields: { customer },
+        back: urlOf('customer', { customer }),
+      });
+    }
+    await call('replaceAdminSecret', { customer });
+    return redirect(urlOf('customer', { customer, done: 'replace-secret' }));
   },
 
   async '/release'({ call, fields: { customer = '', machine = '', confirmed } }) {

@@ -35,7 +35,7 @@ it('lets each role make its calls and no others, and reads no body before that',
       'overview',
       'customerPage',
     ],
-    support: ['lastFile', 'key', 'replaceKey', 'release', 'setEmail'],
+    support: ['lastFile', 'key', 'replaceKey', 'adminSecret', 'replaceAdminSecret', 'release', 'setEmail'],
     sales: ['planUpdates', 'update', 'plan', 'find', 'issue', 'sell', 'acceptOrder', 'dismissOrder', 'statement'],
     admin: names,
   };

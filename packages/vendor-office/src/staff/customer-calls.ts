@@ -4,6 +4,9 @@ import * as z from 'zod';
 import { refusal } from '../causes/cause.ts';
 import { Emails, emailSchema } from '../customers/emails.ts';
 import { revocationSchema } from '../customers/revocations.ts';
+import type { AdminAccess } from '../hosting/first-administrator.ts';
+import { adminAccessFields } from '../hosting/messages.ts';
+import { readSeatUse, seatUseSchema } from '../hosting/seat-figures.ts';
 import { unknownCustomer } from '../journal/journal.ts';
 import { wholeTermFile } from '../sales/machine-file.ts';
 import { saleSchema } from '../sales/messages.ts';
@@ -23,8 +26,10 @@ const keyCall = {
   role: 'support',
   isChange: true,
   input: keyInputSchema,
-  answer: z.object({ key: z.string() }),
+  answer: z.object({ key: z.string(), ...adminAccessFields }),
 } as const;
+
+const adminSecretCall = { role: 'support', input: named, answer: z.object(adminAccessFields) } as const;
 
 /** The calls that show customers, and look after their keys, machines and statements. */
 export const customerCalls = {
@@ -47,6 +52,7 @@ export const customerCalls = {
       record: objectOfType('CustomerRecord'),
       sale: saleSchema.optional(),
       email: z.string().optional(),
+      seatUse: seatUseSchema.optional().describe('The use of hosted seats, once a process has reported it.'),
       replacedServers: z.array(pullingServerSchema).optional().describe('The replaced servers that still pull.'),
     }),
     async run({ customer }, { office }) {
@@ -54,11 +60,13 @@ export const customerCalls = {
       const email = await new Emails(office.store).get(customer);
       const isByKey = record.sale !== undefined || record.isHosted === true;
       const sale = isByKey ? await new Sales(office).sale(customer) : undefined;
+      const seatUse = sale?.label === undefined ? undefined : await readSeatUse(office.store, sale.label);
       const replacedServers = await new ReplacedServers(office.store).pulling(record);
       return {
         record,
         sale,
         ...(email !== undefined && { email }),
+        ...(seatUse !== undefined && { seatUse }),
         ...(replacedServers.length > 0 && { replacedServers }),
       };
     },
@@ -104,6 +112,18 @@ export const customerCalls = {
     ...keyCall,
     summary: "Replace a customer's license key",
     run: (input, context) => licenseKey(input, context, { replace: true }),
+  }),
+  adminSecret: call({
+    ...adminSecretCall,
+    summary: "Show the secret of a hosted customer's first administrator",
+    run: ({ customer }, { office }) => new Sales(office).adminSecret(customer),
+  }),
+  replaceAdminSecret: call({
+    ...adminSecretCall,
+    summary: "Replace the secret of a hosted customer's first administrator",
+    isChange: true,
+    run: ({ customer }, { office, clerk }) =>
+      new Sales(office).adminSecret(customer, { replace: true, by: clerk.name }),
   }),
   release: call({
     summary: "Release a desktop's place, by its name or id",
@@ -181,10 +201,12 @@ async function licenseKey(
   { customer, confirmed }: z.infer<typeof keyInputSchema>,
   context: CallContext,
   { replace }: { readonly replace: boolean },
-): Promise<{ key: string }> {
-  const { hostId, trialDays } = await context.office.customer(customer);
+): Promise<{ key: string } & AdminAccess> {
+  const { hostId, trialDays, isHosted } = await context.office.customer(customer);
   if (hostId !== undefined && trialDays === undefined && confirmed !== true)
     throw refusal({ code: 'seatHasNoKey', customer }, 'USAGE');
+  const sales = new Sales(context.office);
   // The key of a single seat takes an order, and so the role for one.
-  return { key: await new Sales(context.office).key(customer, { ...optionsFor(context), replace }) };
+  const key = await sales.key(customer, { ...optionsFor(context), replace });
+  return isHosted === true ? { key, ...(await sales.adminSecret(customer)) } : { key };
 }

@@ -16,6 +16,8 @@ export const folders = {
   firstFiles: '.lic/first-files',
   /** The id of each hosted server's first start, by its label. */
   firstStarts: '.lic/first-starts',
+  /** The last figures of each hosted server, by its label. */
+  figures: '.lic/figures',
   health: '.lic/health',
   registrations: '.lic/registrations',
   serverRequests: '.lic/server-requests',
@@ -40,7 +42,11 @@ export async function readJson<Value>(
   document: string,
   schema: z.ZodType<Value>,
 ): Promise<Value | undefined> {
-  const contents = await store.read(document);
+  return parseJsonDocument(await store.read(document), schema);
+}
+
+/** Parses the contents of a document in JSON. A damaged one counts as missing. */
+export function parseJsonDocument<Value>(contents: Buffer | undefined, schema: z.ZodType<Value>): Value | undefined {
   try {
     return contents && schema.parse(JSON.parse(contents.toString()));
   } catch {

@@ -244,6 +244,17 @@ export abstract class OfficeStore implements AsyncDisposable {
     return this.change(async (journal) => ({ entries: [], result: await work(journal) }), { customers });
   }
 
+  /**
+   * Replaces a document that may be lost without harm, so that a store need not treat its loss as a restore. `revise` gets
+   * the present contents, and returns the new ones, or undefined to keep them. Revisions of one document take turns.
+   */
+  reviseExpendable(document: string, revise: (contents: Buffer | undefined) => string | undefined): Promise<void> {
+    return this.exclusively(async () => {
+      const contents = revise(await this.read(document));
+      if (contents !== undefined) await this.write(document, contents);
+    });
+  }
+
   /** Reads a file that an entry of the journal names. */
   async readFile(file: string): Promise<string> {
     const contents = await this.read(file);

@@ -199,6 +199,12 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--yes', "turn a single seat into a sale for one desktop, which can't be undone")
     .option('--json', 'one line of JSON')
     .action(runs(sales, 'key'));
+  withOfficeOption(commands.command('admin-secret <customer>'))
+    .description("print the secret of a hosted customer's first administrator")
+    .option('--replace', 'make a new secret; the old one stops working, but the license key stays')
+    .addOption(secretOption())
+    .option('--json', 'one line of JSON')
+    .action(runs(sales, 'adminSecret'));
   withOfficeOption(commands.command('update <product>'))
     .description("give all holders of a product today's edition, after a preview")
     .option('--seats <which>', 'the seats to update: permanent, subscription, rented or all', term)

@@ -92,7 +92,7 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
   if ((ending ?? revoked) !== undefined)
     throw usageError('--ending and --revoked are for all customers. Leave out the name.');
   const shown = await desk.call('customer', { customer: name });
-  const { record, sale, email, replacedServers } = shown;
+  const { record, sale, email, seatUse, replacedServers } = shown;
   if (out !== undefined) {
     if (record.state === 'cancelled') throw usageError(`${name} is cancelled, so there is no file to send.`);
     const { text } = await desk.call('lastFile', { customer: name });
@@ -105,6 +105,7 @@ async function showOne(desk: Desk, name: string, options: CustomersOptions): Pro
         ...record,
         email,
         label: sale?.label,
+        seatUse,
         machines: sale?.machines,
         needsApproval: sale?.needsApproval,
         replacedServers,
@@ -128,7 +129,24 @@ function printMachines(machines: Sale['machines']): void {
   print('');
 }
 
-function printRecord({ record, sale, email, replacedServers = [] }: CallResult<'customer'>): void {
+function printSeatUse(use: CallResult<'customer'>['seatUse']): void {
+  if (use === undefined) {
+    print('The hosted server has reported no use yet.\n');
+    return;
+  }
+  printTable(
+    ['FEATURE', 'IN USE', 'PEAK IN 30 DAYS', 'DENIALS IN 30 DAYS'],
+    use.features.map(({ feature, licensed, inUse, peak, denials }) => [
+      plain(feature),
+      `${inUse} of ${licensed}`,
+      String(peak),
+      String(denials),
+    ]),
+  );
+  print(`As of ${use.at.slice(0, 16).replace('T', ' ')} UTC. The hosted server reports changes within ten minutes.\n`);
+}
+
+function printRecord({ record, sale, email, seatUse, replacedServers = [] }: CallResult<'customer'>): void {
   const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId } = record;
   const machines = describeMachines(record);
   const ownMachines = servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`);
@@ -148,6 +166,7 @@ function printRecord({ record, sale, email, replacedServers = [] }: CallResult<'
     for (const [at, line] of lines.entries()) print(plain(`${(at === 0 ? label : '').padEnd(11)}${line}`));
   print('');
   if (sale !== undefined && sale.machines.length > 0) printMachines(sale.machines);
+  if (record.isHosted === true) printSeatUse(seatUse);
   printHistory(record);
 }
 

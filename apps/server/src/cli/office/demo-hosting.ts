@@ -11,6 +11,8 @@ import { openHostingService } from '../hosting/hosting-service.ts';
 interface DemoHosting extends AsyncDisposable {
   /** The license key of its customer. */
   readonly hostedKey: string;
+  /** The secret of that customer's first administrator. */
+  readonly adminSecret: string | undefined;
 }
 
 /** Starts a hosting process beside a demo's office, whose service is at `officeUrl`, and sells hosted seats on it. */
@@ -31,8 +33,8 @@ export async function hostDemo(office: Office, officeUrl: string, logger: Logger
   try {
     await hostAt(service.address);
     const sale = { customer: 'yachts', licensee: 'Example Yachts', products: { studio: 2 }, for: '1y', hosted: true };
-    const { key } = await new Sales(office).sell(sale);
-    return { hostedKey: key, [Symbol.asyncDispose]: () => service[Symbol.asyncDispose]() };
+    const { key, adminSecret } = await new Sales(office).sell(sale);
+    return { hostedKey: key, adminSecret, [Symbol.asyncDispose]: () => service[Symbol.asyncDispose]() };
   } catch (error) {
     await service[Symbol.asyncDispose]();
     throw error;

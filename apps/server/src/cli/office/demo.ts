@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ed25519Scheme } from '@lic/core';
 import { Office } from '@lic/vendor';
-import { type CallContext, fillDemo, roles, runCall } from '@lic/vendor/internal';
+import { type CallContext, consoleCommand, fillDemo, roles, runCall } from '@lic/vendor/internal';
 
 /** What somebody needs to try a demo's office. */
 export interface DemoAccess {
@@ -13,6 +13,8 @@ export interface DemoAccess {
   readonly licenseKey: string;
   /** A key for hosted seats, once their process runs. */
   readonly hostedKey?: string | undefined;
+  /** The secret of their first administrator. */
+  readonly adminSecret?: string | undefined;
 }
 
 /** Makes an office with sample customers, and its key, in a directory that is removed when the process exits. */
@@ -35,7 +37,7 @@ export async function makeDemo(): Promise<{ office: string; keyFile: string; acc
 }
 
 /** The instructions that follow the service's URLs. */
-export function demoText({ tokens, licenseKey, hostedKey }: DemoAccess): string {
+export function demoText({ tokens, licenseKey, hostedKey, adminSecret }: DemoAccess): string {
   const { shop, ...staff } = tokens;
   return [
     "\nOpen the staff's URL in a browser, and sign in with the token of a role:",
@@ -43,6 +45,8 @@ export function demoText({ tokens, licenseKey, hostedKey }: DemoAccess): string 
     `\nThe shop's token is ${shop}`,
     `A customer's license key is ${licenseKey}`,
     `A key for two hosted seats is ${hostedKey}`,
+    `Their administrator's secret is ${adminSecret}`,
+    `Their console opens with ${consoleCommand}`,
     '\nCtrl-C stops the demo, and removes its office.',
   ].join('\n');
 }

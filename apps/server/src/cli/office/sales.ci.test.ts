@@ -102,9 +102,13 @@ it('a clerk writes the hosting secret, and sells hosted seats', async () => {
   expect(await clerk(`office hosting-secret -o ${path}`)).not.toContain('exit');
   expect(readFileSync(path, 'utf8')).toBe(secret);
 
-  expect(await clerk('sell team --product studio=5 --for 1y --hosted')).toMatch(
-    /that you host.*any number of machines/s,
-  );
+  const sold = await clerk('sell team --product studio=5 --for 1y --hosted');
+  expect(sold).toMatch(/that you host.*any number of machines.*Console: .*lic console/s);
+  const [, adminSecret = 'none'] = /Administrator's secret: (\S+)/.exec(sold) ?? [];
+  expect(await clerk('office admin-secret team')).toContain(`${adminSecret}\n`);
+  const replaced = await clerk('office admin-secret team --replace');
+  expect(replaced).toMatch(/^lic-admin-.*The old secret stops working/s);
+  expect(replaced).not.toContain(adminSecret);
   expect(await clerk('issue team --renew 1y')).toContain('the hosted server gets it');
   expect(await clerk('customers team')).toMatch(/Runs on +a server that you host\nLabel +\w{20}\n/);
   expect(await clerk('office key team --replace')).toContain('Every machine needs the new key');

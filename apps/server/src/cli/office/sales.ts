@@ -1,4 +1,4 @@
-import type { CallInput } from '@lic/vendor/internal';
+import { type CallInput, type CallResult, consoleCommand } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -34,7 +34,19 @@ export async function sell(customer: string, options: SellOptions): Promise<numb
   if (plan === undefined) print(`This reference was sold at ${entry.at}. Nothing new was recorded.`);
   print(`License key: ${sold.key}`);
   print(nextStepAfter(order));
+  printAdminAccess(sold);
   return 0;
+}
+
+/** Prints what a hosted customer's first administrator gets. Prints nothing for another sale. */
+export function printAdminAccess({
+  adminSecret,
+  consoleUrl,
+}: CallResult<'adminSecret'> | CallResult<'acceptOrder'>): void {
+  if (adminSecret === undefined) return;
+  print(`\nAdministrator's secret: ${adminSecret}`);
+  print(`Console: ${consoleUrl ?? consoleCommand}`);
+  print("Send the secret only to the customer's administrator, who signs in with it.");
 }
 
 function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
@@ -55,8 +67,8 @@ export interface KeyOptions extends SecretOptions {
 /** `lic office key CUSTOMER`. */
 export async function key(customer: string, { office, secret, replace, yes, json }: KeyOptions): Promise<number> {
   await using desk = await openDesk({ office, secret });
-  const { key: text } = await desk.call(replace === true ? 'replaceKey' : 'key', { customer, confirmed: yes });
-  print(json === true ? JSON.stringify({ ok: true, customer, key: text }) : text);
+  const secrets = await desk.call(replace === true ? 'replaceKey' : 'key', { customer, confirmed: yes });
+  print(json === true ? JSON.stringify({ ok: true, customer, ...secrets }) : secrets.key);
   if (replace !== true) return 0;
   const { record } = await desk.call('customer', { customer });
   printError(
@@ -64,6 +76,18 @@ export async function key(customer: string, { office, secret, replace, yes, json
       ? 'The old key no longer works, and its connections close within ten minutes. Every machine needs the new key.'
       : `The old key no longer works. Machines that it has activated go on: see lic customers ${customer}.`,
   );
+  return 0;
+}
+
+/** `lic office admin-secret CUSTOMER`. */
+export async function adminSecret(customer: string, options: Omit<KeyOptions, 'yes'>): Promise<number> {
+  const { office, secret, replace, json } = options;
+  await using desk = await openDesk({ office, secret });
+  const access = await desk.call(replace === true ? 'replaceAdminSecret' : 'adminSecret', { customer });
+  print(json === true ? JSON.stringify({ ok: true, customer, ...access }) : `${access.adminSecret}`);
+  if (json !== true) printError(`Console: ${access.consoleUrl ?? consoleCommand}`);
+  if (replace === true)
+    printError('The old secret stops working within ten minutes. The license key and the other administrators stay.');
   return 0;
 }
 

@@ -1,6 +1,5 @@
-import { createSecureContext } from 'node:tls';
 import type { LicenseSigner } from '@lic/core';
-import { errorMessage, type HttpHandler, type Logger } from '@lic/interfaces';
+import type { HttpHandler } from '@lic/interfaces';
 import { isLoopback } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
@@ -11,7 +10,7 @@ import { hostIn, isBindable } from '../../config/address.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
-import { readPem } from '../../files/read-file.ts';
+import { readCertificate, renewTls } from '../../keys/certificate-files.ts';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { backgroundOutput } from '../../output/background-output.ts';
 import { withPriority } from '../../output/journal.ts';
@@ -86,7 +85,7 @@ async function serveOffice(
   const hadTerminal = hasTerminal();
   process.on('SIGHUP', () => {
     if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
-    else if (hasTls) void renew(tls, options, logger);
+    else if (hasTls) void renewTls(tls, () => readTls(options), logger);
   });
   const listeners: { close(): Promise<void> }[] = [];
   const closeListeners = async (): Promise<void> =>
@@ -109,7 +108,7 @@ async function serveOffice(
   for (const answer of early) answer();
   early = undefined;
   await using hosting = demo && (await (await import('./demo-hosting.ts')).hostDemo(office, url, logger));
-  const access = demo && { ...demo.access, hostedKey: hosting?.hostedKey };
+  const access = demo && { ...demo.access, hostedKey: hosting?.hostedKey, adminSecret: hosting?.adminSecret };
   if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, url, staffUrl, ...access }));
   else announce(url, staffUrl, access);
   notifyReady(logger.warn);
@@ -152,24 +151,8 @@ async function signersOf({ key: keys = [], signer: commands = [] }: ServeOptions
   return signers;
 }
 
-async function readTls({ tlsCert, tlsKey }: ServeOptions): Promise<TlsSettings> {
-  if (tlsCert === undefined && tlsKey === undefined) return {};
-  if (tlsCert === undefined || tlsKey === undefined) throw usageError('--tls-cert and --tls-key need each other.');
+async function readTls(options: ServeOptions): Promise<TlsSettings> {
+  const certificate = await readCertificate(options);
   // The HTTP client of Windows 10 has no TLS 1.3.
-  const listen = { cert: await readPem(tlsCert), key: await readPem(tlsKey), minVersion: 'TLSv1.2' } as const;
-  try {
-    createSecureContext(listen);
-  } catch (error) {
-    throw usageError(`${tlsCert} and ${tlsKey} are not a certificate and its key in PEM: ${errorMessage(error)}`);
-  }
-  return { listen };
-}
-
-async function renew(tls: RenewableTls, options: ServeOptions, logger: Logger): Promise<void> {
-  try {
-    tls.renew(await asInvoker(() => readTls(options)));
-    logger.info('the certificate was reread');
-  } catch (error) {
-    logger.error('the old certificate stays in use', { reason: errorMessage(error) });
-  }
+  return { listen: certificate && { ...certificate, minVersion: 'TLSv1.2' } };
 }

@@ -4,6 +4,7 @@ import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { openDesk } from './desk.ts';
 import type { OfficeOptions, SecretOptions } from './open-office.ts';
+import { printAdminAccess } from './sales.ts';
 
 /** `lic office shop-token`. Standard output has only the token. */
 export async function shopToken({
@@ -66,6 +67,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
     : desk.call('acceptOrder', { customer, reference, digest }, signer));
   if (json) print(JSON.stringify({ ok: true, ...answer }));
   else print(`The order is ${answer.state}.${answer.key === undefined ? '' : ` Its key is ${answer.key}`}`);
+  if (!json) printAdminAccess(answer);
   return 0;
 }
 
