@@ -1,5 +1,6 @@
 import { type IncomingMessage, request } from 'node:http';
 import { request as requestWithTls } from 'node:https';
+import type { LookupFunction } from 'node:net';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 
@@ -11,6 +12,11 @@ export interface HttpRequest {
   readonly headers?: Readonly<Record<string, string>>;
   readonly ca?: Buffer;
   readonly localAddress?: string;
+  /** Finds the host's address. It is asked for one address only if `family` is given. */
+  readonly lookup?: LookupFunction;
+  readonly family?: 4;
+  /** The name in the TLS handshake. Default: that of the `Host` header. */
+  readonly servername?: string;
 }
 
 function open(url: string, { token, body, headers, ...options }: HttpRequest): Promise<IncomingMessage> {

@@ -20,6 +20,8 @@ export interface HttpApiOptions {
    * path.
    */
   readonly metrics?: () => Promise<string>;
+  /** Whether `/health` and `/ready` are served. Default: true. */
+  readonly hasProbes?: boolean;
   /** The files of a web page by their paths, such as `/` and `/page.js`. */
   readonly assets?: Readonly<Record<string, Asset>>;
 }
@@ -36,9 +38,9 @@ export function httpApi(options: HttpApiOptions): HttpApiFactory {
   };
 }
 
-function appOf(context: ApiContext, { version, metrics, assets = {} }: HttpApiOptions) {
+function appOf(context: ApiContext, { version, metrics, hasProbes = true, assets = {} }: HttpApiOptions) {
   const routes = [
-    ...probeRoutes(context),
+    ...(hasProbes ? probeRoutes(context) : []),
     ...(metrics === undefined ? [] : [metricsRoute(context, metrics)]),
     ...statusRoutes(context),
     ...seatRoutes(context),

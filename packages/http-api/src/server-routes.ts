@@ -1,4 +1,5 @@
 import { type StatusReport, statusReportSchema } from '@lic/protocol';
+import type { ApiAccess } from '@lic/protocol/api';
 import * as z from 'zod';
 import { accessOf, maySendToken, originsOf } from './access.ts';
 import { type Me, meSchema, probeSchema } from './answers.ts';
@@ -53,7 +54,12 @@ export function metricsRoute({ backend }: ApiContext, metrics: () => Promise<str
 export function statusRoutes(context: ApiContext): Route[] {
   const { backend } = context;
   const encoded = new WeakMap<StatusReport, Uint8Array>();
-  const feeds = { masked: new StatusFeed(context), full: new StatusFeed(context) };
+  const feeds = new WeakMap<object, Record<'masked' | 'full', StatusFeed>>();
+  const feedOf = ({ server = backend, caller }: ApiAccess): StatusFeed => {
+    const ofServer = feeds.get(server) ?? { masked: new StatusFeed(context), full: new StatusFeed(context) };
+    feeds.set(server, ofServer);
+    return caller.role === null ? ofServer.masked : ofServer.full;
+  };
   return [
     {
       method: 'get',
@@ -86,10 +92,9 @@ export function statusRoutes(context: ApiContext): Route[] {
       output: 'text/event-stream',
       async answer({ exchange }) {
         const access = await accessOf(backend, exchange);
-        const feed = access.caller.role === null ? feeds.masked : feeds.full;
         // Without the second header nginx holds events back.
         const headers = { 'content-type': 'text/event-stream', 'x-accel-buffering': 'no' };
-        return new Response(feed.stream(access), { headers });
+        return new Response(feedOf(access).stream(access), { headers });
       },
     },
   ];

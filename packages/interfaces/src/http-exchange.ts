@@ -27,6 +27,8 @@ export interface HttpExchange {
    * proxy has forwarded the request.
    */
   readonly isConfidential?: boolean | undefined;
+  /** The server's name in the TLS handshake of the connection (SNI), if the client has sent one. */
+  readonly tlsName?: string | undefined;
   /** The request method, such as `GET`. */
   readonly method: string;
   /** Path and query, as they were sent. */

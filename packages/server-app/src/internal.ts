@@ -1,2 +1,4 @@
 // Code that only lic's own packages use. It may change in any version.
+export { BearerKeys } from './admin/access/bearer-keys.ts';
+export { FailedAttempts } from './admin/access/failed-attempts.ts';
 export { acceptClock, type ClockDecision, clockAtStart, decideClock } from './cluster/clock/license-time.ts';

@@ -1,5 +1,8 @@
+import type { HostedFigures } from '@lic/core/internal';
 import type { Connection, Logger, Runtime } from '@lic/interfaces';
+import type { ApiAccess } from '@lic/protocol/api';
 import type { HostControls } from '@lic/server-app';
+import type { HostedReports } from '../reports/hosted-reports.ts';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 
 /** The load of a whole process, which no single server can see. `ServerHost` describes the two values. */
@@ -34,12 +37,20 @@ export interface CustomerServerOptions {
   readonly silentSinceMs?: number | undefined;
   /** Default: the server is alone in its process. */
   readonly load?: SharedLoad | undefined;
+  /** Sums up the usage record. Default: requests for reports fail with `NO_USAGE_RECORD`. */
+  readonly reports?: Pick<HostedReports, 'open'> | undefined;
   /** The highest ledger version that the server may use. Default: the highest that it knows. */
   readonly ledgerVersionMax?: number | undefined;
+  /** The customer moves out, so the server refuses clients everything but a backup. */
+  readonly isMovingOut?: boolean | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
   readonly beforeDenial: () => Promise<void>;
   /** Where the customer renews, according to the office's latest answer. */
   readonly renewUrl?: (() => string | undefined) | undefined;
+  /** The office's key of the first administrator. See {@link CustomerServer.installAdminKey}. */
+  readonly adminKey?: string | undefined;
+  /** Gives the process a chance to install a newer such key before one is refused. It resolves as `beforeDenial` does. */
+  readonly beforeUnknownKey?: (() => Promise<void>) | undefined;
   /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */
   readonly onIdle: () => void;
   /** Called when the server can't go on, as after damage to its log. The process then stops it. */
@@ -56,12 +67,20 @@ export interface CustomerServer {
   readonly longestHoldMs: number;
   /** Takes a connection whose access is proved. Its first frame must be the client's hello. */
   accept(connection: Connection): void;
+  /** Authenticates an HTTP caller, as `ApiBackend.access` does. The rules of the customer's connections apply to it. */
+  access(address: string, secret: string): Promise<ApiAccess>;
   /**
    * Installs a newer file of the vendor, without a confirmation. Resolves once it is in force. `vendorKeys` replace
    * those of the start.
    */
   installLicense(text: string, vendorKeys?: readonly string[]): Promise<void>;
-  /** Carries out an admin request for the vendor, such as adding the customer's first administrator. */
+  /** Makes this key that of the administrator `admin`, unless that was done before. A failure is logged. */
+  installAdminKey(key: string): Promise<void>;
+  /** Whether the ledger has an administrator with this public key. */
+  isAdministrator(publicKey: string): boolean;
+  /** The use of the seats, for the vendor. */
+  figures(): HostedFigures | undefined;
+  /** Carries out an admin request for the vendor. */
   readonly administer: HostControls['administer'];
   /** Closes the connections, and releases everything. Sessions stay in the log. Never rejects. */
   stop(): Promise<void>;

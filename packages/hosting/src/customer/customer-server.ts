@@ -1,11 +1,17 @@
 import { ed25519Scheme, ledgerVersions } from '@lic/core';
+import type { HostedFigures } from '@lic/core/internal';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
+import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 import { createServer, type HostControls, type Server, type ServerHost } from '@lic/server-app';
+import type { CustomerReports } from '../reports/hosted-reports.ts';
+import { AdministratorKeys } from './administrator-keys.ts';
+import { customerAccess } from './customer-access.ts';
 import { CustomerRules } from './customer-rules.ts';
 import type { CustomerServer, CustomerServerOptions } from './customer-server-contract.ts';
 import { InProcessTransport, inProcessAddress } from './in-process-transport.ts';
 import { decideOpening, type Opening } from './opening.ts';
+import { SeatFigures } from './seat-figures.ts';
 
 /** The default lease is five minutes, so that a short outage of the process or the internet stops nobody. */
 const settings = { leaseMs: 300_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
@@ -28,13 +34,21 @@ class RunningCustomer implements CustomerServer {
   readonly #options: CustomerServerOptions;
   readonly #transport: InProcessTransport;
   readonly #server: Server;
+  readonly #rules: CustomerRules;
+  /** The server sets it before it serves. */
+  #backend!: ApiBackend;
+  readonly #reports: CustomerReports | undefined;
   readonly #installs = new SerialQueue();
+  readonly #administrators: AdministratorKeys;
+  readonly #figures: SeatFigures;
+  /** The index at which the log ended when the server started. Unknown until a new entry is applied. */
+  #loadedIndex: number | undefined;
   readonly #controls: Promise<HostControls>;
   #settleStart!: { readonly resolve: (controls: HostControls) => void; readonly reject: (error: unknown) => void };
   /** What the server takes for its license file, and the keys that may have signed it. */
   #file: Pick<CustomerServerOptions, 'license' | 'vendorKeys'>;
   #phase: 'starting' | 'serving' | 'over' = 'starting';
-  /** The open connections and the vendor's requests in flight. Each keeps the server awake. */
+  /** The open connections, and the reports and the vendor's requests in flight. Each keeps the server awake. */
   #users = 0;
   #report: Timer | undefined;
 
@@ -45,6 +59,16 @@ class RunningCustomer implements CustomerServer {
     this.#controls = new Promise((resolve, reject) => {
       this.#settleStart = { resolve, reject };
     });
+    this.#reports = options.reports?.open({
+      usage: options.storage.usage,
+      logger: options.logger,
+      whileAwake: (work) => this.#whileAwake(work),
+    });
+    this.#rules = new CustomerRules(options.runtime, () => this.#server.inspect().ledger);
+    const { storage, logger } = options;
+    const ledger = () => this.#server.inspect().ledger;
+    this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
+    this.#figures = new SeatFigures({ storage, ledger });
     this.#server = this.#createServer(opening);
   }
 
@@ -67,12 +91,13 @@ class RunningCustomer implements CustomerServer {
     const limit = this.#options.runtime.setTimer(startMsMax, () =>
       reject(new LicError('NOT_READY', "The customer's server did not start in time.", { retryable: true })),
     );
-    this.#server
-      .start()
+    this.#figures
+      .load()
+      .then(() => (this.#phase === 'starting' ? this.#server.start() : undefined))
       .then(() => this.#server.joined)
       .catch(reject);
     try {
-      await this.#controls;
+      await this.#openDocuments(await this.#controls);
     } catch (error) {
       await this.stop();
       throw error;
@@ -83,10 +108,44 @@ class RunningCustomer implements CustomerServer {
     this.#changed();
   }
 
+  async #openDocuments({ administer }: HostControls): Promise<void> {
+    const { adminKey } = this.#options;
+    this.#loadedIndex ??= this.#appliedIndex;
+    await this.#figures.opened(this.#loadedIndex);
+    await this.#administrators.open(this.#loadedIndex);
+    if (adminKey !== undefined) await this.#administrators.install(adminKey, administer);
+  }
+
+  get #appliedIndex(): number {
+    return this.#server.inspect().consensus?.appliedIndex ?? 0;
+  }
+
+  installAdminKey(key: string): Promise<void> {
+    return this.#administrators.install(key, this.administer);
+  }
+
+  isAdministrator(publicKey: string): boolean {
+    return this.#server.inspect().ledger.administratorBy(publicKey) !== undefined;
+  }
+
+  figures(): HostedFigures {
+    return this.#figures.report(this.#options.runtime.now());
+  }
+
   accept(connection: Connection): void {
     this.#users++;
     connection.onClose(() => this.#release());
     this.#transport.accept(connection);
+  }
+
+  async access(address: string, secret: string): Promise<ApiAccess> {
+    return customerAccess(await this.#whileAwake(() => this.#backend.access(address, secret)), {
+      runtime: this.#options.runtime,
+      rules: this.#rules,
+      isServing: () => this.#phase === 'serving',
+      whileAwake: (work) => this.#whileAwake(work),
+      withoutPath: (json) => this.#transport.withoutPath(json),
+    });
   }
 
   installLicense(license: string, vendorKeys?: readonly string[]): Promise<void> {
@@ -107,10 +166,11 @@ class RunningCustomer implements CustomerServer {
   readonly administer: HostControls['administer'] = (request) =>
     this.#whileAwake((controls) => controls.administer(request));
 
-  stop(): Promise<void> {
+  async stop(): Promise<void> {
     this.#phase = 'over';
     this.#report?.cancel();
-    return this.#server.stop({ handover: false });
+    await Promise.all([this.#reports?.close(), this.#server.stop({ handover: false })]);
+    await Promise.all([this.#administrators.settled(), this.#figures.settled()]);
   }
 
   #createServer(opening: Opening): Server {
@@ -122,8 +182,13 @@ class RunningCustomer implements CustomerServer {
       host: this.#hostOf(opening),
       transports: [() => this.#transport],
       listen: [inProcessAddress],
+      // The process answers HTTP for all customers, and needs only the backend.
+      http: ({ backend }) => {
+        this.#backend = backend;
+        return (exchange) => exchange.abort();
+      },
       consensus: storage.consensus(),
-      usage: storage.usage,
+      usage: { ...storage.usage, reader: this.#reports?.reader },
       scheme: ed25519Scheme,
       identity,
       get vendorKey() {
@@ -142,19 +207,31 @@ class RunningCustomer implements CustomerServer {
   }
 
   #hostOf({ recovery, openingWaitMs }: Opening): ServerHost {
-    const { runtime, silentSinceMs } = this.#options;
-    const rules = new CustomerRules(runtime, () => this.#server.inspect().ledger);
+    const { runtime, isMovingOut, silentSinceMs } = this.#options;
+    const rules = this.#rules;
     return {
       recovery,
       openingWaitMs,
       silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
       isOverloaded: () => this.#options.load?.isOverloaded ?? false,
       returnMs: () => this.#options.load?.returnMs ?? 0,
-      refusalOf: (message) => rules.refusalOf(message),
+      refusalOf: (message) => (isMovingOut ? rules.refusalWhileMoving(message) : rules.refusalOf(message)),
       delayAfter: (message) => rules.delayAfter(message),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
       renewUrl: () => this.#options.renewUrl?.(),
+      beforeUnknownKey: async () => this.#options.beforeUnknownKey?.(),
+      keepAdministrators: () => this.#administrators.keep(),
+      counter: {
+        applied: (result, index) => {
+          // The server takes control only after it has applied its whole log.
+          if (this.#loadedIndex === undefined && this.#server.inspect().consensus?.state === 'in-control')
+            this.#loadedIndex = index - 1;
+          this.#figures.applied(result, index, this.#loadedIndex === undefined);
+        },
+        restored: () => this.#figures.restored(),
+        keep: () => this.#figures.keep(),
+      },
       onServing: (controls) => this.#settleStart.resolve(controls),
       onChange: () => this.#changed(),
       onFailed: (error) => this.#fail(error),

@@ -1,4 +1,4 @@
-import { type Connection, type Frame, LicError, type ListenOptions, type Transport } from '@lic/interfaces';
+import { type Connection, LicError, type ListenOptions, type Transport } from '@lic/interfaces';
 
 /** The address on which a customer's server listens. It stands for the connections that the process hands over. */
 export const inProcessAddress = 'hosted://seats';
@@ -39,7 +39,7 @@ export class InProcessTransport implements Transport {
     return {
       remote,
       ...(certificateSha256 !== undefined && { certificateSha256 }),
-      send: (frame) => connection.send(this.#withoutPath(frame)),
+      send: (frame) => connection.send(typeof frame === 'string' ? this.withoutPath(frame) : frame),
       drained: () => connection.drained(),
       onFrame: (receiver) => connection.onFrame(receiver),
       // A balancer may have sent the FIN, so it must not count as the client's end (guarantee L6 Release on disconnect).
@@ -54,8 +54,7 @@ export class InProcessTransport implements Transport {
   }
 
   /** Errors and notices quote the file system's messages, which name files. */
-  #withoutPath(frame: Frame): Frame {
-    if (typeof frame !== 'string' || this.#privatePath === undefined) return frame;
-    return frame.replaceAll(this.#privatePath, '(storage)');
+  withoutPath(json: string): string {
+    return this.#privatePath === undefined ? json : json.replaceAll(this.#privatePath, '(storage)');
   }
 }

@@ -1,4 +1,5 @@
-import type { HostingPullAnswer } from '@lic/core/internal';
+import { sha256Hex } from '@lic/core';
+import type { HostedFigures, HostingPullAnswer } from '@lic/core/internal';
 import * as z from 'zod';
 
 const saleSchema = z.object({
@@ -7,6 +8,14 @@ const saleSchema = z.object({
   hasEnded: z.boolean(),
   vendorKeys: z.array(z.string()),
   license: z.object({ file: z.int(), text: z.string() }).optional(),
+  adminKey: z.string().optional(),
+  renewUrl: z.string().optional(),
+  /** The hash of the last figures that the office has received. */
+  figuresHash: z.string().optional(),
+  /** The customer's move to its own servers. Once it is signed, nothing removes it. */
+  move: z.object({ id: z.string(), isSigned: z.boolean() }).optional(),
+  /** The storage's `lossNoticedAtMs` when the office was asked. An answer from before a restore may lack a move. */
+  askedAfterLossMs: z.number().optional(),
 });
 
 const recordSchema = z.object({
@@ -45,28 +54,79 @@ export function isOutdated(answer: HostingPullAnswer, { sale }: CustomerRecord):
 }
 
 /** The record after an answer that is not outdated. It keeps its license file unless the answer has a newer one. */
-export function withAnswer({ sale, start }: CustomerRecord, answer: HostingPullAnswer): CustomerRecord {
+export function withAnswer(
+  { sale, start }: CustomerRecord,
+  answer: HostingPullAnswer,
+  askedAfterLossMs?: number,
+): CustomerRecord {
   let license = sale?.license;
   if (answer.license !== undefined && (license === undefined || answer.file > license.file))
     license = { file: answer.file, text: answer.license };
   // The stored file and the log may have signatures of a key that the service no longer uses.
   const vendorKeys = [...new Set([...(sale?.vendorKeys ?? []), ...answer.vendorKeys])];
-  const { revision, accessIds, hasEnded } = answer;
+  const { revision, accessIds, hasEnded, adminKey } = answer;
+  const figuresHash = sale?.figuresHash;
   return {
-    sale: { revision, accessIds, hasEnded, vendorKeys, license },
+    sale: {
+      revision,
+      accessIds,
+      hasEnded,
+      vendorKeys,
+      move: signedMoveOf(sale) ?? answer.move,
+      askedAfterLossMs,
+      license,
+      adminKey,
+      renewUrl: answer.renewUrl,
+      figuresHash,
+    },
     start: start && { ...start, isConfirmed: start.isConfirmed || answer.isFirstStart },
   };
 }
+
+/** The record after the office has received these figures. */
+export function withReported(record: CustomerRecord, figures: HostedFigures | undefined): CustomerRecord {
+  if (figures === undefined || record.sale === undefined) return record;
+  return { ...record, sale: { ...record.sale, figuresHash: hashOf(figures) } };
+}
+
+/** Whether the office has these figures, apart from their time. */
+export function isReported({ sale }: CustomerRecord, figures: HostedFigures): boolean {
+  return sale?.figuresHash === hashOf(figures);
+}
+
+const hashOf = ({ features }: HostedFigures): string => sha256Hex(JSON.stringify(features));
 
 /** Joins the stored record with a process's own, either of which may be newer: other processes store answers too. */
 export function withStored(own: CustomerRecord, stored: CustomerRecord): CustomerRecord {
   if (own.sale === undefined || stored.sale === undefined) return { ...stored, sale: stored.sale ?? own.sale };
   const isOwnNewer =
     own.sale.revision > stored.sale.revision || (own.sale.license?.file ?? 0) > (stored.sale.license?.file ?? 0);
-  return isOwnNewer ? { ...stored, sale: own.sale } : stored;
+  const sale = isOwnNewer ? own.sale : stored.sale;
+  return { ...stored, sale: { ...sale, move: signedMoveOf(stored.sale) ?? signedMoveOf(own.sale) ?? sale.move } };
+}
+
+function signedMoveOf(sale: CustomerRecord['sale']) {
+  return sale?.move?.isSigned === true ? sale.move : undefined;
+}
+
+/** Whether the customer's own servers have their license, so that its hosted server must never start again. */
+export function hasMovedOut({ sale }: CustomerRecord): boolean {
+  return signedMoveOf(sale) !== undefined;
+}
+
+/** What has to outlast the erasure of a customer, because a restored office may forget it. It names nobody. */
+export function remainsOf({ sale }: CustomerRecord): CustomerRecord | undefined {
+  const move = signedMoveOf(sale);
+  return sale && move && { sale: { revision: sale.revision, accessIds: [], hasEnded: false, vendorKeys: [], move } };
 }
 
 /** Whether the holder of this access id may reach the customer's server. */
 export function admits({ sale }: CustomerRecord, accessId: string): boolean {
+  if (hasMovedOut({ sale })) return false;
   return sale !== undefined && !sale.hasEnded && sale.accessIds.includes(accessId);
+}
+
+/** Whether administrators may reach the customer's server over HTTP. A customer who moves out has only its backup. */
+export function hasConsole({ sale }: CustomerRecord): boolean {
+  return sale !== undefined && !sale.hasEnded && sale.move === undefined;
 }

@@ -3,10 +3,12 @@ import { errorMessage, type Logger, type Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { CustomerStorage, Tenure } from '../storage/hosting-storage.ts';
-import { CustomerPulls } from './customer-pulls.ts';
-import { admits, type CustomerRecord } from './customer-record.ts';
+import { AdministratorCheck } from './administrator-check.ts';
+import { CustomerPulls, recordName } from './customer-pulls.ts';
+import { admits, type CustomerRecord, encodeRecord, hasConsole, hasMovedOut, remainsOf } from './customer-record.ts';
 import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
+import { MoveWatch } from './move-watch.ts';
 import type { OfficeLink } from './office-link.ts';
 import { type Refusal, refuse } from './refusals.ts';
 import { type Opened, ServerRunner, type ServerRunnerParts } from './server-runner.ts';
@@ -27,6 +29,8 @@ export class HostedCustomer {
   /** Starts, stops and changes of the license run one after the other, so that two servers never share the log. */
   readonly #lifecycle = new SerialQueue();
   readonly #runner: ServerRunner;
+  readonly #administrators: AdministratorCheck;
+  readonly #move: MoveWatch;
   /** The connections that the server has, with their access ids. */
   readonly #served = new Map<HeldConnection, string>();
   /** Connections that wait for a pull or a start. They count by id, so that a replaced key can't crowd out a valid one. */
@@ -41,6 +45,8 @@ export class HostedCustomer {
     this.#logger = parts.logger.child({ customer: label });
     const owner = { label, logger: this.#logger, lifecycle: this.#lifecycle, onIdle: () => this.#sleepLater() };
     this.#runner = new ServerRunner(owner, parts);
+    this.#administrators = new AdministratorCheck(label, parts);
+    this.#move = new MoveWatch({ runtime: parts.runtime, logger: this.#logger, runner: this.#runner });
   }
 
   get isAwake(): boolean {
@@ -60,13 +66,32 @@ export class HostedCustomer {
     this.#waiting.add(accessId, 1);
     this.#waitingCount++;
     const isCrowded = this.#waiting.get(accessId) > hostingLimits.connectionsPerCustomerMax;
-    const refusal = isCrowded ? 'connections' : ((await this.#prepare(accessId)) ?? this.#serve(connection, accessId));
+    const isAdmitted = (record: CustomerRecord): boolean => admits(record, accessId);
+    const refusal = isCrowded
+      ? 'connections'
+      : ((await this.#prepare(isAdmitted)) ?? this.#serve(connection, accessId));
     if (refusal !== undefined) refuse(connection, refusal);
     this.#parts.counts.connections.add(refusal ?? 'served', 1);
     this.#waiting.add(accessId, -1);
     this.#waitingCount--;
     // The machines of a replaced key may try for ever, and must not keep the server awake.
     if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
+  }
+
+  /**
+   * Whether the holder of this key may wake the server, whose ledger then decides. The check itself wakes none, and
+   * stores nothing for a stranger. Throws the errors of the storage.
+   */
+  async isAdministrator(publicKey: string): Promise<boolean> {
+    if (this.#runner.server?.isAdministrator(publicKey) === true) return true;
+    // A stranger must not keep the server awake, so the check neither counts as waiting nor restarts the timer.
+    if (this.#sleepTimer === undefined) this.#sleepLater();
+    const source = await this.#administrators.sourceOf(publicKey);
+    if (source === undefined || this.#runner.isRetired) return false;
+    const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
+    // Support may have replaced a stored key since the last pull, and a new key must get into the record.
+    await (source === 'storage' ? pulls?.pull('routine').endedOrOverdue : pulls?.refresh());
+    return this.#runner.server?.isAdministrator(publicKey) ?? (await this.#administrators.isStored(publicKey));
   }
 
   /** Wakes the server without a connection, so that it frees the seats of clients that are gone. Never rejects. */
@@ -77,11 +102,13 @@ export class HostedCustomer {
       // The answer may install a license, which runs in this queue, so only the bounded wait is safe here.
       await opened.pulls.pull('routine').endedOrOverdue;
       const refusal = await this.#runner.start(opened);
-      if (refusal === 'office' && opened.pulls.record.sale?.hasEnded === true) await this.#abandonSessions();
+      const { record } = opened.pulls;
+      if (hasMovedOut(record) || (refusal === 'office' && record.sale?.hasEnded === true))
+        await this.#abandonSessions();
     });
   }
 
-  /** An ended sale gets no file for the present secret, so no server can free its seats, and nobody waits for them. */
+  /** No server can free the seats of a customer who has moved out, or whose ended sale has no file for this secret. */
   async #abandonSessions(): Promise<void> {
     try {
       await this.#runner.withTenure((tenure) => tenure.release(false));
@@ -90,9 +117,29 @@ export class HostedCustomer {
     }
   }
 
+  /** Whether the sale lets administrators use the console now. */
+  get hasConsole(): boolean {
+    return this.#opened !== undefined && hasConsole(this.#opened.pulls.record);
+  }
+
+  /** Wakes the server for an administrator's HTTP request, or says why not. Never rejects. */
+  async wakeForConsole(): Promise<CustomerServer | Refusal> {
+    this.#waitingCount++;
+    const refusal = await this.#prepare(hasConsole);
+    this.#waitingCount--;
+    // A page whose sale has ended may ask for ever, and must not keep the server awake.
+    if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
+    if (refusal !== undefined) return refusal;
+    // An answer of the office may have come during the start.
+    if (!this.hasConsole) return 'access';
+    if (this.#runner.isRetired || this.#runner.isOutdated) return 'stopping';
+    return this.#runner.server ?? 'failed';
+  }
+
   /** Stops the server for good. Its sessions stay in the log. */
   async stop(): Promise<void> {
     this.#runner.retire();
+    this.#move.stop();
     this.#sleepTimer?.cancel();
     await this.#lifecycle.run(() => this.#runner.stop());
     await this.#opened?.pulls.settled();
@@ -106,7 +153,7 @@ export class HostedCustomer {
   /** Runs the vendor's work on the server, which wakes for it. */
   async withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
     const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
-    if (pulls?.hasForeignFile === true) await pulls.pull('routine').ended;
+    if (pulls !== undefined && (pulls.hasForeignFile || pulls.isFromBeforeLoss)) await pulls.pull('routine').ended;
     return this.#forVendor(async () => {
       return work(await this.#runner.requireServer(await this.#open()));
     });
@@ -118,12 +165,24 @@ export class HostedCustomer {
     return (await opened?.pulls.refresh()) === true ? opened?.pulls.record.sale : undefined;
   }
 
+  /** Makes the next start of the server wait for an answer of the office. */
+  async distrustRecord(): Promise<void> {
+    await (await this.#forVendor(() => this.#open()))?.pulls.distrust();
+  }
+
   /** Removes the customer's data. The record in memory goes too, or its next change would store all of it again. */
   erase(): Promise<void> {
-    return this.#withTenure((tenure) => {
+    return this.#withTenure(async (tenure) => {
+      const remains = this.#opened && remainsOf(this.#opened.pulls.record);
       this.#opened = undefined;
-      // No process must wake the customer later for the sake of its sessions.
-      return tenure.storage.erase().finally(() => tenure.release(false));
+      this.#move.stop();
+      try {
+        await tenure.storage.erase();
+        if (remains !== undefined) await tenure.storage.write(recordName, encodeRecord(remains));
+      } finally {
+        // No process must wake the customer later for the sake of its sessions.
+        await tenure.release(false);
+      }
     });
   }
 
@@ -141,8 +200,8 @@ export class HostedCustomer {
     }
   }
 
-  /** Wakes the server if the id is valid. Returns a refusal if the id is not, or if the office is needed. */
-  async #prepare(accessId: string): Promise<Refusal | undefined> {
+  /** Wakes the server if the record admits the caller. Returns a refusal if it does not, or if the office is needed. */
+  async #prepare(isAdmitted: (record: CustomerRecord) => boolean): Promise<Refusal | undefined> {
     if (this.#runner.server === undefined && this.#parts.storage.sharing?.isReady === false) return 'unready';
     const opened = this.#opened ?? (await this.#lifecycle.run(() => this.#open()));
     if (opened === undefined) return this.#runner.isRetired ? 'stopping' : 'failed';
@@ -150,23 +209,27 @@ export class HostedCustomer {
 
     if (pulls.record.sale === undefined) await pulls.pull('routine').ended;
     // An id that the record lacks may belong to a new key or a renewed sale, which only the office knows.
-    else if (!admits(pulls.record, accessId)) await pulls.pull('access').ended;
-    else if (this.#runner.server !== undefined) return undefined;
-    // After the hosting secret was replaced, the stored file is of no use while the office is slow.
-    else if (pulls.hasForeignFile) await pulls.pull('routine').ended;
+    else if (!isAdmitted(pulls.record)) await pulls.pull('access').ended;
+    else if (this.#runner.server !== undefined && !this.#runner.isOutdated) return undefined;
+    // After the hosting secret was replaced or the storage restored, the record is of no use while the office is slow.
+    else if (pulls.hasForeignFile || pulls.isFromBeforeLoss) await pulls.pull('routine').ended;
     else await pulls.pull('routine').endedOrOverdue;
 
     const { sale } = pulls.record;
     if (sale === undefined) return 'office';
-    if (!admits(pulls.record, accessId)) return 'access';
+    if (!isAdmitted(pulls.record)) return 'access';
     if (sale.license === undefined) return 'office';
-    return this.#lifecycle.run(() => this.#runner.start(opened));
+    return this.#lifecycle.run(async () => {
+      await this.#move.enforce(pulls);
+      return this.#runner.start(opened);
+    });
   }
 
   /** Checks everything again without waiting, because an answer or a failure may have come during the start. */
   #serve(connection: HeldConnection, accessId: string): Refusal | undefined {
     if (this.#runner.isRetired) return 'stopping';
     if (this.#opened === undefined || !admits(this.#opened.pulls.record, accessId)) return 'access';
+    if (this.#runner.isOutdated) return 'stopping';
     if (this.#runner.server === undefined) return 'failed';
     if (this.#served.size >= hostingLimits.connectionsPerCustomerMax) return 'connections';
     if (!connection.isOpen) return undefined;
@@ -191,6 +254,8 @@ export class HostedCustomer {
         lossNoticedAtMs: () => this.#parts.storage.lossNoticedAtMs,
         label: this.#label,
         identity: identity.publicKey,
+        closedFor: () => this.#move.closedFor,
+        figures: () => this.#runner.server?.figures(),
         onAnswer: () => this.#enforceRecord(),
       });
       this.#opened = { identity, pulls };
@@ -205,7 +270,9 @@ export class HostedCustomer {
     const opened = this.#opened;
     if (opened === undefined) return;
     for (const [connection, accessId] of this.#served) if (!admits(opened.pulls.record, accessId)) connection.close();
+    await this.#lifecycle.run(() => this.#move.enforce(opened.pulls));
     await this.#lifecycle.run(() => this.#runner.installLicense(opened));
+    await this.#lifecycle.run(() => this.#runner.installAdminKey(opened));
   }
 
   #sleepLater(): void {
@@ -224,10 +291,16 @@ export class HostedCustomer {
 
   async #sleepIfIdle(): Promise<void> {
     if (!this.#isIdle) return;
+    const pulls = this.#opened?.pulls;
+    const figures = this.#runner.server?.figures();
+    if (figures !== undefined) pulls?.leaveFigures(figures);
     await this.#runner.stop();
     // A connection that has come during the stop waits in the queue, and wakes a new server.
     if (!this.#isIdle || this.#runner.isRetired) return;
-    if (this.#opened?.pulls.isAtRest === false) return this.#sleepLater();
+    // The office wakes no server for its figures, so it gets them now, or as soon as the limits allow a pull.
+    if (pulls?.hasFiguresLeft === true) pulls.pull('routine');
+    if (pulls?.hasFiguresLeft === true || !this.#administrators.isAtRest) return this.#sleepLater();
+    if (this.#opened?.pulls.isAtRest === false || this.#move.isWatching) return this.#sleepLater();
     this.#runner.retire();
     this.#parts.onAsleep(this.#label);
   }

@@ -40,8 +40,16 @@ export const hostingLimits = {
     access: { perSecond: 10, burst: 50 },
     denial: { perSecond: 10, burst: 50 },
     routine: { perSecond: 50, burst: 200 },
+    /** Anybody can cause these, by showing a secret for a label that has no data here. */
+    unknownLabel: { perSecond: 2, burst: 20 },
   },
-  pullsInFlightMax: { access: 50, denial: 50, routine: 200 },
+  pullsInFlightMax: { access: 50, denial: 50, routine: 200, unknownLabel: 10 },
+  consoles: {
+    /** The time after which an event stream ends. A page that is still in use opens another. */
+    streamMsMax: 300_000,
+    /** The bodies of all requests, and the answers that were not read yet. Beyond it, the largest holder is closed. */
+    unreadBytesMax: 128 * 2 ** 20,
+  },
   /** How long the result of a test write counts for the health check, and how long that write may take. */
   probeMs: 5_000,
 } as const;

@@ -1,4 +1,4 @@
-import type { Connection } from '@lic/interfaces';
+import { type Connection, LicError } from '@lic/interfaces';
 import { type ErrorCode, encodeServerMessage, errorCodes } from '@lic/protocol';
 import { hostingLimits } from './hosting-limits.ts';
 
@@ -15,6 +15,10 @@ const refusals = {
   office: {
     code: 'NOT_READY',
     message: "Your hosted seats can't start until the vendor's service has sent their license. Try again shortly.",
+  },
+  restored: {
+    code: 'NOT_READY',
+    message: "Your hosted seats were restored, and can't start until the vendor's service answers. Try again shortly.",
   },
   failed: {
     code: 'NOT_READY',
@@ -39,4 +43,10 @@ export function refuse(connection: Connection, refusal: Refusal): void {
   const { code, message } = refusals[refusal];
   connection.send(encodeServerMessage({ t: 'error', code, message, retryable: errorCodes[code].retryable }));
   connection.close();
+}
+
+/** The refusal for a caller that uses HTTP. */
+export function refusalError(refusal: Refusal): LicError {
+  const { code, message } = refusals[refusal];
+  return new LicError(code, message, { retryable: errorCodes[code].retryable });
 }

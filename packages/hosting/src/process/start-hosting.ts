@@ -1,11 +1,14 @@
 import type { HostingSecret } from '@lic/core/internal';
-import { type Connection, LicError, type Listener, type Logger, type Runtime } from '@lic/interfaces';
+import { type Connection, type HttpHandler, LicError, type Listener, type Logger, type Runtime } from '@lic/interfaces';
 import { writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
+import type { HttpApiFactory } from '@lic/protocol/api';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import { ProcessClock, withNow } from '../customer/process-clock.ts';
+import { HostedReports, type ReportOptions } from '../reports/hosted-reports.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
+import { serveConsoles } from './consoles.ts';
 import { Gate } from './gate.ts';
 import { HostedCustomer, type HostedCustomerParts } from './hosted-customer.ts';
 import { HostingCounts, type HostingProblem, hostingFamilies } from './hosting-metrics.ts';
@@ -28,6 +31,8 @@ export interface HostingOptions {
   readonly sendPull: SendPull;
   /** The product's version, for status. */
   readonly version?: string | undefined;
+  /** Default: requests for usage reports fail with `NO_USAGE_RECORD`. */
+  readonly reports?: ReportOptions | undefined;
   /** Starts one customer's server. Default: the license server. */
   readonly startServer?: HostedCustomerParts['startServer'];
 }
@@ -43,6 +48,8 @@ export interface HostingHealth {
 export interface Hosting extends AsyncDisposable {
   /** Takes a new connection. It is the `onConnection` of a listener with TLS. */
   readonly accept: (connection: Connection) => void;
+  /** Makes that listener's `onRequest` from the HTTP plug-in. It serves each customer's console under its TLS name. */
+  serveConsoles(http: HttpApiFactory): HttpHandler;
   /** Names that listener, so that the clients who wait in it count as the process's load. */
   watch(listener: Pick<Listener, 'longestWaitMs'>): void;
   /** The number of customers that the process has in memory. */
@@ -65,6 +72,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   const checkedRuntime = sharing === undefined ? options.runtime : withNow(options.runtime, () => sharing.now());
   const clock = await ProcessClock.open(storage, { runtime: checkedRuntime, logger });
   const { runtime } = clock;
+  const reports = options.reports && (await HostedReports.start(options.reports, { runtime, logger }));
   const counts = new HostingCounts();
   const office = new OfficeLink({ runtime, logger, counts, sendPull });
   const probe = new StorageProbe(storage, { runtime, logger });
@@ -99,7 +107,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   }
 
   async function startServer(serverOptions: CustomerServerOptions): Promise<CustomerServer> {
-    const server = await (options.startServer ?? startCustomerServer)({ ...serverOptions, load });
+    const server = await (options.startServer ?? startCustomerServer)({ ...serverOptions, reports, load });
     load.serverStarted(server.sessions);
     return server;
   }
@@ -116,6 +124,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     office.close();
     wakeUps.flush();
     await Promise.all([...customers.values()].map((customer) => customer.stop()));
+    await reports?.close();
     load.stop();
     await clock.close();
   }
@@ -149,6 +158,14 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
 
   return {
     accept: (connection) => gate.accept(connection),
+    serveConsoles: (http) =>
+      serveConsoles(http, {
+        runtime,
+        logger,
+        isStopping: () => stopped !== undefined,
+        customerOf,
+        inTurn: (label, work) => inTurn(label, 'newClient', work),
+      }),
     watch: (listener) => load.watch(listener),
     get customersInMemory() {
       return customers.size;

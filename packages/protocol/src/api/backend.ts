@@ -18,6 +18,8 @@ export interface ServerHealth {
 /** The queries and verbs of one caller. Its methods reject with `LicError`s whose codes are those of the protocol. */
 export interface ApiAccess {
   readonly caller: Caller;
+  /** Stands for the caller's server, if the backend has several. Only callers of one server share an event stream. */
+  readonly server?: object;
   /** False once the caller's role has expired or was revoked, or the server has stopped. */
   isValid(): boolean;
   /** Returns the status report. Concurrent callers who may see the same fields get the same object. */
@@ -34,9 +36,9 @@ export interface ApiBackend {
   rightOfPage(origin: string): 'none' | 'read' | 'administer';
   /**
    * Authenticates a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, or with `BUSY` after
-   * many wrong secrets.
+   * many wrong secrets. A backend with several servers chooses one by the connection's `tlsName`.
    */
-  access(address: string, secret: string | undefined): Promise<ApiAccess>;
+  access(address: string, secret: string | undefined, tlsName?: string): Promise<ApiAccess>;
   /**
    * Accepts a connection like that of any client, and sets its receiver at once. Its address has the scheme `http` or
    * `https`, which means that the session outlives the connection. Absent: no seats are served here.

@@ -166,6 +166,7 @@ function exchangeOf(request: BoundedRequest, response: ServerResponse, signal: A
   return {
     address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '',
     isEncrypted: socket instanceof TLSSocket,
+    ...(socket instanceof TLSSocket && typeof socket.servername === 'string' && { tlsName: socket.servername }),
     method,
     target: url,
     headers: Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, String(value)])),

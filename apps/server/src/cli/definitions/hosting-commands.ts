@@ -12,6 +12,8 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .requiredOption('--secret <file>', 'the file of lic office hosting-secret')
     .requiredOption('--data <place>', "a directory for the customers' data, or a postgres:// URL that processes share")
     .option('--listen <host:port>', 'the address for clients, with TLS; port 0 selects a free one', '127.0.0.1:7443')
+    .option('--tls-cert <file>', "also serve the customers' consoles, with this chain in PEM; SIGHUP rereads it")
+    .option('--tls-key <file>', "that certificate's private key")
     .option('--http-listen <host:port>', 'also serve /health and /metrics, on this address')
     .option('--trusted-proxy <range>', 'a balancer whose PROXY header names the client (repeatable)', collect)
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)

@@ -1,18 +1,23 @@
-import { hostname } from 'node:os';
+import { hostname, tmpdir } from 'node:os';
+import { consoleFiles } from '@lic/console';
 import type { HostingSecret } from '@lic/core/internal';
 import { startHosting } from '@lic/hosting';
 import { serveRequests } from '@lic/hosting/internal';
+import { httpApi } from '@lic/http-api';
 import type { Connection, Logger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import type { TlsSettings } from '@lic/sockets/node';
 import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
 import { boundedLogger } from '@lic/vendor/internal';
 import type { rangesOf } from '../../config/address-ranges.ts';
-import { loadOrMakeCertificate, makeCertificate } from '../../keys/certificate.ts';
+import { sharedReaderProcess } from '../../daemon/usage-process.ts';
+import { type Certificate, loadOrMakeCertificate, makeCertificate } from '../../keys/certificate.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { monitoringPort } from './monitoring-port.ts';
 import { officePulls } from './office-pulls.ts';
 import { isDatabase, openStorage } from './open-storage.ts';
+import { tlsWithHttps } from './seats-port.ts';
 
 type AddressRanges = ReturnType<typeof rangesOf>;
 
@@ -25,6 +30,8 @@ interface HostingSettings {
   readonly listen: string;
   /** `HOST:PORT` for `/health` and `/metrics`. */
   readonly httpListen?: string | undefined;
+  /** The vendor's certificate, which browsers trust. With it, the port for clients also serves the consoles. */
+  readonly vendorTls?: TlsSettings | undefined;
   readonly trustedProxies?: AddressRanges | undefined;
   readonly metricsReaders?: AddressRanges | undefined;
   readonly isRestored?: boolean | undefined;
@@ -39,7 +46,7 @@ interface HostingService extends AsyncDisposable {
 
 /** Opens the storage, and serves its customers. If a step fails, the earlier ones are undone. */
 export async function openHostingService(settings: HostingSettings): Promise<HostingService> {
-  const { officeUrl, secret, data, trustedProxies, isRestored } = settings;
+  const { officeUrl, secret, data, vendorTls, trustedProxies, isRestored } = settings;
   const context = { runtime, logger: boundedLogger(settings.logger, runtime) };
   const opened: (() => Promise<void>)[] = [];
   const close = async (): Promise<void> => {
@@ -48,19 +55,19 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
   try {
     const { storage, openInbox } = await openStorage(data, { ...context, isRestored });
     opened.push(() => storage.close());
-    // Each customer's server signs whichever certificate its process has, so processes need not share or keep one.
-    const certificate = isDatabase(data)
-      ? await makeCertificate([hostname()], runtime.now())
-      : await loadOrMakeCertificate(data, [hostname()]);
+    const sockets = { tls: vendorTls ?? { listen: await ownCertificate(data) }, trustedProxies };
     const sendPull = officePulls(officeUrl, secret);
-    const hosting = await startHosting({ ...context, storage, secret, sendPull, version: productVersion });
+    const reports = { startProcess: sharedReaderProcess, directory: tmpdir() };
+    const hosting = await startHosting({ ...context, storage, secret, sendPull, reports, version: productVersion });
     opened.push(() => hosting.stop());
     const requests = serveRequests(await openInbox(), { ...context, handle: hosting.maintain });
     opened.push(() => requests.close());
 
-    const transport = tls({ tls: { listen: certificate }, trustedProxies })(context);
+    const transport = (vendorTls === undefined ? tls(sockets) : tlsWithHttps(sockets))(context);
+    const api = httpApi({ version: productVersion, assets: consoleFiles, hasProbes: false });
     const clients = await transport.listen(`tls://${settings.listen}`, {
       onConnection: hosting.accept,
+      onRequest: vendorTls && hosting.serveConsoles(api),
       expectsFloods: true,
     });
     opened.push(() => clients.close());
@@ -78,4 +85,9 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     await close();
     throw error;
   }
+}
+
+/** Each customer's server signs whichever certificate its process has, so processes need not share or keep one. */
+function ownCertificate(data: string): Promise<Certificate> {
+  return isDatabase(data) ? makeCertificate([hostname()], runtime.now()) : loadOrMakeCertificate(data, [hostname()]);
 }

@@ -2,12 +2,14 @@ import { checkedVendorUrl } from '@lic/client/internal';
 import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { isBindable } from '../../config/address.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
+import { type CertificateFiles, readCertificate, renewTls } from '../../keys/certificate-files.ts';
 import { backgroundOutput } from '../../output/background-output.ts';
 import { withPriority } from '../../output/journal.ts';
 import { plain, print } from '../../output/print.ts';
@@ -18,7 +20,7 @@ import { usageError } from '../../system/usage-error.ts';
 import { openHostingService } from './hosting-service.ts';
 
 /** Options of `lic hosting serve`. */
-interface ServeOptions {
+interface ServeOptions extends CertificateFiles {
   readonly officeUrl: string;
   readonly secret: string;
   readonly data: string;
@@ -30,8 +32,10 @@ interface ServeOptions {
   readonly json?: boolean;
 }
 
-/** `lic hosting serve`: runs until SIGTERM or SIGINT, or until its terminal closes. */
+/** `lic hosting serve`: runs until SIGTERM or SIGINT, or until its terminal closes. SIGHUP rereads the certificate. */
 export async function serve(options: ServeOptions): Promise<number> {
+  const readTls = async (): Promise<TlsSettings> => ({ listen: await readCertificate(options) });
+  const tls = new RenewableTls(await readTls());
   const settings = {
     officeUrl: officeUrlOf(options.officeUrl),
     listen: checkedListen('--listen', options.listen),
@@ -39,6 +43,7 @@ export async function serve(options: ServeOptions): Promise<number> {
     trustedProxies: options.trustedProxy && rangesOf('--trusted-proxy', options.trustedProxy),
     metricsReaders: options.metricsFrom && rangesOf('--metrics-from', options.metricsFrom),
     secret: await readSecret(options.secret),
+    vendorTls: tls.listen && tls,
     data: options.data,
     isRestored: options.restored,
   };
@@ -48,12 +53,13 @@ export async function serve(options: ServeOptions): Promise<number> {
   const hadTerminal = hasTerminal();
   process.on('SIGHUP', () => {
     if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
+    else if (tls.listen !== undefined) void renewTls(tls, readTls, logger);
   });
   {
     await using service = await openHostingService({ ...settings, logger });
     const { address, httpUrl } = service;
     if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, address, httpUrl }));
-    else announce(address, httpUrl);
+    else announce(address, httpUrl, tls.listen !== undefined);
     notifyReady(logger.warn);
     logger.info('the hosting process stops', { signal: await interrupted.first });
   }
@@ -61,8 +67,8 @@ export async function serve(options: ServeOptions): Promise<number> {
   return await exitSoon(0, runtime);
 }
 
-function announce(address: string, httpUrl: string | undefined): void {
-  print(`Serving hosted seats at ${address}`);
+function announce(address: string, httpUrl: string | undefined, hasConsoles: boolean): void {
+  print(`Serving hosted seats${hasConsoles ? ' and their consoles' : ''} at ${address}`);
   if (httpUrl !== undefined) print(`The health check is at ${httpUrl}/health, and the metrics are at /metrics`);
 }
 

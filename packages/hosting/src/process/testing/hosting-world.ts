@@ -57,6 +57,18 @@ class EchoServer implements CustomerServer {
     this.licenses.push(text);
   }
 
+  access(): Promise<never> {
+    return this.administer();
+  }
+
+  async installAdminKey(): Promise<void> {}
+
+  isAdministrator(): boolean {
+    return false;
+  }
+
+  figures(): undefined {}
+
   administer(): Promise<never> {
     return Promise.reject(new Error('An echo server has no administration.'));
   }
@@ -90,7 +102,7 @@ class Caller {
   }
 }
 
-type Sale = Pick<HostingPullAnswer, 'revision' | 'file' | 'accessIds' | 'hasEnded'>;
+type Sale = Pick<HostingPullAnswer, 'revision' | 'file' | 'accessIds' | 'hasEnded' | 'move'>;
 
 /** A hosting process on virtual time, with a scripted office. */
 export class HostingWorld {

@@ -20,13 +20,17 @@ export class BearerKeys {
 
   /** The caller still has to check the role. The limit of open HTTP requests bounds how many calls wait. */
   async keyOf(secret: string, address: string): Promise<string> {
-    const hash = sha256Hex(secret);
-    const known = this.#known.get(hash);
+    const known = this.#known.get(sha256Hex(secret));
     if (known !== undefined) return known;
     const { publicKey: key } = await this.#scheduler.run(address, () => adminKeyOf(secret));
-    if (this.#hasRole(key)) this.#known.set(hash, key);
+    if (this.#hasRole(key)) this.remember(secret, key);
+    return key;
+  }
+
+  /** Keeps the key of a token that was found valid. */
+  remember(secret: string, key: string): void {
+    this.#known.set(sha256Hex(secret), key);
     if (this.#known.size > ledgerLimits.administratorsMax + ledgerLimits.signInsMax)
       this.#known.delete(this.#known.keys().next().value as string);
-    return key;
   }
 }

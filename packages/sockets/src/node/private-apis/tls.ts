@@ -15,6 +15,19 @@ export function takeOverHandshakes(server: Server): (socket: Socket) => void {
   };
 }
 
+/**
+ * Stops an HTTPS server from reading the requests of each new connection, and returns the function that makes it read
+ * those of one.
+ */
+export function takeOverSecureConnections(server: Server): (socket: Socket) => void {
+  const listeners = server.listeners('secureConnection') as ((socket: Socket) => void)[];
+  expectPrivateApi(listeners.length > 0, "an HTTPS server's own listener for 'secureConnection'");
+  server.removeAllListeners('secureConnection');
+  return (socket) => {
+    for (const listener of listeners) listener.call(server, socket);
+  };
+}
+
 /** Gives a socket without TLS to the protocol of a TLS server, as if its handshake were over. */
 export function skipHandshake(server: Server, socket: Socket): void {
   server.emit('secureConnection', socket);
