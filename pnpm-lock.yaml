@@ -782,6 +782,9 @@ importers:
       '@lic/server-app':
         specifier: workspace:*
         version: link:../server-app
+      '@lic/usage':
+        specifier: workspace:*
+        version: link:../usage
       zod:
         specifier: 'catalog:'
         version: 4.6.7

@@ -31,6 +31,7 @@ export const mayImport = {
   'packages/flexnet': ['packages/interfaces', 'packages/protocol', 'packages/core'],
   'packages/vendor-office': ['packages/interfaces', 'packages/overload', 'packages/core', 'packages/runtime'],
   'packages/hosting': [
+    'packages/usage',
     'packages/consensus',
     'packages/core',
     'packages/interfaces',
@@ -187,7 +188,7 @@ export const importOrder = {
   'apps/server/src/daemon': [['alerts', 'logging', 'metrics']],
   'apps/server/src/jobs': ['seats', ['agent', 'run'], 'slurm'],
   'apps/server/src/site': ['backup', 'setup', ['triad', 'vendors'], ['demo', 'by-key']],
-  'packages/hosting/src': ['storage', 'customer', 'process'],
+  'packages/hosting/src': ['storage', 'reports', 'customer', 'process'],
   'packages/flexnet/src': ['conversion', 'license', 'options', 'status'],
   'packages/vendor-office/src': [
     'causes',

@@ -11,6 +11,7 @@ export { curveCsv, summaryColumns, summaryCsv } from './csv/summary-csv.ts';
 export type { Figures } from './figures/usage-figures.ts';
 export { spanOf, Zone } from './figures/zone.ts';
 export { CapacityReport } from './queries/capacity-report.ts';
+export { EstimateJobs } from './queries/estimate-jobs.ts';
 export { TablePages } from './queries/table-pages.ts';
 export type {
   CurveQuery,

@@ -2,6 +2,7 @@ import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
+import type { ReportProcess } from '@lic/hosting/internal';
 import { LicError, type Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { UsageReader } from '@lic/usage';
@@ -17,6 +18,8 @@ export interface ReaderRequest {
   readonly id: number;
   readonly method: keyof UsageReader;
   readonly argument: object;
+  /** The record that is meant. Default: that of the command line. */
+  readonly directory?: string;
 }
 
 /** A line of its output, which also has the request's `id`. */
@@ -28,12 +31,29 @@ export type ReaderAnswer<Result> = { readonly result: Result } | { readonly code
  */
 export function processReader(directory: string, command = ownCommand('report', 'read', directory)): UsageReader {
   let running: ReaderProcess | undefined;
+  return readerThat((request) => {
+    if (running === undefined || running.isOver) running = new ReaderProcess(command);
+    return running.ask(request);
+  });
+}
+
+/** Starts such a process for the customers of a hosting process. Each request names the record of one of them. */
+export function sharedReaderProcess(): ReportProcess {
+  const running = new ReaderProcess(ownCommand('report', 'read', '.'));
+  return {
+    get isOver() {
+      return running.isOver;
+    },
+    readerOf: (directory) => readerThat((request) => running.ask({ ...request, directory })),
+    end: () => running.stop(),
+  };
+}
+
+function readerThat(ask: <Result>(request: Omit<ReaderRequest, 'id'>) => Promise<Result>): Required<UsageReader> {
   const method =
     (name: keyof UsageReader) =>
-    <Result>(argument: object): Promise<Result> => {
-      if (running === undefined || running.isOver) running = new ReaderProcess(command);
-      return running.ask(name, argument);
-    };
+    <Result>(argument: object): Promise<Result> =>
+      ask({ method: name, argument });
   return {
     summary: method('summary'),
     curve: method('curve'),
@@ -51,6 +71,7 @@ class ReaderProcess {
   isOver = false;
   readonly #child: ChildProcessByStdio<Writable, Readable, null>;
   readonly #pending = new Map<number, (answer: ReaderAnswer<unknown>) => void>();
+  readonly #exited: Promise<void>;
   #lastId = 0;
   #idle: Timer | undefined;
 
@@ -58,6 +79,7 @@ class ReaderProcess {
     const env = { ...process.env, NODE_OPTIONS: `--max-old-space-size=${readerLimits.heapMiB}` };
     this.#child = spawn(program, args, { env, stdio: ['pipe', 'pipe', 'ignore'], windowsHide: true });
     const { stdin, stdout } = this.#child;
+    this.#exited = new Promise((resolve) => this.#child.on('exit', () => resolve()).on('error', () => resolve()));
     this.#child.on('error', () => this.#end());
     this.#child.on('close', () => this.#end());
     // If the system has no file descriptors left, there are no pipes, and an error follows.
@@ -70,20 +92,28 @@ class ReaderProcess {
     for (const handle of [this.#child, stdin, stdout]) handle.unref();
   }
 
-  async ask<Result>(method: keyof UsageReader, argument: object): Promise<Result> {
+  async ask<Result>(request: Omit<ReaderRequest, 'id'>): Promise<Result> {
     const id = ++this.#lastId;
     this.#idle?.cancel();
     // Nobody waits for `prepare`, and the first one may have years to read.
-    const overdue = method === 'prepare' ? undefined : runtime.setTimer(readerLimits.ms, () => this.#end());
+    const overdue = request.method === 'prepare' ? undefined : runtime.setTimer(readerLimits.ms, () => this.#end());
     const answer = await new Promise<ReaderAnswer<unknown>>((resolve) => {
       this.#pending.set(id, resolve);
-      this.#child.stdin?.write(`${JSON.stringify({ id, method, argument } satisfies ReaderRequest)}\n`);
+      this.#child.stdin?.write(`${JSON.stringify({ id, ...request } satisfies ReaderRequest)}\n`);
+      if (this.isOver) this.#end();
     });
     overdue?.cancel();
     this.#pending.delete(id);
     if (this.#pending.size === 0) this.#idle = runtime.setTimer(idleMs, () => this.#end(), { keepAlive: false });
     if ('result' in answer) return answer.result as Result;
     throw new LicError(answer.code, answer.message);
+  }
+
+  /** Kills the process, and resolves once it has exited. */
+  stop(): Promise<void> {
+    this.#child.ref();
+    this.#end();
+    return this.#exited;
   }
 
   /** The output is not validated: this program wrote it, and validating a million numbers would block the event loop. */

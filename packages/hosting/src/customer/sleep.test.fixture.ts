@@ -1,7 +1,8 @@
 import type { LicenseFeature } from '@lic/core';
-import { errorMessage, type Runtime } from '@lic/interfaces';
+import { errorMessage, type Runtime, silentLogger } from '@lic/interfaces';
 import { type SeededRandom, seededRandom, virtualEpochMs } from '@lic/testkit';
 import { expect } from 'vitest';
+import { testReports } from '../reports/reports.test.fixture.ts';
 import { hourMs, minuteMs, type SeatRequest, TestCustomer } from './customer.test.fixture.ts';
 
 /** A story begins in the evening, so that it crosses the end of a day's periods. */
@@ -34,7 +35,7 @@ function requestOf(random: SeededRandom): SeatRequest {
   ]);
 }
 
-/** Plays the story of a seed, and returns all verdicts and the usage record. */
+/** Plays the story of a seed, and returns all verdicts, the usage record and its summary. */
 export async function play(seed: number, sleeps: boolean, fault: Fault = (runtime) => runtime) {
   const random = seededRandom(seed);
   const customer = new TestCustomer();
@@ -81,5 +82,13 @@ export async function play(seed: number, sleeps: boolean, fault: Fault = (runtim
     sleptMs += pauseMs;
     if (sleeps) await customer.wake({ runtime: fault(customer.runtime, sleptMs) });
   }
-  return { verdicts, usage: await customer.usage() };
+  return { verdicts, usage: await customer.usage(), summary: await summaryOf(customer) };
+}
+
+async function summaryOf({ runtime, storage }: TestCustomer) {
+  const { reports } = await testReports(runtime);
+  const { reader, close } = reports.open({ usage: storage.usage, logger: silentLogger, whileAwake: (work) => work() });
+  const { features, pools, users: byUser, denials } = await reader.summary({ nowMs: runtime.now() }).finally(close);
+  expect(byUser).not.toEqual([]);
+  return { features, pools, byUser, denials };
 }

@@ -104,7 +104,7 @@ class DirectoryStorage implements ExclusiveStorage {
         await rm(layout.home, { recursive: true, force: true });
         await unlessMissing(fileSystem.syncFolder(dirname(layout.home)));
       },
-      usage: { fileSystem, folder: layout.usage },
+      usage: { fileSystem, folder: layout.usage, isOnDisk: true },
     };
     return storage;
   }

@@ -59,8 +59,8 @@ export interface CustomerStorage extends StoredCustomer {
   salvageLog(): Promise<Salvage>;
   /** Removes the log, the documents and the usage record. Throws `STORE_IN_USE` while the customer's server runs. */
   erase(): Promise<void>;
-  /** Where the customer's usage record is. */
-  readonly usage: { readonly fileSystem: FileSystem; readonly folder: string };
+  /** Where the customer's usage record is. With `isOnDisk`, other processes of this machine can open that path. */
+  readonly usage: { readonly fileSystem: FileSystem; readonly folder: string; readonly isOnDisk?: boolean };
 }
 
 /** One process's right to a customer, from a takeover until it is released or ends. */

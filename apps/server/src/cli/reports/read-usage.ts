@@ -18,15 +18,23 @@ type Methods = Readonly<Partial<Record<ReaderRequest['method'], (argument: never
  */
 export async function readUsage(directory: string, method?: ReaderRequest['method'], argument = '{}'): Promise<number> {
   lowerOwnPriority();
-  const reader = withEstimates(directoryReader(directory, { whyRefused: whyNoFile }), runtime);
+  let current = open(directory);
   if (method !== undefined) {
     whenParentIsGone(() => process.exit(1));
-    writeOut(await answer(reader, { id: 0, method, argument: JSON.parse(argument) as object }));
+    writeOut(await answer(current.reader, { id: 0, method, argument: JSON.parse(argument) as object }));
     return 0;
   }
-  for await (const line of createInterface({ input: process.stdin }))
-    void answer(reader, JSON.parse(line) as ReaderRequest).then(writeOut);
+  for await (const line of createInterface({ input: process.stdin })) {
+    const request = JSON.parse(line) as ReaderRequest;
+    // A reader keeps tables and estimates, so each record of a hosting process gets a new one.
+    if (request.directory !== undefined && request.directory !== current.directory) current = open(request.directory);
+    void answer(current.reader, request).then(writeOut);
+  }
   return process.exit(0);
+}
+
+function open(directory: string) {
+  return { directory, reader: withEstimates(directoryReader(directory, { whyRefused: whyNoFile }), runtime) };
 }
 
 async function answer(reader: Methods, { id, method, argument }: ReaderRequest): Promise<string> {
