@@ -11,10 +11,11 @@ export function required(name: string): string {
 export const settings: Pick<Shop, 'office' | 'deliverKey'> = {
   office: { url: process.env['OFFICE_URL'] ?? 'http://127.0.0.1:8080', token: required('SHOP_TOKEN') },
   // Send your mail here, instead of printing the key.
-  deliverKey(key, { email }, { adminSecret, consoleUrl = 'lic console' }) {
+  deliverKey(key, { email }, { adminSecret, consoleUrl }) {
     process.stdout.write(`To ${email}: your license key is ${key}\n`);
+    const way = consoleUrl ?? `lic login --activation ${settings.office.url} && lic console`;
     // Buyers forward the key to their users, so the secret gets a mail of its own.
     if (adminSecret !== undefined)
-      process.stdout.write(`To ${email}: your administrator's secret is ${adminSecret}, for ${consoleUrl}\n`);
+      process.stdout.write(`To ${email}: your administrator's secret is ${adminSecret}. Your console: ${way}\n`);
   },
 };

@@ -101,6 +101,15 @@ it('lets Stripe repeat an event until the buyer has the key', { tags: 'slow' }, 
   expect((await send('invoice.paid', purchase, shop)).status).toBe(503);
 });
 
+it("sends the buyer of hosted seats the administrator's secret too", { tags: 'slow' }, async () => {
+  await using served = await serveShop();
+  const { office, sales, shop, mails } = served;
+  await send('invoice.paid', invoice('in_1', 'subscription_create', line('price_studio_hosted', 5, days(0, 30))), shop);
+  const [buyer] = await office.customers();
+  const { adminSecret, consoleUrl } = await sales.adminSecret(`${buyer?.customer}`);
+  expect(mails).toEqual([expect.stringContaining(` ${adminSecret} ${consoleUrl}`)]);
+});
+
 it('passes a full refund on, once its invoice is known', { tags: 'slow' }, async () => {
   await using served = await serveShop();
   const { clerk, shop } = served;

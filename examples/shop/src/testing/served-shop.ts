@@ -13,6 +13,7 @@ const compare = { name: 'compare', version: '1' };
 /** No product has a grace period, which would close short gaps between periods. */
 const catalog = {
   vendor: 'acme',
+  hosting: { addresses: ['tls://*.seats.example.com:443'] },
   products: { compare: { features: [compare] }, studio: { features: [compare, { name: 'merge', version: '1' }] } },
 };
 

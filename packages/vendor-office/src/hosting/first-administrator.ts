@@ -16,8 +16,8 @@ export interface AdminAccess {
   readonly consoleUrl?: string;
 }
 
-/** The command that opens the console of a customer who has no `consoleUrl`. */
-export const consoleCommand = 'lic console';
+/** The commands that open the console of a customer who has no `consoleUrl`. `URL` stands for the vendor's service. */
+export const consoleCommand = 'lic login --activation URL && lic console';
 
 /** The present secret. It is derived from the sale, or from the entry that has replaced it, and is stored nowhere. */
 export function firstAdminSecretOf(sale: HostedSale, secret: Secret): string {

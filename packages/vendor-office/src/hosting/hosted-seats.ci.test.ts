@@ -170,10 +170,10 @@ describe('orders for hosted seats', () => {
     const post = await office.shop();
     const period = { type: 'subscription', customer: 'sub', hosted: true, until: '2026-02-10' };
     const first = { ...period, reference: 'in-1', from: '2026-01-10', products: { compare: 3 } };
-    const { key } = (await post(first)).body;
+    const { key, adminSecret, consoleUrl } = (await post(first)).body;
     const label = labelOfAccessId((await office.redeem(key)).body.access.id) ?? '';
     const seats = async () => licensesIn((await office.pull({ label })).body.license).flatMap((one) => one.features);
-    expect((await post(first)).body).toEqual({ state: 'recorded', key });
+    expect((await post(first)).body).toEqual({ state: 'recorded', key, adminSecret, consoleUrl });
     const smaller = { ...period, reference: 'in-2', from: '2026-01-11', products: { compare: 2 } };
     expect((await post(smaller)).body.state).toBe('waiting');
     await new Shop(office.clerk, (order) => office.order(order)).accept('sub', 'in-2');

@@ -64,7 +64,7 @@ function secretNotices({ key, adminSecret, consoleUrl }: CallResult<'key'>): Con
     html`The administrator's secret is <b><code>${adminSecret}</code></b>\n`,
     "Send it only to the customer's administrator, who ",
     consoleUrl === undefined
-      ? html`opens the console with <code>${consoleCommand}</code>`
+      ? html`opens the console with <code>${consoleCommand}</code>, where URL is that of your service.`
       : html`signs in with it at <code>${consoleUrl}</code>`,
   ];
   return [keyNotice, notice('good', lines)];

@@ -36,8 +36,8 @@ export async function makeDemo(): Promise<{ office: string; keyFile: string; acc
   return { office: path, keyFile, access: { tokens, licenseKey } };
 }
 
-/** The instructions that follow the service's URLs. */
-export function demoText({ tokens, licenseKey, hostedKey, adminSecret }: DemoAccess): string {
+/** The instructions that follow the service's URLs. `url` is the public one. */
+export function demoText({ tokens, licenseKey, hostedKey, adminSecret }: DemoAccess, url: string): string {
   const { shop, ...staff } = tokens;
   return [
     "\nOpen the staff's URL in a browser, and sign in with the token of a role:",
@@ -46,7 +46,7 @@ export function demoText({ tokens, licenseKey, hostedKey, adminSecret }: DemoAcc
     `A customer's license key is ${licenseKey}`,
     `A key for two hosted seats is ${hostedKey}`,
     `Their administrator's secret is ${adminSecret}`,
-    `Their console opens with ${consoleCommand}`,
+    `Their console opens with ${consoleCommand.replace('URL', url)}`,
     '\nCtrl-C stops the demo, and removes its office.',
   ].join('\n');
 }

@@ -103,7 +103,7 @@ it('a clerk writes the hosting secret, and sells hosted seats', async () => {
   expect(readFileSync(path, 'utf8')).toBe(secret);
 
   const sold = await clerk('sell team --product studio=5 --for 1y --hosted');
-  expect(sold).toMatch(/that you host.*any number of machines.*Console: .*lic console/s);
+  expect(sold).toMatch(/that you host.*any number of machines.*lic login --activation URL && lic console/s);
   const [, adminSecret = 'none'] = /Administrator's secret: (\S+)/.exec(sold) ?? [];
   expect(await clerk('office admin-secret team')).toContain(`${adminSecret}\n`);
   const replaced = await clerk('office admin-secret team --replace');

@@ -45,8 +45,14 @@ export function printAdminAccess({
 }: CallResult<'adminSecret'> | CallResult<'acceptOrder'>): void {
   if (adminSecret === undefined) return;
   print(`\nAdministrator's secret: ${adminSecret}`);
-  print(`Console: ${consoleUrl ?? consoleCommand}`);
+  print(consoleLine(consoleUrl));
   print("Send the secret only to the customer's administrator, who signs in with it.");
+}
+
+function consoleLine(consoleUrl: string | undefined): string {
+  return consoleUrl === undefined
+    ? `Console, with the URL of your service (lic office serve): ${consoleCommand}`
+    : `Console: ${consoleUrl}`;
 }
 
 function nextStepAfter({ hosted, machines }: CallInput<'plan'>): string {
@@ -85,7 +91,7 @@ export async function adminSecret(customer: string, options: Omit<KeyOptions, 'y
   await using desk = await openDesk({ office, secret });
   const access = await desk.call(replace === true ? 'replaceAdminSecret' : 'adminSecret', { customer });
   print(json === true ? JSON.stringify({ ok: true, customer, ...access }) : `${access.adminSecret}`);
-  if (json !== true) printError(`Console: ${access.consoleUrl ?? consoleCommand}`);
+  if (json !== true) printError(consoleLine(access.consoleUrl));
   if (replace === true)
     printError('The old secret stops working within ten minutes. The license key and the other administrators stay.');
   return 0;

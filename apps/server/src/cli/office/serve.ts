@@ -125,7 +125,7 @@ function announce(url: string, staffUrl: string | undefined, demo: DemoAccess | 
   const lines = [
     `Serving the office's keys at ${url}`,
     staffUrl && `The staff's URL is ${staffUrl}`,
-    demo && demoText(demo),
+    demo && demoText(demo, url),
   ];
   print(lines.filter((line) => line !== undefined).join('\n'));
 }
