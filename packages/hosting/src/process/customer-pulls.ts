@@ -1,5 +1,5 @@
 import { encodeBase64url } from '@lic/core';
-import type { HostingPullAnswer } from '@lic/core/internal';
+import type { HostedFigures, HostingPullAnswer } from '@lic/core/internal';
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { StoredCustomer } from '../storage/hosting-storage.ts';
@@ -8,7 +8,9 @@ import {
   decodeRecord,
   encodeRecord,
   isOutdated,
+  isReported,
   withAnswer,
+  withReported,
   withStored,
 } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
@@ -29,6 +31,10 @@ interface CustomerPullsParts {
   readonly label: string;
   /** The public identity key of the customer's server. */
   readonly identity: string;
+  /** The move for which the customer's server is closed in all processes. */
+  readonly closedFor: () => string | undefined;
+  /** The figures of the customer's server, if it runs in this process. */
+  readonly figures: () => HostedFigures | undefined;
   /** Puts the record into force after an answer was stored. Never rejects. */
   readonly onAnswer: () => Promise<void>;
 }
@@ -53,6 +59,8 @@ export class CustomerPulls {
   /** Whether the last attempt has brought an answer. */
   #isCurrent = false;
   #periodic: Timer | undefined;
+  /** The figures with which the server has gone to sleep, until a pull takes them. */
+  #lastFigures: HostedFigures | undefined;
 
   private constructor(parts: CustomerPullsParts, record: CustomerRecord) {
     this.#parts = parts;
@@ -89,6 +97,11 @@ export class CustomerPulls {
     return namesOtherKey(this.#record, this.#parts.identity);
   }
 
+  /** Whether the office has not answered since the storage was restored, and so may know of a move that the record lacks. */
+  get isFromBeforeLoss(): boolean {
+    return this.#record.sale?.askedAfterLossMs !== this.#parts.lossNoticedAtMs();
+  }
+
   /** Whether a pull would be allowed now, so that forgetting this object lifts no limit. */
   get isAtRest(): boolean {
     return this.#inFlight === undefined && this.#parts.runtime.monotonic() >= this.#nextAllowedAtMs;
@@ -99,12 +112,21 @@ export class CustomerPulls {
     if (!this.isAtRest) return this.#inFlight ?? noPull;
     const { runtime, office, label, identity } = this.#parts;
     const { sale, start } = this.#record;
-    const answer = office.tryPull(kind, { label, identity, knownFile: sale?.license?.file, startId: start?.id });
+    const figures = this.#parts.figures() ?? this.#lastFigures;
+    const answer = office.tryPull(kind, {
+      label,
+      identity,
+      knownFile: sale?.license?.file,
+      startId: start?.id,
+      figures,
+      closedFor: this.#parts.closedFor(),
+    });
     if (answer === undefined) return noPull;
 
+    this.#lastFigures = undefined;
     this.#nextAllowedAtMs = runtime.monotonic() + hostingLimits.pullGapMs;
     this.#isCurrent = false;
-    const ended = this.#take(answer).finally(() => {
+    const ended = this.#take(answer, figures).finally(() => {
       this.#inFlight = undefined;
       if (this.#periodic !== undefined) this.startPeriodic();
     });
@@ -126,6 +148,16 @@ export class CustomerPulls {
     this.#isCurrent = false;
     await this.pull('routine').ended;
     return this.#isCurrent;
+  }
+
+  /** Takes the figures of a server that goes to sleep. The next pull sends them, unless the office has them. */
+  leaveFigures(figures: HostedFigures): void {
+    this.#lastFigures = isReported(this.#record, figures) ? undefined : figures;
+  }
+
+  /** Whether figures wait for a pull. */
+  get hasFiguresLeft(): boolean {
+    return this.#lastFigures !== undefined;
   }
 
   /** Pulls regularly from now on. */
@@ -157,13 +189,19 @@ export class CustomerPulls {
     if (this.#record.start !== undefined) await this.#update(({ sale }) => ({ sale }));
   }
 
+  /** Makes the next start wait for the office, since the record may have been put back from a backup. */
+  distrust(): Promise<void> {
+    return this.#update(({ sale, start }) => ({ sale: sale && { ...sale, askedAfterLossMs: undefined }, start }));
+  }
+
   /** Resolves once no pull writes to the storage. */
   async settled(): Promise<void> {
     await this.#inFlight?.ended;
   }
 
-  async #take(pulled: Promise<HostingPullAnswer | undefined>): Promise<void> {
+  async #take(pulled: Promise<HostingPullAnswer | undefined>, figures: HostedFigures | undefined): Promise<void> {
     const { logger, counts, onAnswer } = this.#parts;
+    const askedAfterLossMs = this.#parts.lossNoticedAtMs();
     const answer = await pulled;
     if (answer === undefined) return;
     if (isOutdated(answer, this.#record)) {
@@ -173,7 +211,9 @@ export class CustomerPulls {
       return;
     }
     try {
-      await this.#update((record) => (isOutdated(answer, record) ? record : withAnswer(record, answer)));
+      await this.#update((record) =>
+        isOutdated(answer, record) ? record : withReported(withAnswer(record, answer, askedAfterLossMs), figures),
+      );
     } catch (error) {
       counts.failures.add('storage', 1);
       logger.error("the office's answer could not be stored", { err: error });

@@ -24,6 +24,7 @@ export class OfficeLink {
     access: new TokenBucket(hostingLimits.pullRates.access),
     denial: new TokenBucket(hostingLimits.pullRates.denial),
     routine: new TokenBucket(hostingLimits.pullRates.routine),
+    unknownLabel: new TokenBucket(hostingLimits.pullRates.unknownLabel),
   };
   readonly #inFlightByKind = new KeyedCounter();
   readonly #inFlight = new Set<AbortController>();
@@ -72,6 +73,11 @@ export class OfficeLink {
       return answer;
     } catch (error) {
       if (this.#isClosed) return undefined;
+      // A label that a stranger has invented is no problem of the office.
+      if (kind === 'unknownLabel' && errorCode(error) === 'NOT_FOUND') {
+        counts.pulls.add('answered', 1);
+        return undefined;
+      }
       this.#isFailing = true;
       counts.pulls.add('failed', 1);
       logger.warn('a pull has failed', { customer: body.label, code: errorCode(error), reason: errorMessage(error) });

@@ -3,6 +3,7 @@ import type { SerialQueue } from '@lic/overload';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import type { HostingStorage, TakeRefusal, Tenure } from '../storage/hosting-storage.ts';
 import type { CustomerPulls } from './customer-pulls.ts';
+import { hasMovedOut } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
 import { markServed, noticeRemoval } from './served-mark.ts';
@@ -42,18 +43,28 @@ interface Running {
   readonly pulls: CustomerPulls;
   readonly server: CustomerServer;
   readonly tenure: Tenure;
+  /** The move for which the server serves only a backup. */
+  readonly moveId: string | undefined;
   /** The number of the license file in force. */
   file: number;
 }
 
-type StartRefusal = TakeRefusal | 'office';
+type StartRefusal = TakeRefusal | 'office' | 'access';
 
 /** Why a server does not start, for the vendor. */
 const startRefusalTexts: Record<StartRefusal, string> = {
   elsewhere: 'Another process has just taken it.',
   unready: "See the process's health check.",
-  office: 'Its license file belongs to another generation of the hosting secret, and the office has sent no new one.',
+  office:
+    'Its license file belongs to another generation of the hosting secret, or its data was restored, and the office has not answered since.',
+  access: 'It has moved out to its own servers.',
 };
+
+/** Why the record allows no start. */
+function obstacleIn(pulls: CustomerPulls): StartRefusal | undefined {
+  if (hasMovedOut(pulls.record)) return 'access';
+  return pulls.hasForeignFile || pulls.isFromBeforeLoss ? 'office' : undefined;
+}
 
 /** Takes one customer, runs its server, and releases it. No two calls of its asynchronous methods may overlap. */
 export class ServerRunner {
@@ -72,6 +83,13 @@ export class ServerRunner {
 
   get server(): CustomerServer | undefined {
     return this.#running?.server;
+  }
+
+  /** Whether the server has started before the record's move began or ended. It must get no further connection. */
+  get isOutdated(): boolean {
+    if (this.#running === undefined) return false;
+    const { pulls, moveId } = this.#running;
+    return moveId !== pulls.record.sale?.move?.id || hasMovedOut(pulls.record);
   }
 
   get isRetired(): boolean {
@@ -122,7 +140,8 @@ export class ServerRunner {
     // If this read fails, the one after the takeover decides.
     if (storage.sharing !== undefined && this.#hasTriedStart) await pulls.reread().catch(() => {});
     this.#hasTriedStart = true;
-    if (pulls.hasForeignFile) return 'office';
+    const obstacle = obstacleIn(pulls);
+    if (obstacle !== undefined) return obstacle;
     const tenure = await this.#take().catch((error: unknown): TakeRefusal => {
       this.#owner.logger.warn('a customer could not be taken', { why: errorMessage(error) });
       return 'unready';
@@ -132,9 +151,10 @@ export class ServerRunner {
     let running: Running | undefined;
     try {
       if (storage.sharing !== undefined) await pulls.reread();
-      if (pulls.hasForeignFile) {
+      const storedObstacle = obstacleIn(pulls);
+      if (storedObstacle !== undefined) {
         await tenure.release(undefined);
-        return 'office';
+        return storedObstacle;
       }
       await noticeRemoval(storage, { label: this.#owner.label, tenure, nowMs: runtime.now() });
       running = await this.#run(opened, tenure);
@@ -174,12 +194,15 @@ export class ServerRunner {
       markAtLossMs: lossAgeMs === undefined ? this.#parts.markAtLossMs : runtime.now() - lossAgeMs,
       // In a shared storage, another process may have confirmed a heartbeat just before the takeover.
       silentSinceMs: storage.sharing === undefined ? silence.sinceMs : undefined,
+      isMovingOut: sale.move !== undefined,
       beforeDenial: () => pulls.pull('denial').endedOrOverdue,
       renewUrl: () => pulls.record.sale?.renewUrl,
+      adminKey: sale.adminKey,
+      beforeUnknownKey: () => pulls.pull('access').endedOrOverdue,
       onIdle: () => this.#owner.onIdle(),
       onFailed: (error) => void this.#owner.lifecycle.run(() => this.#stopIfFailed(tenure, error)),
     });
-    return { pulls, server, tenure, file: sale.license.file };
+    return { pulls, server, tenure, moveId: sale.move?.id, file: sale.license.file };
   }
 
   /** Closing the connections makes the clients look for the process that has the customer now. */
@@ -193,6 +216,12 @@ export class ServerRunner {
   async #stopIfFailed(tenure: Tenure, error: unknown): Promise<void> {
     if (this.#running?.tenure !== tenure || tenure.hasEnded) return;
     this.noteFailure('server', error);
+    await this.stop();
+    this.#owner.onIdle();
+  }
+
+  async stopIfOutdated(): Promise<void> {
+    if (!this.isOutdated) return;
     await this.stop();
     this.#owner.onIdle();
   }
@@ -238,6 +267,12 @@ export class ServerRunner {
       this.#parts.counts.failures.add('license', 1);
       this.#owner.logger.error('a license file could not be installed; the next pull tries again', { err: error });
     }
+  }
+
+  /** Gives a running server the record's key of the first administrator. */
+  async installAdminKey({ pulls }: Opened): Promise<void> {
+    const adminKey = pulls.record.sale?.adminKey;
+    if (adminKey !== undefined) await this.server?.installAdminKey(adminKey);
   }
 
   #notTaken(refusal: StartRefusal): LicError {

@@ -1,4 +1,4 @@
-import type { PolicyDocument } from '@lic/core';
+import type { LedgerResult, PolicyDocument } from '@lic/core';
 import type { ClientMessage, ControlRequest, ErrorCode, ErrorMessage } from '@lic/protocol';
 
 /**
@@ -29,6 +29,18 @@ export interface ServerHost {
   beforeDenial(): Promise<void>;
   /** Where the customer renews, for the answer to `me`. */
   renewUrl?(): string | undefined;
+  /** Lets the host add an administrator before an unknown key is refused. Resolves soon, and never rejects. */
+  beforeUnknownKey?(): Promise<void>;
+  /** Resolves once the host has stored the ledger's administrators. A change of them is answered only then. */
+  keepAdministrators?(): Promise<void>;
+  /** Follows the ledger, for counts that the host keeps outside of it. */
+  readonly counter?: {
+    /** Called in log order, also for the entries that the log has at the start. */
+    applied(result: LedgerResult, index: number): void;
+    restored(): void;
+    /** Resolves once the counts are durable. The log keeps its entries until then. */
+    keep(): Promise<void>;
+  };
   /** Called once the server has passed what it missed, and serves sessions. */
   onServing(controls: HostControls): void;
   /** Called when a command was applied or the server's state has changed. It must not stop the server synchronously. */

@@ -70,7 +70,12 @@ export class Administrators {
   async check(link: ClientLink, message: Claim): Promise<string> {
     const { token, proof } = message;
     const key = proof?.key ?? (await adminKeyOf(token ?? '')).publicKey;
-    const sender = await this.#senderWith(key);
+    let sender = await this.#senderWith(key);
+    const { host } = this.#context.options;
+    if (sender === undefined && host?.beforeUnknownKey !== undefined) {
+      await host.beforeUnknownKey();
+      sender = await this.#senderWith(key);
+    }
     const what = message.t === 'admin' ? message.request.verb : 'status';
     if (sender === undefined) throw await this.#refusal(key, { address: link.address, what, unknownKey: proof?.key });
     if (proof !== undefined && !(await this.#isProved(link, message, proof))) {

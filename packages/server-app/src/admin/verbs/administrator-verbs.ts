@@ -1,10 +1,10 @@
 import { type Ledger, signInsVersion } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { roleTimeMs } from '../access/roles-in-force.ts';
-import type { Verb } from './verbs.ts';
+import type { Verb, VerbContext } from './verbs.ts';
 
 /** Lists the administrators and the sign-ins, as a quorum confirms them. */
-export const admins: Verb<'admins'> = async ({ ledger, consensus, clock, runtime }) => {
+export const admins: Verb<'admins'> = async ({ options, ledger, consensus, clock, runtime }) => {
   await consensus.readBarrier();
   const nowMs = roleTimeMs({ clock, runtime });
   const administrators = ledger.administrators().map(({ untilMs, ...one }) => ({
@@ -15,18 +15,20 @@ export const admins: Verb<'admins'> = async ({ ledger, consensus, clock, runtime
   const signIns = (ledger.signIns?.() ?? [])
     .filter(({ untilMs }) => nowMs < untilMs)
     .map(({ name, role, subject, untilMs }) => ({ name, role, subject, until: new Date(untilMs).toISOString() }));
+  const alsoToken = options.host === undefined ? ' The admin.token of a server also gives full access.' : '';
   const message =
     administrators.length === 0
       ? 'There are no named administrators. The admin.token of a server gives full access.'
-      : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}. The admin.token of a server also gives full access.`;
+      : `${administrators.length} administrator${administrators.length === 1 ? '' : 's'}.${alsoToken}`;
   return { message, result: { administrators, ...(signIns.length > 0 && { signIns }) } };
 };
 
-export const adminAdd: Verb<'adminAdd'> = async ({ ledger, clock, commit }, { name, key, role, forMs }) => {
+export const adminAdd: Verb<'adminAdd'> = async ({ options, ledger, clock, commit }, { name, key, role, forMs }) => {
   if (role === 'helpdesk') requireSignIns(ledger);
   const isReplaced = ledger.administrators().some((one) => one.name === name && one.key !== key);
   const untilMs = forMs === undefined ? undefined : Math.round(clock.stampMs()) + forMs;
   await commit({ kind: 'admin', name, right: { key, role, ...(untilMs === undefined ? {} : { untilMs }) } });
+  await keepAtHost(options);
   const until = untilMs === undefined ? undefined : new Date(untilMs).toISOString();
   const end = until === undefined ? '' : ` until ${until.slice(0, 16).replace('T', ' ')} UTC`;
   return {
@@ -35,7 +37,7 @@ export const adminAdd: Verb<'adminAdd'> = async ({ ledger, clock, commit }, { na
   };
 };
 
-export const adminRemove: Verb<'adminRemove'> = async ({ ledger, commit }, { name }) => {
+export const adminRemove: Verb<'adminRemove'> = async ({ options, ledger, commit }, { name }) => {
   const isNamed = (one: { readonly name: string }): boolean => one.name === name;
   const isSignedIn = ledger.signIns?.().some(isNamed) === true;
   if (isSignedIn && !ledger.administrators().some(isNamed))
@@ -44,6 +46,7 @@ export const adminRemove: Verb<'adminRemove'> = async ({ ledger, commit }, { nam
       `${name} has a role from the identity provider. Take it away there, and then run "lic admin sign-out ${name}".`,
     );
   await commit({ kind: 'admin', name });
+  await keepAtHost(options);
   if (isSignedIn) await commit({ kind: 'signOut', name });
   return { message: `${name} is no longer an administrator on any server.`, result: { name } };
 };
@@ -62,6 +65,15 @@ export const signOut: Verb<'signOut'> = async ({ ledger, commit }, _request, by)
   await commit({ kind: 'signOut', key: by });
   return { message: 'You are signed out.', result: {} };
 };
+
+/** The change is in the ledger already. A failure must not pass for a refusal, after which a new secret is discarded. */
+async function keepAtHost({ host }: VerbContext['options']): Promise<void> {
+  try {
+    await host?.keepAdministrators?.();
+  } catch (cause) {
+    throw new LicError('UNKNOWN', 'The change of administrators could not be stored completely.', { cause });
+  }
+}
 
 /** Throws `LEDGER_VERSION` unless all servers know sign-ins and the role `helpdesk`. */
 export function requireSignIns(ledger: Pick<Ledger, 'summary'>): void {

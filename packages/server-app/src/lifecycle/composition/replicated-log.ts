@@ -27,7 +27,7 @@ export function composeStateMachine({ context, usage, server }: LayerParts): Led
     void license.follow(joinLicenses(ledger.licenseTexts()), licenseHash);
   };
   return createLedgerStateMachine(ledger, logger, {
-    onApplied: (result) => {
+    onApplied: (result, index) => {
       const { demand, rollbacks, queries, member } = server();
       const { events, lines } = result;
       usage?.add(lines);
@@ -41,14 +41,19 @@ export function composeStateMachine({ context, usage, server }: LayerParts): Led
       member?.term.sessions?.applied(events);
       if (lines.length > 0) member?.signer.schedule();
       queries.applied(result);
+      options.host?.counter?.applied(result, index);
       options.host?.onChange();
     },
     onRestored: () => {
       usage?.restored();
+      options.host?.counter?.restored();
       followLicense();
       void server().member?.checkForOlderCopy();
     },
-    keepUsage: async () => usage?.keep(),
+    keepUsage: async () => {
+      await usage?.keep();
+      await options.host?.counter?.keep();
+    },
   });
 }
 

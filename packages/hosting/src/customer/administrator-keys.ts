@@ -1,0 +1,98 @@
+import type { Ledger } from '@lic/core';
+import { errorMessage, type Logger } from '@lic/interfaces';
+import { SerialQueue } from '@lic/overload';
+import type { HostControls } from '@lic/server-app';
+import * as z from 'zod';
+import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';
+import { readDocument, writeDocument } from './json-document.ts';
+
+const firstAdministratorName = 'admin';
+const keysDocument = 'administrators';
+
+const keysSchema = z.object({
+  /** The office's key that was last put into the ledger, and a log index that includes that entry. */
+  installed: z.object({ key: z.string(), index: z.int() }).optional(),
+  keys: z.array(z.object({ key: z.string(), untilMs: z.number().optional() })),
+});
+type StoredKeys = z.infer<typeof keysSchema>;
+
+/**
+ * Whether the ledger of a customer will have an administrator with this key once its server is awake, as far as the
+ * document can tell. `officeKey` is the office's present one, which replaces an earlier one at that start.
+ */
+export async function hasStoredKey(
+  storage: StoredCustomer,
+  publicKey: string,
+  { officeKey, nowMs }: { readonly officeKey: string | undefined; readonly nowMs: number },
+): Promise<boolean> {
+  const { installed, keys = [] } = (await readDocument(storage, keysDocument, keysSchema)) ?? {};
+  if (publicKey === installed?.key && officeKey !== undefined && officeKey !== publicKey) return false;
+  return keys.some(({ key, untilMs }) => key === publicKey && (untilMs === undefined || nowMs < untilMs));
+}
+
+interface AdministratorKeysParts {
+  readonly storage: Pick<CustomerStorage, 'read' | 'write'>;
+  readonly logger: Logger;
+  readonly ledger: () => Pick<Ledger, 'administrators'>;
+  readonly appliedIndex: () => number;
+}
+
+/**
+ * Puts each key of the office into a running server's ledger once, and copies the ledger's keys to a document, which a
+ * process can read while the server sleeps. The ledger always changes first, so the next start completes what a crash
+ * has interrupted.
+ */
+export class AdministratorKeys {
+  readonly #parts: AdministratorKeysParts;
+  readonly #writes = new SerialQueue();
+  #installed: StoredKeys['installed'];
+  #stored: StoredKeys = { keys: [] };
+
+  constructor(parts: AdministratorKeysParts) {
+    this.#parts = parts;
+  }
+
+  /** Brings the document in line with the log, which ended at `loadedIndex` when the server started. */
+  async open(loadedIndex: number): Promise<void> {
+    const { storage, ledger } = this.#parts;
+    this.#stored = (await readDocument(storage, keysDocument, keysSchema)) ?? this.#stored;
+    const { installed } = this.#stored;
+    // No command removes the last administrator, so a ledger without any has lost them.
+    const isLost = installed !== undefined && (installed.index > loadedIndex || ledger().administrators().length === 0);
+    this.#installed = isLost ? undefined : installed;
+    await this.keep();
+  }
+
+  /** Makes the office's key that of `admin`, unless that was done before: the customer's later changes stand. */
+  async install(key: string, administer: HostControls['administer']): Promise<void> {
+    if (key === this.#installed?.key) return;
+    const { logger, appliedIndex } = this.#parts;
+    try {
+      await administer({ verb: 'adminAdd', name: firstAdministratorName, key, role: 'admin' });
+      this.#installed = { key, index: appliedIndex() };
+      await this.keep();
+    } catch (error) {
+      // Products must get their seats even if the ledger has no room for another administrator.
+      logger.error('the first administrator could not be added; the next pull tries again', {
+        why: errorMessage(error),
+      });
+    }
+  }
+
+  /** Resolves once the document has the ledger's present keys. */
+  keep(): Promise<void> {
+    return this.#writes.run(async () => {
+      const { storage, ledger } = this.#parts;
+      const administrators = ledger().administrators();
+      const next = { installed: this.#installed, keys: administrators.map(({ key, untilMs }) => ({ key, untilMs })) };
+      if (JSON.stringify(next) === JSON.stringify(this.#stored)) return;
+      await writeDocument(storage, keysDocument, next);
+      this.#stored = next;
+    });
+  }
+
+  /** Resolves once no write is in flight. */
+  settled(): Promise<void> {
+    return this.#writes.run(async () => {});
+  }
+}

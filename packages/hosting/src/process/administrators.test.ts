@@ -1,0 +1,127 @@
+import { adminKeyOf, signLicense } from '@lic/core';
+import { type HostingPullAnswer, type HostingPullBody, hostedIdentityOf } from '@lic/core/internal';
+import { errorCode, LicError, silentLogger } from '@lic/interfaces';
+import type { ApiBackend } from '@lic/protocol/api';
+import { expect, it } from 'vitest';
+import { holdMs, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
+import { startCustomerServer } from '../customer/customer-server.ts';
+import { memoryStorage } from '../storage/memory-storage.ts';
+import { hostingLimits } from './hosting-limits.ts';
+import { startHosting } from './start-hosting.ts';
+import { accessIdOf, labelOf, secretOf } from './testing/hosting-world.ts';
+
+const label = labelOf(1);
+const secrets = { first: 'the-first-secret-of-the-administrator', second: 'the-second-secret-of-the-administrator' };
+const keyOf = async (secret: string): Promise<string> => (await adminKeyOf(secret)).publicKey;
+const untilAsleepMs = 4 * hostingLimits.restMs;
+
+/** A process with a real server on virtual time. The office knows one customer. */
+async function setUp() {
+  const world = new TestCustomer();
+  const { runtime } = world;
+  const { publicKey: key } = await hostedIdentityOf(secretOf(1), label);
+  const servers = [{ rank: 1, name: 'hosted', address: 'tls://seats.acme.example:443', key }];
+  const license = await signLicense({
+    id: 'L-1',
+    issuedAt: new Date(runtime.now()).toISOString(),
+    privateKeyPem: vendor.privateKeyPem,
+    terms: { vendor: 'acme', licensee: 'Example', servers, features: [{ name: 'cad', version: '1', count: 1 }] },
+  });
+  const sale = { revision: 1, file: 1, accessIds: [accessIdOf(1)], hasEnded: false, license, isFirstStart: true };
+  const answer: HostingPullAnswer = { ...sale, vendorKeys: [vendor.publicKey], adminKey: await keyOf(secrets.first) };
+  const storage = memoryStorage({ runtime });
+  const seen = { starts: 0, pulls: [] as HostingPullBody[] };
+  const hosting = await world.until(
+    startHosting({
+      runtime,
+      storage,
+      logger: silentLogger,
+      secret: secretOf(1),
+      async sendPull(body) {
+        seen.pulls.push(body);
+        if (body.label !== label) throw new LicError('NOT_FOUND', 'The office has no such customer.');
+        return { ...answer };
+      },
+      async startServer(options) {
+        seen.starts++;
+        world.server = await startCustomerServer(options);
+        return world.server;
+      },
+    }),
+  );
+  let backend!: ApiBackend;
+  hosting.serveConsoles((context) => {
+    backend = context.backend;
+    return () => {};
+  });
+  let visitors = 0;
+  return {
+    world,
+    hosting,
+    storage,
+    seen,
+    /** The administrator's name, or the code of the refusal. */
+    enter: (secret: string, at = label) =>
+      world
+        .until(backend.access(`10.0.0.${++visitors}`, secret, `${at}.seats.acme.example`))
+        .then(({ caller }) => caller.name, errorCode),
+    async replaceSecret(): Promise<void> {
+      answer.revision++;
+      answer.adminKey = await keyOf(secrets.second);
+    },
+  };
+}
+
+it('lets a stranger wake nothing, store nothing, and cause one pull in ten seconds', async () => {
+  const { world, hosting, storage, seen, enter } = await setUp();
+  for (const at of [label, label, labelOf(2), labelOf(2)]) expect(await enter('a-guess', at)).toBe('UNAUTHORIZED');
+  expect(seen).toMatchObject({ starts: 0, pulls: [{ label }, { label: labelOf(2) }] });
+  expect(await storage.labels()[Symbol.asyncIterator]().next()).toMatchObject({ done: true });
+  expect((await world.until(hosting.health())).problems).toEqual([]);
+  await world.pass(untilAsleepMs);
+  expect(hosting.customersInMemory).toBe(0);
+});
+
+it('admits the administrator of a customer who was never served, and wakes for no replaced secret', async () => {
+  const { world, seen, enter, replaceSecret } = await setUp();
+  expect(await enter(secrets.first)).toBe('admin');
+  await world.pass(hostingLimits.pullEveryMs);
+  await replaceSecret();
+  expect(await enter(secrets.first)).toBe('UNAUTHORIZED');
+  expect(seen.starts).toBe(1);
+  expect(await enter(secrets.second)).toBe('admin');
+});
+
+it('takes a new secret at its first use by a command, while the server is awake', async () => {
+  const { world, enter, replaceSecret } = await setUp();
+  await enter(secrets.first);
+  const client = await world.connect();
+  await world.pass(hostingLimits.pullGapMs);
+  await replaceSecret();
+  const ask = (token: string) => world.until(client.send({ t: 'admin', token, request: { verb: 'me' } }));
+  expect(await ask(secrets.second)).toMatchObject({ result: { name: 'admin' } });
+  expect(await ask(secrets.first)).toMatchObject({ code: 'UNAUTHORIZED' });
+});
+
+it('sends figures with the pulls of a server that is awake, and before a sleep only if they have changed', async () => {
+  const { world, hosting, seen, enter } = await setUp();
+  const sent = () => seen.pulls.splice(0).flatMap(({ figures }) => figures?.features ?? []);
+  await enter(secrets.first);
+  const ann = await world.connect('ann');
+  await world.until(ann.request({ t: 'checkout', feature: 'cad', version: '1', count: 1 }));
+  await world.pass(hostingLimits.pullGapMs);
+  const bob = await world.connect('bob');
+  await world.until(bob.request({ t: 'checkout', feature: 'cad', version: '1', count: 1 }));
+  expect(sent()).toMatchObject([{ feature: 'cad', licensed: 1, inUse: 1, days: [{ peak: 1, denials: 0 }] }]);
+
+  ann.close();
+  bob.close();
+  await world.pass(holdMs + untilAsleepMs);
+  expect(sent()).toMatchObject([{ inUse: 0, days: [{ peak: 1, denials: 1 }] }]);
+  expect(hosting.customersInMemory).toBe(0);
+
+  await enter(secrets.first);
+  await world.pass(hostingLimits.pullEveryMs);
+  expect(seen.starts).toBe(2);
+  expect(sent()).toEqual([]);
+});
