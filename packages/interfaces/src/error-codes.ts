@@ -102,6 +102,7 @@ export const errorCodes = [
   'MEMBERS_REFUSED',
   'METHOD_NOT_ALLOWED',
   'METHOD_UNKNOWN',
+  'MOVE_SIGNED',
   'NEEDS_CLERK',
   'NOT_ACTIVATED',
   'NOT_BOOKED',

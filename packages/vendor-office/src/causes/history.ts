@@ -14,6 +14,11 @@ export const historyWordings = {
   statementFiled: ({ file }: { file: string }) => ({ command: `filed: ${file}`, page: `Usage statement\n${file}` }),
   keyReplaced: { command: 'replaced the key', page: 'New license key' },
   adminSecretReplaced: { command: "replaced the administrator's secret", page: "New administrator's secret" },
+  moveAccepted: {
+    command: 'accepted the move out of hosted seats',
+    page: 'Acceptance of the move out of hosted seats',
+  },
+  moveCalledOff: { command: 'called the move off', page: 'Call-off of the move' },
   machineReleased: ({ id, name }: { id: string; name: string }) => ({
     command: `released: ${id}`,
     page: `Release of ${name}`,

@@ -108,6 +108,11 @@ export const orderRefusals = {
     command: 'The order takes no --machines, --request, --rehost, --host-id, --trial, --bind-hosts or --supersedes.',
     page: `Leave ${field('machines')} empty.`,
   }),
+  noMoveIn: ({ customer }: Named) => ({
+    text: `${customer} has its own servers, and seats can't move from there into hosting. Sell hosted seats under a new customer name, and let the old license run out.`,
+    command: 'For example: lic sell NEW-NAME --product PRODUCT=SEATS --for 1y --hosted',
+    page: '',
+  }),
   hostedWithoutSale: 'Only a new sale can be for hosted seats.',
   hostingNotSetUp:
     'The catalog has no addresses for hosted seats. Add a line such as: hosting: { addresses: ["tls://seats.example.com:7443"] }',

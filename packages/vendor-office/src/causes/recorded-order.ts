@@ -47,6 +47,7 @@ const reasonNames: Readonly<Record<string, string>> = {
   merge: 'Merge',
   activate: 'Setup of the servers',
   rehost: 'Move to another machine',
+  moveOut: "Move to the customer's own servers",
   rekey: 'New vendor key',
   period: 'Change of the subscription',
 };

@@ -105,6 +105,16 @@ export const serverWordings = {
     `A new triad needs all of its machines, and these have not asked yet: ${names.join(', ')}.`,
   machinesExpected: ({ names }: { names: readonly string[] }) =>
     `Expected too, but not asking yet: ${names.join(', ')}. Wait to decide once for all, or accept now, and decide on the rest when they ask.`,
+  movePauses:
+    'After you accept, checkouts pause for at least six minutes, and running seats may end. Agree on a time with the customer.',
+  moveIsFinal:
+    'The service signs the new license once the first server has a backup of the hosted one. Until then the move can be called off, and there is no way back afterwards.',
+  moveWillClose: 'The hosted server closes at its next pull. The service signs once the first server has a backup.',
+  moveHasClosed:
+    'The hosted server is closed, so nobody gets a seat. The service signs once the first server has a backup. Calling the move off opens the hosted server again.',
+  moveMayBeSigned:
+    "The office was restored, and may have lost the license of this move. Call it off only if the customer's own servers have no license, or both would grant the seats.",
+  moveRefused: ({ message }: { message: string }) => message,
   replacedServerPulls: (facts: {
     name: string;
     address: string;

@@ -76,6 +76,8 @@ function actionsIn(history: CustomerHistory): NonNullable<CustomerRecord['action
     if (entry.type === 'machine' || entry.type === 'label' || entry.by === undefined) return [];
     const { at, by } = entry;
     if (entry.type === 'administrator') return { at, by, ...described({ code: 'adminSecretReplaced' }) };
+    if (entry.type === 'move')
+      return { at, by, ...described({ code: entry.step === 'calledOff' ? 'moveCalledOff' : 'moveAccepted' }) };
     if (entry.type === 'key') return entry.number === 1 ? [] : { at, by, ...described({ code: 'keyReplaced' }) };
     const { id } = entry;
     return { at, by, ...described({ code: 'machineReleased', id, name: names.get(id) ?? id }) };

@@ -3,12 +3,13 @@ import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
 import { assertRunning, paidUntil, saleIn, whyEnded } from '../sales/sale.ts';
-import { type ServiceContext, unknownKey } from '../sales/service-context.ts';
+import { type ServiceContext, unknownKey, wrongKind } from '../sales/service-context.ts';
 import { unknownToken } from '../sales/token.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { issueHostedFile } from './hosted-file.ts';
-import { accessIdOf, addressFor, type HostedSale, hostingIn, isHostedSale } from './hosted-sale.ts';
+import { accessIdOf, addressFor, type HostedSale, hostingIn } from './hosted-sale.ts';
 import type { HostedRecord, KeyRequest } from './messages.ts';
+import { wasHosted } from './moving/move-state.ts';
 
 const tokenPurpose = 'hosted';
 const claimSchema = z.object({ customer: z.string(), accessId: z.string() });
@@ -16,7 +17,10 @@ const claimSchema = z.object({ customer: z.string(), accessId: z.string() });
 /** The content of a token for hosted seats. */
 type HostedClaim = z.infer<typeof claimSchema>;
 
-/** Exchanges the keys and tokens of hosted seats for records. It records no machine. */
+/**
+ * Exchanges the keys and tokens of hosted seats for records. It records no machine. After a move, the records
+ * have the addresses of the customer's own servers, and no `access`.
+ */
 export class HostedKeys {
   readonly #context: ServiceContext;
 
@@ -32,8 +36,11 @@ export class HostedKeys {
    */
   async activate({ key, vendor, vendorKeys, hostId }: KeyRequest): Promise<HostedRecord | undefined> {
     const context = this.#context;
-    const sale = await context.saleOf(key, hostId === undefined ? 'hosted' : undefined);
-    if (!isHostedSale(sale)) return undefined;
+    const sale = await context.saleOf(key, undefined);
+    if (!wasHosted(sale)) {
+      if (hostId === undefined) throw wrongKind(sale.kind, 'hosted');
+      return undefined;
+    }
     if (sale.start.sale?.vendor !== vendor) throw unknownKey();
     assertRunning(sale, await reachedNow(context.office.store));
     if (sale.head.sale !== undefined)
@@ -67,7 +74,7 @@ export class HostedKeys {
       .catch((error: unknown) => problems.rethrow(customer, error));
     problems.noteForks(journal);
     const sale = journal.customers.has(customer) ? saleIn(journal, customer) : undefined;
-    if (sale === undefined || !isHostedSale(sale)) throw unknownToken();
+    if (sale === undefined || !wasHosted(sale)) throw unknownToken();
 
     const isCurrent = accessIdOf(sale.label, sale.key) === accessId;
     const whyNot = whyEnded(sale, await reachedNow(office.store));
@@ -85,9 +92,9 @@ export class HostedKeys {
     throw isCurrent && whyNot !== undefined ? new LicError('SALE_ENDED', whyNot) : unknownToken();
   }
 
-  async #recordOf({ customer, label, key, head }: HostedSale): Promise<HostedRecord> {
+  async #recordOf(sale: HostedSale): Promise<HostedRecord> {
+    const { customer, label, key, head } = sale;
     const { office, startup } = this.#context;
-    const { addresses, generation } = hostingIn(await office.catalog());
     const secret = await startup.secret();
     const accessId = accessIdOf(label, key);
     const issuedAtMs = Math.floor(office.store.runtime.now());
@@ -100,8 +107,20 @@ export class HostedKeys {
       token: secret.seal({ customer, accessId } satisfies HostedClaim, tokenPurpose),
       ...(lastPaidDay !== null && { paidUntilMs: (dayOf(lastPaidDay) + 1) * dayMs }),
       refreshAtMs: issuedAtMs + dayMs,
+      ...(await this.#wayToSeats(sale, accessId)),
+    };
+  }
+
+  async #wayToSeats(
+    { kind, label, head }: HostedSale,
+    id: string,
+  ): Promise<Pick<HostedRecord, 'addresses' | 'access'>> {
+    if (kind !== 'hosted') return { addresses: head.servers.map(({ address }) => address) };
+    const { addresses, generation } = hostingIn(await this.#context.office.catalog());
+    const secret = (await this.#context.startup.secret()).hostingSecret(generation);
+    return {
       addresses: addresses.map((address) => addressFor(address, label)),
-      access: { id: accessId, secret: accessSecretOf(secret.hostingSecret(generation), accessId) },
+      access: { id, secret: accessSecretOf(secret, id) },
     };
   }
 }

@@ -8,14 +8,16 @@ import {
 } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { assertNoFork } from '../issuing/starting-point.ts';
-import { saleIn, whyEnded } from '../sales/sale.ts';
+import { saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { folders } from '../store/documents.ts';
 import { FileReplacement } from './file-replacement.ts';
 import { firstAdminKeyOf } from './first-administrator.ts';
 import { issueForPresentKey } from './hosted-file.ts';
-import { accessIdOf, type HostedSale, isHostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
+import { accessIdOf, type HostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
+import { answerAfterMove, fieldsDuringMove, noteClosed } from './moving/move-pulls.ts';
+import { wasHosted } from './moving/move-state.ts';
 import { FigureWriter } from './seat-figures.ts';
 
 /** Answers the pulls of the vendor's hosting processes. */
@@ -58,19 +60,22 @@ export class HostingDesk {
   }
 
   /**
-   * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, and
-   * once after the hosting secret was replaced. Its figures are stored in the background.
+   * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, for
+   * a move, and once after the hosting secret was replaced. Its figures are stored in the background.
    *
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
   async pull(body: HostingPullBody, secret: HostingSecret): Promise<HostingPullAnswer> {
-    const { label, identity, knownFile, startId } = body;
+    const { label, identity, knownFile, startId, closedFor } = body;
     const { office, signers } = this.#context;
     if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
       throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
     const at = await reachedNow(office.store);
-    const sale = await this.#withFileFor(await this.#find(label), identity, at);
+    const found = await this.#withFileFor(await this.#find(label), identity, at);
+    const sale = closedFor === undefined ? found : await noteClosed(this.#context, found, closedFor);
     this.#replacement.ensure(secret);
+    const afterMove = answerAfterMove(this.#context, sale, body);
+    if (afterMove !== undefined) return afterMove;
     if (body.figures !== undefined) this.#figures.offer(label, body.figures);
     const file = sequenceNumberOf(sale.history.licenses);
     const { hosting, page } = await office.catalog();
@@ -85,6 +90,7 @@ export class HostingDesk {
       isFirstStart: startId !== undefined && (await this.#isFirstStart(sale, startId)),
       adminKey: await firstAdminKeyOf(sale, await this.#context.startup.secret()),
       ...(renewUrl !== undefined && { renewUrl }),
+      ...fieldsDuringMove(sale),
     };
   }
 
@@ -96,17 +102,18 @@ export class HostingDesk {
     problems.noteForks(journal);
     const sale = [...journal.customers.keys()]
       .map((customer) => saleIn(journal, customer))
-      .filter(isHostedSale)
+      .filter(wasHosted)
       .find((one) => one.label === label);
     if (sale === undefined) throw new LicError('NOT_FOUND', 'The office has no hosted customer with this label.');
     this.#customers.set(label, sale.customer);
     // No file has all orders of a fork, so the process keeps the one that it has.
-    assertNoFork(sale.history.licenses);
+    if (signedMoveOf(sale) === undefined) assertNoFork(sale.history.licenses);
     return sale;
   }
 
   /** Makes sure that the sale's last file names this identity key. A sale that has ended keeps its file. */
   async #withFileFor(sale: HostedSale, identity: string, at: string): Promise<HostedSale> {
+    if (signedMoveOf(sale) !== undefined) return sale;
     const [server] = sale.head.servers;
     if (server !== undefined && (server.key === identity || whyEnded(sale, at) !== undefined)) return sale;
     await issueForPresentKey(this.#context, sale);

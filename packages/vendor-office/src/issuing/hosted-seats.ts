@@ -13,6 +13,7 @@ interface HostedContext extends OrderContext {
   readonly catalog: Catalog;
   readonly earlier: readonly LicenseEntry[];
   readonly placesHostedServer?: boolean | undefined;
+  readonly moveId?: string | undefined;
 }
 
 /** Whether the vendor hosts the customer's server after an order. Throws `ORDER_INVALID` if the order would move it. */
@@ -20,6 +21,11 @@ export function isHostedAfter(last: LicenseEntry | undefined, context: HostedCon
   const { order, steps, catalog, earlier, placesHostedServer = false } = context;
   const { customer, requests = [] } = order;
   const isSale = hasStep(steps, 'sale');
+  if (context.moveId !== undefined) return false;
+  const head = headsOf(earlier).at(-1);
+  const hasOwnServers = head !== undefined && head.servers.length > 0 && head.isHosted !== true;
+  if (hasOwnServers && order.hosted === true) throw refusal({ code: 'noMoveIn', customer });
+  if (hasOwnServers && hasStep(steps, 'undo') && last?.isHosted === true) throw refusal({ code: 'noMoveIn', customer });
   if (order.hosted === true && !isSale) throw refusal({ code: 'hostedWithoutSale' });
   const isHosted = isSale ? order.hosted === true : last?.isHosted === true;
   if (!isHosted || placesHostedServer) return isHosted;
@@ -31,8 +37,7 @@ export function isHostedAfter(last: LicenseEntry | undefined, context: HostedCon
     order.machines !== undefined ||
     hasStep(steps, 'trial', 'rehost', 'bindHosts', 'unbindHosts', 'supersede');
   if (namesMachines) throw refusal({ code: 'hostedWithMachines', customer });
-  if (hasStep(steps, 'undo') && last?.servers[0]?.key !== headsOf(earlier).at(-1)?.servers[0]?.key)
-    throw refusal({ code: 'undoOfPlace' });
+  if (hasStep(steps, 'undo') && last?.servers[0]?.key !== head?.servers[0]?.key) throw refusal({ code: 'undoOfPlace' });
   return true;
 }
 

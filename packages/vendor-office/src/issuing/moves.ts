@@ -60,7 +60,7 @@ function secondTriad({ earlier, entry }: Draft): Concern[] {
 /** Notes that a file still serves on machines of which the new file has none. A growth has a warning instead. */
 export function moveNotes({ steps, earlier, entry }: Draft): Cause[] {
   const last = earlier.at(-1);
-  if (last === undefined || entry.servers.length === 0 || hasStep(steps, 'grow')) return [];
+  if (last === undefined || entry.servers.length === 0 || hasStep(steps, 'grow', 'moveOut')) return [];
   const isLeft = (old: LicenseEntry, by: Pick<LicenseEntry, 'servers'>): boolean =>
     replacedIn(old, by).length === old.servers.length;
   // A reduction recalls no file, so an earlier one may last longer than the last one.

@@ -31,7 +31,7 @@ export function nextMachines(
   const staysLocal = last?.servers.length === 0 && last.sale === undefined && !hasStep(steps, 'newServers');
   if (staysLocal || order.hostId !== undefined || hasStep(steps, 'trial'))
     return { ...localMachine(last, context), ...(isUncounted && { isUncounted }) };
-  const before = last?.servers.length === 0 ? undefined : last?.servers;
+  const before = last?.servers.length === 0 || hasStep(steps, 'moveOut') ? undefined : last?.servers;
   if (context.isHosted)
     return { servers: nextServers(before, context, { ...catalog, serverCounts: [1], bindHosts: false }) };
   const wasBound = before?.some(({ hostId }) => hostId !== undefined) ?? last?.sale?.bindHosts;

@@ -95,6 +95,8 @@ export interface OfficeState {
   readonly mayBeClone?: boolean | undefined;
   /** Whether the order is the service's own, which alone may name a hosted server. */
   readonly placesHostedServer?: boolean | undefined;
+  /** The move that the order completes. No other order takes a customer out of hosted seats. */
+  readonly moveId?: string | undefined;
 }
 
 /** A plan, and what the journal records once it is signed. */
@@ -308,6 +310,7 @@ function entryFor(licenses: readonly PlannedLicense[], applied: Applied): Planne
     ids: licenses.map(({ id }) => id),
     ...(start.takenBack.length > 0 && { takesBack: start.takenBack.map(keyOf) }),
     ...(afterRevocations !== undefined && { afterRevocations }),
+    ...(applied.moveId !== undefined && { moveId: applied.moveId }),
     ...(reference !== undefined && { reference }),
     ...(note !== undefined && { note }),
     ...(lastDay !== Infinity && { lastDay: dateOf(lastDay) }),

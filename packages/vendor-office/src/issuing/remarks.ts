@@ -72,7 +72,12 @@ export function warningsOn({ order, steps, journal, vendor, earlier, entry, lice
     const rehost = earlier.findLast(({ replaced }) => replaced?.some((server) => server.key === key));
     if (rehost !== undefined) warnings.push({ code: 'replacedKeyReturns', name, file: rehost.file });
   }
-  if (last !== undefined && last.servers.length > 0 && newServers(last, entry).length > 1 && !hasStep(steps, 'grow'))
+  if (
+    last !== undefined &&
+    last.servers.length > 0 &&
+    newServers(last, entry).length > 1 &&
+    !hasStep(steps, 'grow', 'moveOut')
+  )
     warnings.push({ code: 'newTriad' });
   const rebound = entry.servers.filter(({ rank, hostId }) => last?.servers[rank - 1]?.hostId !== hostId);
   if (hasStep(steps, 'rehost') && !hasStep(steps, 'bindHosts', 'unbindHosts') && rebound.length > 1)

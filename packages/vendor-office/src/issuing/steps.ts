@@ -17,6 +17,8 @@ export type Step =
   // `newServers` names the servers of a license that starts anew, and `activate` those of a sale. `grow` names
   // the triad that follows a single server, and `moveTriad` the one that follows a triad of other machines.
   | { readonly kind: 'newServers' | 'activate' | 'grow' | 'moveTriad' | 'moveSeat' }
+  // `moveOut` names the customer's own servers that follow a hosted one.
+  | { readonly kind: 'moveOut' }
   | { readonly kind: 'rehost'; readonly request: LicenseRequest; readonly replaces: string | undefined }
   // `sale` opens a sale, and `machines` changes its number of desktops.
   | { readonly kind: 'sale' | 'machines'; readonly machines: number | undefined };
@@ -79,6 +81,7 @@ function seatSteps({ renew, reduce, add, maintenance, seats, for: term }: Order)
 function moveSteps(order: Order, last: LicenseEntry | undefined, isAnew: boolean): (Step | false)[] {
   const { requests = [], hostId = last?.hostId, rehost, replaces } = order;
   const requestedKeys = new Set(requests.flatMap(({ servers }) => servers).map(({ key }) => key));
+  if (last?.isHosted === true && last.sale === undefined && requests.length > 0) return [{ kind: 'moveOut' }];
   return [
     isAnew && requests.length > 0 && { kind: 'newServers' },
     !isAnew && last?.servers.length === 1 && requestedKeys.size > 1 && { kind: 'grow' },

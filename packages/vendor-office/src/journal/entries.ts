@@ -122,7 +122,8 @@ const licenseEntrySchema = z.object({
   afterRevocations: z.array(z.string()).optional(),
   /**
    * Why the file was issued: `first`, `trial`, `renew`, `add`, `maintenance`, `rehost`, `rekey`, `update`, `amend`,
-   * `reduce`, `undo`, `cancel`, `reissue`, `merge`, `startOver`, `sale`, `machines`, `period` or `activate`.
+   * `reduce`, `undo`, `cancel`, `reissue`, `merge`, `startOver`, `sale`, `machines`, `period`, `activate`
+   * or `moveOut`.
    */
   reasons: z.array(z.string()),
   /** The vendor's number of the order. */
@@ -175,6 +176,8 @@ const licenseEntrySchema = z.object({
     .optional(),
   /** Whether the vendor hosts the customer's server. The service issues the first file, and decides `servers`. */
   isHosted: z.boolean().optional(),
+  /** The move out of hosted seats that this file completes. No later file of the customer is hosted. */
+  moveId: z.string().optional(),
   /** The host id to which a license without servers is bound. */
   hostId: z.string().optional(),
   /** The length of a trial in days, counted from its first use. Absent unless the file is a trial. */
@@ -246,6 +249,23 @@ const administratorEntrySchema = z.object({
   nonce: z.string(),
 });
 
+/** A step of a move out of hosted seats, before a license with its `moveId` completes it. */
+const moveEntrySchema = z.object({
+  type: z.literal('move'),
+  at,
+  by,
+  customer: customerIdSchema,
+  id: z.string(),
+  /** A move is `found` if a hosting process has closed a server for it, and a restore has lost its acceptance. */
+  step: z.enum(['accepted', 'found', 'calledOff']),
+  /** The reference of the request that was accepted. */
+  reference: z.string().optional(),
+  /** The accepted machines, by rank. */
+  servers: z.array(z.object({ address: z.string(), key: z.string(), hostId: z.string().optional() })).optional(),
+  /** The office's last restore before this step. */
+  restoreId: z.string().optional(),
+});
+
 /** A desktop that has taken a place. A further line with its id records longer files, or another license id. */
 export const machineEntrySchema = z.object({
   type: z.literal('machine'),
@@ -286,6 +306,7 @@ export const journalEntrySchema = z.discriminatedUnion('type', [
   keyEntrySchema,
   labelEntrySchema,
   administratorEntrySchema,
+  moveEntrySchema,
   machineEntrySchema,
   releaseEntrySchema,
 ]);
@@ -310,6 +331,8 @@ export type KeyEntry = z.infer<typeof keyEntrySchema>;
 export type LabelEntry = z.infer<typeof labelEntrySchema>;
 /** The journal's record of a replaced secret of a hosted customer's first administrator. */
 export type AdministratorEntry = z.infer<typeof administratorEntrySchema>;
+/** The journal's record of a step of a move out of hosted seats. */
+export type MoveEntry = z.infer<typeof moveEntrySchema>;
 /** The journal's record of an activated desktop. */
 export type MachineEntry = z.infer<typeof machineEntrySchema>;
 /** The journal's record of a released desktop. */

@@ -8,6 +8,7 @@ import type {
   LabelEntry,
   LicenseEntry,
   MachineEntry,
+  MoveEntry,
   ReleaseEntry,
   RevocationEntry,
   StatementEntry,
@@ -27,8 +28,8 @@ export interface CustomerHistory {
   readonly revocations: readonly RevocationEntry[];
   /** The customer's filed usage statements. */
   readonly statements: readonly StatementEntry[];
-  /** The records of license keys, labels, secrets, activations and releases, if any. A merge may have repeated a line. */
-  readonly activity?: readonly (KeyEntry | LabelEntry | AdministratorEntry | MachineEntry | ReleaseEntry)[];
+  /** The records of license keys, labels, secrets, moves, activations and releases, if any. A merge may have repeated a line. */
+  readonly activity?: readonly (KeyEntry | LabelEntry | AdministratorEntry | MoveEntry | MachineEntry | ReleaseEntry)[];
   /** The same orders, revocations and statements in one list, in the journal's order. Without it, their times decide. */
   readonly timeline?: readonly (LicenseEntry | RevocationEntry | StatementEntry)[];
 }
@@ -46,7 +47,7 @@ interface GrowingHistory extends CustomerHistory {
   readonly revocations: RevocationEntry[];
   readonly statements: StatementEntry[];
   readonly timeline: TimelineEntry[];
-  activity?: (KeyEntry | LabelEntry | AdministratorEntry | MachineEntry | ReleaseEntry)[];
+  activity?: (KeyEntry | LabelEntry | AdministratorEntry | MoveEntry | MachineEntry | ReleaseEntry)[];
 }
 
 /** Sorts entries by customer. An entry that a merge has recorded twice counts once. */
@@ -85,6 +86,7 @@ export function journalOf(entries: Iterable<JournalEntry>): Journal {
       case 'key':
       case 'label':
       case 'administrator':
+      case 'move':
       case 'machine':
       case 'release':
         history.activity ??= [];

@@ -134,7 +134,8 @@ function lacksLines(sale: WitnessedSale, witness: Witness): boolean {
 }
 
 function marksOf({ history: { licenses, activity = [] } }: WitnessedSale): string[] {
-  const machines = activity.filter(({ type }) => type === 'machine');
-  const lines = [...machines, ...licenses.filter(({ reasons }) => reasons.includes('activate'))];
+  const steps = activity.filter(({ type }) => type === 'machine' || type === 'move');
+  const files = licenses.filter(({ reasons }) => reasons.includes('activate') || reasons.includes('moveOut'));
+  const lines = [...steps, ...files];
   return lines.map((line) => sha256Hex(canonicalize(line)).slice(0, 12));
 }

@@ -101,6 +101,11 @@ export function whyEnded({ head, history }: SaleState, at: string): string | und
     : undefined;
 }
 
+/** The id of the move by which the sale has left hosted seats. It counts for good, also on one side of a fork. */
+export function signedMoveOf({ history }: SaleState): string | undefined {
+  return history.licenses.find(({ moveId }) => moveId !== undefined)?.moveId;
+}
+
 /** Throws `SALE_ENDED` if the sale has expired, or was cancelled or revoked. */
 export function assertRunning(sale: SaleState, at: string): void {
   const why = whyEnded(sale, at);

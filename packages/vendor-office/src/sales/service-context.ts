@@ -79,7 +79,11 @@ export function saleOfKey(journal: Journal, key: string, kind: Sale['kind'] | un
   const sale = [...journal.customers.keys()].map((name) => saleIn(journal, name)).find((one) => one.key?.hash === hash);
   if (sale === undefined) throw unknownKey();
   if (kind === undefined || kind === sale.kind) return sale;
-  throw new LicError('LICENSE_KEY_WRONG_KIND', adviceFor(sale.kind, kind));
+  throw wrongKind(sale.kind, kind);
+}
+
+export function wrongKind(actual: Sale['kind'] | undefined, expected: Sale['kind']): LicError {
+  return new LicError('LICENSE_KEY_WRONG_KIND', adviceFor(actual, expected));
 }
 
 /** Says what to do with a key that is of another kind than its request expects. */
@@ -87,7 +91,7 @@ function adviceFor(actual: Sale['kind'] | undefined, expected: Sale['kind']): st
   if (actual === 'servers') return 'This license key is for license servers. An administrator uses it with lic setup.';
   if (actual === 'desktops') return 'This license key is for desktops. Enter it in the product.';
   return expected === 'servers'
-    ? 'This license key is for hosted seats, so there is no server to set up. Enter it in the product.'
+    ? 'This license key is for hosted seats, so there is no server to set up. Enter it in the product. To move the seats to your own servers, use a lic setup newer than 0.6.0, with a network and the secret of your first administrator.'
     : 'This license key is for hosted seats, which this version of the product does not support. Update the product.';
 }
 

@@ -10,7 +10,8 @@
 //    its backup if that is of `moveId`. From then on `sale` answers too, with `moveId`.
 //
 // `callOff` ends a move at any time before step 4 has signed. Each acceptance has a new id, so a backup from before a
-// call-off is never taken for a later move.
+// call-off is never taken for a later move. The `run` of a machine that was waiting then gets `NEEDS_CLERK`, a call
+// without the administrator's present key gets `FORBIDDEN`, and a `callOff` after step 4 gets `MOVE_SIGNED`.
 import { canonicalize, ed25519Scheme } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';

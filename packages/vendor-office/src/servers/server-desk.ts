@@ -8,7 +8,7 @@ import { readIssued } from '../office/order-change.ts';
 import type { Activations } from '../sales/activations.ts';
 import { needsConfirmation } from '../sales/first-file.ts';
 import { formerSales, hasTakenOver, lapsesOf } from '../sales/former-sales.ts';
-import type { Sale, SaleState } from '../sales/sale.ts';
+import { type Sale, type SaleState, signedMoveOf } from '../sales/sale.ts';
 import { readSale } from '../sales/sales.ts';
 import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';
@@ -50,11 +50,13 @@ export class ServerDesk {
 
   /** Tells a machine what it needs for its checks. Throws as `Activations.find` does, or `SALE_ENDED`. */
   async sale({ key }: ServerBody<'sale'>): Promise<ServerAnswer<'sale'>> {
-    const { vendor, servers } = await this.#find(key);
+    const { vendor, servers, customer } = await this.#find(key);
+    const moveId = signedMoveOf(await readSale(this.#store, customer));
     const identities = servers.map((server) => server.key);
     const isIssued = servers.length > 0;
     const list = isIssued ? servers.map(({ address }) => address) : (await this.#fileOf(key).read()).at(-1)?.servers;
-    return { vendor, nowMs: this.#store.runtime.now(), isIssued, servers: list ?? [], identities };
+    const nowMs = this.#store.runtime.now();
+    return { vendor, nowMs, isIssued, servers: list ?? [], identities, ...(moveId !== undefined && { moveId }) };
   }
 
   /**
@@ -70,7 +72,7 @@ export class ServerDesk {
     const message =
       sale.servers.length > 0 ? undefined : await this.#store.exclusively(() => this.#enter(body), customer);
     if (message !== undefined) return { message };
-    return this.#issued(customer, body.identity);
+    return this.issued(customer, body.identity);
   }
 
   /**
@@ -88,7 +90,7 @@ export class ServerDesk {
     const awaited = await new ServerRequests(this.#activations.office).awaited(sale, body);
     if (message !== undefined) return { message, awaited };
     const history = serverSets(sale.history.licenses).map(listOf);
-    return { ...(await this.#issued(customer, body.identity)), former: history.at(-2), history, awaited };
+    return { ...(await this.issued(customer, body.identity)), former: history.at(-2), history, awaited };
   }
 
   /** Stores a request, and says what it waits for. Undefined if the license has what the machine wants. */
@@ -104,7 +106,8 @@ export class ServerDesk {
     return missing.length > 0 ? waitingFor(missing) : withVendor;
   }
 
-  async #issued(customer: string, identity: string): Promise<ServerAnswer<'register'>> {
+  /** The last file, for a machine that has proved this identity key. Throws `NEEDS_CLERK` unless the file names it. */
+  async issued(customer: string, identity: string): Promise<ServerAnswer<'register'>> {
     const { text, entry } = await this.#activations.office.lastFile(customer);
     if (!entry.servers.some(({ key }) => key === identity))
       throw new LicError(
@@ -143,6 +146,7 @@ export class ServerDesk {
     const state = await readSale(this.#store, body.customer);
     const isNamed = sale.servers.some(({ key }) => key === identity);
     const departure = isNamed ? undefined : departureOf(state.history.licenses, identity);
+    if (departure?.own.isHosted === true) throw notNamed();
     // A full disk must not keep a server from learning that it was replaced. Its next pull is recorded instead.
     if (departure !== undefined) await new ReplacedServers(this.#store).notePull(departure).catch(() => undefined);
     // A server up to 0.6.0 would take any answer for the latest file.

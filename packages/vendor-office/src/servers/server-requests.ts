@@ -13,6 +13,7 @@ import { formerSales } from '../sales/former-sales.ts';
 import { type SaleState, whyEnded } from '../sales/sale.ts';
 import { readSale } from '../sales/sales.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
+import type { ServerRequest } from './listed-request.ts';
 import { addressOf, type Registration, rollCall } from './registrations.ts';
 import {
   awaitedBy,
@@ -30,27 +31,7 @@ import {
 export const askingMachinesMax = 12;
 
 const documentSchema = z.object({ customer: z.string(), basis: z.string(), machines: z.array(machineSchema) });
-const serverSchema = z.object({ address: z.string(), key: z.string(), hostId: z.string().optional() });
 
-export const serverRequestSchema = z.object({
-  at: z.string(),
-  customer: z.string(),
-  reference: z.string().describe('It changes with the servers and the warnings.'),
-  summary: z.string(),
-  servers: z.array(serverSchema).describe('The machines that ask, with their identity keys.'),
-  missing: z.array(z.string()).optional().describe('The addresses of the machines that are expected to ask too.'),
-  isBlocked: z.boolean().optional().describe("Whether it can't be accepted before those have asked."),
-  reasons: z.array(z.string()).describe("The order's warnings and notes, or why it can't be issued."),
-  causes: z
-    .array(z.looseObject({ code: z.string() }))
-    .optional()
-    .describe('The reasons as values with a code.'),
-});
-
-/** A request for other servers, as a clerk sees it. */
-export type ServerRequest = Omit<z.infer<typeof serverRequestSchema>, 'causes'> & {
-  readonly causes?: readonly Cause[];
-};
 /** The orders of one decision, each for one file. */
 type Orders = readonly [Order, ...Order[]];
 type Remarks<Remark> = Readonly<Record<'warnings' | 'notes', readonly Remark[]>>;

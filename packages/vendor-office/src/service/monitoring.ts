@@ -2,10 +2,10 @@ import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
 import { type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
+import { listServerRequests } from '../hosting/moving/moves.ts';
 import { canRefresh } from '../lifecycle/health.ts';
 import { type Problem, problemTexts } from '../lifecycle/problems.ts';
 import type { Activations } from '../sales/activations.ts';
-import { ServerRequests } from '../servers/server-requests.ts';
 import type { Shop } from '../shop/shop.ts';
 import type { Route } from './routes.ts';
 
@@ -85,7 +85,7 @@ export function metricsRoute(
     return readers?.has(address) ?? (!isForwarded && isLoopback(address));
   };
   const countWaiting = async (): Promise<number> =>
-    (await shop.countWaiting()) + (await new ServerRequests(activations.office).list()).length;
+    (await shop.countWaiting()) + (await listServerRequests(activations.office)).length;
   return {
     method: 'get',
     path: '/metrics',

@@ -1,6 +1,7 @@
 import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
 import { HostingDesk } from '../hosting/hosting-desk.ts';
+import { MoveDesk } from '../hosting/moving/move-desk.ts';
 import type { Problem } from '../lifecycle/problems.ts';
 import type { Office } from '../office/office.ts';
 import { type ActivationOptions, Activations } from '../sales/activations.ts';
@@ -14,7 +15,7 @@ import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';
 import { answerForm, showPage } from './page.ts';
 import { refusalOf } from './refusals.ts';
-import { hostingRoute, productRoutes, serverRoutes, shopRoute } from './routes.ts';
+import { hostingRoute, moveRoutes, productRoutes, serverRoutes, shopRoute } from './routes.ts';
 import { StaffPort } from './staff-port.ts';
 
 /** Options of {@link OfficeService.open}. */
@@ -71,6 +72,7 @@ export class OfficeService implements AsyncDisposable {
     const routes = [
       ...productRoutes(activations),
       ...serverRoutes(desk),
+      ...moveRoutes(new MoveDesk(activations, desk)),
       hostingRoute(hosting),
       shopRoute(shop, this.#logger),
       healthRoute(activations),

@@ -12,6 +12,7 @@ export const statuses: Readonly<Record<string, number>> = {
   NOT_FOUND: 404,
   METHOD_NOT_ALLOWED: 405,
   LICENSE_KEY_WRONG_KIND: 409,
+  MOVE_SIGNED: 409,
   NEEDS_CLERK: 409,
   NO_COMMON_VENDOR_KEY: 409,
   NO_PLACES: 409,

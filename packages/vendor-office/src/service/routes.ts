@@ -4,6 +4,7 @@ import * as z from 'zod';
 import { HostedKeys } from '../hosting/hosted-keys.ts';
 import type { HostingDesk } from '../hosting/hosting-desk.ts';
 import { hostedRecordSchema, keyRequestSchema } from '../hosting/messages.ts';
+import type { MoveDesk } from '../hosting/moving/move-desk.ts';
 import type { Activations } from '../sales/activations.ts';
 import {
   activateRequestSchema,
@@ -12,6 +13,7 @@ import {
   refreshRequestSchema,
 } from '../sales/messages.ts';
 import { serverCalls } from '../servers/messages.ts';
+import { moveCalls } from '../servers/move-messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
 import type { Shop } from '../shop/shop.ts';
 import { shopAnswerSchema, shopOrderSchema } from '../shop/shop-order.ts';
@@ -85,6 +87,15 @@ export function serverRoutes(desk: ServerDesk): Route[] {
     post(serverCalls.register, (body) => desk.register(body)),
     post(serverCalls.replace, (body) => desk.replace(body)),
     post(serverCalls.pull, (body) => desk.pull(body)),
+  ];
+}
+
+/** The calls with which `lic setup` moves a hosted customer out. */
+export function moveRoutes(desk: MoveDesk): Route[] {
+  return [
+    post(moveCalls.moveSale, (body) => desk.sale(body)),
+    post(moveCalls.move, (body) => desk.move(body)),
+    post(moveCalls.callOff, (body) => desk.callOff(body)),
   ];
 }
 

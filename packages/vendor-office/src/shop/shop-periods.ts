@@ -40,7 +40,8 @@ export function proposePeriod(order: PeriodOrder, customer: ShopCustomer, isDism
   const last = files.at(-1);
   const isSale = last === undefined || last.trialDays !== undefined;
   const causes = firstPeriodRisks(order, files);
-  if (!isSale && order.hosted === true && last.isHosted !== true)
+  // A shop does not learn that a customer has moved out, and goes on sending `hosted`.
+  if (!isSale && order.hosted === true && !files.some(({ isHosted }) => isHosted))
     causes.push({ code: 'periodOfOwnServers', customer: order.customer });
   if (!mayReduce && leavesLess(order, customer)) causes.push({ code: 'periodLeavesLess' });
   const updates = productsToUpdate(customer);

@@ -9,7 +9,7 @@ import type { Content, Visit } from './visit.ts';
 type Item = Omit<HistoryItem, 'type'>;
 
 /** The journal's reasons of the orders that the office takes back for nobody. */
-const finalReasons = ['merge', 'activate'];
+const finalReasons = ['merge', 'activate', 'moveOut'];
 
 /** A customer's history, the newest item first, with a link to undo each order that the clerk may. */
 export function history(record: CustomerRecord, visit: Visit): Content {

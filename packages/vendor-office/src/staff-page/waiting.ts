@@ -1,6 +1,6 @@
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
-import type { ServerRequest } from '../servers/server-requests.ts';
+import type { ServerRequest } from '../servers/listed-request.ts';
 import type { ReviewedOrder } from '../shop/review-waiting.ts';
 import { hasRole } from '../staff/roles.ts';
 import { badge, button, card, customerLink, day, notice, question, redirect, table, urlOf } from './parts.ts';
@@ -12,6 +12,8 @@ const outcomes = new Map([
   ['waiting', 'The order still waits.'],
   ['ignored', 'The order is ignored.'],
   ['issued', 'The file is issued, and the new machines fetch it. The customer does the rest.'],
+  ['moving', 'The move is accepted. The hosted server closes, and the new machines do the rest.'],
+  ['calledOff', 'The move is called off. The hosted server opens again within ten minutes.'],
   ['declined', 'The request is declined.'],
   ['approved', 'New machines can activate again.'],
 ]);
@@ -85,15 +87,18 @@ export async function waitingCard({ call, may, fields: { customer = '', decided 
 }
 
 function requestCells(request: ServerRequest, may: Visit['may'], origin: Fields = {}): Content[] {
-  const { at, customer, reference, summary, servers, reasons, causes, isBlocked = false } = request;
+  const { at, customer, reference, summary, servers, reasons, causes, isBlocked = false, move } = request;
   const why = causes?.map((cause) => inWords(cause, 'page')) ?? reasons;
   const fields = { customer, reference, subject: `the servers of ${customer}`, ...origin };
   const machines = servers.map(({ address, key }) => html`${address} has the identity key <code>${key}</code>\n`);
+  const buttons =
+    move === 'accepted'
+      ? button('Call off', 'call-off-move', fields)
+      : [!isBlocked && button('Accept', 'accept-servers', fields), button('Decline', 'decline-servers', fields)];
   return [
-    [badge('servers', 'warning'), html`<small>since ${day(at)}</small>`],
+    [badge(move === undefined ? 'servers' : 'move out', 'warning'), html`<small>since ${day(at)}</small>`],
     [html`<b>${summary}</b>`, '\n', machines, why.join('\n')],
-    may('acceptServers') &&
-      html`<div class="row">${!isBlocked && button('Accept', 'accept-servers', fields)}${button('Decline', 'decline-servers', fields)}</div>`,
+    may('acceptServers') && html`<div class="row">${buttons}</div>`,
   ];
 }
 
@@ -133,8 +138,17 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
 
   async '/accept-servers'({ call, fields }) {
     const { customer = '', reference = '' } = fields;
-    await call('acceptServers', { customer, reference });
-    return redirect(originOf(fields, 'issued'));
+    const { isMove = false } = await call('acceptServers', { customer, reference });
+    return redirect(originOf(fields, isMove ? 'moving' : 'issued'));
+  },
+
+  async '/call-off-move'({ call, fields }) {
+    const { customer = '', reference = '', origin, confirmed } = fields;
+    const text = `The seats of ${customer} stay hosted. To move later, its machines must ask again.`;
+    if (confirmed === undefined)
+      return question('Call off the move', text, { fields: { customer, reference, origin }, back: originOf(fields) });
+    await call('declineServers', { customer, reference });
+    return redirect(originOf(fields, 'calledOff'));
   },
 
   async '/decline-servers'({ call, fields }) {

@@ -1,6 +1,7 @@
 import * as z from 'zod';
 import { inWords } from '../causes/cause.ts';
 import type { Customer } from '../customers/customer-list.ts';
+import { listServerRequests } from '../hosting/moving/moves.ts';
 import { type Day, dateOf } from '../input/calendar.ts';
 import { machinesOf } from '../journal/machines.ts';
 import { Restores } from '../lifecycle/restores.ts';
@@ -9,7 +10,7 @@ import { type Known, type Snapshot, saleIfReadable, snapshotOf } from '../lookup
 import { customerIn, weeksShown } from '../lookup/summary.ts';
 import { whyEnded } from '../sales/sale.ts';
 import { customersWithSharedPlaces, sharedPlaces } from '../sales/seen-hosts.ts';
-import { ServerRequests, serverRequestSchema } from '../servers/server-requests.ts';
+import { serverRequestSchema } from '../servers/listed-request.ts';
 import { reviewWaiting } from '../shop/review-waiting.ts';
 import { Shop } from '../shop/shop.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -76,7 +77,7 @@ export const lookupCalls = {
       const { summaries, damaged: journals } = await snapshotOf(store);
       const orders: string[] = [];
       const waiting = await new Shop(context.office).waiting(undefined, ({ message }) => orders.push(message));
-      const serverRequests = await new ServerRequests(context.office).list();
+      const serverRequests = await listServerRequests(context.office);
       const forked = summaries
         .flatMap(({ customer, fork }) => (fork === undefined ? [] : { customer, cause: fork }))
         .sort(byName);

@@ -1,13 +1,15 @@
 import { licenseLimits, sha256Hex } from '@lic/core';
 import * as z from 'zod';
 import { emailSchema } from '../customers/emails.ts';
+import { listServerRequests, Moves } from '../hosting/moving/moves.ts';
 import { orderSchema } from '../input/order.ts';
 import { requestBytesMax } from '../input/request.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import type { IssueOptions } from '../office/office.ts';
 import { essenceOf, planChanged } from '../office/order-change.ts';
 import { Sales } from '../sales/sales.ts';
-import { ServerRequests, serverRequestSchema } from '../servers/server-requests.ts';
+import { serverRequestSchema } from '../servers/listed-request.ts';
+import { ServerRequests } from '../servers/server-requests.ts';
 import { reviewedOrderSchema, reviewWaiting } from '../shop/review-waiting.ts';
 import { Shop } from '../shop/shop.ts';
 import { shopAnswerSchema } from '../shop/shop-order.ts';
@@ -86,7 +88,7 @@ export const orderCalls = {
     async run({ customer }, { office }) {
       const damaged: string[] = [];
       const waiting = await new Shop(office).waiting(customer, ({ message }) => damaged.push(message));
-      const serverRequests = await new ServerRequests(office).list(customer);
+      const serverRequests = await listServerRequests(office, customer);
       return {
         waiting: await reviewWaiting(office, waiting),
         ...(serverRequests.length > 0 && { serverRequests }),
@@ -117,15 +119,20 @@ export const orderCalls = {
       }, customer),
   }),
   acceptServers: call({
-    summary: 'Issue the files for a request for servers, if it is still as it was listed',
+    summary:
+      'Issue the files for a request for servers, or accept a move out of hosted seats, if it is still as it was listed',
     role: 'admin',
     isChange: true,
     input: z.strictObject(waitingName),
     answer: z.object({
       file: z.string().describe('The last file.'),
       files: z.array(z.string()).optional().describe('All files in order, if there are several.'),
+      isMove: z.boolean().optional().describe('Present for a move, whose file the service issues later.'),
     }),
     async run({ customer, reference }, context) {
+      const moves = new Moves(context.office);
+      if (await moves.concerns(customer, reference))
+        return { file: await moves.accept(customer, reference, { by: context.clerk.name }), isMove: true };
       const files = await new ServerRequests(context.office).accept(customer, reference, ([first, ...followedBy]) =>
         context.order(first, { ...optionsFor(context, true), followedBy }),
       );
@@ -133,14 +140,16 @@ export const orderCalls = {
     },
   }),
   declineServers: call({
-    summary: 'Decline a request for servers, which its machines then report',
+    summary: 'Decline a request for servers, or call off a move that is not signed; the machines then report that',
     role: 'admin',
     isChange: true,
     input: z.strictObject(waitingName),
     answer: nothingSchema,
     run: ({ customer, reference }, { office, clerk }) =>
       office.store.exclusively(async () => {
-        await new ServerRequests(office).decline(customer, reference);
+        const moves = new Moves(office);
+        if (await moves.concerns(customer, reference)) await moves.decline(customer, reference, { by: clerk.name });
+        else await new ServerRequests(office).decline(customer, reference);
         await logChange(office.store, { by: clerk.name, text: `declined the request ${reference} of ${customer}` });
         return {};
       }, customer),

@@ -21,6 +21,7 @@ export const folders = {
   health: '.lic/health',
   registrations: '.lic/registrations',
   serverRequests: '.lic/server-requests',
+  moves: '.lic/moves',
   replacedServers: '.lic/replaced-servers',
   staff: '.lic/staff',
   changes: '.lic/changes',

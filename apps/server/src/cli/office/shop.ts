@@ -51,12 +51,14 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const isShops = async () =>
     (await desk.call('orders', { customer })).waiting.some((one) => one.order.reference === reference);
   if (/^servers-[\da-f]{16}$/.test(reference) && !(await isShops())) {
-    const { file, files }: Partial<CallResult<'acceptServers'>> = await desk.call(
+    const { file, files, isMove }: Partial<CallResult<'acceptServers'>> = await desk.call(
       accept === undefined ? 'declineServers' : 'acceptServers',
       { customer, reference },
       signer,
     );
-    if (json) print(JSON.stringify({ ok: true, file, files }));
+    if (json) print(JSON.stringify({ ok: true, file, files, isMove }));
+    else if (isMove === true)
+      print(`The move is accepted. The hosted server closes, and the service issues ${file} once it is backed up.`);
     else if (file === undefined) print('The request is declined.');
     else if (files === undefined) print(`Issued ${file}. Send nothing: the machines fetch it.`);
     else print(`Issued ${files.join(' and ')}, one for each server. Send nothing: the machines fetch them in order.`);
@@ -77,13 +79,11 @@ function describe(
   keyOption = '',
 ): string {
   const ofServers = requests
-    .flatMap(({ at, customer, reference, summary, servers, reasons, isBlocked }) => [
-      `${customer} ${reference}: ${summary}, since ${at.slice(0, 10)}`,
-      ...servers.map(({ address, key }) => `  ${address} has the identity key ${key}`),
-      ...reasons.map((reason) => `  ${reason}`),
-      isBlocked === true
-        ? `  An admin may decline it: lic office orders ${customer} --dismiss ${reference}`
-        : `  An admin decides: lic office orders ${customer} --accept ${reference}${keyOption}, or --dismiss ${reference}`,
+    .flatMap((request) => [
+      `${request.customer} ${request.reference}: ${request.summary}, since ${request.at.slice(0, 10)}`,
+      ...request.servers.map(({ address, key }) => `  ${address} has the identity key ${key}`),
+      ...request.reasons.map((reason) => `  ${reason}`),
+      `  ${adviceOn(request, keyOption)}`,
     ])
     .map((line) => plain(line));
   if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';
@@ -94,6 +94,16 @@ function describe(
   ]);
   const advice = 'To decide: lic office orders CUSTOMER --accept REFERENCE --digest DIGEST, or --dismiss REFERENCE';
   return [...ofServers, ...lines.map((line) => plain(line)), '', advice].join('\n');
+}
+
+function adviceOn(request: NonNullable<CallResult<'orders'>['serverRequests']>[number], keyOption: string): string {
+  const { customer, reference, isBlocked, move } = request;
+  const command = `lic office orders ${customer}`;
+  if (move === 'accepted') return `An admin may call it off: ${command} --dismiss ${reference}`;
+  if (isBlocked === true) return `An admin may decline it: ${command} --dismiss ${reference}`;
+  // The service signs the file of a move, so accepting one needs no key.
+  const key = move === undefined ? keyOption : '';
+  return `An admin decides: ${command} --accept ${reference}${key}, or --dismiss ${reference}`;
 }
 
 function lossLines(losses: CallResult<'orders'>['waiting'][number]['losses']): string[] {

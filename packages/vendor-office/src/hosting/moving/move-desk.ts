@@ -1,0 +1,253 @@
+import { endpointOf, keyIdOf, type LicenseSigner } from '@lic/core';
+import { accessSecretOf, hostedIdentityOf } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import { planIssue } from '../../issuing/plan-issue.ts';
+import type { MoveEntry } from '../../journal/entries.ts';
+import type { Journal } from '../../journal/journal.ts';
+import { scopeOf } from '../../office/office.ts';
+import { changeFor, readCustomerState } from '../../office/order-change.ts';
+import type { Activations } from '../../sales/activations.ts';
+import { assertRunning, type SaleState, signedMoveOf } from '../../sales/sale.ts';
+import { type ServiceContext, saleOfKey } from '../../sales/service-context.ts';
+import { type MoveAnswer, type MoveBody, signerOfCallOff, signerOfMove } from '../../servers/move-messages.ts';
+import { addressOf, rollCall, withRegistration } from '../../servers/registrations.ts';
+import { pullAgeMsMax, type ServerDesk } from '../../servers/server-desk.ts';
+import { reachedNow } from '../../store/clocks.ts';
+import type { OfficeStore } from '../../store/office-store.ts';
+import { firstAdminKeyOf } from '../first-administrator.ts';
+import { issueForPresentKey } from '../hosted-file.ts';
+import { addressFor, type HostedSale, hostingIn } from '../hosted-sale.ts';
+import { type MoveDocument, readMove, removeMove, writeMove } from './move-document.ts';
+import { moveAccessIdOf, openMoveOf, wasHosted } from './move-state.ts';
+import { Moves, moveOrderOf, moveSigned } from './moves.ts';
+
+const withVendor =
+  'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
+
+/** Answers the requests with which `lic setup` moves a hosted customer out. move-messages.ts has their order. */
+export class MoveDesk {
+  readonly #activations: Activations;
+  readonly #context: ServiceContext;
+  readonly #store: OfficeStore;
+  readonly #servers: ServerDesk;
+  readonly #moves: Moves;
+
+  constructor(activations: Activations, servers: ServerDesk) {
+    this.#activations = activations;
+    this.#context = activations.context;
+    this.#store = activations.office.store;
+    this.#servers = servers;
+    this.#moves = new Moves(activations.office);
+  }
+
+  /** Tells a machine what it needs for its checks. Throws as `Activations.find` does, or `SALE_ENDED`. */
+  async sale({ key }: MoveBody<'moveSale'>): Promise<MoveAnswer<'moveSale'>> {
+    const sale = await this.#find(key);
+    const { customer, label } = sale;
+    if (signedMoveOf(sale) !== undefined) return { ...(await this.#servers.sale({ key })), customer, label };
+    assertRunning(sale, await reachedNow(this.#store));
+    const { vendor } = await this.#activations.sales.sale(customer);
+    const accepted = openMoveOf(sale)?.servers?.map(({ address }) => address);
+    const servers = accepted ?? (await readMove(this.#store, sale)).machines.at(-1)?.servers ?? [];
+    return { vendor, nowMs: this.#store.runtime.now(), isIssued: false, servers, identities: [], customer, label };
+  }
+
+  /**
+   * Registers a machine, and takes the move as far as it can go.
+   *
+   * @throws `FORBIDDEN` without the administrator's proof, `NEEDS_CLERK` once the move was called off,
+   * `REQUEST_INVALID`, `REGISTRATION_REPLACED`, and as {@link sale} does.
+   */
+  async move(body: MoveBody<'move'>): Promise<MoveAnswer<'move'>> {
+    const found = await this.#find(body.key);
+    const adminKey = await signerOfMove(body);
+    if (signedMoveOf(found) !== undefined) return this.#signed(found, body);
+    await this.#assertAdministrator(found, adminKey);
+    await this.#ensureFile(found);
+
+    // The locks of the identity keys are those that the order for these servers needs.
+    const scope = scopeOf(moveOrderOf(found.customer, openMoveOf(found)?.servers ?? []));
+    const advance = async (journal: Journal): Promise<MoveAnswer<'move'> | undefined> => {
+      const sale = movable(saleOfKey(journal, body.key, undefined));
+      if (signedMoveOf(sale) !== undefined) return undefined;
+      await this.#assertAdministrator(sale, adminKey);
+      return this.#advance(sale, body);
+    };
+    const answer = await this.#store.change(
+      async (journal) => ({ entries: [], result: await advance(journal) }),
+      scope,
+    );
+    return answer ?? this.#signed(await this.#find(body.key), body);
+  }
+
+  /**
+   * Calls a move off for the customer's first administrator. It may be repeated.
+   *
+   * @throws `MOVE_SIGNED`, `FORBIDDEN`, `NEEDS_CLERK` after a restore, `REQUEST_INVALID`, or as `Activations.find` does.
+   */
+  async callOff(body: MoveBody<'callOff'>): Promise<MoveAnswer<'callOff'>> {
+    const { customer } = await this.#find(body.key);
+    const adminKey = await signerOfCallOff(body);
+    if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
+      throw new LicError('REQUEST_INVALID', "This machine's clock is more than an hour from the vendor's.");
+    const wasMoving = await this.#store.exclusively(async (journal) => {
+      const sale = movable(saleOfKey(journal, body.key, undefined));
+      if (signedMoveOf(sale) !== undefined) throw moveSigned();
+      await this.#assertAdministrator(sale, adminKey);
+      const open = openMoveOf(sale);
+      if (open !== undefined && (await this.#moves.mayBeSigned(sale, open))) throw lostInRestore();
+      return this.#moves.callOff(sale, 'customer');
+    }, customer);
+    if (!wasMoving) return { wasMoving, message: 'No move is under way. The seats stay hosted.' };
+    this.#context.logger.info('a move is called off by the customer', { customer });
+    return { wasMoving, message: 'The move is called off. The seats stay hosted.' };
+  }
+
+  /** Runs under the customer's lock. Undefined once the license is signed. */
+  async #advance(sale: HostedSale, body: MoveBody<'move'>): Promise<MoveAnswer<'move'> | undefined> {
+    assertRunning(sale, await reachedNow(this.#store));
+    const open = openMoveOf(sale);
+    const document = await this.#register(sale, body, open);
+    if (open === undefined) {
+      const { missing } = rollCall(document.machines, body);
+      if (missing.length === 0) return { state: 'waiting', message: withVendor };
+      return { state: 'registering', message: `This server is registered. Waiting for ${missing.join(', ')}.` };
+    }
+    // A report from before a restore does not count, since a call-off may have followed it.
+    const { closed } = document;
+    const isClosed = closed?.moveId === open.id && closed.restoreId === (await this.#moves.lastRestoreId());
+    const hasBackup = body.rank === 1 && body.backupOf === open.id;
+    if (isClosed && hasBackup) {
+      await this.#sign(sale, open);
+      return undefined;
+    }
+    const message = hasBackup
+      ? 'The backup is reported. Waiting until the hosted server reports that it is closed.'
+      : 'The vendor has accepted the move. Waiting until the first server has a backup of the hosted one.';
+    return { state: 'accepted', message, moveId: open.id, hosted: await this.#wayToHosted(sale, open) };
+  }
+
+  async #register(sale: HostedSale, body: MoveBody<'move'>, open: MoveEntry | undefined): Promise<MoveDocument> {
+    const before = await readMove(this.#store, sale);
+    const ended = before.endedRuns.find(({ run }) => run === body.run);
+    if (ended !== undefined) throw calledOff(ended.by);
+    if (open === undefined) await this.#assertServerCount(body.servers.length);
+    else assertAccepted(open, body);
+    const machines = withRegistration(before.machines, { ...body, at: this.#store.now() });
+    if (machines !== before.machines) await writeMove(this.#store, { ...before, machines });
+    return { ...before, machines };
+  }
+
+  async #sign(sale: HostedSale, { id: moveId, servers = [], by }: MoveEntry): Promise<void> {
+    const { office, logger, problems } = this.#context;
+    const { customer } = sale;
+    await this.#context.assertApproved(sale);
+    const order = moveOrderOf(customer, servers);
+    const signer = this.#signerOf(sale);
+    const { entry } = await this.#store
+      .change(async (journal) => {
+        const state = await readCustomerState(office, journal, customer);
+        const planned = planIssue(order, { ...state, moveId });
+        // The vendor's admin has confirmed the warnings by accepting the move.
+        return changeFor({ ...planned, order }, state, { store: this.#store, signer, confirmed: true, by });
+      }, scopeOf(order))
+      .catch((error: unknown) => problems.rethrow(customer, error));
+    await this.#context.remember(customer);
+    await removeMove(this.#store, customer);
+    logger.info('a hosted customer has moved to its own servers', { customer, file: entry.file });
+  }
+
+  async #signed(sale: HostedSale, { identity }: MoveBody<'move'>): Promise<MoveAnswer<'move'>> {
+    return { state: 'signed', moveId: signedMoveOf(sale), ...(await this.#servers.issued(sale.customer, identity)) };
+  }
+
+  async #wayToHosted(sale: HostedSale, { id: moveId }: MoveEntry): Promise<MoveAnswer<'move'>['hosted']> {
+    const { addresses, secret, serverKey } = await this.#hosting(sale);
+    const id = moveAccessIdOf(sale, moveId);
+    return {
+      addresses: addresses.map((address) => addressFor(address, sale.label)),
+      access: { id, secret: accessSecretOf(secret, id) },
+      serverKey,
+      license: await this.#store.readFile(sale.head.file),
+      vendorKey: this.#signerOf(sale).publicKey,
+    };
+  }
+
+  /** A key that was never used has no file yet, and one from before a new hosting secret names another server key. */
+  async #ensureFile(sale: HostedSale): Promise<void> {
+    const { serverKey } = await this.#hosting(sale);
+    if (sale.head.servers[0]?.key !== serverKey) await issueForPresentKey(this.#context, sale);
+  }
+
+  async #hosting({ label }: HostedSale) {
+    const { addresses, generation } = hostingIn(await this.#context.office.catalog());
+    const secret = (await this.#context.startup.secret()).hostingSecret(generation);
+    return { addresses, secret, serverKey: (await hostedIdentityOf(secret, label)).publicKey };
+  }
+
+  /** The vendor key that the customer's products know. */
+  #signerOf({ head }: HostedSale): LicenseSigner {
+    const signer = this.#context.signers.find(({ publicKey }) => keyIdOf(publicKey) === head.keyId);
+    if (signer !== undefined) return signer;
+    throw new LicError('NEEDS_CLERK', 'The service lacks the vendor key of this license. Ask the vendor.');
+  }
+
+  async #assertAdministrator(sale: HostedSale, adminKey: string | undefined): Promise<void> {
+    if (adminKey === (await firstAdminKeyOf(sale, await this.#context.startup.secret()))) return;
+    throw new LicError(
+      'FORBIDDEN',
+      adminKey === undefined
+        ? 'Every user knows the license key, so a move of hosted seats also needs the secret of your first administrator, which came with the key.'
+        : 'This is not the present secret of your first administrator, which came with the license key. The vendor can replace it.',
+    );
+  }
+
+  async #assertServerCount(count: number): Promise<void> {
+    const { serverCounts } = await this.#context.office.catalog();
+    if (serverCounts.includes(count)) return;
+    throw new LicError(
+      'REQUEST_INVALID',
+      `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${count}. Name them with --servers.`,
+    );
+  }
+
+  async #find(key: string): Promise<HostedSale> {
+    return movable(await this.#context.saleOf(key, undefined));
+  }
+}
+
+function movable(sale: SaleState): HostedSale {
+  if (wasHosted(sale)) return sale;
+  const advice =
+    sale.kind === 'servers'
+      ? 'for license servers, so there are no hosted seats to move'
+      : 'for desktops. Enter it in the product';
+  throw new LicError('LICENSE_KEY_WRONG_KIND', `This license key is ${advice}.`);
+}
+
+/** Only the machines that the vendor has seen may go on. */
+function assertAccepted({ servers }: MoveEntry, body: MoveBody<'move'>): void {
+  if (servers === undefined) throw lostInRestore();
+  const own = servers[body.rank - 1];
+  if (own?.key === body.identity && endpointOf(own.address) === endpointOf(addressOf(body))) return;
+  throw new LicError(
+    'NEEDS_CLERK',
+    `The vendor has accepted a move to ${servers.map(({ address }) => address).join(', ')}, and this machine, with its identity key and rank, is none of them. To move to other machines, call that move off first.`,
+  );
+}
+
+function calledOff(by: 'vendor' | 'customer'): LicError {
+  return new LicError(
+    'NEEDS_CLERK',
+    by === 'vendor'
+      ? 'The vendor has declined this move, or called it off. The seats stay hosted. Ask the vendor before you repeat it.'
+      : 'Your administrator has called off this move. The seats stay hosted. To start again, repeat this command on each machine.',
+  );
+}
+
+function lostInRestore(): LicError {
+  return new LicError(
+    'NEEDS_CLERK',
+    "The vendor's records were restored from a backup, and may lack the license of this move. Ask the vendor.",
+  );
+}

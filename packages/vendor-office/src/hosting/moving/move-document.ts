@@ -1,0 +1,50 @@
+import * as z from 'zod';
+import { registrationSchema } from '../../servers/registrations.ts';
+import { folders, readJson, writeJson } from '../../store/documents.ts';
+import type { OfficeStore } from '../../store/office-store.ts';
+import type { HostedSale } from '../hosted-sale.ts';
+import { credentialsOf } from './move-state.ts';
+
+const documentSchema = z.object({
+  customer: z.string(),
+  /** The credentials with which the machines have registered. */
+  credentials: z.string(),
+  machines: z.array(registrationSchema.extend({ at: z.string() })).readonly(),
+  /** The runs of `lic setup` whose move was called off. They must not start the next one by asking again. */
+  endedRuns: z.array(z.object({ run: z.string(), by: z.enum(['vendor', 'customer']) })),
+  /** The move that a hosting process has reported as closed, and the office's last restore at that time. */
+  closed: z.object({ moveId: z.string(), restoreId: z.string().optional() }).optional(),
+});
+
+/** What waits for a move. Machines and hosting processes repeat all of it, so it is not in the journal. */
+export type MoveDocument = z.infer<typeof documentSchema>;
+
+const nameOf = (customer: string): string => `${folders.moves}/${customer.toLowerCase()}.json`;
+
+/** Reads a sale's document. A new license key or a new secret of the administrator voids the registrations. */
+export async function readMove(store: OfficeStore, sale: HostedSale): Promise<MoveDocument> {
+  const credentials = credentialsOf(sale);
+  const stored = await readJson(store, nameOf(sale.customer), documentSchema);
+  if (stored?.credentials === credentials) return stored;
+  return { endedRuns: [], ...stored, customer: sale.customer, credentials, machines: [] };
+}
+
+/** The caller holds the customer's lock. */
+export function writeMove(store: OfficeStore, document: MoveDocument): Promise<void> {
+  // The schema drops the license key and the proofs.
+  return writeJson(store, nameOf(document.customer), documentSchema.parse(document));
+}
+
+export function removeMove(store: OfficeStore, customer: string): Promise<void> {
+  return store.write(nameOf(customer), undefined);
+}
+
+/** The customers who have a document. */
+export async function customersWithMoves(store: OfficeStore): Promise<string[]> {
+  const customers: string[] = [];
+  for (const name of await store.list(folders.moves)) {
+    const document = await readJson(store, `${folders.moves}/${name}`, documentSchema);
+    if (document !== undefined) customers.push(document.customer);
+  }
+  return customers;
+}

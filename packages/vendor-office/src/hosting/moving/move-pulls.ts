@@ -1,0 +1,62 @@
+// What a move changes in the pulls of hosting processes.
+import type { HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
+import { saleIn, signedMoveOf } from '../../sales/sale.ts';
+import { readSale } from '../../sales/sales.ts';
+import type { ServiceContext } from '../../sales/service-context.ts';
+import { type HostedSale, revisionOf } from '../hosted-sale.ts';
+import { readMove, writeMove } from './move-document.ts';
+import { moveAccessIdOf, moveEntriesOf, openMoveOf, wasHosted } from './move-state.ts';
+import { Moves } from './moves.ts';
+
+/** The whole answer for a customer who has moved out. It has no file, and counts as ended, so its data may be erased. */
+export function answerAfterMove(
+  { signers }: ServiceContext,
+  sale: HostedSale,
+  { knownFile = 0 }: HostingPullBody,
+): HostingPullAnswer | undefined {
+  const id = signedMoveOf(sale);
+  if (id === undefined) return undefined;
+  return {
+    revision: revisionOf(sale.history),
+    file: knownFile,
+    vendorKeys: signers.map(({ publicKey }) => publicKey),
+    accessIds: [],
+    hasEnded: true,
+    isFirstStart: false,
+    move: { id, isSigned: true },
+  };
+}
+
+/** The fields that replace those of the usual answer while a move is accepted. */
+export function fieldsDuringMove(sale: HostedSale): Pick<HostingPullAnswer, 'accessIds' | 'move'> | undefined {
+  const open = openMoveOf(sale);
+  return open && { accessIds: [moveAccessIdOf(sale, open.id)], move: { id: open.id, isSigned: false } };
+}
+
+/** Records that a customer's server is closed for a move, and returns the sale as it is then. A repeat writes nothing. */
+export async function noteClosed(context: ServiceContext, known: HostedSale, moveId: string): Promise<HostedSale> {
+  const { office, startup, logger } = context;
+  const { store } = office;
+  const { customer } = known;
+  const moves = new Moves(office);
+  const isNews = async (sale: HostedSale): Promise<boolean> => {
+    if (signedMoveOf(sale) !== undefined) return false;
+    if (openMoveOf(sale)?.id !== moveId) return !moveEntriesOf(sale).some(({ id }) => id === moveId);
+    const { closed } = await readMove(store, sale);
+    return closed?.moveId !== moveId || closed.restoreId !== (await moves.lastRestoreId());
+  };
+  await startup.complete();
+  if (!(await isNews(known))) return known;
+
+  await store.exclusively(async (journal) => {
+    const sale = saleIn(journal, customer);
+    if (!wasHosted(sale) || !(await isNews(sale))) return;
+    // A restore has lost this move, and maybe its license. An answer without it would open a second pool.
+    if (openMoveOf(sale)?.id !== moveId) await moves.record(sale, { step: 'found', id: moveId });
+    const closed = { moveId, restoreId: await moves.lastRestoreId() };
+    await writeMove(store, { ...(await readMove(store, sale)), closed });
+    logger.info('a hosted server is closed for a move', { customer });
+  }, customer);
+  const sale = await readSale(store, customer);
+  return wasHosted(sale) ? sale : known;
+}

@@ -1,0 +1,28 @@
+import * as z from 'zod';
+import type { Cause } from '../causes/cause.ts';
+
+const serverSchema = z.object({ address: z.string(), key: z.string(), hostId: z.string().optional() });
+
+export const serverRequestSchema = z.object({
+  at: z.string(),
+  customer: z.string(),
+  reference: z.string().describe('It changes with the servers and the warnings.'),
+  summary: z.string(),
+  servers: z.array(serverSchema).describe('The machines that ask, with their identity keys.'),
+  missing: z.array(z.string()).optional().describe('The addresses of the machines that are expected to ask too.'),
+  isBlocked: z.boolean().optional().describe("Whether it can't be accepted before those have asked."),
+  move: z
+    .enum(['waiting', 'accepted'])
+    .optional()
+    .describe('Present for a move out of hosted seats. An accepted one can be declined until it is signed.'),
+  reasons: z.array(z.string()).describe("The order's warnings and notes, or why it can't be issued."),
+  causes: z
+    .array(z.looseObject({ code: z.string() }))
+    .optional()
+    .describe('The reasons as values with a code.'),
+});
+
+/** A request for other servers, as a clerk sees it. */
+export type ServerRequest = Omit<z.infer<typeof serverRequestSchema>, 'causes'> & {
+  readonly causes?: readonly Cause[];
+};
