@@ -36,14 +36,14 @@ function passphraseGiven({ isTTY = false }: Keyboard): string | undefined {
 }
 
 /** Reads one line without echoing it. */
-function askFor(question: string, keyboard: Keyboard): Promise<string> {
+export function askFor(question: string, keyboard: Keyboard, what = 'passphrase'): Promise<string> {
   const nowhere = new Writable({ write: (_chunk, _encoding, done) => done() });
   const lines = createInterface({ input: keyboard, output: nowhere, terminal: true, historySize: 0 });
   writeError(question);
   return new Promise<string>((resolve, reject) => {
     lines.once('line', resolve);
     // Handles Ctrl-C and Ctrl-D. It has no effect once a line has been read.
-    lines.once('close', () => reject(new LicError('INTERRUPTED', 'No passphrase was typed.')));
+    lines.once('close', () => reject(new LicError('INTERRUPTED', `No ${what} was typed.`)));
   }).finally(() => {
     lines.close();
     writeError('\n');

@@ -12,6 +12,7 @@ import { readVendorKey } from '../keys/key-files.ts';
 import { printError } from '../output/print.ts';
 import { usageError } from '../system/usage-error.ts';
 import { refreshableAccess } from './follow-access.ts';
+import { type HostedProfile, listProfiles, presentRecordOf } from './hosted-profiles.ts';
 import { vendorAt } from './vendor-at.ts';
 
 /** How long a refresh after a refusal may take, ms. All clients ask at once after the hosting secret was replaced. */
@@ -23,6 +24,7 @@ interface HostedOptions {
   readonly activation?: string;
   readonly vendor?: string;
   readonly vendorKey?: string;
+  readonly isForSeats?: boolean;
 }
 
 /** The hosted seats that a command may use. */
@@ -34,10 +36,14 @@ export interface HostedSeats {
   readonly vendorKey: string;
   /** Whether the user has named one activation. */
   readonly isById: boolean;
+  /** Present if the seats are those of an administrator's `lic login`. */
+  readonly profile: HostedProfile | undefined;
   /** Dials the addresses of a record with an access. */
   readonly ways: HostedWays;
   /** Where the seats are served now. Throws a usage error if the service has several activations here. */
   route(): Promise<Route>;
+  /** Asks the vendor's service again, for a command that runs for long. A failure leaves the route as it is. */
+  refreshRoute(): Promise<void>;
 }
 
 type Route = Pick<ClientOptions, 'servers' | 'access'>;
@@ -46,47 +52,75 @@ type Route = Pick<ClientOptions, 'servers' | 'access'>;
 export const namedActivation = ({ activation }: Pick<HostedOptions, 'activation'>): string | undefined =>
   activation ?? (process.env['LIC_ACTIVATION'] || undefined);
 
-/** Finds the hosted seats that the options name, or else those of this machine's activations. */
+/** Finds the hosted seats that the options name, or else those of this user's profiles or this machine's activations. */
 export async function findHostedSeats(
   options: HostedOptions,
   proxy: VendorProxy | undefined,
 ): Promise<HostedSeats | undefined> {
   const named = namedActivation(options);
-  const activated = await listHostedActivations(options.vendor);
-  const found = named === undefined ? activated : await choicesNamed(named, activated, proxy);
+  const found = await choicesOf(options, proxy);
   if (found.length === 0) return undefined;
   // LIC_VENDOR_KEY is not read, since it may be that of another vendor's servers.
   const own = options.vendorKey === undefined ? undefined : [await readVendorKey(options.vendorKey)];
   const [first, ...others] = found.map((choice) => ({ ...choice, vendorKeys: own ?? choice.vendorKeys }));
   if (first === undefined || others.some((one) => one.vendor !== first.vendor || one.url !== first.url))
     throw ambiguous(found);
+  const { profile } = first;
+  if (profile !== undefined && others.length > 0) throw ambiguous(found);
   const ways = new HostedWays(proxy);
-  let route: Promise<Route> | undefined;
-  const fetchRoute = async (): Promise<Route> => {
+  const fetchRecord = (waitMs?: number) =>
+    profile === undefined ? presentRecord(first, proxy, waitMs) : presentRecordOf(profile, proxy, waitMs);
+  const fetchRoute = async (waitMs?: number): Promise<Route> => {
     if (others.length > 0) throw ambiguous(found);
-    const { addresses, access } = await presentRecord(first, proxy);
+    const { addresses, access } = await fetchRecord(waitMs);
+    const fetchAccess = async () => (await fetchRecord(refreshWaitMs)).access;
+    return { servers: addresses, access: access && refreshableAccess(access, fetchAccess) };
+  };
+  const firstRoute = async (): Promise<Route> => {
+    const fetched = await fetchRoute();
     // Each command reports unreachable servers in its own way, so the advice follows whatever it has printed.
     process.once('exit', (code) => {
       const advice = code === 0 ? undefined : ways.advice();
       if (advice !== undefined) printError(advice);
     });
-    const fetchAccess = async () => (await presentRecord(first, proxy, refreshWaitMs)).access;
-    return { servers: addresses, access: access && refreshableAccess(access, fetchAccess) };
+    return fetched;
   };
+  let route: Promise<Route> | undefined;
   return {
     vendor: first.vendor,
     url: first.url,
     vendorKey: first.vendorKeys.join('\n'),
     isById: named !== undefined && !isUrl(named),
+    profile,
     ways,
     route() {
-      route ??= fetchRoute();
+      route ??= firstRoute();
       return route;
+    },
+    async refreshRoute() {
+      route = Promise.resolve(await fetchRoute(refreshWaitMs));
     },
   };
 }
 
-const isUrl = (text: string): boolean => text.includes('://');
+type Choice = HostedChoice & { readonly profile?: HostedProfile };
+
+async function choicesOf(options: HostedOptions, proxy: VendorProxy | undefined): Promise<readonly Choice[]> {
+  const named = namedActivation(options);
+  const profiles = options.isForSeats === true ? [] : await listProfiles();
+  const isNamed = ({ url, record }: HostedProfile): boolean =>
+    named === undefined || (isUrl(named) ? url === checkedVendorUrl(named) : record.licenseId === named);
+  const chosen = profiles.filter((one) => one.vendor === (options.vendor ?? one.vendor) && isNamed(one));
+  if (chosen.length > 0)
+    return chosen.map((profile) => {
+      const { url, vendor, vendorKeys, record } = profile;
+      return { url, vendor, vendorKeys, licenseId: record.licenseId, profile };
+    });
+  const activated = await listHostedActivations(options.vendor);
+  return named === undefined ? activated : choicesNamed(named, activated, proxy);
+}
+
+export const isUrl = (text: string): boolean => text.includes('://');
 
 async function choicesNamed(
   named: string,

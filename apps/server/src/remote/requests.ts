@@ -163,7 +163,7 @@ function afterSending(request: AdminRequest, cause: unknown): unknown {
 export function tokenMissing(): LicError {
   return new LicError(
     'UNAUTHORIZED',
-    "This needs the secret of an administrator, or the server's admin token (admin.token in its data directory). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine. If your site has sign-in, run lic login.",
+    "This needs the secret of an administrator, or the server's admin token (admin.token in its data directory). Use --token-file FILE, LIC_ADMIN_TOKEN, or --dir DIR for a triad on this machine. If your site has sign-in, run lic login. For hosted seats, run lic login --activation URL.",
   );
 }
 

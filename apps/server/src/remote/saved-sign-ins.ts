@@ -1,11 +1,11 @@
-import { readdir, readFile, rm } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { sha256Hex } from '@lic/core';
 import { runtime } from '@lic/runtime';
 import * as z from 'zod';
 import { makeDirectory } from '../files/make-directory.ts';
 import { replaceFile } from '../files/replace-file.ts';
+import { readStateFiles, stateDirectory } from './state-files.ts';
 
 const savedSchema = z.object({
   secret: z.string(),
@@ -18,11 +18,8 @@ const savedSchema = z.object({
 /** The result of `lic login` at one triad. */
 export type SavedSignIn = z.infer<typeof savedSchema>;
 
-type SignInFile = SavedSignIn & { readonly path: string };
-
 /** Each triad has a file of its own, so that commands for different triads never write the same one. */
-const directory = (): string =>
-  join(process.env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'lic', 'sign-ins');
+const directory = (): string => stateDirectory('sign-ins');
 
 /** The same for all ways to write the address of one port. */
 const portOf = (address: string): string =>
@@ -56,15 +53,4 @@ export async function forgetSignIn(addresses: readonly string[]): Promise<void> 
     if (isFor(saved, addresses) || hasExpired(saved)) await rm(saved.path, { force: true });
 }
 
-/** Skips what it can't read: commands that need no sign-in must work without a home directory. */
-async function readAll(): Promise<readonly SignInFile[]> {
-  const read = async (path: string): Promise<SignInFile[]> => [
-    { ...savedSchema.parse(JSON.parse(await readFile(path, 'utf8'))), path },
-  ];
-  try {
-    const names = (await readdir(directory())).filter((name) => name.endsWith('.json'));
-    return (await Promise.all(names.map((name) => read(join(directory(), name)).catch(() => [])))).flat();
-  } catch {
-    return [];
-  }
-}
+const readAll = () => readStateFiles('sign-ins', savedSchema);

@@ -8,6 +8,7 @@ import {
   accessAs,
   type ConnectOptions,
   clientOptions,
+  forSeats,
   hostedSeatsOf,
   originOf,
   type Purpose,
@@ -32,8 +33,9 @@ type SeatClientOptions = ConnectOptions & Purpose & LocalLicenseOptions;
 
 /** As `clientOptions`, but the list of servers may name license files, as in a product. */
 export async function seatClientOptions(
-  options: SeatClientOptions,
+  given: SeatClientOptions,
 ): Promise<NodeClientOptions & Pick<ClientOptions, 'identity'>> {
+  const options = forSeats(given);
   const { localLicenses, licenseStore } = options;
   const isNamed = (options.servers || options.dir) !== undefined;
   const trial = await readTrial(options, isNamed || originOf(options) !== undefined);

@@ -30,6 +30,8 @@ export interface ConnectOptions {
   readonly proxy?: string;
   /** For hosted seats: the URL of the vendor's service, or the id of an activation. */
   readonly activation?: string;
+  /** Set by the commands that take seats. They ignore an administrator's profile. */
+  readonly isForSeats?: boolean;
 }
 
 /** The same for a command that can also show an administrator's secret. */
@@ -58,6 +60,8 @@ export type Access = TrustOptions & {
 export async function resolveServers(options: ServerListOptions): Promise<readonly KnownServer[]> {
   const servers = await listServers(options);
   if (servers.every(({ token }) => token !== undefined)) return servers;
+  const profile = (await hostedSeatsOf(options))?.profile;
+  if (profile !== undefined) return servers.map((server) => ({ ...server, token: server.token ?? profile.secret }));
   const { findSignIn } = await import('./saved-sign-ins.ts');
   const signIn = await findSignIn(servers.map(({ address }) => address));
   return servers.map((server) => ({ ...server, token: server.token ?? signIn?.secret }));
@@ -68,7 +72,7 @@ const foundHosted = new WeakMap<ConnectOptions, Promise<HostedSeats | undefined>
 
 /**
  * The hosted seats that a command uses: those that `--activation` or LIC_ACTIVATION names, else the activations of
- * `--vendor`, else any activation if this machine knows no servers.
+ * `--vendor`, else any activation if this machine knows no servers. A profile of `lic login` comes before activations.
  */
 export function hostedSeatsOf(
   options: ConnectOptions & { readonly vendor?: string | true },
@@ -146,7 +150,8 @@ export function settingOf({ servers, dir }: ConnectOptions): Setting {
   }
 }
 
-async function readToken(path: string): Promise<string> {
+/** Reads a secret. Throws `USAGE` if the file is missing or empty. */
+export async function readToken(path: string): Promise<string> {
   const text = await readText(path, fileKinds.token);
   if (text.trim() === '')
     throw usageError(
@@ -202,15 +207,19 @@ async function triadConfigs(directory: string) {
  * @param isListed False if the servers are not those of {@link listServers}.
  */
 export async function resolveAccess(options: ServerListOptions, isListed = true): Promise<Access> {
-  const path = options.ca ?? process.env['LIC_CA'];
-  const ca = path === undefined ? undefined : await readPem(path);
-  const transports = transportsWith(ca, resolveProxy(options));
+  const transports = await resolveTransports(options);
   const hosted = isListed ? await hostedSeatsOf(options) : undefined;
   if (hosted === undefined) return { ...(await resolveTrust(options, isListed)), transports };
   const { access } = await hosted.route();
   // A record without it names the customer's own servers.
   if (access === undefined) return { vendorKey: hosted.vendorKey, transports };
   return { vendorKey: hosted.vendorKey, transports: hosted.ways.over(transports), access };
+}
+
+/** The transports with the CAs and the proxy of the options or the environment. */
+export async function resolveTransports(options: ServerListOptions): Promise<readonly TransportFactory[]> {
+  const path = options.ca ?? process.env['LIC_CA'];
+  return transportsWith(path === undefined ? undefined : await readPem(path), resolveProxy(options));
 }
 
 /** `HTTPS_PROXY` is meant for the internet, where license servers usually are not. It serves only the vendor's service and hosted seats. */
@@ -250,8 +259,14 @@ export interface Purpose {
   readonly product?: string;
 }
 
+/** The same options for a command that takes seats. */
+export function forSeats<Options extends ConnectOptions>(options: Options): Options {
+  return options.isForSeats === true ? options : { ...options, isForSeats: true };
+}
+
 /** The client options for these command-line options. */
-export async function clientOptions(options: ServerListOptions & Purpose): Promise<ClientOptions> {
+export async function clientOptions(given: ServerListOptions & Purpose): Promise<ClientOptions> {
+  const options = forSeats(given);
   const servers = (await listServers(options)).map(({ address }) => address);
   const serversOrigin = (await hostedSeatsOf(options)) ? "the vendor's service" : originOf(options);
   return { ...(await accessAs(options, true)), servers, serversOrigin };

@@ -19,7 +19,7 @@ export function labelOfTlsName(tlsName: string): string | undefined {
 /** What the vendor learns about the use of one feature. It names no user. */
 const featureFiguresSchema = z.object({
   feature: z.string().max(200),
-  licensed: z.int().min(0),
+  licensed: z.int().min(0).describe('0 for an uncounted feature'),
   inUse: z.int().min(0),
   days: z
     .array(z.object({ day: z.iso.date(), peak: z.int().min(0), denials: z.int().min(0) }))

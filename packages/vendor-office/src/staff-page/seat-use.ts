@@ -8,7 +8,7 @@ export function seatUseCard(use: SeatUse | undefined): Content {
   if (use === undefined) return card('Seats', html`<p>The hosted server has reported no use yet.</p>`);
   const rows = use.features.map(({ feature, licensed, inUse, peak, denials }) => [
     feature,
-    `${inUse} of ${licensed}`,
+    licensed === 0 ? String(inUse) : `${inUse} of ${licensed}`,
     String(peak),
     denials === 0 ? '0' : badge(String(denials), 'warning'),
   ]);

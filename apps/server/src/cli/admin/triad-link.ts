@@ -1,12 +1,20 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
-import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/interfaces';
 import { type AdminRequest, errorCodes, isPublicVerb, isQuery, type StatusReport } from '@lic/protocol';
+import { runtime } from '@lic/runtime';
 import { readerLimits } from '../../daemon/usage-process.ts';
 import { askAdmin, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 
 /** After this long without an answer, the next server is tried. Queries that read the usage record get more time. */
 const quickMs = 3_000;
+/** An unused connection is closed after this long, because it would keep a hosted server awake. */
+const idleMs = 5_000;
+/** The least time between two questions to the vendor's service. */
+const relocatePauseMs = 10_000;
+
+/** Finds out where hosted seats are served now. */
+type Relocate = () => Promise<{ readonly servers: readonly KnownServer[]; readonly access: Access }>;
 
 type Ask<Result> = (connection: ServerConnection, token: string | undefined) => Promise<Result>;
 
@@ -17,13 +25,17 @@ type Ask<Result> = (connection: ServerConnection, token: string | undefined) => 
 export class TriadLink implements Disposable {
   /** The server that answered last comes first. */
   #servers: readonly KnownServer[];
-  readonly #access: Access;
+  #access: Access;
   /** A connection carries one request at a time, since signed requests must not overtake each other. */
   readonly #idle = new Map<KnownServer, ServerConnection>();
+  #idleTimer: Timer | undefined;
+  readonly #relocate: Relocate | undefined;
+  #relocateAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(servers: readonly KnownServer[], access: Access) {
+  constructor(servers: readonly KnownServer[], access: Access, relocate?: Relocate) {
     this.#servers = servers;
     this.#access = access;
+    this.#relocate = relocate;
   }
 
   async status(): Promise<StatusReport> {
@@ -47,11 +59,16 @@ export class TriadLink implements Disposable {
   }
 
   [Symbol.dispose](): void {
+    this.#closeIdle();
+  }
+
+  #closeIdle(): void {
+    this.#idleTimer?.cancel();
     for (const connection of this.#idle.values()) connection.close();
     this.#idle.clear();
   }
 
-  async #read<Result>(timeoutMs: number, ask: Ask<Result>): Promise<Result> {
+  async #read<Result>(timeoutMs: number, ask: Ask<Result>, mayRelocate = true): Promise<Result> {
     const errors: unknown[] = [];
     for (const server of this.#servers) {
       try {
@@ -62,8 +79,20 @@ export class TriadLink implements Disposable {
         errors.push(error);
       }
     }
+    if (mayRelocate && !errors.some(isAnswerOfServer) && (await this.#hasRelocated()))
+      return this.#read(timeoutMs, ask, false);
     // A refusal is more helpful than a failed connection.
     throw forHttp(unwrapped(errors.find((error) => isLicError(error, 'REFUSED')) ?? errors[0]));
+  }
+
+  async #hasRelocated(): Promise<boolean> {
+    if (this.#relocate === undefined || runtime.monotonic() < this.#relocateAtMs) return false;
+    this.#relocateAtMs = runtime.monotonic() + relocatePauseMs;
+    const { servers, access } = await this.#relocate();
+    this.#closeIdle();
+    this.#servers = servers;
+    this.#access = access;
+    return true;
   }
 
   async #ask<Result>(server: KnownServer, answerTimeoutMs: number, ask: Ask<Result>): Promise<Result> {
@@ -75,11 +104,18 @@ export class TriadLink implements Disposable {
     try {
       const result = await ask(connection, server.token);
       if (isKept && !this.#idle.has(server)) this.#idle.set(server, connection);
+      this.#idleTimer?.cancel();
+      this.#idleTimer = runtime.setTimer(idleMs, () => this.#closeIdle(), { keepAlive: false });
       return result;
     } finally {
       if (this.#idle.get(server) !== connection) connection.close();
     }
   }
+}
+
+/** Whether the right server has refused the request. After `ACCESS_REFUSED`, the vendor's service may have a new access. */
+function isAnswerOfServer(error: unknown): boolean {
+  return isLicError(error, 'REFUSED') && errorCode(unwrapped(error)) !== 'ACCESS_REFUSED';
 }
 
 /** Marks the error as retryable or not, according to its code. It is always retryable if no server has answered. */

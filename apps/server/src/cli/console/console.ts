@@ -1,7 +1,7 @@
 import { consoleFiles } from '@lic/console';
 import { httpApi } from '@lic/http-api';
 import { plain, print, style } from '../../output/print.ts';
-import { resolveAccess, resolveServers } from '../../remote/server-list.ts';
+import { hostedSeatsOf, resolveAccess, resolveServers } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
 import { productVersion } from '../../system/product-version.ts';
 import type { AdminOptions } from '../admin/admin.ts';
@@ -17,7 +17,10 @@ export interface ConsoleOptions extends AdminOptions {
 
 /** `lic console`: serves the console on this machine until it is interrupted. */
 export async function openConsole(options: ConsoleOptions): Promise<number> {
-  using triad = new TriadLink(await resolveServers(options), await resolveAccess(options));
+  const locate = async () => ({ servers: await resolveServers(options), access: await resolveAccess(options) });
+  const hosted = await hostedSeatsOf(options);
+  const { servers, access } = await locate();
+  using triad = new TriadLink(servers, access, hosted && (() => hosted.refreshRoute().then(locate)));
   await using local = await serveLocally(
     httpApi({ version: productVersion, assets: consoleFiles }),
     triad,

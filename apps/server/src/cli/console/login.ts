@@ -7,18 +7,24 @@ import { printError } from '../../output/print.ts';
 import { momentText } from '../../output/readable.ts';
 import { askAdmin, connect, isUnknownCommand, unwrapped } from '../../remote/requests.ts';
 import { findSignIn, forgetSignIn, type SavedSignIn, saveSignIn } from '../../remote/saved-sign-ins.ts';
-import { type Access, type KnownServer, listServers, resolveAccess } from '../../remote/server-list.ts';
+import { type Access, hostedSeatsOf, type KnownServer, listServers, resolveAccess } from '../../remote/server-list.ts';
+import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
+import { hostedLogin, hostedLogout, serviceToLogInAt } from './hosted-login.ts';
 import { type LoginFlow, randomText, signInByDevice, signInByRedirect } from './login-flows.ts';
 
 /** Options of `lic login`. */
-export interface LoginOptions extends Omit<AdminOptions, 'tokenFile'> {
+export interface LoginOptions extends AdminOptions {
   readonly device?: boolean;
   readonly open: boolean;
 }
 
-/** `lic login`: signs in at the identity provider, and saves a new secret for the triad. */
+/** `lic login`: signs in at the identity provider, and saves a new secret for the triad. Hosted seats have none. */
 export async function login(options: LoginOptions): Promise<number> {
+  const url = options.device === true ? undefined : await serviceToLogInAt(options);
+  if (url !== undefined) return hostedLogin(url, options);
+  if (options.tokenFile !== undefined)
+    throw usageError('lic login takes --token-file only for hosted seats: add --activation URL.');
   const [servers, access] = [await listServers(options), await resolveAccess(options)];
   return reportingRefusals(options, async () => {
     const { server, loginRedirect, known } = await findServer(servers, access);
@@ -45,6 +51,8 @@ export async function login(options: LoginOptions): Promise<number> {
 
 /** `lic logout`: ends the sign-in at the servers, and deletes its secret even if they can't be reached. */
 export async function logout(options: Omit<AdminOptions, 'tokenFile'>): Promise<number> {
+  const profile = (await hostedSeatsOf(options))?.profile;
+  if (profile !== undefined) return hostedLogout(profile, options);
   const [servers, access] = [await listServers(options), await resolveAccess(options)];
   const addresses = servers.map(({ address }) => address);
   const saved = await findSignIn(addresses);

@@ -111,7 +111,13 @@ export function addAdminCommands({ addCommand, runs, send }: CommandLine): void 
   );
 
   const loadLogin = () => import('../console/login.ts');
-  withClientOptions(addCommand('login', "sign in at the site's identity provider, so that commands need no secret"))
+  withClientOptions(
+    addCommand('login', "sign in at the site's identity provider or for hosted seats, so that commands need no secret"),
+  )
+    .option(
+      '--token-file <file>',
+      "for hosted seats: a file with the administrator's secret (LIC_ADMIN_TOKEN; else it asks)",
+    )
     .option('--device', 'show a code to enter on another device, for a machine without a browser')
     .option('--no-open', 'only print the address, and do not open a browser')
     .action(runs(loadLogin, 'login'));

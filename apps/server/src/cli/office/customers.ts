@@ -138,7 +138,7 @@ function printSeatUse(use: CallResult<'customer'>['seatUse']): void {
     ['FEATURE', 'IN USE', 'PEAK IN 30 DAYS', 'DENIALS IN 30 DAYS'],
     use.features.map(({ feature, licensed, inUse, peak, denials }) => [
       plain(feature),
-      `${inUse} of ${licensed}`,
+      licensed === 0 ? String(inUse) : `${inUse} of ${licensed}`,
       String(peak),
       String(denials),
     ]),

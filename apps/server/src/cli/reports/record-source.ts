@@ -2,7 +2,7 @@ import { splitLicenses, type UsageCheckOptions, type UsageLines } from '@lic/cor
 import { linesOfPaths } from '@lic/usage/node';
 import { whyNoFile } from '../../files/read-file.ts';
 import { readLicenses } from '../../keys/license-input.ts';
-import { resolveAccess, resolveServers, resolveVendorKey } from '../../remote/server-list.ts';
+import { hostedSeatsOf, resolveAccess, resolveServers, resolveVendorKey } from '../../remote/server-list.ts';
 import { signUsage, usagePages } from '../../remote/usage-pages.ts';
 import { backupHeadIn, usageRecordIn } from '../../site/backup/backup-file.ts';
 import type { AdminOptions } from '../admin/admin.ts';
@@ -24,7 +24,8 @@ export interface RecordSource {
  * record and then reads it from them.
  */
 export async function openRecord(paths: readonly string[], options: SourceOptions): Promise<RecordSource> {
-  const vendorKey = await resolveVendorKey(options);
+  const hosted = paths.length === 0 ? await hostedSeatsOf(options) : undefined;
+  const vendorKey = hosted?.vendorKey ?? (await resolveVendorKey(options));
   const { license } = options;
   const trust = {
     ...(vendorKey === undefined ? {} : { vendorKey }),

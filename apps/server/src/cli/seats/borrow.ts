@@ -14,6 +14,7 @@ import { plain, print, printTable, style } from '../../output/print.ts';
 import { seatClient, type VendorOption } from '../../remote/seat-client.ts';
 import {
   type ConnectOptions,
+  forSeats,
   hostedSeatsOf,
   resolveVendorKey,
   type ServerListOptions,
@@ -120,7 +121,7 @@ function expiryOf(options: BorrowCliOptions): { readonly for: number } | { reado
 
 /** Lists the local borrows, and verifies each as a product would. Exits with 1 if any of them can't be used. */
 async function list(options: BorrowCliOptions): Promise<number> {
-  const vendorKey = (await resolveVendorKey(options)) ?? (await hostedSeatsOf(options))?.vendorKey;
+  const vendorKey = (await resolveVendorKey(options)) ?? (await hostedSeatsOf(forSeats(options)))?.vendorKey;
   if (vendorKey === undefined)
     throw usageError("Borrows can't be verified without the vendor's key. Use --vendor-key KEY, or LIC_VENDOR_KEY.");
   const files = options.file === undefined ? await filesIn(borrowDirectory()) : [options.file];

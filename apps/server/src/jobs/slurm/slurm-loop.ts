@@ -1,6 +1,6 @@
 import type { ClientOptions } from '@lic/client';
 import { errorMessage } from '@lic/interfaces';
-import { clientOptions, listServers, resolveAccess } from '../../remote/server-list.ts';
+import { clientOptions, forSeats, listServers, resolveAccess } from '../../remote/server-list.ts';
 import { JobBooking } from './job-booking.ts';
 import { type JobAnswer, JobFiles, type JobRequest, jobOf, pollMs } from './job-files.ts';
 import { componentsOf, newRequest } from './job-request.ts';
@@ -49,8 +49,9 @@ export class SlurmLoop {
     const loop = new SlurmLoop(config, await JobFiles.open(config.directory), log);
     for (const [vendor, { servers, vendorKey, ca, tokenFile }] of Object.entries(config.vendors)) {
       const options = { servers: servers.join(), vendorKey, ca, tokenFile };
-      loop.#access.set(vendor, { ...(await clientOptions(options)), booking: false });
-      loop.#seats.set(vendor, new VendorSeats(await listServers(options), await resolveAccess(options)));
+      const seats = forSeats(options);
+      loop.#access.set(vendor, { ...(await clientOptions(seats)), booking: false });
+      loop.#seats.set(vendor, new VendorSeats(await listServers(seats), await resolveAccess(seats)));
     }
     const vendors = Object.keys(config.vendors);
     await loop.#files.publishSettings(config.wait, vendors);

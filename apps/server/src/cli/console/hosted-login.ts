@@ -1,0 +1,95 @@
+import { checkedVendorUrl, HostedWays, keyVariable } from '@lic/client/internal';
+import { parseBySchema } from '@lic/core';
+import { isLicError, LicError } from '@lic/interfaces';
+import { callerSchema } from '@lic/protocol/api';
+import { readVendorKey } from '../../keys/key-files.ts';
+import { askFor } from '../../keys/passphrase.ts';
+import { printError } from '../../output/print.ts';
+import { forgetProfile, type HostedProfile, recordOfKey, saveProfile } from '../../remote/hosted-profiles.ts';
+import { isUrl, namedActivation } from '../../remote/hosted-seats.ts';
+import { askAdmin } from '../../remote/requests.ts';
+import { hostedSeatsOf, readToken, resolveProxy, resolveTransports } from '../../remote/server-list.ts';
+import { vendorAt } from '../../remote/vendor-at.ts';
+import { usageError } from '../../system/usage-error.ts';
+import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
+
+/** The URL of the vendor's service, if `lic login` is for hosted seats. */
+export async function serviceToLogInAt(options: AdminOptions): Promise<string | undefined> {
+  const named = (options.servers ?? options.dir) === undefined ? namedActivation(options) : undefined;
+  if (named !== undefined && isUrl(named)) return checkedVendorUrl(named);
+  const hosted = await hostedSeatsOf(options);
+  // A record without an access names the customer's own servers, which may have an identity provider.
+  const isHosted = hosted?.profile !== undefined || (await hosted?.route())?.access !== undefined;
+  return isHosted ? hosted?.url : undefined;
+}
+
+/** `lic login --activation URL`: checks a license key and an administrator's secret, and saves a profile. */
+export function hostedLogin(url: string, options: AdminOptions): Promise<number> {
+  return reportingRefusals(options, async () => {
+    const proxy = resolveProxy(options);
+    const { vendor, vendorKeys: announced } = await vendorAt(url, proxy);
+    const vendorKeys = options.vendorKey === undefined ? announced : [await readVendorKey(options.vendorKey)];
+    const service = { url, vendor, vendorKeys };
+    const variable = keyVariable(vendor);
+    const key = process.env[variable]?.trim() || (await typed('license key', `Set ${variable}.`));
+    const record = await recordOfKey(service, key, proxy);
+    const secret = await secretOf(options);
+    const { name, role } = await callerOf({ ...service, record, secret }, options);
+    await saveProfile({ ...service, name, secret, record });
+
+    const { licenseId, licensee } = record;
+    const message = `${name} is signed in as ${role} for the seats of ${licensee} (${vendor} ${licenseId}), until lic logout.`;
+    printAnswer({ message, result: { name, role, vendor, licenseId } }, options, () => {});
+    if (!(await isChosenByDefault(licenseId)))
+      printError(`This machine knows other servers or seats too, so commands need --activation ${licenseId}.`);
+    return 0;
+  });
+}
+
+/** `lic logout` for hosted seats. The secret stays valid, since it is not that of a sign-in. */
+export async function hostedLogout(profile: HostedProfile, options: AdminOptions): Promise<number> {
+  await forgetProfile(profile);
+  const { name } = profile;
+  printAnswer({ message: `The profile of ${name} is deleted from this machine.`, result: { name } }, options, () => {});
+  return 0;
+}
+
+async function secretOf({ tokenFile }: AdminOptions): Promise<string> {
+  if (tokenFile !== undefined) return readToken(tokenFile);
+  const advice = 'Use --token-file FILE, or set LIC_ADMIN_TOKEN.';
+  return process.env['LIC_ADMIN_TOKEN']?.trim() || typed("administrator's secret", advice);
+}
+
+async function typed(what: string, advice: string): Promise<string> {
+  if (process.stdin.isTTY !== true)
+    throw usageError(`lic login needs the ${what}, and there is no terminal to ask for it. ${advice}`);
+  const text = (await askFor(`The ${what} (not shown): `, process.stdin, what)).trim();
+  if (text === '') throw usageError(`No ${what} was typed.`);
+  return text;
+}
+
+async function callerOf({ record, secret, vendorKeys }: Omit<HostedProfile, 'name'>, options: AdminOptions) {
+  const { addresses, access } = record;
+  const direct = await resolveTransports(options);
+  const transports = access === undefined ? direct : new HostedWays(resolveProxy(options)).over(direct);
+  const servers = addresses.map((address) => ({ address, name: '', rank: undefined, token: secret }));
+  const trust = { vendorKey: vendorKeys.join('\n'), transports, access };
+  const { result } = await askAdmin(servers, trust, { verb: 'me' }).catch((error: unknown) => {
+    throw isLicError(error, 'UNAUTHORIZED') ? wrongSecret() : error;
+  });
+  const { name, role, laterRole } = parseBySchema(callerSchema, result);
+  if (name === null) throw wrongSecret();
+  return { name, role: laterRole ?? role };
+}
+
+const wrongSecret = (): LicError =>
+  new LicError(
+    'UNAUTHORIZED',
+    'The license key is valid, but the secret is not that of one of its administrators. A new secret from the vendor may take ten seconds to count.',
+  );
+
+async function isChosenByDefault(licenseId: string): Promise<boolean> {
+  // Several profiles are a usage error.
+  const chosen = await hostedSeatsOf({}).catch(() => undefined);
+  return chosen?.profile?.record.licenseId === licenseId;
+}

@@ -1,0 +1,64 @@
+import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
+import { HostingVendor } from '@lic/support/hosting-vendor';
+import { askHttp } from '@lic/support/http-client';
+import { licCommand, RunningProcess } from '@lic/support/lic-process';
+import { runLic } from '@lic/support/run-lic';
+import { expect, it } from 'vitest';
+
+const features = [{ name: 'cad', version: '1', borrow: { longestSeconds: 86_400, countMax: 1 } }];
+const success = (text: string) => ({ code: 0, text: expect.stringContaining(text) });
+
+it("an administrator's commands need no options after lic login, and follow the seats to a new address", async () => {
+  await using vendor = await HostingVendor.start(features);
+  const { key, adminSecret } = await vendor.sellWithAdmin('example');
+  const homeOf = (machine: string) => {
+    const home = vendor.directory.at(machine);
+    return { HOME: home, XDG_STATE_HOME: `${home}/state`, XDG_CONFIG_HOME: `${home}/config` };
+  };
+  const lic = async (args: readonly string[], variables: Record<string, string> = {}) => {
+    const { code, stdout, stderr } = await runLic(args, { ...homeOf('desk'), ...variables });
+    return { code, text: stdout + stderr };
+  };
+  const login = (secret: string) =>
+    lic(['login', '--activation', vendor.officeUrl], { ACME_LICENSE_KEY: key, LIC_ADMIN_TOKEN: secret });
+  const profiles = vendor.directory.at('desk/state/lic/profiles');
+
+  expect(await login(key)).toEqual({ code: 1, text: expect.stringContaining('the secret is not that of') });
+  expect(await login(adminSecret)).toEqual(success('admin is signed in as admin for the seats of Test'));
+  const profile = `${profiles}/${(await readdir(profiles)).join()}`;
+  expect((await stat(profile)).mode & 0o777).toBe(0o600);
+  expect(await readFile(profile, 'utf8')).not.toContain(key);
+
+  const policy = vendor.directory.at('policy.yaml');
+  await writeFile(policy, 'policy: 1\nfeatures: { cad: { exclude: [{ user: mallory }] } }\n');
+  const job = { ...homeOf('laptop'), LIC_ACTIVATION: vendor.officeUrl, ACME_LICENSE_KEY: key };
+  expect(await lic(['borrow', 'cad', '--for', '1h'], job)).toEqual(success('cad'));
+  const [applied, added, report] = await Promise.all([
+    lic(['policy', 'apply', policy]),
+    lic(['admin', 'add', 'ann', '-o', vendor.directory.at('ann.secret')]),
+    lic(['report']),
+  ]);
+  expect({ applied, added, report }).toEqual({
+    applied: success('policy'),
+    added: success('ann has the role viewer'),
+    report: success('cad'),
+  });
+
+  const variables = Object.entries(homeOf('desk')).map(([name, value]) => `${name}=${value}`);
+  await using command = new RunningProcess('env', ...variables, ...licCommand, 'console', '--no-open', '--json');
+  const page = new URL(JSON.parse(await command.line('"url"')).url);
+  const me = async () => (await askHttp(`${page.origin}/api/v1/me`, { token: page.hash.replace('#token=', '') })).body;
+  expect(await me()).toMatchObject({ name: 'admin', hosted: {} });
+
+  await vendor.stopHosting();
+  vendor.address = 'tls://127.0.0.1:0';
+  await vendor.startHosting();
+  await vendor.writeCatalog(vendor.address);
+  expect(await me()).toMatchObject({ name: 'admin' });
+  await vendor.stopOffice();
+  expect(await lic(['admin', 'list'])).toEqual(success('ann'));
+  expect(await lic(['status'])).toEqual(success('cad'));
+
+  expect(await lic(['logout'])).toEqual(success('The profile of admin is deleted'));
+  expect(await readdir(profiles)).toEqual([]);
+});
