@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:tls';
 import { createClient } from '@lic/client/node';
+import { accessProofOf } from '@lic/core/internal';
 import { type Certificate, makeCertificate } from '@lic/server/src/keys/certificate.ts';
 import { HostingCluster, loopbackLookup, whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { askHttp, type HttpRequest, listenTo } from '@lic/support/http-client';
@@ -90,6 +91,7 @@ describe.skipIf(whyNoHostingCluster)('the consoles on the port of the seats, beh
       expect({ ...unknown, headers: { ...unknown.headers, date: known.headers.date } }, path).toEqual(known);
     }
     expect((await ask(ann.label, '/api/v1/me')).body).toMatchObject({ role: null, hosted: {}, maySendToken: true });
+    expect((await ask(ann.label, '/api/v1/events')).headers.connection).toBe('close');
     expect(await hosting().metric('lic_hosting_wake_ups_total')).toBe(0);
   });
 
@@ -137,6 +139,26 @@ describe.skipIf(whyNoHostingCluster)('the consoles on the port of the seats, beh
     await using after = await productOf(bob.key);
     await after.checkout('compare');
     expect(await hosting().metric('lic_hosting_connections_total{outcome="served"}')).toBe(served + 1);
+  });
+
+  it('checks a proof against the certificate that its connection was shown before a SIGHUP', async () => {
+    const { access } = await cluster.vendor.redeem(ann.key);
+    const { port } = cluster.balancers[0]!;
+    const socket = connect({ host: '127.0.0.1', port, rejectUnauthorized: false });
+    await once(socket, 'secureConnect');
+    const certificateSha256 = socket.getPeerCertificate().fingerprint256.replaceAll(':', '').toLowerCase();
+    await writePair(first);
+    hosting().child.signal('SIGHUP');
+    await expect.poll(shownCertificate, { timeout: 4_000 }).toBe(new X509Certificate(first.cert).fingerprint256);
+
+    const nonce = 'n'.repeat(43);
+    const proof = accessProofOf(access, { nonce, certificateSha256 });
+    const hello = { t: 'hello', protocol: { min: 1, max: 9 }, nonce, agent: 'test', access: { id: access.id, proof } };
+    const payload = Buffer.from(JSON.stringify(hello));
+    socket.write(Buffer.concat([Buffer.of(0, 0, payload.length >> 8, payload.length & 255, 1), payload]));
+    const [answer] = await once(socket, 'data');
+    socket.destroy();
+    expect(String(answer)).toContain('"t":"welcome"');
   });
 
   it('does not start with an empty certificate', async () => {

@@ -20,7 +20,7 @@ export function customerAccess(access: ApiAccess, parts: CustomerAccessParts): A
   function masked<Value>(value: Value): Value {
     const json = JSON.stringify(value);
     const shown = withoutPath(json);
-    return shown === json ? value : JSON.parse(shown);
+    return shown === json ? value : (JSON.parse(shown) as Value);
   }
 
   async function serve<Result>(message: ClientMessage, work: () => Promise<Result>): Promise<Result> {
