@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events';
 import { errorMessage, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { EstimateJobs, type UsageReader } from '@lic/usage';
+import { EstimateJobs, type EstimateQuery, type UsageReader } from '@lic/usage';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import { ReaderPool, type ReportProcess } from './reader-pool.ts';
 import { RecordMirror, removeAbandonedMirrors } from './record-mirror.ts';
@@ -20,6 +20,14 @@ interface ReportedServer {
   readonly logger: Logger;
   /** Keeps the server awake during `work`. */
   readonly whileAwake: <Result>(work: () => Promise<Result>) => Promise<Result>;
+}
+
+type Work<Result> = (reader: Required<UsageReader>, running: ReportProcess) => Promise<Result>;
+
+interface EstimateRun {
+  readonly query: EstimateQuery;
+  readonly onProgress: (done: number) => void;
+  readonly running: ReportProcess;
 }
 
 /** The reports of one run of a customer's server. */
@@ -61,11 +69,12 @@ export class HostedReports {
     setMaxListeners(this.#limits.pendingMax, closing.signal);
     const pending = new Set<Promise<unknown>>();
 
-    const ask = <Result>(work: (reader: Required<UsageReader>) => Promise<Result>, signal = closing.signal) => {
+    const ask = <Result>(work: Work<Result>, signal = closing.signal) => {
       const report = whileAwake(() =>
         this.#pool.run(mirror, signal, async (processOf) => {
           const directory = await this.#update(mirror, logger, signal);
-          return work(processOf().readerOf(directory));
+          const running = processOf();
+          return work(running.readerOf(directory), running);
         }),
       );
       pending.add(report);
@@ -74,13 +83,7 @@ export class HostedReports {
     // An estimate is one turn. Between two turns, the process would drop its progress for another customer.
     const estimates = new EstimateJobs(this.#runtime, (query, { signal, onProgress }) =>
       ask(
-        async (reader) => {
-          for (;;) {
-            const { progress, pools } = await reader.estimate(query);
-            if (pools !== undefined) return pools;
-            onProgress(progress);
-          }
-        },
+        (reader, running) => this.#estimate(reader, { query, onProgress, running }),
         AbortSignal.any([signal, closing.signal]),
       ),
     );
@@ -107,6 +110,19 @@ export class HostedReports {
   /** Ends the reader processes, after the reports of all customers were closed. */
   close(): Promise<void> {
     return this.#pool.close();
+  }
+
+  async #estimate(reader: Required<UsageReader>, { query, onProgress, running }: EstimateRun) {
+    const { estimateMsMax } = this.#limits;
+    const endMs = this.#runtime.monotonic() + estimateMsMax;
+    while (this.#runtime.monotonic() < endMs) {
+      const { progress, pools } = await reader.estimate(query);
+      if (pools !== undefined) return pools;
+      onProgress(progress);
+    }
+    await running.end();
+    const message = `The estimate needs more than ${estimateMsMax / 1_000} s. Ask for a shorter time.`;
+    throw new LicError('USAGE_RECORD_UNREADABLE', message);
   }
 
   async #update(mirror: RecordMirror, logger: Logger, signal: AbortSignal): Promise<string> {

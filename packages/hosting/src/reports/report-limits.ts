@@ -8,6 +8,8 @@ export const reportLimits = {
   pendingMax: 32,
   /** How long a report waits for its turn. */
   waitMsMax: 60_000,
+  /** How long an estimate may keep its process. A `ReportProcess` limits only single requests. */
+  estimateMsMax: 120_000,
   /** The size of one read from the storage. */
   sliceBytes: 256 * 1024,
   /** The size of all copies of usage records. One record may have the share of one reader process. */
