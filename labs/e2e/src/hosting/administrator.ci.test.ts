@@ -5,8 +5,13 @@ import { licCommand, RunningProcess } from '@lic/support/lic-process';
 import { runLic } from '@lic/support/run-lic';
 import { expect, it } from 'vitest';
 
-const features = [{ name: 'cad', version: '1', borrow: { longestSeconds: 86_400, countMax: 1 } }];
+const features = [{ name: 'cad', version: '1' }];
 const success = (text: string) => ({ code: 0, text: expect.stringContaining(text) });
+
+function start(variables: Record<string, string>, ...args: readonly string[]): RunningProcess {
+  const settings = Object.entries(variables).map(([name, value]) => `${name}=${value}`);
+  return new RunningProcess('env', ...settings, ...licCommand, ...args);
+}
 
 it("an administrator's commands need no options after lic login, and follow the seats to a new address", async () => {
   await using vendor = await HostingVendor.start(features);
@@ -32,7 +37,10 @@ it("an administrator's commands need no options after lic login, and follow the 
   const policy = vendor.directory.at('policy.yaml');
   await writeFile(policy, 'policy: 1\nfeatures: { cad: { exclude: [{ user: mallory }] } }\n');
   const job = { ...homeOf('laptop'), LIC_ACTIVATION: vendor.officeUrl, ACME_LICENSE_KEY: key };
-  expect(await lic(['borrow', 'cad', '--for', '1h'], job)).toEqual(success('cad'));
+  await using holder = start(job, 'checkout', 'cad', '--json');
+  const { grant } = JSON.parse(await holder.line('"granted":true'));
+  expect(await lic(['revoke', grant.id])).toMatchObject({ code: 0 });
+  expect(await holder.ended()).toBe(1);
   const [applied, added, report] = await Promise.all([
     lic(['policy', 'apply', policy]),
     lic(['admin', 'add', 'ann', '-o', vendor.directory.at('ann.secret')]),
@@ -44,8 +52,7 @@ it("an administrator's commands need no options after lic login, and follow the 
     report: success('cad'),
   });
 
-  const variables = Object.entries(homeOf('desk')).map(([name, value]) => `${name}=${value}`);
-  await using command = new RunningProcess('env', ...variables, ...licCommand, 'console', '--no-open', '--json');
+  await using command = start(homeOf('desk'), 'console', '--no-open', '--json');
   const page = new URL(JSON.parse(await command.line('"url"')).url);
   const me = async () => (await askHttp(`${page.origin}/api/v1/me`, { token: page.hash.replace('#token=', '') })).body;
   expect(await me()).toMatchObject({ name: 'admin', hosted: {} });
