@@ -4,7 +4,7 @@ import { LicError, type Runtime } from '@lic/interfaces';
 import { TokenBucket } from '@lic/overload';
 import type { AdminMessage, ClientMessage } from '@lic/protocol';
 import type { ServerHost } from '@lic/server-app';
-import { whyWithheld } from './customer-verbs.ts';
+import { backupVerbs, whyWithheld } from './customer-verbs.ts';
 
 /** The limits of one customer's server, which keep it from stalling the others in its process. */
 export const customerLimits = {
@@ -29,16 +29,23 @@ type Refusal = ReturnType<ServerHost['refusalOf']>;
 export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter' | 'checkPolicy'> {
   readonly #runtime: Pick<Runtime, 'monotonic'>;
   readonly #ledger: () => Pick<Ledger, 'summary' | 'session'>;
+  readonly #isMovingOut: boolean;
   readonly #messages = new TokenBucket(customerLimits.messages);
   /** Counts only the status and admin requests that are served. */
   readonly #reports = new TokenBucket(customerLimits.messages);
 
-  constructor(runtime: Pick<Runtime, 'monotonic'>, ledger: () => Pick<Ledger, 'summary' | 'session'>) {
+  constructor(
+    runtime: Pick<Runtime, 'monotonic'>,
+    ledger: () => Pick<Ledger, 'summary' | 'session'>,
+    isMovingOut = false,
+  ) {
+    this.#isMovingOut = isMovingOut;
     this.#runtime = runtime;
     this.#ledger = ledger;
   }
 
   refusalOf(message: ClientMessage): Refusal {
+    if (this.#isMovingOut) return this.#refusalWhileMoving(message);
     if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
     if (message.t === 'status') return this.#refusalOfReport(message);
     if (!('opening' in message) || message.opening === undefined) return undefined;
@@ -47,6 +54,13 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     // A repeated first request has its session already.
     if (ledger.summary().sessions < sessionsMax || ledger.session(message.session) !== undefined) return undefined;
     return { code: 'BUSY', message: `Hosted seats serve at most ${sessionsMax} clients at a time. Close some.` };
+  }
+
+  /** No request that this lets through changes a seat or a used unit, so the backup has all that any client was told. */
+  #refusalWhileMoving(message: ClientMessage): Refusal {
+    if (message.t !== 'admin' || !backupVerbs.includes(message.request.verb))
+      return { code: 'NOT_READY', message: "These hosted seats are moving to the customer's own servers." };
+    return refusalOfAnonymous(message) ?? this.#refusalOfReport(message);
   }
 
   delayAfter(message: ClientMessage): number {
@@ -70,12 +84,18 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   }
 }
 
-function refusalOfVerb({ request, token, proof }: AdminMessage): Refusal {
+/** A server of one's own answers some queries for everybody. */
+function refusalOfAnonymous({ request, token, proof }: AdminMessage): Refusal {
+  if ((token ?? proof) !== undefined) return undefined;
+  return { code: 'UNAUTHORIZED', message: `For hosted seats, "${request.verb}" needs an administrator's secret.` };
+}
+
+function refusalOfVerb(admin: AdminMessage): Refusal {
+  const { request } = admin;
   const why = whyWithheld(request.verb);
   if (why !== undefined) return { code: 'ADMIN_FAILED', message: why, details: { reason: 'NOT_FOR_HOSTED_SEATS' } };
-  // A server of one's own answers some queries for everybody.
-  if ((token ?? proof) === undefined)
-    return { code: 'UNAUTHORIZED', message: `For hosted seats, "${request.verb}" needs an administrator's secret.` };
+  const anonymous = refusalOfAnonymous(admin);
+  if (anonymous !== undefined) return anonymous;
   const { policyCharsMax } = customerLimits;
   if (policyCharsOf(request) <= policyCharsMax) return undefined;
   const message = `A policy for hosted seats may have at most ${policyCharsMax} characters.`;

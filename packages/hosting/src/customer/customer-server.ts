@@ -64,7 +64,7 @@ class RunningCustomer implements CustomerServer {
       logger: options.logger,
       whileAwake: (work) => this.#whileAwake(work),
     });
-    this.#rules = new CustomerRules(options.runtime, () => this.#server.inspect().ledger);
+    this.#rules = new CustomerRules(options.runtime, () => this.#server.inspect().ledger, options.isMovingOut);
     const { storage, logger } = options;
     const ledger = () => this.#server.inspect().ledger;
     this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
@@ -207,7 +207,7 @@ class RunningCustomer implements CustomerServer {
   }
 
   #hostOf({ recovery, openingWaitMs }: Opening): ServerHost {
-    const { runtime, isMovingOut, silentSinceMs } = this.#options;
+    const { runtime, silentSinceMs } = this.#options;
     const rules = this.#rules;
     return {
       recovery,
@@ -215,7 +215,7 @@ class RunningCustomer implements CustomerServer {
       silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
       isOverloaded: () => this.#options.load?.isOverloaded ?? false,
       returnMs: () => this.#options.load?.returnMs ?? 0,
-      refusalOf: (message) => (isMovingOut ? rules.refusalWhileMoving(message) : rules.refusalOf(message)),
+      refusalOf: (message) => rules.refusalOf(message),
       delayAfter: (message) => rules.delayAfter(message),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),

@@ -60,6 +60,9 @@ export const withheldVerbs: Readonly<Record<string, readonly Verb[]>> = {
   ],
 };
 
+/** The verbs of a backup. While a customer moves out, they are served instead of all others. */
+export const backupVerbs: readonly Verb[] = ['backup', 'usage'];
+
 /** Why a customer may not use a verb; undefined if it may. */
 export function whyWithheld(verb: Verb): string | undefined {
   if (customerVerbs.includes(verb)) return undefined;

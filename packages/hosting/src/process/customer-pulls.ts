@@ -191,6 +191,7 @@ export class CustomerPulls {
 
   /** Makes the next start wait for the office, since the record may have been put back from a backup. */
   distrust(): Promise<void> {
+    this.#nextAllowedAtMs = Number.NEGATIVE_INFINITY;
     return this.#update(({ sale, start }) => ({ sale: sale && { ...sale, askedAfterLossMs: undefined }, start }));
   }
 

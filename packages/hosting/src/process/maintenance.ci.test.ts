@@ -48,7 +48,9 @@ async function runningProcess() {
     });
     licenses.set(label, license);
     const sale = { revision: 1, accessIds: [], hasEnded: false, vendorKeys, license: { file: 1, text: license } };
-    await storage.customer(label).write('sale.json', encodeRecord({ sale }));
+    await storage
+      .customer(label)
+      .write('sale.json', encodeRecord({ sale: { ...sale, askedAfterLossMs: storage.lossNoticedAtMs } }));
     const server = await startCustomerServer({
       runtime,
       logger,
@@ -122,7 +124,7 @@ it("waits after a customer's whole directory was removed, although the storage i
 
 describe("the vendor's requests", () => {
   it('recover one customer with the usual wait, while the other is served', async () => {
-    const { path, mailboxes, checkout } = await runningProcess();
+    const { path, mailboxes, office, checkout } = await runningProcess();
     expect(await checkout(first, 'kept')).toMatchObject({ t: 'granted' });
     expect(await checkout(first, 'lost')).toMatchObject({ t: 'granted' });
     const { log } = customerLayoutOf(path, first);
@@ -133,6 +135,7 @@ describe("the vendor's requests", () => {
     const { damage, lastIndex } = await requestRecovery(mailboxes, first, real);
     expect(damage).toContain('was damaged');
     expect(lastIndex).toBeGreaterThan(1);
+    office.isUp = true;
     expect(await checkout(first, 'ann')).toMatchObject({ t: 'denied', denial: { code: 'NOT_OPEN_YET' } });
     expect(await checkout(second, 'ann')).toMatchObject({ t: 'granted' });
   });

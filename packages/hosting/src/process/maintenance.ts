@@ -7,6 +7,7 @@ import { loggedTimeMs, setTimeBack } from '../customer/time-correction.ts';
 import type { Salvage } from '../storage/customer-log.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { recordName } from './customer-pulls.ts';
+import { hasMovedOut } from './customer-record.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
 import { markServed, wasServed } from './served-mark.ts';
 
@@ -51,7 +52,9 @@ interface MaintenanceParts {
   readonly storage: HostingStorage;
   readonly clock: ProcessClock;
   /** Its result is valid only until the next `await`, since a customer that falls asleep is replaced. */
-  readonly customerOf: (label: string) => Pick<HostedCustomer, 'whileStopped' | 'withServer' | 'pullSale' | 'erase'>;
+  readonly customerOf: (
+    label: string,
+  ) => Pick<HostedCustomer, 'whileStopped' | 'withServer' | 'pullSale' | 'distrustRecord' | 'erase'>;
 }
 
 /** Carries out a request of the vendor in the process, while the other customers are served. */
@@ -95,7 +98,7 @@ async function erase({ storage, customerOf, logger }: MaintenanceParts, label: s
     const message = `Nothing was erased, because the office has given no current answer about ${label}. The process's log says why.`;
     throw new LicError('NOT_READY', message);
   }
-  if (!sale.hasEnded)
+  if (!sale.hasEnded && !hasMovedOut({ sale }))
     throw new LicError('SALE_NOT_ENDED', `Nothing was erased, because the sale of ${label} has not ended.`);
 
   // With this mark, a server that starts after a renewal waits for the leases of the erased log.
@@ -104,7 +107,9 @@ async function erase({ storage, customerOf, logger }: MaintenanceParts, label: s
   logger.warn('the vendor has erased a customer', { customer: label });
 }
 
-function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<Salvage> {
+async function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<Salvage> {
+  // The customer's files may have been put back from before a move.
+  await customerOf(label).distrustRecord();
   return customerOf(label).whileStopped(async (storage) => {
     // This comes first, so that no crash leaves a shortened log that grants at once.
     await requireRecovery(storage, clock.runtime.now());

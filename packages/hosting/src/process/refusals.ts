@@ -16,10 +16,6 @@ const refusals = {
     code: 'NOT_READY',
     message: "Your hosted seats can't start until the vendor's service has sent their license. Try again shortly.",
   },
-  restored: {
-    code: 'NOT_READY',
-    message: "Your hosted seats were restored, and can't start until the vendor's service answers. Try again shortly.",
-  },
   failed: {
     code: 'NOT_READY',
     message: 'The server of your hosted seats has failed. Tell the vendor if this lasts.',

@@ -1,0 +1,75 @@
+import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import type { CustomerPulls } from './customer-pulls.ts';
+import { hostingLimits } from './hosting-limits.ts';
+import type { ServerRunner } from './server-runner.ts';
+
+interface MoveWatchParts {
+  readonly runtime: Pick<Runtime, 'setTimer'>;
+  readonly logger: Logger;
+  readonly runner: Pick<ServerRunner, 'isRetired' | 'stopIfOutdated' | 'withTenure'>;
+}
+
+/** Closes the server of a customer who moves out, and tells the office, which signs no license before that. */
+export class MoveWatch {
+  readonly #parts: MoveWatchParts;
+  #closedFor: string | undefined;
+  #nextPull: Timer | undefined;
+
+  constructor(parts: MoveWatchParts) {
+    this.#parts = parts;
+  }
+
+  /** The move for which no process can grant a seat or confirm a heartbeat any more. */
+  get closedFor(): string | undefined {
+    return this.#closedFor;
+  }
+
+  /** Whether the office has yet to sign a move or to call it off. The customer must stay in memory until then. */
+  get isWatching(): boolean {
+    return this.#nextPull !== undefined;
+  }
+
+  /** Puts the stored record's move, or its end, into force. It runs in the runner's queue, and never rejects. */
+  async enforce(pulls: CustomerPulls): Promise<void> {
+    await this.#parts.runner.stopIfOutdated();
+    const move = pulls.record.sale?.move;
+    // After a call-off the server grants again, so a restored office must not hear of the old move.
+    if (this.#closedFor !== move?.id) this.#closedFor = undefined;
+    if (move === undefined || move.isSigned) return this.stop();
+    if (this.#parts.runner.isRetired) return;
+    this.#pullLater(pulls);
+    if (this.#closedFor === move.id || !(await this.#fenceOthers())) return;
+    this.#closedFor = move.id;
+    this.#parts.logger.info("the customer's server is closed for a move", { move: move.id });
+    // The answer is put into force in this queue, so nobody may wait for it here.
+    void pulls.refresh();
+  }
+
+  stop(): void {
+    this.#nextPull?.cancel();
+    this.#nextPull = undefined;
+  }
+
+  /**
+   * The record was stored before this takeover. So the takeover deposes any process that has started the server without
+   * knowing of the move, and whoever takes the customer later reads the record first.
+   */
+  async #fenceOthers(): Promise<boolean> {
+    try {
+      await this.#parts.runner.withTenure((tenure) => tenure.release(undefined));
+      return true;
+    } catch (error) {
+      this.#parts.logger.warn("the customer's server is not closed for its move yet", { why: errorMessage(error) });
+      return false;
+    }
+  }
+
+  /** No product may be left to cause a pull, and the signature has to be stored before the office can lose it. */
+  #pullLater(pulls: CustomerPulls): void {
+    this.#nextPull?.cancel();
+    this.#nextPull = this.#parts.runtime.setTimer(hostingLimits.pullGapMs, () => {
+      this.#pullLater(pulls);
+      void pulls.refresh();
+    });
+  }
+}
