@@ -26,6 +26,8 @@ export interface HostingClusterOptions {
   readonly balancing?: Balancing;
   /** Whether PostgreSQL has two stand-bys under `ANY 1`. Default: none. */
   readonly hasStandbys?: boolean;
+  /** The catalog's page for renewals. Default: none. */
+  readonly renewUrl?: string;
   /** Lines for `postgresql.conf`. */
   readonly settings?: PostgresOptions['settings'];
 }
@@ -119,9 +121,9 @@ export class HostingCluster implements AsyncDisposable {
     return this.postgres.url('seats');
   }
 
-  /** Starts the processes and the balancers. */
-  async serve(): Promise<void> {
-    await Promise.all(this.processes.map((process) => process.start()));
+  /** Starts the processes with these further options, and the balancers. */
+  async serve(...options: readonly string[]): Promise<void> {
+    await Promise.all(this.processes.map((process) => process.start(...options)));
     await until('all processes are healthy', async () => {
       const answers = await Promise.all(this.processes.map((process) => process.health()));
       return answers.every(({ ok }) => ok);
@@ -156,6 +158,7 @@ export class HostingCluster implements AsyncDisposable {
       this.processes.push(new HostingProcess(await freeBasePort(), this.vendor, this.data));
     while (this.balancers.length < balancers)
       this.balancers.push(await HostingBalancer.make(this.vendor.directory, this.processes, balancing));
+    this.vendor.renewUrl = options.renewUrl;
     await this.vendor.writeCatalog(...this.#addresses('*'));
   }
 

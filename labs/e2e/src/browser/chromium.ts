@@ -16,8 +16,11 @@ const backgroundArguments = {
   args: ['--enable-features=IntensiveWakeUpThrottling:grace_period_seconds/2'],
 };
 
-/** Starts a Chromium of its own, which connects only to the pages' servers. */
-export function launchChromium({ throttlesBackground = false } = {}): Promise<Browser> {
+/**
+ * Starts a Chromium of its own, which connects only to the pages' servers. It also trusts certificates with the key
+ * whose SHA-256 hash, in base64, is `trustedKey`.
+ */
+export function launchChromium({ throttlesBackground = false, trustedKey = '' } = {}): Promise<Browser> {
   const { ignoreDefaultArgs, args } = throttlesBackground ? backgroundArguments : { ignoreDefaultArgs: [], args: [] };
   return chromium.launch({
     executablePath: path,
@@ -29,6 +32,7 @@ export function launchChromium({ throttlesBackground = false } = {}): Promise<Br
       '--disable-quic',
       // Lets pages load from a host name that the browser treats as remote.
       '--host-resolver-rules=MAP *.test 127.0.0.1',
+      ...(trustedKey === '' ? [] : [`--ignore-certificate-errors-spki-list=${trustedKey}`]),
       // Chromium's sandbox refuses to run as root, as CI does.
       ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
       ...args,

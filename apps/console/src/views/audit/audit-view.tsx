@@ -1,9 +1,13 @@
 import { actionText } from '@lic/protocol/api';
+import { isHosted } from '../../page/connection.ts';
 import { Card } from '../../parts/blocks.tsx';
 import { Restricted } from '../../parts/permissions.tsx';
 import { SearchField, searched } from '../../parts/search-field.tsx';
 import { type Column, type RowOf, ServerTable } from '../../parts/table.tsx';
 import { Moment, Name } from '../../parts/texts.tsx';
+
+/** A hosting process acts with its server's own token, which no customer has. */
+const actorText = (by: string): string => (isHosted() && by.startsWith('admin.token of ') ? 'The vendor' : by);
 
 const columns: readonly Column<RowOf<'acts'>>[] = [
   { title: 'When', kind: 'half', width: '15rem', cell: ({ at, done = at }) => <Moment at={done} /> },
@@ -12,7 +16,7 @@ const columns: readonly Column<RowOf<'acts'>>[] = [
     width: '14rem',
     cell: ({ by }) => (
       <b>
-        <Name text={by} />
+        <Name text={actorText(by)} />
       </b>
     ),
   },

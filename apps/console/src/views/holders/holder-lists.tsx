@@ -1,5 +1,5 @@
 import type { Query } from '../../api/endpoint.ts';
-import { connection } from '../../page/connection.ts';
+import { connection, isHosted } from '../../page/connection.ts';
 import { linkTo, route, setParameters } from '../../page/route.ts';
 import { useAnswer } from '../../page/use-answer.ts';
 import { Callout } from '../../parts/blocks.tsx';
@@ -52,7 +52,9 @@ export function HolderLists({ feature, q }: { readonly feature?: string; readonl
             counts={list.name === 'holders' ? { ...totals?.counts } : undefined}
           />
           {list.name === 'holders' && totals?.isActivityUnknown && (
-            <Callout tone="warning">No server in control has said which clients are silent or idle.</Callout>
+            <Callout tone="warning">
+              {isHosted() ? 'It is not known yet' : 'No server in control has said'} which clients are silent or idle.
+            </Callout>
           )}
           {list.name === 'denials' && (
             <p class="muted">

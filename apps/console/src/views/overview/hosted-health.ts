@@ -37,5 +37,5 @@ export function hostedVerdictOn({ quorum, open }: Health, isCurrent: boolean): V
     };
   if (!open)
     return { tone: 'warning', title: 'Not open yet', text: 'Checkouts open once all earlier seats have expired.' };
-  return { tone: 'good', title: 'In service', text: 'The vendor hosts these seats, and they are available.' };
+  return { tone: 'good', title: 'In service', text: 'The vendor hosts these seats for you.' };
 }

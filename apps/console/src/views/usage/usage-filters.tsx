@@ -1,5 +1,6 @@
 import type { Query } from '../../api/endpoint.ts';
 import { nowMs } from '../../page/clock.ts';
+import { isHosted } from '../../page/connection.ts';
 import { printPage } from '../../page/printing.ts';
 import { linkTo, setParameters } from '../../page/route.ts';
 import { useLicenses } from '../../page/use-answer.ts';
@@ -38,7 +39,9 @@ export function UsageFilters({ period, feature }: FiltersProps) {
               <Name text={feature} />
             </b>
           </p>
-          <a href={linkTo('feature', { name: feature })}>Holders, terms and rules</a>
+          <a href={linkTo('feature', { name: feature })}>
+            {isHosted() ? 'Holders and rules' : 'Holders, terms and rules'}
+          </a>
         </nav>
       )}
       <div class="fields report-filters">

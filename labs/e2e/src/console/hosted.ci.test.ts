@@ -1,0 +1,140 @@
+import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
+import { until } from '@lic/support/waiting';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { needsChromium } from '../browser/chromium.ts';
+import { type ConsoleTab, textOf, views } from './console-tab.ts';
+import { type Customer, HostedSite, renewUrl } from './hosted-site.ts';
+
+const whySkipped = needsChromium + (whyNoHostingCluster === undefined ? '' : ` (${whyNoHostingCluster})`);
+const hostedViews = views.filter((view) => view !== 'Servers');
+const aboutOwnServers =
+  /triad|server|admin\.token|failover|quorum|license file|lic (license|serve|recover|time|reload)/i;
+const tenMinutesMs = 600_000;
+
+const pageText = (tab: ConsoleTab): Promise<string> => textOf(tab.page.locator('body'));
+
+describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, { timeout: 120_000 }, () => {
+  let site: HostedSite;
+  let north: Customer;
+  let south: Customer;
+  beforeAll(async () => {
+    site = await HostedSite.start();
+    // A short license has a notice only in its last three days.
+    north = await site.sell('north', '3d');
+    south = await site.sell('south', '1y');
+  }, 120_000);
+  afterAll(() => site?.[Symbol.asyncDispose]());
+
+  it("shows the same page at every label, and wakes nothing without that customer's secret", async () => {
+    await using stranger = await site.open(north.consoleUrl.replace(north.label, 'a'.repeat(north.label.length)));
+    await using tab = await site.open(north.consoleUrl);
+    await Promise.all([stranger, tab].map((one) => one.button('Sign in').waitFor()));
+    expect(await pageText(tab)).toBe(await pageText(stranger));
+    expect(await tab.flaws()).toEqual([]);
+    for (const secret of [south.adminSecret, north.key]) {
+      await tab.page.reload();
+      await site.enterSecret(tab, secret);
+      await tab.shows('This is not the secret of an administrator');
+    }
+    await site.picture(tab, 'sign-in');
+    expect(await site.total('lic_hosting_wake_ups_total')).toBe(0);
+  });
+
+  it('goes from a sale to a released seat and a report, for two customers, while a process dies', async () => {
+    await using northTab = await site.signIn(north);
+    const wakeUps = await site.metric('lic_hosting_wake_ups_total');
+    const doomed = site.cluster.processes[wakeUps.indexOf(1)];
+    await using southTab = await site.signIn(south);
+    const grant = await (await site.client(north, 'nora')).checkout('render');
+    const ended = new Promise((resolve) => grant.on('ended', resolve));
+    await (await site.client(north, 'nils')).checkout('render');
+    const latecomer = await site.client(north, 'nadia');
+    await expect(latecomer.checkout('render')).rejects.toMatchObject({ code: 'NO_SEATS' });
+    const kept = await (await site.client(south, 'sven')).checkout('render');
+    for (const tab of [northTab, southTab]) await tab.go('Holders');
+    await northTab.button('Revoke render from nora').waitFor();
+    await southTab.button('Revoke render from sven').waitFor();
+
+    const reconnected = northTab.page.waitForResponse((answer) => answer.url().endsWith('/events') && answer.ok());
+    await doomed?.child.stop('SIGKILL');
+    await reconnected;
+    await northTab.page.getByText('Live', { exact: true }).waitFor();
+    await northTab.confirm('Revoke render from nora');
+    expect(await ended).toMatchObject({ code: 'revoked' });
+    await latecomer.checkout('render', { wait: 60_000 });
+    await northTab.button('Revoke render from nadia').waitFor();
+    expect(kept.holds).toBe(true);
+
+    await northTab.go('License');
+    const policy =
+      'policy: 1\ngroups:\n  design: [nils, nadia]\nfeatures:\n  render:\n    reserve: [{ group: design, count: 1 }]\n';
+    await northTab.page.getByRole('textbox', { name: 'Policy' }).fill(policy);
+    await northTab.button('Who would be denied now?').click();
+    expect(await northTab.confirm('Apply the policy')).not.toMatch(aboutOwnServers);
+
+    // The peak and the denial are from before the process died.
+    await northTab.go('Usage');
+    expect(await textOf(northTab.row('Use of all features', 'render'))).toMatch(/^render 1\s+2\s+2\s/);
+    await northTab.openTab('Denials');
+    await northTab.shows('No free seat');
+    await southTab.go('Usage');
+    expect(await textOf(southTab.row('Use of all features', 'render'))).toMatch(/^render 1\s+2\s+1\s/);
+    await northTab.go('Audit');
+    await northTab.row('Administrative actions', 'nora').waitFor();
+    for (const view of hostedViews) {
+      await southTab.go(view);
+      expect(await pageText(southTab), view).not.toMatch(/nora|nils|nadia|design/);
+    }
+  });
+
+  it('has only what a hosted customer can use, and says where to renew', async () => {
+    await using tab = await site.signIn(north);
+    const refused: string[] = [];
+    tab.page.on('response', (answer) => answer.ok() || refused.push(answer.url()));
+    const check = async (name: string): Promise<void> => {
+      await site.picture(tab, name);
+      expect.soft(await pageText(tab), name).not.toMatch(aboutOwnServers);
+      expect.soft(await pageText(tab), name).not.toContain('sven');
+    };
+    for (const view of hostedViews) {
+      await tab.go(view);
+      await check(view);
+      if (['Overview', 'Usage', 'License'].includes(view))
+        expect.soft(await tab.page.locator(`a[href="${renewUrl}"]`).count(), view).toBeGreaterThan(0);
+      if (view === 'License') expect(await tab.flaws()).toEqual([]);
+    }
+    const pages = [
+      'feature?name=render',
+      'user?name=nora',
+      'usage?feature=render',
+      'holders?tab=denials',
+      'search?q=n',
+      'servers',
+    ];
+    for (const page of pages) {
+      await tab.page.goto(`${north.consoleUrl.replace(/\/$/, '')}/#/${page}`);
+      await tab.loaded();
+      await check(page.replace(/\W+/g, '-'));
+    }
+    expect(refused).toEqual([]);
+    await tab.button('Sign out').click();
+    await tab.page.getByRole('heading', { name: 'Sign in' }).waitFor();
+  });
+
+  it('lets the server sleep after ten minutes without input, and resumes', async () => {
+    const awake = () => site.total('lic_hosting_awake_customers');
+    const west = await site.sell('west', '1y');
+    const before = await awake();
+    await using tab = await site.signIn(west, { hasFakeClock: true });
+    expect(await awake()).toBe(before + 1);
+    await tab.page.clock.fastForward(tenMinutesMs);
+    await tab.shows('Updates are paused.');
+    await site.picture(tab, 'paused');
+    const requests = tab.requests.length;
+    await until('the server sleeps', async () => (await awake()) === before);
+    expect(tab.requests).toHaveLength(requests);
+    await tab.page.keyboard.press('Shift');
+    await until('the server is awake', async () => (await awake()) === before + 1);
+    await tab.page.getByText('Live', { exact: true }).waitFor();
+  });
+});
