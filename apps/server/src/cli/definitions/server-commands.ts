@@ -26,6 +26,12 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--no-pull', "don't let it")
     .option('--offline', "write the request for the vendor's page without trying to connect")
     .option('--answer <file>', "finish with the file from the vendor's page")
+    .option(
+      '--token-file <file>',
+      "with a key for hosted seats: the first administrator's secret (LIC_ADMIN_TOKEN; default: ask)",
+    )
+    .option('-y, --yes', 'move hosted seats to your own servers without asking')
+    .option('--call-off', 'call off that move, as long as the license is not signed')
     .action(runs(() => import('../servers/setup.ts'), 'setup'));
   addCommand('init', 'check and write the configuration of a server; at a terminal, prompt for missing values')
     .option('-c, --config <file>', 'the configuration to write', 'lic.yaml')

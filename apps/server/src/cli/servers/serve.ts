@@ -16,6 +16,7 @@ import { answerRereadRequests, type RereadOutcome } from '../../daemon/reread-re
 import { retryStartup } from '../../daemon/retry.ts';
 import { composeServer, runServer, type StopReason } from '../../daemon/serve.ts';
 import { enlargeThreadPool, exitNow, exitSoon } from '../../daemon/thread-pool.ts';
+import { checkNotMoving } from '../../daemon/unfinished-move.ts';
 import { processReader } from '../../daemon/usage-process.ts';
 import { warmUpAsStandby } from '../../daemon/warm-up.ts';
 import { fileRefusals } from '../../files/read-file.ts';
@@ -52,6 +53,7 @@ export async function becomeServer(options: ServeOptions, onListening?: () => vo
   let hasEarlyHangUp = false;
   process.once('SIGHUP', () => (hasEarlyHangUp = true));
   const config = await readServerConfig(options.config);
+  await checkNotMoving(options.config);
   const log = openServerLog(config.data, runtime);
   const logger = createPinoLogger(config.logLevel, log);
   let rereads: SharedWork<RereadOutcome> | undefined;

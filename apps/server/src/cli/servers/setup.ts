@@ -14,6 +14,9 @@ import { describeFailure } from '../../remote/requests.ts';
 import { configureServer } from '../../site/by-key/configure-server.ts';
 import { finishSetup } from '../../site/by-key/finish-setup.ts';
 import { firstConfigIn, isTakingOver, type LocalServer, localServers } from '../../site/by-key/local-site.ts';
+import { arrive } from '../../site/by-key/move-out/arrive.ts';
+import type { MoveOptions } from '../../site/by-key/move-out/consent.ts';
+import { callOffMove, moveOut } from '../../site/by-key/move-out/move-out.ts';
 import {
   askForSale,
   type Issued,
@@ -36,10 +39,12 @@ import { usageError } from '../../system/usage-error.ts';
 import { ServerStarter } from './server-starter.ts';
 
 /** Options of `lic setup`. */
-export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replaces' | 'name' | 'proxy'> {
+export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replaces' | 'name' | 'proxy'>, MoveOptions {
   readonly dir?: string;
   /** The backup from which a new triad begins. */
   readonly backup?: string;
+  /** Ends a move out of hosted seats instead. */
+  readonly callOff?: boolean;
   readonly offline?: boolean;
   readonly pull?: boolean;
   /** The file that the vendor's page has returned. */
@@ -65,6 +70,7 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   namedProxy(options);
   const key = parseLicenseKey(typedKey);
   const first = firstConfigIn(options.dir);
+  if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
   const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
   if (isService && process.geteuid?.() !== 0)
     throw usageError('Only root can set up the service. Use sudo, or serve in the foreground with --dir DIR.');
@@ -108,6 +114,11 @@ async function configure(run: Run): Promise<Configured | ServerBody<'register'>>
   const online = { ...task, ...laterProxy(task), onProxy: recorder.onProxy };
   const isOffline = answer !== undefined || task.offline === true;
   const sale = isOffline ? undefined : await askForSale(online).catch(reportOutage);
+  if (sale !== undefined && known === undefined) {
+    const arrived = await (sale.isHosted === true ? moveOut(online, sale) : arrive(online, sale, backup));
+    // The hosted server's clients may still hold seats, so this is never a first start.
+    if (arrived !== undefined) return recorder.save(arrived.path, { customer: arrived.customer, isFirst: false });
+  }
   if (sale?.isIssued === true) return takeOver({ ...run, task: online }, sale);
   if (backup !== undefined)
     throw usageError("--backup needs the vendor's service, and a key that has servers. Otherwise use lic restore.");

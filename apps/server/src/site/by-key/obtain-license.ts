@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { endpointOf } from '@lic/core';
+import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer, ServerBody } from '@lic/vendor';
 import { withProof } from '@lic/vendor/internal';
@@ -11,7 +12,7 @@ import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
 import { hasExpired } from './new-sale.ts';
 import { checkedRank, type OwnRank, serverWithList } from './own-rank.ts';
-import { callVendor, reportingOutages, type VendorRoute } from './vendor-calls.ts';
+import { callForMove, callVendor, reportingOutages, type VendorRoute } from './vendor-calls.ts';
 import { waitFor } from './wait-for.ts';
 
 const pollMs = 1_000;
@@ -34,36 +35,46 @@ export interface SetupTask extends VendorRoute {
 }
 
 /** The vendor's description of a sale, and how far this machine's clock is from the vendor's, at least. */
-export type TimedSale = ServerAnswer<'sale'> & { readonly clockOffsetMs: number };
+export type TimedSale = ServerAnswer<'sale'> & { readonly clockOffsetMs: number; readonly isHosted?: boolean };
 
 /** The first request to the vendor. Throws `ACTIVATION_UNAVAILABLE` if it fails, while later outages are waited out. */
 export async function askForSale(task: SetupTask): Promise<TimedSale> {
   const askedAtMs = runtime.now();
-  const sale = await callVendor(task, 'sale', { key: task.key });
+  const sale = await callVendor(task, 'sale', { key: task.key }).catch((refusal: unknown) => hostedSale(task, refusal));
   return { ...sale, clockOffsetMs: Math.max(askedAtMs - sale.nowMs, sale.nowMs - runtime.now()) };
+}
+
+/** Describes the sale of a key that is not for servers, if it is for hosted seats. Otherwise the refusal stands. */
+async function hostedSale(task: SetupTask, refusal: unknown) {
+  if (!isLicError(refusal, 'LICENSE_KEY_WRONG_KIND')) throw refusal;
+  const sale = await callForMove(task, 'moveSale', { key: task.key }).catch((error: unknown) => {
+    throw isLicError(error, 'NOT_FOUND') || isLicError(error, 'LICENSE_KEY_WRONG_KIND') ? refusal : error;
+  });
+  return { ...sale, isHosted: true };
 }
 
 /** Registers this machine for a sale's first license, and waits for that. */
 export async function obtainLicense(task: SetupTask, sale: TimedSale): Promise<Issued> {
-  const { clockOffsetMs } = sale;
-  const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
   const identity = await identityFor(task, sale.vendor);
-  if (task.replaces !== undefined) throw usageError('This key has no servers yet. Leave out --replaces.');
-  let ownRank: OwnRank;
-  if (existing !== undefined) ownRank = rankIn(existing, identity);
-  else if (task.servers === undefined && sale.servers.length > 1)
-    throw usageError(
-      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Add that, or for a single server name only this one.`,
-    );
-  else ownRank = await checkedRank({ ...task, others: task.site, clockOffsetMs });
-
-  const body = await registration(task.key, ownRank, identity);
+  const body = await registration(task.key, await firstRank(task, sale, identity), identity);
   return waitFor(pollMs, () =>
     reportingOutages(async () => {
       const answer = await callVendor(task, 'register', body);
       return answer.issued ?? answer.message;
     }),
   );
+}
+
+/** This machine's place among the servers of a sale that has none yet. Throws `USAGE` if a check fails. */
+export async function firstRank(task: SetupTask, sale: TimedSale, identity: IdentityFile): Promise<OwnRank> {
+  if (task.replaces !== undefined) throw usageError('This key has no servers yet. Leave out --replaces.');
+  const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
+  if (existing !== undefined) return rankIn(existing, identity);
+  if (task.servers === undefined && sale.servers.length > 1)
+    throw usageError(
+      `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Add that, or for a single server name only this one.`,
+    );
+  return checkedRank({ ...task, others: task.site, clockOffsetMs: sale.clockOffsetMs });
 }
 
 /** Makes the checks that need no vendor, and returns the registration for the vendor's page. */

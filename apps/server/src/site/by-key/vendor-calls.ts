@@ -2,6 +2,8 @@ import { postToVendor } from '@lic/client/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { httpProxy } from '@lic/transport-tcp';
 import { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from '@lic/vendor';
+import { type MoveAnswer, type MoveBody, type MoveCall, moveCalls } from '@lic/vendor/internal';
+import type * as z from 'zod';
 import { resolveProxy } from '../../remote/server-list.ts';
 
 /** The way to a vendor's service. */
@@ -33,16 +35,34 @@ export function laterProxy(options: { readonly proxy?: string | undefined }, sav
 }
 
 /** Posts a request. Throws the service's refusal, or `ACTIVATION_UNAVAILABLE`. */
-export async function callVendor<Call extends ServerCall>(
-  { url, proxy, isSiteProxy, onProxy }: VendorRoute,
+export function callVendor<Call extends ServerCall>(
+  route: VendorRoute,
   call: Call,
   body: ServerBody<Call>,
 ): Promise<ServerAnswer<Call>> {
   // A service up to 0.5.0 lacks that path.
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', ...(call === 'replace' ? ['NOT_FOUND'] : [])];
+  return post(route, { path: serverCalls[call].path, body, codes }, (text) => answerIn(call, text));
+}
+
+/** As {@link callVendor}, for a move out of hosted seats. A service without moves answers `NOT_FOUND`. */
+export function callForMove<Call extends MoveCall>(
+  route: VendorRoute,
+  call: Call,
+  body: MoveBody<Call>,
+): Promise<MoveAnswer<Call>> {
+  const { path, answer } = moveCalls[call];
+  const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', 'NOT_FOUND', 'FORBIDDEN', 'MOVE_SIGNED'];
+  return post(route, { path, body, codes }, (text) => parsed(answer, text) as MoveAnswer<Call> | undefined);
+}
+
+async function post<Answer>(
+  { url, proxy, isSiteProxy, onProxy }: VendorRoute,
+  request: { readonly path: string; readonly body: object; readonly codes: readonly string[] },
+  read: (text: string) => Answer | undefined,
+): Promise<Answer> {
   const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };
-  const text = await postToVendor({ url, path: serverCalls[call].path, body, ...way, onProxy, codes });
-  const answer = answerIn(call, text);
+  const answer = read(await postToVendor({ url, ...request, ...way, onProxy }));
   if (answer !== undefined) return answer;
   throw new LicError('ACTIVATION_UNAVAILABLE', `${url} does not answer as a vendor's service does.`);
 }
@@ -57,8 +77,12 @@ export function reportingOutages<Value>(attempt: () => Promise<Value>): Promise<
 
 /** Parses the service's answer. Undefined for any other text. */
 export function answerIn<Call extends ServerCall>(call: Call, text: string): ServerAnswer<Call> | undefined {
+  return parsed(serverCalls[call].answer, text) as ServerAnswer<Call> | undefined;
+}
+
+function parsed(schema: z.ZodType, text: string): unknown {
   try {
-    return serverCalls[call].answer.parse(JSON.parse(text)) as ServerAnswer<Call>;
+    return schema.parse(JSON.parse(text));
   } catch {
     return undefined;
   }

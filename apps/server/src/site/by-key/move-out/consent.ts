@@ -1,0 +1,42 @@
+import { LicError } from '@lic/interfaces';
+import { askFor } from '../../../keys/passphrase.ts';
+import { print } from '../../../output/print.ts';
+import { readToken } from '../../../remote/server-list.ts';
+import { usageError } from '../../../system/usage-error.ts';
+import { Questions } from '../../setup/questions.ts';
+
+/** The options of `lic setup` that only a key for hosted seats uses. */
+export interface MoveOptions {
+  readonly tokenFile?: string;
+  readonly yes?: boolean;
+}
+
+const consequences = [
+  'This key is for hosted seats. The command moves them to your own servers, with their policy, named users, borrows,',
+  'used units, administrators and usage record.',
+  '  - Once the vendor has accepted, checkouts pause for at least six minutes.',
+  '  - Running seats may end.',
+  '  - Until the license is signed, the same command with --call-off ends the move. Afterwards there is no way back.',
+];
+
+/** Says what a move does. Throws `USAGE` unless the user agrees. */
+export async function confirmMove({ yes }: MoveOptions): Promise<void> {
+  for (const line of consequences) print(line);
+  if (yes === true) return;
+  using questions = new Questions(process.stdin);
+  if (process.stdin.isTTY && (await questions.confirm('Move the seats?'))) return;
+  throw usageError('Nothing was registered. To move the seats without being asked, pass --yes.');
+}
+
+/** The first administrator's secret. It is never an argument, which other users of the machine could read. */
+export async function administratorsSecret({ tokenFile }: MoveOptions): Promise<string> {
+  if (tokenFile !== undefined) return readToken(tokenFile);
+  let secret = process.env['LIC_ADMIN_TOKEN']?.trim();
+  if (!secret && process.stdin.isTTY)
+    secret = (await askFor("The first administrator's secret (not shown): ", process.stdin, 'secret')).trim();
+  if (secret) return secret;
+  throw new LicError(
+    'UNAUTHORIZED',
+    "A move of hosted seats needs the first administrator's secret, which came with the key. Use --token-file FILE or LIC_ADMIN_TOKEN.",
+  );
+}

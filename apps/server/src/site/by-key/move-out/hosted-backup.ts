@@ -1,0 +1,108 @@
+import { existsSync } from 'node:fs';
+import { rename, rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { HostedWays } from '@lic/client/internal';
+import { nodeFileSystem } from '@lic/consensus';
+import { sha256Hex } from '@lic/core';
+import { isLicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { httpProxy } from '@lic/transport-tcp';
+import type { MoveAnswer } from '@lic/vendor/internal';
+import { readServerConfig } from '../../../config/server-config.ts';
+import { movingDirectory } from '../../../daemon/unfinished-move.ts';
+import { makeDirectory } from '../../../files/make-directory.ts';
+import { plain, print } from '../../../output/print.ts';
+import { connect } from '../../../remote/requests.ts';
+import { type Access, type KnownServer, transportsWith } from '../../../remote/server-list.ts';
+import { invalidBackup } from '../../backup/backup-file.ts';
+import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
+import { planRestore } from '../../backup/plan-restore.ts';
+import { type Backup, backupFacts, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
+import { takeBackup } from '../../backup/take-backup.ts';
+import { directoryOf } from '../../vendors/draft-vendor.ts';
+import type { SetupTask } from '../obtain-license.ts';
+
+type Hosted = NonNullable<MoveAnswer<'move'>['hosted']>;
+
+/** The closed server of a move, which serves nothing but a backup. */
+export class HostedServer {
+  readonly key: string;
+  readonly #servers: readonly KnownServer[];
+  readonly #access: Access;
+
+  constructor({ addresses, access, serverKey, vendorKey }: Hosted, token: string, proxy: string | undefined) {
+    this.key = serverKey;
+    this.#servers = addresses.map((address) => ({ address, name: '', rank: undefined, token }));
+    this.#access = { vendorKey, access, transports: new HostedWays(httpProxy(proxy)).over(transportsWith()) };
+  }
+
+  async backUpTo(file: string): Promise<Backup> {
+    return (await takeBackup(file, this.#servers, this.#access)).backup;
+  }
+
+  /** A hosting process that was restarted reports the closed server to the vendor's service only after a connection. */
+  async wake(): Promise<void> {
+    for (const server of this.#servers) {
+      const connection = await connect(server, this.#access).catch(() => undefined);
+      if (connection !== undefined) return connection.close();
+    }
+  }
+}
+
+/** The backup that rank 1 keeps for one move. The caller acts as the owner of the server's files. */
+export class HostedBackup {
+  readonly #directory: string;
+  readonly #file: string;
+
+  constructor({ first, site, name }: SetupTask, vendor: string, moveId: string) {
+    const configured = site.find((server) => server.vendor === vendor)?.path;
+    const isFurtherVendor = configured === undefined && site.length > 0;
+    this.#directory = movingDirectory(
+      isFurtherVendor ? directoryOf(first, vendor, name) : dirname(configured ?? first),
+    );
+    this.#file = join(this.#directory, `${sha256Hex(moveId).slice(0, 16)}.gz`);
+  }
+
+  get exists(): boolean {
+    return existsSync(this.#file);
+  }
+
+  /** Takes the backup, unless an earlier run has. Resolves once it is durable, and was read back whole. */
+  async fetchFrom(server: HostedServer): Promise<void> {
+    const isOwn = ({ ledger }: Backup): boolean =>
+      ledger.license()?.servers.some(({ key }) => key === server.key) === true;
+    let backup = await readBackup(this.#file).catch((error: unknown) => {
+      if (!isLicError(error, 'BACKUP_INVALID')) throw error;
+    });
+    if (backup === undefined || !isOwn(backup)) {
+      // The directory may have a part of a backup, or that of a move which was called off.
+      await this.discard();
+      await makeDirectory(this.#directory);
+      await nodeFileSystem(runtime).syncFolder(dirname(this.#directory));
+      backup = await server.backUpTo(this.#file);
+    }
+    if (!isOwn(backup)) throw invalidBackup(this.#file, "it is of another customer's server.");
+    print('The hosted server is closed, and its backup is verified:');
+    const facts = backupFacts(backup);
+    printBackup(facts);
+    warnOfDamage(facts);
+  }
+
+  /** Fills the data directory of the configured server, whose license replaces the backup's. It may be repeated. */
+  async restore(path: string): Promise<void> {
+    const config = await readServerConfig(path);
+    const backup = await readBackup(this.#file);
+    const plan = await planRestore(backup, config);
+    await fillDataDirectory(config.data, { file: this.#file, backup, plan });
+    const kept = join(dirname(path), 'hosted-seats.backup.gz');
+    await rename(this.#file, kept);
+    const seconds = Math.ceil(backup.ledger.longestHoldMs() / 1000);
+    print(plain(`${plan.name} begins from that backup, which stays in ${kept} until you delete it.`));
+    print(`Checkouts open ${seconds} s after its start. The administrators' secrets stay valid.`);
+  }
+
+  /** Removes the directory, which lets the server start. */
+  discard(): Promise<void> {
+    return rm(this.#directory, { recursive: true, force: true });
+  }
+}
