@@ -2,7 +2,7 @@ import { accessSecretOf } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
-import { assertRunning, paidUntil, saleIn, whyEnded } from '../sales/sale.ts';
+import { assertRunning, paidUntil, saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import { type ServiceContext, unknownKey, wrongKind } from '../sales/service-context.ts';
 import { unknownToken } from '../sales/token.ts';
 import { reachedNow } from '../store/clocks.ts';
@@ -12,7 +12,7 @@ import type { HostedRecord, KeyRequest } from './messages.ts';
 import { wasHosted } from './moving/move-state.ts';
 
 const tokenPurpose = 'hosted';
-const claimSchema = z.object({ customer: z.string(), accessId: z.string() });
+const claimSchema = z.object({ customer: z.string(), accessId: z.string(), moveId: z.string().optional() });
 
 /** The content of a token for hosted seats. */
 type HostedClaim = z.infer<typeof claimSchema>;
@@ -67,7 +67,7 @@ export class HostedKeys {
    *
    * @throws `LICENSE_KEY_UNKNOWN` if the key was replaced, `SALE_ENDED`, or `ACTIVATION_UNAVAILABLE` after a restore.
    */
-  async refresh({ customer, accessId }: HostedClaim): Promise<HostedRecord> {
+  async refresh({ customer, accessId, moveId }: HostedClaim): Promise<HostedRecord> {
     const { office, problems, restores, startup } = this.#context;
     const journal = await office.store
       .journal({ customers: [customer] })
@@ -75,6 +75,8 @@ export class HostedKeys {
     problems.noteForks(journal);
     const sale = journal.customers.has(customer) ? saleIn(journal, customer) : undefined;
     if (sale === undefined || !wasHosted(sale)) throw unknownToken();
+    // A restore has lost the move. The hosted addresses would take the product away from the customer's own servers.
+    if (moveId !== undefined && signedMoveOf(sale) === undefined) throw restored();
 
     const isCurrent = accessIdOf(sale.label, sale.key) === accessId;
     const whyNot = whyEnded(sale, await reachedNow(office.store));
@@ -84,11 +86,7 @@ export class HostedKeys {
     );
     if (!isCurrent && isRecorded === true) throw replacedKey();
     // A restore may have lost the token's key or a renewal, both of which the hosting process still has.
-    if (startup.isRestoreUnrecorded || (await restores.needsApproval(sale)))
-      throw new LicError(
-        'ACTIVATION_UNAVAILABLE',
-        "The vendor's records were restored from a backup, and are being checked. This machine stays activated.",
-      );
+    if (startup.isRestoreUnrecorded || (await restores.needsApproval(sale))) throw restored();
     throw isCurrent && whyNot !== undefined ? new LicError('SALE_ENDED', whyNot) : unknownToken();
   }
 
@@ -104,7 +102,7 @@ export class HostedKeys {
       licenseId: `hosted-${label}`,
       licensee: head.licensee,
       issuedAtMs,
-      token: secret.seal({ customer, accessId } satisfies HostedClaim, tokenPurpose),
+      token: secret.seal({ customer, accessId, moveId: signedMoveOf(sale) } satisfies HostedClaim, tokenPurpose),
       ...(lastPaidDay !== null && { paidUntilMs: (dayOf(lastPaidDay) + 1) * dayMs }),
       refreshAtMs: issuedAtMs + dayMs,
       ...(await this.#wayToSeats(sale, accessId)),
@@ -123,6 +121,13 @@ export class HostedKeys {
       access: { id, secret: accessSecretOf(secret, id) },
     };
   }
+}
+
+function restored(): LicError {
+  return new LicError(
+    'ACTIVATION_UNAVAILABLE',
+    "The vendor's records were restored from a backup, and are being checked. This machine stays activated.",
+  );
 }
 
 function replacedKey(): LicError {

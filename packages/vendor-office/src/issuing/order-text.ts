@@ -24,7 +24,8 @@ export function changeOf(entry: LicenseEntry, files: readonly LicenseEntry[]): O
     seats: seatsIn(entry, parent),
     ...(desktops !== undefined && { desktops }),
     maintainedUntil: [...new Set(maintainedUntil)],
-    replaced: (entry.replaced ?? []).map(({ name }) => name),
+    // A hosted server has no successor of its name.
+    replaced: entry.moveId === undefined ? (entry.replaced ?? []).map(({ name }) => name) : [],
     ...(isRenamed && { licensee: { before: parent.licensee, after: licensee } }),
     undone,
   };

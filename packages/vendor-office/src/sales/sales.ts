@@ -20,7 +20,7 @@ import { skipDamaged } from '../store/faults.ts';
 import type { OfficeChange, OfficeStore } from '../store/office-store.ts';
 import { rulesOf } from './decisions.ts';
 import { Places } from './places.ts';
-import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, whyEnded } from './sale.ts';
+import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, signedMoveOf, whyEnded } from './sale.ts';
 import { sharedPlaces } from './seen-hosts.ts';
 
 /** A sale that the journal records. */
@@ -146,7 +146,8 @@ export class Sales {
       licensee: head.licensee,
       vendor,
       kind,
-      ...(kind === 'hosted' && { label: sale.label }),
+      // After a move, the vendor needs the label to erase the hosted data.
+      ...((kind === 'hosted' || signedMoveOf(sale) !== undefined) && { label: sale.label }),
       products: describeProducts(customerOf(history, head, { editions, today: dayOf(places.at) })),
       paidUntil: paidUntil(head),
       hasEnded: whyEnded(sale, places.at) !== undefined,

@@ -60,7 +60,8 @@ export const customerCalls = {
       const email = await new Emails(office.store).get(customer);
       const isByKey = record.sale !== undefined || record.isHosted === true;
       const sale = isByKey ? await new Sales(office).sale(customer) : undefined;
-      const seatUse = sale?.label === undefined ? undefined : await readSeatUse(office.store, sale.label);
+      const label = sale?.kind === 'hosted' ? sale.label : undefined;
+      const seatUse = label === undefined ? undefined : await readSeatUse(office.store, label);
       const replacedServers = await new ReplacedServers(office.store).pulling(record);
       return {
         record,

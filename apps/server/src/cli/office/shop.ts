@@ -48,9 +48,9 @@ export async function orders(customer: string | undefined, options: OrdersOption
   }
   if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
   // A shop chooses its references freely, so one may look like that of a request.
-  const isShops = async () =>
-    (await desk.call('orders', { customer })).waiting.some((one) => one.order.reference === reference);
-  if (/^servers-[\da-f]{16}$/.test(reference) && !(await isShops())) {
+  const listed = /^servers-[\da-f]{16}$/.test(reference) ? await desk.call('orders', { customer }) : undefined;
+  if (listed !== undefined && !listed.waiting.some((one) => one.order.reference === reference)) {
+    const isCallOff = listed.serverRequests?.some((one) => one.reference === reference && one.move === 'accepted');
     const { file, files, isMove }: Partial<CallResult<'acceptServers'>> = await desk.call(
       accept === undefined ? 'declineServers' : 'acceptServers',
       { customer, reference },
@@ -59,6 +59,7 @@ export async function orders(customer: string | undefined, options: OrdersOption
     if (json) print(JSON.stringify({ ok: true, file, files, isMove }));
     else if (isMove === true)
       print(`The move is accepted. The hosted server closes, and the service issues ${file} once it is backed up.`);
+    else if (isCallOff === true) print('The move is called off. The hosted server opens again within ten minutes.');
     else if (file === undefined) print('The request is declined.');
     else if (files === undefined) print(`Issued ${file}. Send nothing: the machines fetch it.`);
     else print(`Issued ${files.join(' and ')}, one for each server. Send nothing: the machines fetch them in order.`);

@@ -250,7 +250,11 @@ describe('a move out of hosted seats', () => {
     const first = { ...period, reference: 'p1', from: '2026-01-11', until: '2027-01-10' };
     expect((await office.post(first)).body).toMatchObject({ state: 'recorded', key });
     const { text } = await office.order({ add: { compare: 2 }, for: '1y' });
-    expect(await office.sales.sale('acme')).toMatchObject({ kind: 'servers', paidUntil: '2028-01-10' });
+    expect(await office.sales.sale('acme')).toMatchObject({
+      kind: 'servers',
+      label: office.label,
+      paidUntil: '2028-01-10',
+    });
     const fields = { vendor: 'vendor', customer: 'acme', atMs: office.clerk.store.runtime.now() };
     expect((await served.ask('/v1/servers/pull', await withProof('pull', fields, identities[1]))).body).toEqual({
       license: text,
@@ -312,8 +316,10 @@ describe('an office that has lost the license of a move in a restore', () => {
     const restore = await office.backUp(copy);
     const id = await office.close();
     await office.ask(1, { backupOf: id });
+    const { token } = await office.redeem();
     await restore();
     await office.sales.approve();
+    expect((await office.refresh(token)).body.error.code).toBe('ACTIVATION_UNAVAILABLE');
     expect(await office.pull({ closedFor: id })).toMatchObject({ move: { id, isSigned: false } });
     expect((await office.callOff()).error).toMatchObject(refusal('NEEDS_CLERK', 'restored'));
     expect((await office.ask(1, { backupOf: id })).error).toMatchObject(refusal('NEEDS_CLERK', 'restored'));
