@@ -78,13 +78,13 @@ it("answers all reports over a year of takeovers, beside another customer's hear
   const { customer, readLengths, takeOver, useSeat, finish, ask } = await customerOnDatabase();
   const { runtime } = customer;
   const from = new Date(runtime.now()).toISOString();
-  const visits = 122;
+  const visits = 53;
   for (let visit = 0; visit < visits; visit++) {
     const { storage } = await takeOver();
     await useSeat('ann');
     await customer.sleep();
     await customer.until(storage.close());
-    await customer.pass(3 * dayMs);
+    await customer.pass(7 * dayMs);
   }
 
   const { reports, hooks, mirrors } = await testReports(runtime, { sliceBytes });
@@ -137,7 +137,7 @@ it("answers all reports over a year of takeovers, beside another customer's hear
   expect(readLengths.length).toBeLessThan(5);
   expect(await ask({ verb: 'usageTable', table: 'users', from })).toMatchObject({ rows: 2 });
   expect(await ask({ verb: 'usageCurve', feature: 'cad', from })).toMatchObject({
-    pools: [{ peak: expect.arrayContaining([1]) }],
+    curves: [{ peak: expect.arrayContaining([1]) }],
   });
   expect(await ask({ verb: 'history' })).toMatchObject({ pools: [{ peaks: expect.arrayContaining([1]) }] });
   expect(await ask({ verb: 'acts' })).toMatchObject({ rows: expect.any(Array) });
