@@ -13,6 +13,7 @@ import { readStateFiles, stateDirectory } from './state-files.ts';
 const kind = 'profiles';
 /** How long a command waits for the vendor's service before it uses the saved addresses, ms. */
 const serviceWaitMs = 2_000;
+const answerBytesMax = 65_536;
 
 const profileSchema = z.object({
   /** The URL of the vendor's service. */
@@ -74,9 +75,10 @@ export async function presentRecordOf(
 ): Promise<HostedRecord> {
   const { url, vendorKeys, record: saved } = profile;
   const body = { token: saved.token, vendorKeys: vendorKeys.map(keyIdOf) };
+  const limits = { requestMsMax: waitMs, answerBytesMax };
   let answer: string;
   try {
-    answer = await postToVendor({ url, path: '/v1/refresh', body, proxy, signal: AbortSignal.timeout(waitMs) });
+    answer = await postToVendor({ url, path: '/v1/refresh', body, proxy, limits });
   } catch (cause) {
     if (isLicError(cause, 'SALE_ENDED')) throw cause;
     if (!isLicError(cause, 'LICENSE_KEY_UNKNOWN')) return saved;

@@ -30,8 +30,6 @@ export interface ConnectOptions {
   readonly proxy?: string;
   /** For hosted seats: the URL of the vendor's service, or the id of an activation. */
   readonly activation?: string;
-  /** Set by the commands that take seats. They ignore an administrator's profile. */
-  readonly isForSeats?: boolean;
 }
 
 /** The same for a command that can also show an administrator's secret. */
@@ -75,7 +73,7 @@ const foundHosted = new WeakMap<ConnectOptions, Promise<HostedSeats | undefined>
  * `--vendor`, else any activation if this machine knows no servers. A profile of `lic login` comes before activations.
  */
 export function hostedSeatsOf(
-  options: ConnectOptions & { readonly vendor?: string | true },
+  options: ConnectOptions & { readonly vendor?: string | true; readonly isForSeats?: boolean },
 ): Promise<HostedSeats | undefined> {
   const find = async (): Promise<HostedSeats | undefined> => {
     if ((options.servers ?? options.dir) !== undefined) {
@@ -259,9 +257,9 @@ export interface Purpose {
   readonly product?: string;
 }
 
-/** The same options for a command that takes seats. */
+/** Marks the options of a command that takes seats, so that {@link hostedSeatsOf} ignores an administrator's profile. */
 export function forSeats<Options extends ConnectOptions>(options: Options): Options {
-  return options.isForSeats === true ? options : { ...options, isForSeats: true };
+  return 'isForSeats' in options ? options : { ...options, isForSeats: true };
 }
 
 /** The client options for these command-line options. */
