@@ -5,7 +5,6 @@ import type { RenewableTls, TlsSettings } from '@lic/sockets/node';
 import { readPem } from '../files/read-file.ts';
 import { asInvoker } from '../system/as-owner.ts';
 import { usageError } from '../system/usage-error.ts';
-import type { Certificate } from './certificate.ts';
 
 /** The values of `--tls-cert` and `--tls-key`. */
 export interface CertificateFiles {
@@ -14,7 +13,7 @@ export interface CertificateFiles {
 }
 
 /** Reads and checks the two files. Undefined if neither is named. */
-export async function readCertificate({ tlsCert, tlsKey }: CertificateFiles): Promise<Certificate | undefined> {
+export async function readCertificate({ tlsCert, tlsKey }: CertificateFiles): Promise<TlsSettings['listen']> {
   if (tlsCert === undefined && tlsKey === undefined) return undefined;
   if (tlsCert === undefined || tlsKey === undefined) throw usageError('--tls-cert and --tls-key need each other.');
   const certificate = { cert: await readPem(tlsCert), key: await readPem(tlsKey) };
