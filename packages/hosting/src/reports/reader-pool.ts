@@ -90,7 +90,7 @@ export class ReaderPool {
         overdue.cancel();
         signal.removeEventListener('abort', onAbort);
       };
-      const fail = (error: unknown): void => {
+      const fail = (error: Error): void => {
         leave();
         reject(error);
       };
