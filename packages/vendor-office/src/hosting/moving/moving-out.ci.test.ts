@@ -1,5 +1,5 @@
 import { cp, rm } from 'node:fs/promises';
-import { adminKeyOf, ed25519Scheme, parseLicense, splitLicenses } from '@lic/core';
+import { parseLicense, splitLicenses } from '@lic/core';
 import { accessSecretOf, hostedIdentityOf, parseHostingSecret, pullTokenOf } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it } from 'vitest';
@@ -10,15 +10,15 @@ import { callOffBody, moveBody, moveCalls } from '../../servers/move-messages.ts
 import { type CallInput, type CallName, runCall } from '../../staff/calls.ts';
 import type { Role } from '../../staff/roles.ts';
 import { httpOffice, workingSigner } from '../../testing/http-office.ts';
+import { administratorOf, serverKeyPair } from '../../testing/key-pairs.ts';
 import { PageBrowser } from '../../testing/page-browser.ts';
 import { vendorKeys } from '../../testing/sales-office.ts';
 import { products, refusal } from '../../testing/sample-office.ts';
 
 const hostedAddresses = ['tls://seats.example.com:443'];
 const servers = ['tls://a.example.com:7411', 'tls://b.example.com:7411', 'tls://c.example.com:7411'];
-const keyPair = (seed: number) => ed25519Scheme.generate(new Uint8Array(32).fill(seed));
-const identities = [await keyPair(1), await keyPair(2), await keyPair(3)] as const;
-const stranger = await keyPair(4);
+const identities = [await serverKeyPair(1), await serverKeyPair(2), await serverKeyPair(3)] as const;
+const stranger = await serverKeyPair(4);
 const hostIdOf = (machine: number) => `host:m${String(machine).repeat(16)}`;
 const licensesIn = (text: string) => splitLicenses(text).map((one) => parseLicense(one));
 const period = { type: 'subscription', customer: 'acme', products: { compare: 5 }, hosted: true };
@@ -35,8 +35,8 @@ async function movingOffice() {
   const { label = '' } = await sales.sale('acme');
   const call = <Name extends CallName>(name: Name, input: CallInput<Name>, role: Role = 'admin') =>
     runCall(name, input, { office, clerk: { name: 'ann', role }, order: office.issue.bind(office) });
-  let { adminSecret = '' } = await sales.adminSecret('acme');
-  const administrator = () => adminKeyOf(adminSecret);
+  let adminAccess = await sales.adminSecret('acme');
+  const administrator = () => administratorOf(adminAccess);
   const hostingSecret = async () => {
     const secret = parseHostingSecret((await call('hostingSecret', {})).secret);
     if (secret === undefined) throw new Error('The call has returned no hosting secret.');
@@ -64,7 +64,7 @@ async function movingOffice() {
       return (await served.ask('/v1/hosting/pull', body, { authorization: `Bearer ${pullTokenOf(secret)}` })).body;
     },
     async replaceSecret(): Promise<void> {
-      adminSecret = (await sales.adminSecret('acme', { replace: true })).adminSecret ?? '';
+      adminAccess = await sales.adminSecret('acme', { replace: true });
     },
     redeem: async () =>
       (await served.ask('/v1/activate', { licActivation: 1, vendor: 'vendor', key, vendorKeys, hosted: true })).body,
