@@ -99,7 +99,8 @@ export class ReaderPool {
         resolve(slot);
       };
       const waiter = { user, begin };
-      const onAbort = (): void => fail(signal.reason);
+      const onAbort = (): void =>
+        fail(new LicError('NOT_READY', 'The report was cancelled. Ask again.', { retryable: true }));
       const overdue = this.#runtime.setTimer(waitMsMax, () =>
         fail(busy(`The report has waited ${waitMsMax / 1_000} s for other reports.`)),
       );
