@@ -99,7 +99,8 @@ export class CustomerPulls {
 
   /** Whether the office has not answered since the storage was restored, and so may know of a move that the record lacks. */
   get isFromBeforeLoss(): boolean {
-    return this.#record.sale?.askedAfterLossMs !== this.#parts.lossNoticedAtMs();
+    const { sale } = this.#record;
+    return sale !== undefined && sale.askedAfterLossMs !== this.#parts.lossNoticedAtMs();
   }
 
   /** Whether a pull would be allowed now, so that forgetting this object lifts no limit. */
