@@ -129,7 +129,7 @@ export const orderCalls = {
       files: z.array(z.string()).optional().describe('All files in order, if there are several.'),
       isMove: z.boolean().optional().describe('Present for a move, whose file the service issues later.'),
     }),
-    async run({ customer, reference }, context) {
+    async run({ customer, reference }, context): Promise<{ file: string; files?: string[]; isMove?: boolean }> {
       const moves = new Moves(context.office);
       if (await moves.concerns(customer, reference))
         return { file: await moves.accept(customer, reference, { by: context.clerk.name }), isMove: true };
