@@ -47,7 +47,7 @@ export async function accessOf(
   exchange: HttpExchange,
   verb?: AdminRequest['verb'],
 ): Promise<ApiAccess> {
-  const access = await backend.access(exchange.address, secretOf(backend, exchange), exchange.tlsName);
+  const access = await backend.access(exchange.address, secretOf(backend, exchange), exchange.tlsName, exchange);
   const { name, role } = access.caller;
   if (verb === undefined || (role !== null && maySend(role, verb))) return access;
   const needed = roleFor(verb);

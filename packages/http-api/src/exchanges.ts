@@ -57,7 +57,12 @@ export function serveAtLowPriority(context: ApiContext, routes: Routes): HttpHan
         exchange.abort();
       });
     };
-    const untilReleased = () => new Promise<void>((release, fail) => void answer(release).then(release, fail));
+    const untilReleased = () =>
+      new Promise<void>((release, fail) => {
+        void answer(release)
+          .then(release, fail)
+          .then(() => context.backend.release?.(exchange));
+      });
     (isEssential ? essential : open).admit(address, untilReleased).catch((error: unknown) => {
       const { status, headers, bytes } = refusalOf(failureOf(error, context.logger));
       // Connections are accepted one per iteration, which slows down a client that asks again at once.

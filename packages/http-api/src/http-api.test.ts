@@ -160,3 +160,14 @@ it.each([
   expect(body).toContain(client.body.toString());
   expect([client.body.length === 9, client.gone.signal.aborted]).toEqual([!isAborted, isAborted]);
 });
+
+it('releases a request when it is answered, has failed, or has lost its reader', async () => {
+  const { world, open, answer } = setUp();
+  const stream = await answer('/api/v1/events');
+  await answer('/api/v1/status');
+  await answer('/api/v1/grants');
+  expect(open.size).toBe(1);
+  stream.gone.abort();
+  await world.run({ forMs: 2 * httpTiming.eventEveryMs });
+  expect(open.size).toBe(0);
+});

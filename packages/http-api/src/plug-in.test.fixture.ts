@@ -16,12 +16,15 @@ export function setUp(accept?: ApiBackend['accept']) {
   const world = createVirtualWorld({ seed: 1 });
   const run: ApiAccess['run'] = () => Promise.reject(new Error('a bug in /secret/path'));
   const server = { report: reportWith(0, 0), reports: 0, secrets: 0, unread: 0, run, role: null as Caller['role'] };
+  const open = new Set<object>();
   const backend: ApiBackend = {
     health: async () => ({ server: 'a', state: 'standby', isHealthy: true, isReady: true }),
     addresses: () => ['tls://a:7411', 'wss://a:7412', 'ws://a:7412', 'wss://b:443', 'ws://c:7412'],
     rightOfPage: () => 'read',
     ...(accept && { accept }),
-    async access(_address, secret) {
+    release: (request) => void open.delete(request),
+    async access(_address, secret, _tlsName, request) {
+      if (request !== undefined) open.add(request);
       if (secret !== undefined) server.secrets++;
       return {
         caller: { name: null, role: server.role, seesNames: false, server: 'a' },
@@ -68,5 +71,5 @@ export function setUp(accept?: ApiBackend['accept']) {
     await world.run({ forMs: 1 });
     return client;
   };
-  return { world, server, ask, answer };
+  return { world, server, open, ask, answer };
 }

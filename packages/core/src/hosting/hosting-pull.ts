@@ -52,6 +52,10 @@ export const hostingPull = {
       .optional()
       .catch(undefined)
       .describe("sent by the process that has run the customer's server; invalid ones count as absent"),
+    isSecretCheck: z
+      .boolean()
+      .optional()
+      .describe('the process needs only `adminKey`; a stranger can cause this, so the office issues and sends no file'),
     closedFor: z
       .string()
       .max(64)

@@ -68,7 +68,7 @@ export class AdministratorCheck {
     const record = await this.#record();
     const { publicKey: identity } = await hostedIdentityOf(secret, label);
     const kind = record.sale === undefined ? 'unknownLabel' : 'access';
-    const answer = await office.tryPull(kind, { label, identity, knownFile: record.sale?.license?.file });
+    const answer = await office.tryPull(kind, { label, identity, isSecretCheck: true });
     return answer === undefined || isOutdated(answer, record) ? undefined : answer.adminKey;
   }
 

@@ -75,7 +75,7 @@ async function setUp() {
 it('lets a stranger wake nothing, store nothing, and cause one pull in ten seconds', async () => {
   const { world, hosting, storage, seen, enter } = await setUp();
   for (const at of [label, label, labelOf(2), labelOf(2)]) expect(await enter('a-guess', at)).toBe('UNAUTHORIZED');
-  expect(seen).toMatchObject({ starts: 0, pulls: [{ label }, { label: labelOf(2) }] });
+  expect(seen).toMatchObject({ starts: 0, pulls: [{ label, isSecretCheck: true }, { label: labelOf(2) }] });
   expect(await storage.labels()[Symbol.asyncIterator]().next()).toMatchObject({ done: true });
   expect((await world.until(hosting.health())).problems).toEqual([]);
   await world.pass(untilAsleepMs);

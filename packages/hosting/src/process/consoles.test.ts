@@ -60,7 +60,9 @@ async function setUp() {
     hosting,
     answer,
     depose: () => depose(),
-    enter: (secret: string) => world.until(backend.access('10.0.0.1', secret, `${label}.seats.acme.example`)),
+    enter: (secret: string, request?: object) =>
+      world.until(backend.access('10.0.0.1', secret, `${label}.seats.acme.example`, request)),
+    release: (request: object) => backend.release?.(request),
     async metric(name: string): Promise<number> {
       const text = await world.until(hosting.metrics());
       return Number(new RegExp(`^lic_hosting_${name} (\\d+)`, 'm').exec(text)?.[1]);
@@ -114,6 +116,21 @@ it('wakes the server again for a request whose body has come late', async () => 
   await world.pass(3 * hostingLimits.restMs);
   expect((await world.until(access.run({ verb: 'me' }))).result).toMatchObject({ role: 'admin' });
   expect(await metric('wake_ups_total')).toBe(2);
+});
+
+it("limits a customer's open requests, and does not count those of strangers", async () => {
+  const { enter, release } = await setUp();
+  const refused = {};
+  expect(await enter('wrong', {}).catch(errorCode)).toBe('UNAUTHORIZED');
+  const first = {};
+  await enter(adminSecret, first);
+  for (let open = 1; open < hostingLimits.consoles.openPerCustomerMax; open++) await enter(adminSecret, {});
+  expect(await enter(adminSecret, refused).catch(errorCode)).toBe('BUSY');
+  expect(await enter('wrong', {}).catch(errorCode)).toBe('UNAUTHORIZED');
+  release(refused);
+  expect(await enter(adminSecret, {}).catch(errorCode)).toBe('BUSY');
+  release(first);
+  expect((await enter(adminSecret, {})).caller.role).toBe('admin');
 });
 
 it('ends a stream when the server is deposed', async () => {

@@ -1,6 +1,6 @@
 import { labelOfTlsName } from '@lic/core/internal';
 import { type HttpExchange, type HttpHandler, LicError, type Logger, type Runtime } from '@lic/interfaces';
-import { MemoryLimit } from '@lic/overload';
+import { KeyedCounter, MemoryLimit } from '@lic/overload';
 import type { ApiAccess, ApiBackend, HttpApiFactory } from '@lic/protocol/api';
 import { BearerKeys, FailedAttempts } from '@lic/server-app/internal';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
@@ -15,6 +15,12 @@ interface ConsolesParts {
   readonly customerOf: (label: string) => HostedCustomer;
   /** Runs the work when the customer's turn to wake has come. */
   readonly inTurn: (label: string, work: (customer: HostedCustomer) => Promise<void>) => Promise<void>;
+}
+
+interface Visitor {
+  readonly address: string;
+  readonly secret: string;
+  readonly request: object | undefined;
 }
 
 const needsSecret = (): Promise<never> =>
@@ -45,6 +51,9 @@ class ConsolesBackend implements ApiBackend {
   readonly #parts: ConsolesParts;
   readonly #keys: BearerKeys;
   readonly #attempts: FailedAttempts;
+  /** The label of each open request of an administrator, and their number for each label. */
+  readonly #labels = new WeakMap<object, string>();
+  readonly #open = new KeyedCounter();
   readonly #unread = new MemoryLimit<{ abort(): void }>(
     hostingLimits.consoles.unreadBytesMax,
     (reader) => reader.abort(),
@@ -77,11 +86,11 @@ class ConsolesBackend implements ApiBackend {
     return () => this.#unread.hold(reader, 0);
   }
 
-  async access(address: string, secret: string | undefined, tlsName = ''): Promise<ApiAccess> {
+  async access(address: string, secret: string | undefined, tlsName = '', request?: object): Promise<ApiAccess> {
     const label = labelOfTlsName(tlsName);
     if (secret === undefined || label === undefined) return anonymous;
     const { runtime } = this.#parts;
-    const enter = (): Promise<ApiAccess> => this.#enter(label, { address, secret });
+    const enter = (): Promise<ApiAccess> => this.#enter(label, { address, secret, request });
     const first = await enter();
     const endsAtMs = runtime.monotonic() + hostingLimits.consoles.streamMsMax;
     let latest = first;
@@ -89,21 +98,45 @@ class ConsolesBackend implements ApiBackend {
       ...first,
       // An event stream keeps the server awake, so it must end even if its reader has forgotten it.
       isValid: () => first.isValid() && runtime.monotonic() < endsAtMs,
-      async run(request) {
+      async run(adminRequest) {
         // The server may have fallen asleep during a slow upload or download.
         if (!latest.isValid()) latest = await enter();
-        return latest.run(request);
+        return latest.run(adminRequest);
       },
     };
   }
 
-  async #enter(label: string, { address, secret }: Record<'address' | 'secret', string>): Promise<ApiAccess> {
+  release(request: object): void {
+    const label = this.#labels.get(request);
+    if (label === undefined) return;
+    this.#labels.delete(request);
+    this.#open.add(label, -1);
+  }
+
+  #count(label: string, request: object): void {
+    if (this.#labels.has(request)) return;
+    const { openPerCustomerMax } = hostingLimits.consoles;
+    if (this.#open.get(label) >= openPerCustomerMax) {
+      const message = `Hosted seats serve at most ${openPerCustomerMax} requests and event streams at a time. Close some consoles.`;
+      throw new LicError('BUSY', message, { retryable: true });
+    }
+    this.#labels.set(request, label);
+    this.#open.add(label, 1);
+  }
+
+  async #enter(label: string, { address, secret, request }: Visitor): Promise<ApiAccess> {
     const key = await this.#keys.keyOf(secret, address);
     if (!(await this.#isAdministrator(label, key))) {
       await this.#attempts.fail({ address, what: 'HTTP' });
-      throw new LicError('UNAUTHORIZED', 'This is not the secret of an administrator of these hosted seats.');
+      // Only the office knows a new secret. An answer that says whether it was asked would tell labels apart.
+      throw new LicError(
+        'UNAUTHORIZED',
+        'This is not the secret of an administrator of these hosted seats. If the secret is new, try again in a few minutes.',
+      );
     }
     this.#keys.remember(secret, key);
+    // Only administrators count, or a stranger who knows the label could lock them out.
+    if (request !== undefined) this.#count(label, request);
 
     const { customer, server } = await this.#wake(label);
     const access = await server.access(address, secret);

@@ -45,6 +45,8 @@ export const hostingLimits = {
   },
   pullsInFlightMax: { access: 50, denial: 50, routine: 200, unknownLabel: 10 },
   consoles: {
+    /** The open requests and event streams of one customer's administrators. All customers share `limits.http.open`. */
+    openPerCustomerMax: 64,
     /** The time after which an event stream ends. A page that is still in use opens another. */
     streamMsMax: 300_000,
     /** The bodies of all requests, and the answers that were not read yet. Beyond it, the largest holder is closed. */

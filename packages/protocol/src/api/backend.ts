@@ -36,9 +36,12 @@ export interface ApiBackend {
   rightOfPage(origin: string): 'none' | 'read' | 'administer';
   /**
    * Authenticates a caller from this IP address. Rejects with `UNAUTHORIZED` for a wrong secret, or with `BUSY` after
-   * many wrong secrets. A backend with several servers chooses one by the connection's `tlsName`.
+   * many wrong secrets. A backend with several servers chooses one by the connection's `tlsName`, and may count
+   * the `request` against a limit of that server until it is released.
    */
-  access(address: string, secret: string | undefined, tlsName?: string): Promise<ApiAccess>;
+  access(address: string, secret: string | undefined, tlsName?: string, request?: object): Promise<ApiAccess>;
+  /** Called when all work for a request has ended, which may be later than the end of its connection. */
+  release?(request: object): void;
   /**
    * Accepts a connection like that of any client, and sets its receiver at once. Its address has the scheme `http` or
    * `https`, which means that the session outlives the connection. Absent: no seats are served here.

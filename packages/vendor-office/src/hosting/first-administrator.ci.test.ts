@@ -40,6 +40,16 @@ async function served() {
 
 const publicKeyOf = async (secret = '') => (await adminKeyOf(secret)).publicKey;
 
+it('issues no file for a pull that only checks a secret, since a stranger can cause it', async () => {
+  await using office = await served();
+  const before = await office.sample.office.customer('team');
+  const { body } = await office.pull({ isSecretCheck: true });
+  expect(await office.sample.office.customer('team')).toEqual(before);
+  expect(body.adminKey).toBe(await publicKeyOf(office.sold.adminSecret));
+  expect(body).not.toHaveProperty('license');
+  expect((await office.pull()).body.revision).toBeGreaterThan(body.revision);
+});
+
 it('gives a sale a second secret, which is replaced independently of the key', async () => {
   await using office = await served();
   const { key, adminSecret, consoleUrl } = office.sold;

@@ -66,14 +66,15 @@ export class HostingDesk {
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
   async pull(body: HostingPullBody, secret: HostingSecret): Promise<HostingPullAnswer> {
-    const { label, identity, knownFile, startId, closedFor } = body;
+    const { label, identity, knownFile, startId, closedFor, isSecretCheck = false } = body;
     const { office, signers } = this.#context;
     if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
       throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
     const at = await reachedNow(office.store);
-    const found = await this.#withFileFor(await this.#find(label), identity, at);
+    const recorded = await this.#find(label);
+    const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, identity, at);
     const sale = closedFor === undefined ? found : await noteClosed(this.#context, found, closedFor);
-    this.#replacement.ensure(secret);
+    if (!isSecretCheck) this.#replacement.ensure(secret);
     const afterMove = answerAfterMove(this.#context, sale, body);
     if (afterMove !== undefined) return afterMove;
     if (body.figures !== undefined) this.#figures.offer(label, body.figures);
@@ -83,7 +84,7 @@ export class HostingDesk {
     return {
       revision: revisionOf(sale.history),
       file,
-      ...(file !== knownFile && { license: await office.store.readFile(sale.head.file) }),
+      ...(!isSecretCheck && file !== knownFile && { license: await office.store.readFile(sale.head.file) }),
       vendorKeys: signers.map(({ publicKey }) => publicKey),
       accessIds: [accessIdOf(label, sale.key)],
       hasEnded: whyEnded(sale, at) !== undefined,
