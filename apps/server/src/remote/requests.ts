@@ -4,7 +4,9 @@ import { type AdminRequest, roleFor, type StatusReport } from '@lic/protocol';
 import type { Access, KnownServer } from './server-list.ts';
 
 /** The timeout for connecting and receiving the welcome. */
-const connectTimeoutMs = 2_000;
+const connectMs = 2_000;
+/** The same for hosted seats, whose welcome waits until the customer's server has woken. */
+export const hostedConnectMs = 10_000;
 /**
  * The timeout for an answer. An admin request may wait for a quorum, a leadership transfer, or the license checks of
  * all servers.
@@ -13,6 +15,7 @@ const adminTimeoutMs = 15_000;
 
 /** A connection for requests without a session. */
 export function connect(server: KnownServer, access: Access): Promise<ServerConnection> {
+  const connectTimeoutMs = access.access === undefined ? connectMs : hostedConnectMs;
   return connectTo(server.address, { answerTimeoutMs: adminTimeoutMs, ...access, connectTimeoutMs, agent: 'lic' });
 }
 

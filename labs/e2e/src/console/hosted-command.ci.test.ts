@@ -12,9 +12,8 @@ it.skipIf(needsChromium !== '')(
     const { key, adminSecret } = await vendor.sellWithAdmin('example');
     const home = { HOME: vendor.directory.at('desk'), XDG_STATE_HOME: vendor.directory.at('desk/state') };
     const secrets = { ACME_LICENSE_KEY: key, LIC_ADMIN_TOKEN: adminSecret };
-    expect(await runLic(['login', '--activation', vendor.officeUrl], { ...home, ...secrets })).toMatchObject({
-      code: 0,
-    });
+    const login = await runLic(['login', '--activation', vendor.officeUrl], { ...home, ...secrets });
+    expect(login.code, login.stderr).toBe(0);
     const variables = Object.entries(home).map(([name, value]) => `${name}=${value}`);
     await using command = new RunningProcess('env', ...variables, ...licCommand, 'console', '--no-open', '--json');
     await using browser = await launchChromium();

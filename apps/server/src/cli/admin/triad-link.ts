@@ -3,7 +3,7 @@ import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/
 import { type AdminRequest, errorCodes, isPublicVerb, isQuery, type StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { readerLimits } from '../../daemon/usage-process.ts';
-import { askAdmin, unwrapped } from '../../remote/requests.ts';
+import { askAdmin, hostedConnectMs, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 
 /** After this long without an answer, the next server is tried. Queries that read the usage record get more time. */
@@ -99,7 +99,8 @@ export class TriadLink implements Disposable {
     const isKept = answerTimeoutMs === quickMs;
     const idle = isKept ? this.#idle.get(server) : undefined;
     if (idle !== undefined) this.#idle.delete(server);
-    const options = { ...this.#access, connectTimeoutMs: quickMs, answerTimeoutMs, agent: 'lic console' };
+    const connectTimeoutMs = this.#access.access === undefined ? quickMs : hostedConnectMs;
+    const options = { ...this.#access, connectTimeoutMs, answerTimeoutMs, agent: 'lic console' };
     const connection = idle ?? (await connectTo(server.address, options));
     try {
       const result = await ask(connection, server.token);
