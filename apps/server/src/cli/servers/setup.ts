@@ -96,7 +96,7 @@ async function setUpServer(run: Run): Promise<number> {
   const isJoinLine = isTakingOver(record) || (record.joinedBy ?? null) === task.servers;
   const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, task));
   if (!starter.isServing && (await server.status()) === undefined) await starter.start(server.path, outcome);
-  const isComplete = await asOwner(task.first, () => finishSetup(server, record));
+  const isComplete = await asOwner(task.first, () => finishSetup(server, record, outcome.hasMoved));
   return isApplied && isComplete ? 0 : 1;
 }
 
@@ -117,7 +117,8 @@ async function configure(run: Run): Promise<Configured | ServerBody<'register'>>
   if (sale !== undefined && known === undefined) {
     const arrived = await (sale.isHosted === true ? moveOut(online, sale) : arrive(online, sale, backup));
     // The hosted server's clients may still hold seats, so this is never a first start.
-    if (arrived !== undefined) return recorder.save(arrived.path, { customer: arrived.customer, isFirst: false });
+    if (arrived !== undefined)
+      return { ...(await recorder.save(arrived.path, { customer: arrived.customer, isFirst: false })), hasMoved: true };
   }
   if (sale?.isIssued === true) return takeOver({ ...run, task: online }, sale);
   if (backup !== undefined)

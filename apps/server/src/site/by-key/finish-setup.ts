@@ -28,6 +28,8 @@ import { waitFor } from './wait-for.ts';
 const pollMs = 250;
 const secretBytes = 32;
 const starting = 'Waiting for this server to start.';
+const delayAfterMove =
+  'Checkouts open at least six minutes after the first server has started, when no hosted seat is left.';
 /** The refusals of a triad whose leader is just changing. */
 const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL', 'NO_QUORUM', 'BUSY']);
 
@@ -35,7 +37,7 @@ const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL'
  * Waits for the triad of a started server, loads the license of a new sale, creates the first administrator, and prints
  * what users need. False if that license was refused, or if users may not reach every server.
  */
-export async function finishSetup(server: OwnServer, record: SetupRecord): Promise<boolean> {
+export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<boolean> {
   // A take-over has waited for the vote already, unless the vendor's service was down when the command was repeated.
   const report = await formedTriad(server, isTakingOver(record) ? await nameOf(server) : undefined);
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
@@ -58,6 +60,10 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
   const ownName = servers.find(({ key }) => key === server.identity.publicKey)?.name;
   const isOutdated = report.servers.some(({ name, version }) => name === ownName && version !== productVersion);
   const hasSecret = existsSync(secret);
+  const delayNote = hasMoved ? delayAfterMove : openingDelayNote;
+  const whereSecretIs = hasMoved
+    ? 'Those of the hosted seats stay valid'
+    : 'The first one is written on the first server';
   const lines = [
     '',
     record.pulls === true
@@ -65,12 +71,12 @@ export async function finishSetup(server: OwnServer, record: SetupRecord): Promi
       : 'This server does not pull renewals by itself. Fetch them with lic license pull, or repeat the command with --pull.',
     ...(record.pulls === true && isOutdated ? ['It still runs an earlier version. Restart it first.'] : []),
     `The license of ${license.licensee} is served on the TCP ports ${[...ports].join(', ')}.`,
-    ...(report.open ? [] : [openingDelayNote]),
+    ...(report.open ? [] : [delayNote]),
     'Give your users:',
     `  ${serversVariable(license.vendor)}=${list}`,
     hasSecret
       ? 'Open the console on any machine, with your own copies of these two files:'
-      : "Open the console with an administrator's secret. The first one is written on the first server:",
+      : `Open the console with an administrator's secret. ${whereSecretIs}:`,
     `  ${typedCommand()} console --servers ${quoted(list)} --vendor-key ${quoted(vendorKeyPath(server.path))} --token-file ${hasSecret ? quoted(secret) : 'admin.secret'}`,
   ];
   for (const line of lines) print(plain(line));

@@ -16,6 +16,8 @@ export interface Configured {
   readonly record: SetupRecord;
   /** No client can hold a seat. */
   readonly isNew: boolean;
+  /** This run has finished a move out of hosted seats. */
+  readonly hasMoved?: boolean;
 }
 
 type Task = SetupTask & { readonly pull?: boolean; readonly offline?: boolean; readonly answer?: string };

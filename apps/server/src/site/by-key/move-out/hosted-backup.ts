@@ -98,7 +98,7 @@ export class HostedBackup {
     await rename(this.#file, kept);
     const seconds = Math.ceil(backup.ledger.longestHoldMs() / 1000);
     print(plain(`${plan.name} begins from that backup, which stays in ${kept} until you delete it.`));
-    print(`Checkouts open ${seconds} s after its start. The administrators' secrets stay valid.`);
+    print(`Checkouts open ${seconds} s after its start.`);
   }
 
   /** Removes the directory, which lets the server start. */
