@@ -85,6 +85,24 @@ it('replaces a secret again if the log has lost that entry, and forgets the lost
   expect(await isStored(anns)).toBe(false);
 });
 
+it('replaces a secret again after a crash in the recovery, whose entries have reused the lost indexes', async () => {
+  const { customer, inLedger, markLog } = await setUp();
+  const cutBack = await markLog();
+  await customer.wake({ adminKey: second });
+  await cutBack();
+  const { write } = customer.storage;
+  customer.storage.write = (document, contents) =>
+    document === 'administrators' ? Promise.reject(new Error('The process has died.')) : write(document, contents);
+  // Each of these starts adds a license to the log.
+  for (const count of [2, 3]) {
+    const license = await customer.sell([{ name: 'cad', version: '1', count }]);
+    await expect(customer.wake({ adminKey: second, license })).rejects.toThrow('The process has died.');
+  }
+  customer.storage.write = write;
+  await customer.wake({ adminKey: second });
+  expect(inLedger()).toEqual([second]);
+});
+
 it('adds the first administrator to an empty log, while checkouts are still closed', async () => {
   const { customer, inLedger } = await setUp();
   await customer.sleep();

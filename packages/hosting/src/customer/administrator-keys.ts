@@ -8,10 +8,14 @@ import { readDocument, writeDocument } from './json-document.ts';
 
 const firstAdministratorName = 'admin';
 const keysDocument = 'administrators';
+/** How many replaced keys of `admin` are remembered. */
+const replacedMax = 16;
 
 const keysSchema = z.object({
   /** The office's key that was last put into the ledger, and a log index that includes that entry. */
   installed: z.object({ key: z.string(), index: z.int() }).optional(),
+  /** The keys of `admin` that the office has replaced, oldest first. */
+  replaced: z.array(z.string()).optional(),
   keys: z.array(z.object({ key: z.string(), untilMs: z.number().optional() })),
 });
 type StoredKeys = z.infer<typeof keysSchema>;
@@ -46,6 +50,7 @@ export class AdministratorKeys {
   readonly #parts: AdministratorKeysParts;
   readonly #writes = new SerialQueue();
   #installed: StoredKeys['installed'];
+  #replaced: StoredKeys['replaced'];
   #stored: StoredKeys = { keys: [] };
 
   constructor(parts: AdministratorKeysParts) {
@@ -56,10 +61,13 @@ export class AdministratorKeys {
   async open(loadedIndex: number): Promise<void> {
     const { storage, ledger } = this.#parts;
     this.#stored = (await readDocument(storage, keysDocument, keysSchema)) ?? this.#stored;
-    const { installed } = this.#stored;
+    const { installed, replaced } = this.#stored;
+    this.#replaced = replaced;
+    // The index can't show a loss once a start that crashed has added as many entries as were lost.
+    const hasReplacedKey = replaced?.some((key) => key === this.#presentKey) === true;
     // No command removes the last administrator, so a ledger without any has lost them.
     const isLost = installed !== undefined && (installed.index > loadedIndex || ledger().administrators().length === 0);
-    this.#installed = isLost ? undefined : installed;
+    this.#installed = isLost || hasReplacedKey ? undefined : installed;
     await this.keep();
   }
 
@@ -67,9 +75,12 @@ export class AdministratorKeys {
   async install(key: string, administer: HostControls['administer']): Promise<void> {
     if (key === this.#installed?.key) return;
     const { logger, appliedIndex } = this.#parts;
+    const earlier = new Set([...(this.#replaced ?? []), this.#installed?.key, this.#presentKey]);
+    const replaced = [...earlier].filter((one): one is string => one !== undefined && one !== key);
     try {
       await administer({ verb: 'adminAdd', name: firstAdministratorName, key, role: 'admin' });
       this.#installed = { key, index: appliedIndex() };
+      this.#replaced = replaced.slice(-replacedMax);
       await this.keep();
     } catch (error) {
       // Products must get their seats even if the ledger has no room for another administrator.
@@ -84,7 +95,8 @@ export class AdministratorKeys {
     return this.#writes.run(async () => {
       const { storage, ledger } = this.#parts;
       const administrators = ledger().administrators();
-      const next = { installed: this.#installed, keys: administrators.map(({ key, untilMs }) => ({ key, untilMs })) };
+      const keys = administrators.map(({ key, untilMs }) => ({ key, untilMs }));
+      const next = { installed: this.#installed, replaced: this.#replaced, keys };
       if (JSON.stringify(next) === JSON.stringify(this.#stored)) return;
       await writeDocument(storage, keysDocument, next);
       this.#stored = next;
@@ -94,5 +106,11 @@ export class AdministratorKeys {
   /** Resolves once no write is in flight. */
   settled(): Promise<void> {
     return this.#writes.run(async () => {});
+  }
+
+  /** The key of `admin` in the ledger. */
+  get #presentKey(): string | undefined {
+    const administrators = this.#parts.ledger().administrators();
+    return administrators.find(({ name }) => name === firstAdministratorName)?.key;
   }
 }
