@@ -1,8 +1,9 @@
+import type { Ledger } from '@lic/core';
 import { hostedFiguresSchema } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { snapshotEntries } from '../storage/compaction.ts';
 import { holdMs, hourMs, TestCustomer } from './customer.test.fixture.ts';
-import { figureLimits } from './seat-figures.ts';
+import { figureLimits, SeatFigures } from './seat-figures.ts';
 
 const dayMs = 24 * hourMs;
 const checkout = (feature: string, count = 1) => ({ t: 'checkout', feature, version: '1', count });
@@ -68,4 +69,16 @@ it('keeps the features with denials if not all fit into a pull', async () => {
   const { features } = hostedFiguresSchema.parse(customer.server.figures());
   expect(features).toHaveLength(figureLimits.features);
   expect(features.at(-1)).toMatchObject({ feature: last, days: [{ denials: 1 }] });
+});
+
+it('reports all days of a hundred features that are in daily use', () => {
+  const pools = Array.from({ length: 100 }, (_, at) => ({ feature: `feature-${at}`, count: 10, inUse: 5 }));
+  const ledger = { summary: () => ({ licenseTimeMs: 100 * dayMs }), pools: () => pools } as Pick<
+    Ledger,
+    'summary' | 'pools'
+  >;
+  const figures = new SeatFigures({ storage: new TestCustomer().storage, ledger: () => ledger });
+  figures.restored();
+  const { features } = hostedFiguresSchema.parse(figures.report(200 * dayMs));
+  expect(features.map(({ days }) => days.length)).toEqual(pools.map(() => figureLimits.days));
 });

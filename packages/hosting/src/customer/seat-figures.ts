@@ -6,7 +6,7 @@ import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';
 
 /** What a pull may carry. The size leaves room for its other fields within the office's limit for a request. */
-export const figureLimits = { days: 30, features: 500, bytes: 60_000 } as const;
+export const figureLimits = { days: 30, features: 500, bytes: 1_000_000 } as const;
 
 const dayMs = 86_400_000;
 const figuresDocument = 'figures';
