@@ -1,9 +1,8 @@
-import type { Ledger } from '@lic/core';
 import { hostedFiguresSchema } from '@lic/core/internal';
 import { expect, it } from 'vitest';
 import { snapshotEntries } from '../storage/compaction.ts';
 import { holdMs, hourMs, TestCustomer } from './customer.test.fixture.ts';
-import { figureLimits, SeatFigures } from './seat-figures.ts';
+import { figureLimits } from './seat-figures.ts';
 
 const dayMs = 24 * hourMs;
 const checkout = (feature: string, count = 1) => ({ t: 'checkout', feature, version: '1', count });
@@ -71,14 +70,19 @@ it('keeps the features with denials if not all fit into a pull', async () => {
   expect(features.at(-1)).toMatchObject({ feature: last, days: [{ denials: 1 }] });
 });
 
-it('reports all days of a hundred features that are in daily use', () => {
-  const pools = Array.from({ length: 100 }, (_, at) => ({ feature: `feature-${at}`, count: 10, inUse: 5 }));
-  const ledger = { summary: () => ({ licenseTimeMs: 100 * dayMs }), pools: () => pools } as Pick<
-    Ledger,
-    'summary' | 'pools'
-  >;
-  const figures = new SeatFigures({ storage: new TestCustomer().storage, ledger: () => ledger });
-  figures.restored();
-  const { features } = hostedFiguresSchema.parse(figures.report(200 * dayMs));
-  expect(features.map(({ days }) => days.length)).toEqual(pools.map(() => figureLimits.days));
+it('reports all days of sixty features that are in daily use', async () => {
+  const { customer } = await setUp();
+  const names = Array.from({ length: 60 }, (_, at) => `feature-${at}`);
+  const terms = { version: '1', count: 1, borrow: { longestSeconds: 40 * 86_400, countMax: 1 } };
+  await customer.until(customer.server.installLicense(await customer.sell(names.map((name) => ({ name, ...terms })))));
+  for (const name of names) {
+    const borrow = { ...checkout(name), t: 'borrow', borrow: name.padEnd(22, 'b'), ends: { inMs: 35 * dayMs } };
+    expect(await customer.ask('ann', borrow)).toMatchObject({ t: 'borrowed' });
+  }
+  await customer.sleep();
+  await customer.pass(figureLimits.days * dayMs);
+  await customer.wake();
+  const { features } = hostedFiguresSchema.parse(customer.server.figures());
+  expect(features.map(({ days }) => days.length)).toEqual(names.map(() => figureLimits.days));
+  expect(JSON.stringify(features).length).toBeGreaterThan(65_536);
 });
