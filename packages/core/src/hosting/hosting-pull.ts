@@ -56,6 +56,11 @@ export const hostingPull = {
       .boolean()
       .optional()
       .describe('the process needs only `adminKey`; a stranger can cause this, so the office issues and sends no file'),
+    knownMove: z
+      .string()
+      .max(64)
+      .optional()
+      .describe('the `id` of the unsigned move that the process has stored, which a restored office may have lost'),
     closedFor: z
       .string()
       .max(64)

@@ -1,5 +1,5 @@
 import { encodeBase64url } from '@lic/core';
-import type { HostedFigures, HostingPullAnswer } from '@lic/core/internal';
+import type { HostedFigures, HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { StoredCustomer } from '../storage/hosting-storage.ts';
@@ -9,6 +9,8 @@ import {
   encodeRecord,
   isOutdated,
   isReported,
+  openMoveIn,
+  overlooksMove,
   withAnswer,
   withReported,
   withStored,
@@ -114,12 +116,14 @@ export class CustomerPulls {
     const { runtime, office, label, identity } = this.#parts;
     const { sale, start } = this.#record;
     const figures = this.#parts.figures() ?? this.#lastFigures;
+    const knownMove = openMoveIn(this.#record);
     const answer = office.tryPull(kind, {
       label,
       identity,
       knownFile: sale?.license?.file,
       startId: start?.id,
       figures,
+      knownMove,
       closedFor: this.#parts.closedFor(),
     });
     if (answer === undefined) return noPull;
@@ -127,7 +131,7 @@ export class CustomerPulls {
     this.#lastFigures = undefined;
     this.#nextAllowedAtMs = runtime.monotonic() + hostingLimits.pullGapMs;
     this.#isCurrent = false;
-    const ended = this.#take(answer, figures).finally(() => {
+    const ended = this.#take(answer, { figures, knownMove }).finally(() => {
       this.#inFlight = undefined;
       if (this.#periodic !== undefined) this.startPeriodic();
     });
@@ -201,7 +205,10 @@ export class CustomerPulls {
     await this.#inFlight?.ended;
   }
 
-  async #take(pulled: Promise<HostingPullAnswer | undefined>, figures: HostedFigures | undefined): Promise<void> {
+  async #take(
+    pulled: Promise<HostingPullAnswer | undefined>,
+    { figures, knownMove }: Pick<HostingPullBody, 'figures' | 'knownMove'>,
+  ): Promise<void> {
     const { logger, counts, onAnswer } = this.#parts;
     const askedAfterLossMs = this.#parts.lossNoticedAtMs();
     const answer = await pulled;
@@ -214,7 +221,9 @@ export class CustomerPulls {
     }
     try {
       await this.#update((record) =>
-        isOutdated(answer, record) ? record : withReported(withAnswer(record, answer, askedAfterLossMs), figures),
+        isOutdated(answer, record) || overlooksMove(answer, record, knownMove)
+          ? record
+          : withReported(withAnswer(record, answer, askedAfterLossMs), figures),
       );
     } catch (error) {
       counts.failures.add('storage', 1);

@@ -53,6 +53,24 @@ export function isOutdated(answer: HostingPullAnswer, { sale }: CustomerRecord):
   return sale !== undefined && answer.revision < sale.revision;
 }
 
+/** The id of the record's move, unless that is signed. */
+export function openMoveIn({ sale }: CustomerRecord): string | undefined {
+  return sale?.move?.isSigned === false ? sale.move.id : undefined;
+}
+
+/**
+ * Whether the answer lacks the record's move, although its pull has not named that as `knownMove`. This is no proof of a
+ * call-off: a restored office may have signed the move, and forgotten it.
+ */
+export function overlooksMove(
+  answer: HostingPullAnswer,
+  record: CustomerRecord,
+  knownMove: string | undefined,
+): boolean {
+  const id = openMoveIn(record);
+  return id !== undefined && id !== knownMove && id !== answer.move?.id;
+}
+
 /** The record after an answer that is not outdated. It keeps its license file unless the answer has a newer one. */
 export function withAnswer(
   { sale, start }: CustomerRecord,

@@ -5,6 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { openSharedStorage } from '../storage/shared/shared-storage.ts';
 import { MemoryDatabase } from '../storage/testing/memory-database.ts';
+import { recordName } from './customer-pulls.ts';
+import { decodeRecord, encodeRecord } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { type Hosting, startHosting } from './start-hosting.ts';
 import { accessIdOf, HostingWorld, helloOf, labelOf, secretOf } from './testing/hosting-world.ts';
@@ -73,6 +75,30 @@ describe('a customer who moves out', () => {
     world.change(1, hosted);
     expect((await world.connect(1)).outcome).toBe('ACCESS_REFUSED');
     expect(world.starts).toBe(2);
+  });
+
+  it('names its move in the first pull after a restart, since a restored office may have lost it', async () => {
+    const { world } = await closed();
+    await world.restart();
+    world.pulls.length = 0;
+    await world.connect(1);
+    expect(world.pulls[0]).toMatchObject({ knownMove: 'move-1' });
+  });
+
+  it('keeps a move that another process has stored, if the office has not been told of it', async () => {
+    const world = await HostingWorld.start();
+    const product = await world.connect(1);
+    await world.pass(pullGapMs);
+    const stored = world.storage.customer(labelOf(1)).update(recordName, (bytes) => {
+      const sale = (bytes && decodeRecord(bytes))?.sale;
+      return sale && encodeRecord({ sale: { ...sale, ...accepted, revision: sale.revision + 1 } });
+    });
+    await world.finish(stored);
+    // The restored office has lost the move, and has taken an order since.
+    world.change(1, { revision: 100 });
+    await world.connect(1, mover);
+    expect(product.isClosed).toBe(true);
+    expect(world.pulls.at(-1)).toMatchObject({ knownMove: 'move-1' });
   });
 
   it('is not erased before the move is signed', async () => {

@@ -16,7 +16,7 @@ import { FileReplacement } from './file-replacement.ts';
 import { firstAdminKeyOf } from './first-administrator.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { accessIdOf, type HostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
-import { answerAfterMove, fieldsDuringMove, noteClosed } from './moving/move-pulls.ts';
+import { answerAfterMove, fieldsDuringMove, noteMove } from './moving/move-pulls.ts';
 import { wasHosted } from './moving/move-state.ts';
 import { FigureWriter } from './seat-figures.ts';
 
@@ -66,14 +66,14 @@ export class HostingDesk {
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
   async pull(body: HostingPullBody, secret: HostingSecret): Promise<HostingPullAnswer> {
-    const { label, identity, knownFile, startId, closedFor, isSecretCheck = false } = body;
+    const { label, identity, knownFile, startId, isSecretCheck = false } = body;
     const { office, signers } = this.#context;
     if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
       throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
     const at = await reachedNow(office.store);
     const recorded = await this.#find(label);
     const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, identity, at);
-    const sale = closedFor === undefined ? found : await noteClosed(this.#context, found, closedFor);
+    const sale = await noteMove(this.#context, found, body);
     if (!isSecretCheck) this.#replacement.ensure(secret);
     const afterMove = answerAfterMove(this.#context, sale, body);
     if (afterMove !== undefined) return afterMove;

@@ -33,8 +33,15 @@ export function fieldsDuringMove(sale: HostedSale): Pick<HostingPullAnswer, 'acc
   return open && { accessIds: [moveAccessIdOf(sale, open.id)], move: { id: open.id, isSigned: false } };
 }
 
-/** Records that a customer's server is closed for a move, and returns the sale as it is then. A repeat writes nothing. */
-export async function noteClosed(context: ServiceContext, known: HostedSale, moveId: string): Promise<HostedSale> {
+/** Records what a process says about a move, and returns the sale as it is then. A repeat writes nothing. */
+export async function noteMove(
+  context: ServiceContext,
+  known: HostedSale,
+  { closedFor, knownMove }: HostingPullBody,
+): Promise<HostedSale> {
+  const moveId = knownMove ?? closedFor;
+  if (moveId === undefined) return known;
+  const isClosed = closedFor === moveId;
   const { office, startup, logger } = context;
   const { store } = office;
   const { customer } = known;
@@ -42,6 +49,7 @@ export async function noteClosed(context: ServiceContext, known: HostedSale, mov
   const isNews = async (sale: HostedSale): Promise<boolean> => {
     if (signedMoveOf(sale) !== undefined) return false;
     if (openMoveOf(sale)?.id !== moveId) return !moveEntriesOf(sale).some(({ id }) => id === moveId);
+    if (!isClosed) return false;
     const { closed } = await readMove(store, sale);
     return closed?.moveId !== moveId || closed.restoreId !== (await moves.lastRestoreId());
   };
@@ -53,6 +61,8 @@ export async function noteClosed(context: ServiceContext, known: HostedSale, mov
     if (!wasHosted(sale) || !(await isNews(sale))) return;
     // A restore has lost this move, and maybe its license. An answer without it would open a second pool.
     if (openMoveOf(sale)?.id !== moveId) await moves.record(sale, { step: 'found', id: moveId });
+    // The list of moves has only the customers with a document.
+    if (!isClosed) return writeMove(store, await readMove(store, sale));
     const closed = { moveId, restoreId: await moves.lastRestoreId() };
     await writeMove(store, { ...(await readMove(store, sale)), closed });
     logger.info('a hosted server is closed for a move', { customer });

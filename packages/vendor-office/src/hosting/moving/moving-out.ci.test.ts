@@ -328,6 +328,22 @@ describe('an office that has lost the license of a move in a restore', () => {
     expect(await office.pull({ closedFor: id })).not.toHaveProperty('move');
   });
 
+  it('learns of the move from a process that has only stored it, and does not take that for the closing', async () => {
+    await using office = await movingOffice();
+    await using copy = await TemporaryDirectory.make();
+    await office.redeem();
+    const restore = await office.backUp(copy);
+    await office.register();
+    await office.call('acceptServers', await office.decision());
+    const { id } = (await office.pull()).move;
+    await office.pull({ knownMove: id });
+    expect((await office.ask(1, { backupOf: id })).state).toBe('accepted');
+    await restore();
+    expect(await office.pull({ knownMove: id })).toMatchObject({ move: { id, isSigned: false } });
+    await office.call('declineServers', await office.decision());
+    expect(await office.pull({ knownMove: id })).not.toHaveProperty('move');
+  });
+
   it('signs again only after an approval and a new report of the closing', async () => {
     await using office = await movingOffice();
     await using copy = await TemporaryDirectory.make();
