@@ -20,7 +20,6 @@ export {
 export type { CustomerRecord, HistoryItem } from './customers/customer-record.ts';
 export type { Revocation, RevokedList } from './customers/revocations.ts';
 export { OfficeDirectory } from './directory/office-directory.ts';
-export type { AdminAccess } from './hosting/first-administrator.ts';
 export { parseLicenseKey } from './input/license-key.ts';
 export type { Order } from './input/order.ts';
 export { formatRequest, hostIdSchema, type LicenseRequest, parseRequest, requestBytesMax } from './input/request.ts';
@@ -32,6 +31,7 @@ export { type CustomerHistory, customersWithServerKey, type Journal } from './jo
 export type { Problem, Problems } from './lifecycle/problems.ts';
 export { type IssuedFile, type IssueOptions, Office, type OfficeOptions } from './office/office.ts';
 export { type ActivationOptions, Activations } from './sales/activations.ts';
+export type { AdminAccess } from './sales/first-administrator.ts';
 export {
   type ActivateRequest,
   type ActivationRecord,

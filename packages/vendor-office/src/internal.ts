@@ -5,9 +5,9 @@ export { productLines } from './customers/customer-list.ts';
 export { secretName } from './directory/layout.ts';
 export { looksLikeSecret, looksRemote } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
-export { consoleCommand } from './hosting/first-administrator.ts';
 export { withPaidStart } from './issuing/first-days.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';
+export { consoleCommand } from './sales/first-administrator.ts';
 export { withProof } from './servers/messages.ts';
 export {
   callOffBody,

@@ -1,10 +1,10 @@
 import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
+import { type HostedSale, isHostedSale } from '../sales/hosted-sale.ts';
 import { saleIn, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { issueForPresentKey } from './hosted-file.ts';
-import { type HostedSale, isHostedSale } from './hosted-sale.ts';
 
 /** The time after which a pull repeats a pass that has left something out, ms. */
 const retryMs = 600_000;

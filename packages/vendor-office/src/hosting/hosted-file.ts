@@ -5,9 +5,9 @@ import type { Order } from '../input/order.ts';
 import type { LicenseRequest } from '../input/request.ts';
 import { planIssue } from '../issuing/plan-issue.ts';
 import { changeFor, readCustomerState } from '../office/order-change.ts';
+import { addressFor, type HostedSale, hostingIn } from '../sales/hosted-sale.ts';
 import { assertRunning, saleIn } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
-import { addressFor, type HostedSale, hostingIn } from './hosted-sale.ts';
 
 /**
  * Issues a file that names a customer's hosted server with its present identity key, unless the last file does. That is

@@ -2,12 +2,12 @@ import { accessSecretOf } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
+import { accessIdOf, addressFor, type HostedSale, hostingIn } from '../sales/hosted-sale.ts';
 import { assertRunning, paidUntil, saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import { type ServiceContext, unknownKey, wrongKind } from '../sales/service-context.ts';
 import { unknownToken } from '../sales/token.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { issueHostedFile } from './hosted-file.ts';
-import { accessIdOf, addressFor, type HostedSale, hostingIn } from './hosted-sale.ts';
 import type { HostedRecord, KeyRequest } from './messages.ts';
 import { wasHosted } from './moving/move-state.ts';
 

@@ -8,14 +8,14 @@ import {
 } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { assertNoFork } from '../issuing/starting-point.ts';
+import { firstAdminKeyOf } from '../sales/first-administrator.ts';
+import { accessIdOf, type HostedSale, revisionOf, sequenceNumberOf } from '../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { folders } from '../store/documents.ts';
 import { FileReplacement } from './file-replacement.ts';
-import { firstAdminKeyOf } from './first-administrator.ts';
 import { issueForPresentKey } from './hosted-file.ts';
-import { accessIdOf, type HostedSale, revisionOf, sequenceNumberOf } from './hosted-sale.ts';
 import { answerAfterMove, fieldsDuringMove, noteMove } from './moving/move-pulls.ts';
 import { wasHosted } from './moving/move-state.ts';
 import { FigureWriter } from './seat-figures.ts';

@@ -7,6 +7,8 @@ import type { Journal } from '../../journal/journal.ts';
 import { scopeOf } from '../../office/office.ts';
 import { changeFor, readCustomerState } from '../../office/order-change.ts';
 import type { Activations } from '../../sales/activations.ts';
+import { firstAdminKeyOf } from '../../sales/first-administrator.ts';
+import { addressFor, type HostedSale, hostingIn } from '../../sales/hosted-sale.ts';
 import { assertRunning, type SaleState, signedMoveOf } from '../../sales/sale.ts';
 import { type ServiceContext, saleOfKey } from '../../sales/service-context.ts';
 import { type MoveAnswer, type MoveBody, signerOfCallOff, signerOfMove } from '../../servers/move-messages.ts';
@@ -14,9 +16,7 @@ import { addressOf, rollCall, withRegistration } from '../../servers/registratio
 import { pullAgeMsMax, type ServerDesk } from '../../servers/server-desk.ts';
 import { reachedNow } from '../../store/clocks.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
-import { firstAdminKeyOf } from '../first-administrator.ts';
 import { issueForPresentKey } from '../hosted-file.ts';
-import { addressFor, type HostedSale, hostingIn } from '../hosted-sale.ts';
 import { type MoveDocument, readMove, removeMove, writeMove } from './move-document.ts';
 import { moveAccessIdOf, openMoveOf, wasHosted } from './move-state.ts';
 import { Moves, moveOrderOf, moveSigned } from './moves.ts';

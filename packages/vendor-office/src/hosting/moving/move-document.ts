@@ -1,8 +1,8 @@
 import * as z from 'zod';
+import type { HostedSale } from '../../sales/hosted-sale.ts';
 import { registrationSchema } from '../../servers/registrations.ts';
 import { folders, readJson, writeJson } from '../../store/documents.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
-import type { HostedSale } from '../hosted-sale.ts';
 import { credentialsOf } from './move-state.ts';
 
 const documentSchema = z.object({

@@ -1,9 +1,9 @@
 // What a move changes in the pulls of hosting processes.
 import type { HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
+import { type HostedSale, revisionOf } from '../../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf } from '../../sales/sale.ts';
 import { readSale } from '../../sales/sales.ts';
 import type { ServiceContext } from '../../sales/service-context.ts';
-import { type HostedSale, revisionOf } from '../hosted-sale.ts';
 import { readMove, writeMove } from './move-document.ts';
 import { moveAccessIdOf, moveEntriesOf, openMoveOf, wasHosted } from './move-state.ts';
 import { Moves } from './moves.ts';

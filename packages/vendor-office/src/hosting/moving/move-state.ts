@@ -1,8 +1,8 @@
 // What a customer's journal says about its move out of hosted seats. All functions are pure.
 import { sha256Hex } from '@lic/core';
 import type { MoveEntry } from '../../journal/entries.ts';
+import type { HostedSale } from '../../sales/hosted-sale.ts';
 import { type SaleState, signedMoveOf } from '../../sales/sale.ts';
-import type { HostedSale } from '../hosted-sale.ts';
 
 /** A sale that has, or has had, hosted seats. */
 export function wasHosted(sale: SaleState): sale is HostedSale {

@@ -8,13 +8,13 @@ import { Restores } from '../../lifecycle/restores.ts';
 import { saleIfReadable } from '../../lookup/summaries.ts';
 import { type Office, scopeOf } from '../../office/office.ts';
 import { readCustomerState } from '../../office/order-change.ts';
+import { type HostedSale, isHostedSale } from '../../sales/hosted-sale.ts';
 import { type SaleState, signedMoveOf, whyEnded } from '../../sales/sale.ts';
 import { readSale } from '../../sales/sales.ts';
 import type { ServerRequest } from '../../servers/listed-request.ts';
 import { addressOf, registrationsMax, rollCall } from '../../servers/registrations.ts';
 import { ServerRequests } from '../../servers/server-requests.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
-import { type HostedSale, isHostedSale } from '../hosted-sale.ts';
 import { customersWithMoves, readMove, writeMove } from './move-document.ts';
 import { moveEntriesOf, openMoveOf } from './move-state.ts';
 

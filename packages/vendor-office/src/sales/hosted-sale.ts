@@ -4,7 +4,7 @@ import { LicError } from '@lic/interfaces';
 import type { Catalog } from '../input/catalog.ts';
 import type { KeyEntry } from '../journal/entries.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
-import type { SaleState } from '../sales/sale.ts';
+import type { SaleState } from './sale.ts';
 
 /** A sale of hosted seats that has its key. */
 export interface HostedSale extends SaleState {

@@ -4,9 +4,9 @@ import type { Catalog } from '../input/catalog.ts';
 import { type AdministratorEntry, type Author, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import type { Secret } from '../lifecycle/secret.ts';
-import type { SaleState } from '../sales/sale.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { addressFor, type HostedSale, isHostedSale } from './hosted-sale.ts';
+import type { SaleState } from './sale.ts';
 
 /** What a hosted customer's first administrator needs. Other sales have neither field. */
 export interface AdminAccess {
