@@ -152,7 +152,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     await product.checkout('compare');
     await player.trace.until('a refresh', () => pathsOf(hosting).includes('/v1/refresh'));
     const refresh = hosting.requests.find(({ path }) => path === '/v1/refresh');
-    expectEqual("the refresh's fields", Object.keys(Object(refresh?.body)).sort(), ['token', 'vendorKeys']);
+    expectEqual("the refresh's fields", Object.keys(Object(refresh?.body) as object).sort(), ['token', 'vendorKeys']);
   }),
 
   scenario('held seats continue with a new access', async ({ hosting, server, activated }) => {
