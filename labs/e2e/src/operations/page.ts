@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 
 const directory = new URL('../../../../docs/operations/', import.meta.url);
 
-/** The tests in `../installed` and `../hosting` cover these. */
-const otherPages = ['install.md', 'hosting-cluster.md'];
+/** The tests in `../installed` cover these. */
+const otherPages = ['install.md'];
 
 /** The text of docs/operations, the notices' page and the chart's README. */
 export const page = [...readdirSync(directory), '../reference/notices.md', '../../packaging/helm/lic/README.md']
