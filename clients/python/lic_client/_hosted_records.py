@@ -1,4 +1,4 @@
-"""Keeps the records of hosted seats in the license directories (docs/reference/activation.md, Hosted seats)."""
+"""Keeps the records of hosted seats in the license directories (docs/reference/activation.md, Hosted records)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Decides when activations are refreshed, and owns their threads (docs/reference/activation.md, Refreshing)."""
+"""Schedules refreshes, and owns their threads (docs/reference/activation.md, When a client refreshes)."""
 
 from __future__ import annotations
 

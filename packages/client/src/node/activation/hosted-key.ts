@@ -3,7 +3,7 @@ import { serversVariable } from '@lic/protocol';
 import type { HostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
 
-/** The waits and pauses of docs/reference/activation.md, Hosted seats. */
+/** The waits and pauses of docs/reference/activation.md, Refreshing hosted seats. */
 export const hostedTiming = {
   waitMs: 1000,
   /** The wait for the first record of the key in a variable. The request itself ends sooner. */

@@ -2,7 +2,7 @@ import type { Access } from '@lic/core/internal';
 import { isAccess } from '../../options/arguments.ts';
 import { fieldsIn, isEnd, isName, isText, isToken } from './record.ts';
 
-/** The service's answer for a hosted key (docs/reference/activation.md, Hosted seats). */
+/** The service's answer for a hosted key (docs/reference/activation.md, Hosted records). */
 export interface HostedRecord {
   readonly licenseId: string;
   readonly licensee: string;
