@@ -42,9 +42,11 @@ class BusyUser implements AsyncDisposable {
   }
 }
 
-it('docs/guides/vendor/office.md: three years of one customer without a denial', { timeout: 600_000 }, async () => {
+it('docs/guides/vendor/mailed-files.md: three years of one customer without a denial', {
+  timeout: 600_000,
+}, async () => {
   const machines = ['lic1', 'lic2', 'lic3'];
-  await using stage = await GuideStage.open('vendor/office.md', ['office', 'admin', 'new', ...machines]);
+  await using stage = await GuideStage.open('vendor/mailed-files.md', ['office', 'admin', 'new', ...machines]);
   const clients: Client[] = [];
   await using _closing = {
     [Symbol.asyncDispose]: async () => void (await Promise.all(clients.map((one) => one.close()))),

@@ -38,6 +38,7 @@ it("the README's commands work as printed", { timeout: buildMsMax }, async ({ sk
   const [
     start = '',
     test,
+    hostedDemo = '',
     pack = '',
     runProduct = '',
     checkout = '',
@@ -80,4 +81,5 @@ it("the README's commands work as printed", { timeout: buildMsMax }, async ({ sk
   await machine[Symbol.asyncDispose]();
   await using restarted = await startMachine(clone);
   await restarted.terminal(demo).line('The demo runs.');
+  await restarted.terminal(hostedDemo).line('To take one of them');
 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { ed25519Scheme } from '@lic/core';
 import { Office } from '@lic/vendor';
 import { type CallContext, consoleCommand, fillDemo, roles, runCall } from '@lic/vendor/internal';
+import { typedCommand } from '../../system/own-command.ts';
 
 /** What somebody needs to try a demo's office. */
 export interface DemoAccess {
@@ -45,6 +46,7 @@ export function demoText({ tokens, licenseKey, hostedKey, adminSecret }: DemoAcc
     `\nThe shop's token is ${shop}`,
     `A customer's license key is ${licenseKey}`,
     `A key for two hosted seats is ${hostedKey}`,
+    `To take one of them: LIC_ACTIVATION=${url} DEMO_LICENSE_KEY=${hostedKey} ${typedCommand()} checkout compare`,
     `Their administrator's secret is ${adminSecret}`,
     `Their console opens with ${consoleCommand.replace('URL', url)}`,
     '\nCtrl-C stops the demo, and removes its office.',
