@@ -6,7 +6,7 @@ import { lastRelease, missingCommit } from '../release/versions.mjs';
 import { checkOut } from './entry-points.ts';
 import { undocumentedExports } from './new-exports.ts';
 
-test('a page names each public export that the newest release lacks', { tags: 'slow' }, async ({ skip }) => {
+test('each public export that the newest release lacks is documented', { tags: 'slow' }, async ({ skip }) => {
   const { commit } = lastRelease();
   skip(missingCommit(commit) !== '', missingCommit(commit));
   await inTemporaryDirectory(async (directory) => {
@@ -35,7 +35,7 @@ const subjectsFor: typeof messagesFor = async (...args) =>
 
 test('the message names the export, and says what to do', async () => {
   expect(await messagesFor({ index: 'export const old = 1, fresh = 2;' })).toEqual([
-    expect.stringMatching(/^The export fresh of @lic\/sample is new.*src\/internal\.ts.*describe `fresh` under docs/),
+    expect.stringMatching(/^The export fresh of @lic\/sample is new.*src\/internal\.ts.*give an export a doc comment/),
   ]);
 });
 
@@ -55,6 +55,25 @@ test('a name counts as a whole word in the code of the manual or of a README', a
   expect(await subjectsFor({ index }, { manual, readme })).toEqual([
     'The export seat of @lic/sample',
     'The export prose of @lic/sample',
+  ]);
+});
+
+test('a doc comment on its declaration documents an export, but not its entry point', async () => {
+  const internal = `
+    /** Counts the seats. */
+    export function count() {}
+    /** A seat. */
+    export interface Seat {}
+    // Editors don't show this comment.
+    export const plain = 1;
+    /** */
+    export const empty = 1;`;
+  const index = "export { count as countSeats, type Seat, plain, empty } from './internal.ts';";
+  const extra = '/** The most seats. */\nexport const seatsMax = 1;';
+  expect(await subjectsFor({ index, internal, extra })).toEqual([
+    'The export plain of @lic/sample',
+    'The export empty of @lic/sample',
+    'The entry point @lic/sample/extra',
   ]);
 });
 

@@ -30,13 +30,17 @@ function exportsOf(path: string): readonly string[] {
   return file.statements.flatMap(namesIn);
 }
 
+const entryOf = (entryOnPlatform: string): string => entryOnPlatform.replace(/ .*/, '');
+
+const describeExport = (name: string, entry: string): string => `The export ${name} of ${entry}`;
+
 /** Each public entry point of a checkout and each of its exports: its description, and the word that names it. */
 function surfaceOf(tree: string): ReadonlyMap<string, string> {
   const surface = new Map<string, string>();
   for (const [entryOnPlatform, path] of entryPointsOf(tree)) {
-    const entry = entryOnPlatform.replace(/ .*/, '');
+    const entry = entryOf(entryOnPlatform);
     surface.set(`The entry point ${entry}`, entry);
-    for (const name of exportsOf(path)) surface.set(`The export ${name} of ${entry}`, name);
+    for (const name of exportsOf(path)) surface.set(describeExport(name, entry), name);
   }
   return surface;
 }
@@ -52,13 +56,43 @@ function wordsOfPages(tree: string): ReadonlySet<string> {
   return new Set(code.join('\n').match(/@lic\/[\w/-]+|[\w$]+(?:[/-][\w$]+)*/g));
 }
 
-/** A message for each public export and entry point that a release lacks, and that no page of `newTree` names. */
+/** The descriptions of the exports whose declaration has a doc comment, which editors and the API reference show. */
+function commentedExportsOf(tree: string): ReadonlySet<string> {
+  const entries = entryPointsOf(tree);
+  // The checker only follows re-exports to their declarations, so it needs no library of types.
+  const program = ts.createProgram([...entries.values()], {
+    module: ts.ModuleKind.Preserve,
+    customConditions: ['@lic/source'],
+    noLib: true,
+    types: [],
+  });
+  const checker = program.getTypeChecker();
+  const commented = new Set<string>();
+  for (const [entryOnPlatform, path] of entries) {
+    const file = program.getSourceFile(path);
+    const module = file && checker.getSymbolAtLocation(file);
+    if (module === undefined) continue;
+    for (const symbol of checker.getExportsOfModule(module)) {
+      const declared = symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
+      if (declared.getDocumentationComment(checker).length > 0)
+        commented.add(describeExport(symbol.name, entryOf(entryOnPlatform)));
+    }
+  }
+  return commented;
+}
+
+/**
+ * A message for each public export and entry point that a release lacks, and that `newTree` does not document.
+ * An export needs a doc comment or a page that names it. An entry point needs a page, or nobody would find it.
+ */
 export function undocumentedExports(releasedTree: string, newTree: string): readonly string[] {
-  const [released, words] = [surfaceOf(releasedTree), wordsOfPages(newTree)];
+  const released = surfaceOf(releasedTree);
+  const words = wordsOfPages(newTree);
+  const commented = commentedExportsOf(newTree);
   return [...surfaceOf(newTree)]
-    .filter(([what, word]) => !released.has(what) && !words.has(word))
+    .filter(([what, word]) => !released.has(what) && !commented.has(what) && !words.has(word))
     .map(
       ([what, word]) =>
-        `${what} is new, and no page names it. If only this repository needs it, use the package's src/internal.ts instead. If users need it, describe \`${word}\` under docs/ or in the package's README: once released, it stays for good.`,
+        `${what} is new, and not documented. If only this repository needs \`${word}\`, use the package's src/internal.ts instead: once released, it stays for good. If users need it, give an export a doc comment, and name an entry point under docs/ or in the package's README.`,
     );
 }

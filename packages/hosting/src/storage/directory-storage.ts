@@ -14,6 +14,7 @@ import type { CustomerStorage, ExclusiveStorage, Tenure } from './hosting-storag
 import { checkedName } from './names.ts';
 import { singleServerConsensus } from './single-server-consensus.ts';
 
+/** The options of {@link openDirectoryStorage}. */
 export interface DirectoryStorageOptions {
   readonly runtime: Runtime;
   readonly logger: Logger;
