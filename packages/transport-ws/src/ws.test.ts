@@ -29,8 +29,8 @@ for (const { name, scheme, wrap } of [
   { name: 'faulty, without faults, over ws', scheme: 'ws', wrap: faulty },
 ])
   testTransport(
-    // The variants with a wrapper repeat the same cases.
-    { describe: (title, cases) => describe(title, { tags: name === scheme ? 'guarantee' : 'slow' }, cases), it },
+    // The variants with TLS or a wrapper repeat the same cases.
+    { describe: (title, cases) => describe(title, { tags: name === 'ws' ? 'guarantee' : 'slow' }, cases), it },
     {
       name,
       capabilities: {

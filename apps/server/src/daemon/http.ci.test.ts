@@ -78,7 +78,7 @@ async function useOwnServer(): Promise<void> {
   await serveUsers();
 }
 
-it('answers as its OpenAPI document says, and the reference has every path', { tags: 'slow' }, async () => {
+it('answers as its OpenAPI document says, and the reference has every path', async () => {
   const { paths } = await read('openapi.json');
   const page = await readFile(new URL('../../../../docs/reference/http.md', import.meta.url), 'utf8');
   for (const { shape } of adminRequestSchema.options)
@@ -124,7 +124,7 @@ it('reads a pasted policy and a number as the commands do', async () => {
   expect((await served.ask('grants?limit=1.000', { token: 'vera' })).status).toBe(400);
 });
 
-it('shows a viewer who holds, who waits, who was denied by which rule, and the use', { tags: 'slow' }, async () => {
+it('shows a viewer who holds, who waits, who was denied by which rule, and the use', async () => {
   expect((await read('grants?q=HOLLY@desk')).rows).toMatchObject([{ user: '=holly', feature: 'compare' }]);
   expect(await read('grants?feature=merge')).toEqual({ rows: [], total: 0 });
   expect((await read('queue?feature=compare')).rows).toMatchObject([{ user: 'walter', position: 1 }]);
@@ -139,7 +139,7 @@ it('shows a viewer who holds, who waits, who was denied by which rule, and the u
   expect(await read('usage.csv?table=users')).toMatch(/feature,user,.*\r\ncompare,'=holly,1,1,/);
 });
 
-it('finds users who hold, wait, were denied, or are only in the usage record', { tags: 'slow' }, async () => {
+it('finds users who hold, wait, were denied, or are only in the usage record', async () => {
   await useOwnServer();
   const client = served.client('paula');
   await (await client.checkout('merge')).checkin();
@@ -169,7 +169,7 @@ it('shows no name to other callers, not even through a search', async () => {
   await expect(wire.admin({ verb: 'acts' })).rejects.toMatchObject({ details: { code: 'UNAUTHORIZED' } });
 });
 
-it('lets each role send exactly its verbs, and read exactly its paths', { tags: 'slow' }, async () => {
+it('lets each role send exactly its verbs, and read exactly its paths', async () => {
   const verbs = adminRequestSchema.options
     .map(({ shape }) => shape.verb.value)
     .filter((verb) => !isSignInRequest({ verb }));
@@ -200,7 +200,7 @@ it('lets each role send exactly its verbs, and read exactly its paths', { tags: 
   }
 });
 
-it('shows the help desk who holds seats, but nothing of the policy or the usage record', { tags: 'slow' }, async () => {
+it('shows the help desk who holds seats, but nothing of the policy or the usage record', async () => {
   await useOwnServer();
   await (await served.client('paula').checkout('merge')).checkin();
   const text =
@@ -231,7 +231,7 @@ it('takes a sign-in only with a new secret, from its own pages, and of a limited
   expect(await finish(2 * protocolLimits.signInCharsMax)).toMatchObject({ code: 'BODY_TOO_LARGE' });
 });
 
-it('revokes a grant, and records who did it', { tags: 'slow' }, async () => {
+it('revokes a grant, and records who did it', async () => {
   await useOwnServer();
   await served.client('rita').checkout('merge');
   expect(await read('acts?q=revoke')).toMatchObject({ total: 0 });
@@ -303,20 +303,20 @@ it('reads a chunked body within the limit of one with a length', async () => {
   expect(await post(protocolLimits.messageBytesMax + 1)).toMatchObject({ status: 413 });
 });
 
-it('reads a reload that is longer than other bodies', { tags: 'slow' }, async () => {
+it('reads a reload that is longer than other bodies', async () => {
   const license = await readFile(served.directory.at('license.json'), 'utf8');
   const body = JSON.stringify({ license, dryRun: true }).padEnd(protocolLimits.reloadBytesMax);
   expect(await ask('admin/reload', { token: served.token, body })).toMatchObject({ status: 200 });
 });
 
-it('with `public: names` everybody sees who holds a seat, and no more', { tags: 'slow' }, async () => {
+it('with `public: names` everybody sees who holds a seat, and no more', async () => {
   await using open = await start({ public: 'names' });
   await open.client('holly').checkout('compare');
   expect((await open.ask('grants?q=holly')).body.rows).toMatchObject([{ user: 'holly' }]);
   expect((await open.ask('usage')).status).toBe(401);
 });
 
-it('rate-limits an address that guesses tokens, but serves its valid tokens', { tags: 'slow' }, async () => {
+it('rate-limits an address that guesses tokens, but serves its valid tokens', async () => {
   await using guessed = await start();
   for (let n = 0; n <= 10; n++) expect((await guessed.ask('me', { token: `guess ${n}` })).status).toBe(401);
   const more = Array.from({ length: 40 }, async (_, n) => {

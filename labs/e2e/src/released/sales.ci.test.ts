@@ -68,7 +68,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     post('/v1/activate', activationOf(key, machine, keyIdOf(vendorKey)));
   const refusal = (code: string) => ({ error: { code } });
 
-  it('has the same customers and machines, and derives the same keys', { tags: 'slow' }, async () => {
+  it('has the same customers and machines, and derives the same keys', async () => {
     // A copy counts as a restore.
     await clerk('office', 'approve', '--all');
     for (const [name, key] of Object.entries(keys)) {
@@ -77,7 +77,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     }
   });
 
-  it('accepts its keys for desktops, but no replaced one, and counts the taken places', { tags: 'slow' }, async () => {
+  it('accepts its keys for desktops, but no replaced one, and counts the taken places', async () => {
     expect(await activate(replacedKey, 'second')).toMatchObject(refusal('LICENSE_KEY_UNKNOWN'));
     expect(await activate(keys.solo, 'second')).toMatchObject(refusal('NEEDS_CLERK'));
     await clerk('office', 'approve', '--all');
@@ -91,7 +91,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     expect(await post('/v1/refresh', request)).toMatchObject(refusal('MACHINE_RELEASED'));
   });
 
-  it('gives the activated desktop a seat, and refreshes and releases its activation', { tags: 'slow' }, async () => {
+  it('gives the activated desktop a seat, and refreshes and releases its activation', async () => {
     await using product = await openDesktop(today.library, { directory: copy.path, url, vendorKey });
     expect(await product.checkout('compare')).toMatchObject({ holds: true });
     const [stored] = await product.activations();
@@ -108,9 +108,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     });
   });
 
-  it("accepts the shop's token, knows its orders, and lets a clerk accept the waiting one", {
-    tags: 'slow',
-  }, async () => {
+  it("accepts the shop's token, knows its orders, and lets a clerk accept the waiting one", async () => {
     const order = (body: object) => post('/v1/orders', body, shopToken);
     expect(await post('/v1/orders', shopOrders.sale, `${shopToken}0`)).toMatchObject(refusal('UNAUTHORIZED'));
     expect(await clerkJson('office', 'orders')).toMatchObject({ waiting: [{ order: shopOrders.waiting }] });
@@ -127,9 +125,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     });
   });
 
-  it('accepts its keys for servers, and knows the license of one and the registration of the other', {
-    tags: 'slow',
-  }, async () => {
+  it('accepts its keys for servers, and knows the license of one and the registration of the other', async () => {
     expect(await post('/v1/servers/sale', { key: keys.site })).toMatchObject({
       isIssued: true,
       servers: { length: 1 },
@@ -139,9 +135,7 @@ describe.each(between('0.5.0'))('what $version has sold', async (release) => {
     expect(pending).toMatchObject({ isIssued: false, servers: { length: 3 } });
   });
 
-  it('starts the server of lic setup, which knows its key and its administrator, and pulls an add-on', {
-    tags: 'guarantee',
-  }, async () => {
+  it('starts the server of lic setup, which knows its key and its administrator, and pulls an add-on', async () => {
     await unpackLogs(copy.at('server'));
     // Another test may have the stored port.
     const [path, address] = [copy.at('server/config.yaml'), `tls://127.0.0.1:${await freeBasePort()}`];

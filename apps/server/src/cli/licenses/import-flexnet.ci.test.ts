@@ -16,7 +16,7 @@ const license = [
   'INCREMENT compare acmed 2.0 permanent 5 BORROW=24 PLATFORMS=i86_n SIGN=0',
 ].join('\r\n');
 
-it('writes terms that can be signed once the key is filled in, and loaded together', { tags: 'slow' }, async () => {
+it('writes terms that can be signed once the key is filled in, and loaded together', async () => {
   await using directory = await TemporaryDirectory.make();
   await writeFile(directory.at('flexnet.lic'), license, 'latin1');
   const written = await lic('import', 'flexnet', directory.at('flexnet.lic'), '-o', directory.at('terms.json'));
@@ -47,9 +47,7 @@ it('writes terms that can be signed once the key is filled in, and loaded togeth
   ]);
 });
 
-it('converts a node-locked file to a single seat, which opens once the host id is filled in', { tags: 'slow' }, async ({
-  skip,
-}) => {
+it('converts a node-locked file to a single seat, which opens once the host id is filled in', async ({ skip }) => {
   await using directory = await TemporaryDirectory.make();
   const [file, terms, seat] = [directory.at('flexnet.lic'), directory.at('terms.json'), directory.at('seat.lic')];
   await writeFile(file, 'FEATURE draft acmed 3.0 permanent uncounted HOSTID=0a1b2c3d4e5f NOTICE="Licensed to Example"');

@@ -53,7 +53,7 @@ async function customer() {
   return { office, signed, codes, journal: () => readFile(directory.at(customerJournal('example')), 'utf8') };
 }
 
-it('files a statement once, also if it is checked twice at once, and mailed in between', { tags: 'slow' }, async () => {
+it('files a statement once, also if it is checked twice at once, and mailed in between', async () => {
   const { office, signed, journal } = await customer();
   const text = await signed(1);
   const both = await Promise.all([text, text.replaceAll('\n', '\r\n')].map((one) => office.checkStatement(one)));
@@ -119,7 +119,7 @@ it('counts a recovery once, and reports an instance that no recovery explains', 
   expect(await codes(5, recovered)).toEqual(['SECOND_INSTANCE']);
 });
 
-it('files nothing that was changed, signed by a stranger, or is no statement', { tags: 'slow' }, async () => {
+it('files nothing that was changed, signed by a stranger, or is no statement', async () => {
   const { office, signed, journal } = await customer();
   const [text, before] = [await signed(1), await journal()];
   const refusals = [

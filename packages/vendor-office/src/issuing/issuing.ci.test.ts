@@ -14,9 +14,7 @@ import {
 } from '../testing/sample-office.ts';
 
 describe('a renewal', () => {
-  it('that is early and smaller repeats the running period, also for a customer who skipped a file', {
-    tags: 'slow',
-  }, async () => {
+  it('that is early and smaller repeats the running period, also for a customer who skipped a file', async () => {
     await using sample = await SampleOffice.make();
     sample.load(await sample.first({ studio: 25 }));
     sample.today = '2026-06-01';
@@ -31,9 +29,7 @@ describe('a renewal', () => {
     ]);
   });
 
-  it('works for every kind of feature, and doubles no overdraft, grace or changes of named users', {
-    tags: 'slow',
-  }, async () => {
+  it('works for every kind of feature, and doubles no overdraft, grace or changes of named users', async () => {
     await using sample = await SampleOffice.make();
     const each = (quantity: number) => Object.fromEntries(Object.keys(products).map((name) => [name, quantity]));
     await sample.first(each(2), {}, { confirmed: true });
@@ -52,22 +48,18 @@ describe('a renewal', () => {
     expect(named).toMatchObject([{ startsAt: '2027-01-11' }, { expiresAt: '2027-01-10' }]);
   });
 
-  it.each(['2026-12-01', '2027-01-15'])(
-    'with fewer seats of every kind on %s takes nothing away',
-    { tags: 'slow' },
-    async (today) => {
-      await using sample = await SampleOffice.make();
-      const each = (quantity: number) => Object.fromEntries(Object.keys(products).map((name) => [name, quantity]));
-      sample.load(await sample.first(each(7)));
-      sample.today = today;
-      for (const order of [{ renew: '1y', products: each(6) }, { add: each(1), for: '5d' }, { add: each(2) }]) {
-        const before = seatTimelines(sample.loaded, sample.nowMs);
-        const file = await sample.issue(order);
-        sample.load(file);
-        expect(timelineLosses(before, seatTimelines(sample.loaded, sample.nowMs))).toEqual([]);
-      }
-    },
-  );
+  it.each(['2026-12-01', '2027-01-15'])('with fewer seats of every kind on %s takes nothing away', async (today) => {
+    await using sample = await SampleOffice.make();
+    const each = (quantity: number) => Object.fromEntries(Object.keys(products).map((name) => [name, quantity]));
+    sample.load(await sample.first(each(7)));
+    sample.today = today;
+    for (const order of [{ renew: '1y', products: each(6) }, { add: each(1), for: '5d' }, { add: each(2) }]) {
+      const before = seatTimelines(sample.loaded, sample.nowMs);
+      const file = await sample.issue(order);
+      sample.load(file);
+      expect(timelineLosses(before, seatTimelines(sample.loaded, sample.nowMs))).toEqual([]);
+    }
+  });
 
   it.each([
     ['in the grace period continues the license', '2027-01-20', '2028-01-10', '2028-01-24'],
@@ -82,7 +74,7 @@ describe('a renewal', () => {
     });
   });
 
-  it('leaves out a product with quantity 0, and an add-on with a term of its own', { tags: 'slow' }, async () => {
+  it('leaves out a product with quantity 0, and an add-on with a term of its own', async () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 5, suite: 1 });
     const { plan } = await sample.issue({ add: { studio: 2 }, for: '3m' });
@@ -97,7 +89,7 @@ describe('a renewal', () => {
 it.each([
   ['a renewal, until its period begins', { renew: '1y' }, '2027-01-10', '2027-01-11'],
   ['an add-on, on the same day', { add: { studio: 5 } }, '2026-01-11', '2026-01-12'],
-])('repeating %s, needs confirmation or a reference', { tags: 'slow' }, async (_, order, lastDay, nextDay) => {
+])('repeating %s, needs confirmation or a reference', async (_, order, lastDay, nextDay) => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5 });
   await sample.issue(order);
@@ -117,9 +109,7 @@ it('named seats that end shortly before the others get one grace period', async 
   });
 });
 
-it('an add-on with its own term keeps the other licenses, unless they are damaged or revoked', {
-  tags: 'slow',
-}, async () => {
+it('an add-on with its own term keeps the other licenses, unless they are damaged or revoked', async () => {
   await using sample = await SampleOffice.make();
   const first = await sample.first({ studio: 5 });
   const addOn = (term: string) => sample.issue({ add: { studio: 1 }, for: term, reference: term });
@@ -152,9 +142,7 @@ it.each([
   expect((await sample.office.plan({ customer: 'acme', renew: '1y' })).warnings).toEqual([]);
 });
 
-it('a stock keeps its counter and grows only by purchases, also over a lapse and a new version', {
-  tags: 'slow',
-}, async () => {
+it('a stock keeps its counter and grows only by purchases, also over a lapse and a new version', async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ stock: 1 });
   sample.today = '2026-05-01';
@@ -189,9 +177,7 @@ describe('the catalog', () => {
     await expect(sample.issue({ add: { personal: 1 } })).rejects.toMatchObject(refusal('ORDER_INVALID', 'named'));
   });
 
-  it('changes a sold product only with update, which needs confirmation for what is lost', {
-    tags: 'slow',
-  }, async () => {
+  it('changes a sold product only with update, which needs confirmation for what is lost', async () => {
     await using sample = await SampleOffice.make();
     await sample.first({ studio: 5, suite: 1 });
     await sample.sell({ studio: [{ name: 'other', version: '1' }] });
@@ -220,7 +206,7 @@ describe('the catalog', () => {
 });
 
 describe('a rehost', () => {
-  it('gives the new machine the rank and name of the old one, one server at a time', { tags: 'slow' }, async () => {
+  it('gives the new machine the rank and name of the old one, one server at a time', async () => {
     await using sample = await SampleOffice.make();
     sample.load(await sample.first({ studio: 5 }));
     const [fourth, fifth] = [await machine(4), await machine(5, 'primary')];
@@ -326,7 +312,7 @@ it.each([false, true])('a different order with a used reference is refused (reco
   expect(await sample.office.find({ customer: 'acme', reference })).toMatchObject({ text });
 });
 
-it('an order that makes no sense is refused, and nothing is recorded', { tags: 'slow' }, async () => {
+it('an order that makes no sense is refused, and nothing is recorded', async () => {
   await using sample = await SampleOffice.make();
   await sample.first({ studio: 5 });
   const newcomer = { customer: 'new', requests: machines, products: { studio: 1 }, for: '1y' };
