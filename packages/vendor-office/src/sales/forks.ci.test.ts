@@ -2,13 +2,12 @@ import { execSync } from 'node:child_process';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import type { Order } from '../input/order.ts';
+import { httpOffice } from '../testing/http-office.ts';
 import { featuresIn, salesOffice } from '../testing/sales-office.ts';
 import { machines, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 
-type Shop = Awaited<ReturnType<typeof salesOffice>>;
-
 /** A clerk's clone of the served office. `push` merges its journal as git does. */
-async function cloneOf(shop: Shop) {
+async function cloneOf(shop: { readonly sample: SampleOffice }) {
   const clone = await SampleOffice.make();
   cpSync(shop.sample.directory.path, clone.directory.path, { recursive: true });
   execSync('git init -q', { cwd: clone.directory.path });
@@ -71,6 +70,24 @@ it('a fork raises an alarm at the first request, which ends with the merge', asy
   await shop.order({ merge: true });
   await shop.refresh(record);
   expect(shop.service.problems.list()).toEqual([]);
+});
+
+it("the health check ends a fork's alarm after the merge, although the customer sends no request", async () => {
+  await using served = await httpOffice();
+  const key = await served.sell('acme');
+  const service = await served.start();
+  const { token } = (await served.activate(key)).body;
+  await using clone = await cloneOf(served);
+  const order = (fields: Partial<Order>) => served.clerk.issue({ customer: 'acme', ...fields }, { confirmed: true });
+  await order({ renew: '1y' });
+  await clone.issue({ machines: 3 });
+  clone.push();
+  await served.refresh(token);
+  await served.health();
+  expect(await service.problems()).toMatchObject([{ kind: 'forked', subject: 'acme' }]);
+  await order({ merge: true });
+  await served.health();
+  await expect.poll(() => service.problems(), { timeout: 5_000 }).toEqual([]);
 });
 
 it('a clone advises the service, and asks only before it could give a second pool', async () => {

@@ -15,6 +15,16 @@ describe('limits', () => {
     a.take('compare');
   });
 
+  it('several features at once count against the limit of one client, each as a grant', () => {
+    const fixture = new LedgerFixture(['compare', 'merge', 'print'].map((name) => ({ name, count: 'uncounted' })));
+    const a = fixture.client('a');
+    for (let i = 0; i < ledgerLimits.grantsPerSessionMax - 2; i++) a.take('compare');
+    const more = ['merge', 'print'].map((feature) => ({ feature, count: 1 }));
+    expect(a.checkout('compare', { more })).toMatchObject({ kind: 'denied', denial: { code: 'TOO_MANY_GRANTS' } });
+    a.take('compare', { more: more.slice(1) });
+    expect(fixture.ledger.grantsOf(a.session)).toHaveLength(ledgerLimits.grantsPerSessionMax);
+  });
+
   it('a queue has a limited number of entries', () => {
     const fixture = fixtureOf(1);
     fixture.client('holder').take('compare');
