@@ -26,6 +26,9 @@ const quotes = [
   'permission denied',
   'invalid user ID or password',
   'user name is empty',
+  'If this network needs a proxy, name it in HTTPS_PROXY.',
+  'HTTPS_PROXY is ignored',
+  "A proxy that inspects TLS can't carry hosted seats",
 ];
 
 it('every block of commands in docs/operations has a name, by which a test runs it', () => {
