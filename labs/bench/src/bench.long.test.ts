@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { whyNoDelay } from './failover/between-regions.ts';
 import { parts } from './parts.ts';
 
-const needEtcd = ['throughput', 'on-etcd', 'kills', 'regions'];
+const needEtcd = ['throughput', 'on-etcd', 'kills', 'regions', 'freezes'];
 
 it.for(Object.keys(parts))('the part %s runs, and prints figures', { timeout: 300_000 }, async (part, { skip }) => {
   const missing =

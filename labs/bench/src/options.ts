@@ -20,8 +20,8 @@ export const benchOptions = {
 /** The parts of the table of failovers, which compares only its own figures and so may have its own run. */
 const failoverParts = 'kills,regions';
 
-/** The parts of the tables of the ledger, the service and hosted seats, for each of which the same holds. */
-const separateParts = ['ledger', 'activations', 'hosting'];
+/** The parts of the tables of frozen leaders, the ledger, the service and hosted seats, for each of which the same holds. */
+const separateParts = ['freezes', 'ledger', 'activations', 'hosting', 'hosting-failover'];
 
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
 const docsParts = `throughput,${failoverParts},handovers,idle,sizing,peak-load,grants,clients,workers,office,${separateParts.join()}`;

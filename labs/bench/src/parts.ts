@@ -11,10 +11,10 @@ import { floorWithLedgerContender } from './contenders/floor-with-ledger.ts';
 import { ThreeProcesses } from './contenders/three-processes.ts';
 import { triadContender } from './contenders/triad.ts';
 import { measureBetweenRegions, whyNoDelay } from './failover/between-regions.ts';
-import { measureFailovers } from './failover/failovers.ts';
+import { measureFailovers, measureFreezes } from './failover/failovers.ts';
 import { measureHandovers } from './failover/handovers.ts';
-import { loopback, regions } from './failover/networks.ts';
-import { reportFailovers } from './failover/report.ts';
+import { etcdDefaults, loopback, regions, tunings } from './failover/networks.ts';
+import { reportFailovers, reportFreezes } from './failover/report.ts';
 import { measureFloods } from './flood/flood.ts';
 import { floodKinds } from './flood/kinds.ts';
 import { measureDisk } from './floor/disk-rate.ts';
@@ -42,8 +42,7 @@ import { measureUsageReports } from './usage/usage-reports.ts';
 type Part = (plan: Plan, report: Report, client: ClientModules) => Promise<void>;
 
 const startTlsTriad = () => startTriad(undefined, { scheme: 'tls' });
-/** With Debian's default timeouts. */
-const startEtcd = () => startLocalCluster({ runtime, heartbeatMs: 100, electionMs: 1_000 });
+const startEtcd = () => startLocalCluster({ runtime, ...etcdDefaults });
 
 /** The parts by their names. */
 export const parts: Readonly<Record<string, Part>> = {
@@ -80,6 +79,9 @@ export const parts: Readonly<Record<string, Part>> = {
     const missing = whyNoDelay();
     if (missing === undefined) reportFailovers(regions, await measureBetweenRegions(rounds), report);
     else report.note(`regions      left out: ${missing}`);
+  },
+  freezes: async ({ freezes }, report) => {
+    for (const tuning of tunings) reportFreezes(tuning, await measureFreezes(tuning, freezes), report);
   },
   handovers: async ({ handovers }, report) => {
     for (const start of [startTlsTriad, startTriad]) {

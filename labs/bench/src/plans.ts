@@ -85,6 +85,7 @@ const quick: Plan = {
 const docs: Plan = {
   ...quick,
   throughput: { rounds: 7, seconds: 0.5, loads: full.throughput.loads, perSecond: 0 },
+  freezes: 11,
   handovers: 10,
   idle: { clients: 3_000, cpu: false },
   peakLoads: parseLoads('tls:2000'),

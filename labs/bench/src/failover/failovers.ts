@@ -7,7 +7,7 @@ import { type Build, ownBuild, releasedBuild, startTriad } from '../build.ts';
 import { healthyEtcd, loseEtcdLeader } from './etcd-failover.ts';
 import { cutSilently } from './handovers.ts';
 import { killLeader, warmUpMs } from './kills.ts';
-import type { Network } from './networks.ts';
+import type { Network, Tuning } from './networks.ts';
 
 /** How often each contender's leader is killed and frozen. */
 export interface FailoverPlan {
@@ -47,27 +47,38 @@ export async function measureFailovers(network: Network, plan: FailoverPlan): Pr
     // Between regions, nobody uses plain TCP.
     if (network.roundTripMs === 0) contenders.push(await triadOf('triad', ownBuild, 'tcp', network));
     contenders.push(await triadOf('triad', ownBuild, 'tls', network));
-    // Kills come first: a server that was frozen has led before, so its code would be warm.
-    for (const fault of ['kills', 'freezes'] as const)
-      for (let round = 0; round < plan[fault]; round++) {
-        if (fault === 'kills' || round === 0) await sleep(warmUpMs);
-        for (const contender of contenders) {
-          contender.failovers[fault].push(await contender.lose[fault]());
-          await contender.healthy();
-          await sleep(settleMs);
-        }
-      }
-    return contenders.map(({ failovers }) => failovers);
+    return await loseLeaders(contenders, plan);
   } finally {
     await Promise.all(contenders.map(async (contender) => contender[Symbol.asyncDispose]()));
   }
+}
+
+/** Freezes the leaders of this build and of etcd in turns, with the given timeouts. */
+export async function measureFreezes(tuning: Tuning, freezes: number): Promise<readonly Failovers[]> {
+  await using etcd = await etcdOn(tuning);
+  await using triad = await triadOf('triad', ownBuild, 'tls', tuning);
+  return await loseLeaders([etcd, triad], { kills: 0, freezes });
+}
+
+async function loseLeaders(contenders: readonly FailoverContender[], plan: FailoverPlan): Promise<Failovers[]> {
+  // Kills come first: a server that was frozen has led before, so its code would be warm.
+  for (const fault of ['kills', 'freezes'] as const)
+    for (let round = 0; round < plan[fault]; round++) {
+      if (fault === 'kills' || round === 0) await sleep(warmUpMs);
+      for (const contender of contenders) {
+        contender.failovers[fault].push(await contender.lose[fault]());
+        await contender.healthy();
+        await sleep(settleMs);
+      }
+    }
+  return contenders.map(({ failovers }) => failovers);
 }
 
 async function triadOf(
   of: string,
   build: Build,
   transport: 'tls' | 'tcp',
-  { profile }: Network,
+  { profile }: Tuning,
 ): Promise<FailoverContender> {
   const triad = await startTriad(build, {
     ...(transport === 'tls' && { scheme: 'tls' }),
@@ -81,7 +92,7 @@ async function triadOf(
   };
 }
 
-async function etcdOn({ etcd }: Network): Promise<FailoverContender> {
+async function etcdOn({ etcd }: Tuning): Promise<FailoverContender> {
   const cluster = await startLocalCluster({ runtime, ...etcd });
   return {
     failovers: { of: 'etcd', kills: [], freezes: [] },

@@ -1,12 +1,34 @@
-/** A network between all servers and clients, and how each system is tuned for it. */
-export interface Network {
+/** The timeouts of both systems. */
+export interface Tuning {
   readonly name: string;
-  /** The delay that the benchmark adds to each round trip. */
-  readonly roundTripMs: number;
-  /** lic's timing, as its manual advises. */
-  readonly profile: 'lan' | 'wan';
+  /** lic's setting `profile`. */
+  readonly profile: string;
+  /** etcd draws each election timeout between `electionMs` and twice that. */
   readonly etcd: { readonly heartbeatMs: number; readonly electionMs: number };
 }
+
+/** A network between all servers and clients, and how each system is tuned for it. */
+export interface Network extends Tuning {
+  /** The delay that the benchmark adds to each round trip. */
+  readonly roundTripMs: number;
+}
+
+export const etcdDefaults = { heartbeatMs: 100, electionMs: 1_000 };
+
+function tunedAlike(heartbeatMs: number, electionMs: number): Tuning {
+  return {
+    name: `both with heartbeats every ${heartbeatMs} ms and elections after ${electionMs}–${2 * electionMs} ms`,
+    profile: `{round: ${heartbeatMs}ms, electionTimeoutMin: ${electionMs}ms, electionTimeoutMax: ${2 * electionMs}ms}`,
+    etcd: { heartbeatMs, electionMs },
+  };
+}
+
+/** The timeouts under which frozen leaders are compared on loopback. */
+export const tunings: readonly Tuning[] = [
+  { name: 'each with its defaults', profile: 'lan', etcd: etcdDefaults },
+  tunedAlike(100, 500),
+  tunedAlike(10, 100),
+];
 
 /** etcd has a tenth of its default times. */
 export const loopback: Network = {

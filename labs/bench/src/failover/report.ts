@@ -1,12 +1,21 @@
 import { spread } from '@lic/support/quantiles';
 import type { Goal, Report } from '../report/report.ts';
 import type { FailoverPlan, Failovers } from './failovers.ts';
-import { loopback, type Network } from './networks.ts';
+import { loopback, type Network, type Tuning } from './networks.ts';
 
 /** The name of a fault's rows in a report. */
 export function failoverName(fault: keyof FailoverPlan, network: Network): string {
   const what = fault === 'kills' ? 'kill -9 → next command' : 'silent cut → next command';
   return network === loopback ? what : `${what}, ${network.name}`;
+}
+
+/** The name of a tuning's rows in a report. */
+export const freezeName = ({ name }: Tuning): string => `frozen leader, ${name}`;
+
+/** Adds the times of the part `freezes` to the report. */
+export function reportFreezes(tuning: Tuning, all: readonly Failovers[], report: Report): void {
+  for (const { of, freezes: samples } of all)
+    report.add({ of, what: freezeName(tuning), unit: 'ms', ...spread(samples), samples });
 }
 
 /** The goals after a kill, as shares of etcd's time. A frozen leader has none, since it only compares timeouts. */

@@ -12,11 +12,18 @@ import { alternate, reportPairs } from './comparison.ts';
 import { type Access, fillDirectory, generateCustomers } from './customers.ts';
 import type { HostingPlan } from './hosted-seats.ts';
 
-const checkoutFigures = [
-  'a checkout on PostgreSQL',
-  'a checkout on an own triad',
-  'a checkout on PostgreSQL ÷ one on an own triad',
-] as const;
+/** The names of the figures in the report. Those of the comparison are its two sides and their ratio. */
+export const hostingFailoverFigures = {
+  checkout: [
+    'a checkout on PostgreSQL',
+    'a checkout on an own triad',
+    'a checkout on PostgreSQL ÷ one on an own triad',
+  ],
+  firstCheckout: 'kill -9: until the first new checkout',
+  slowestCheckout: 'kill -9: the slowest new checkout',
+  allBack: 'kill -9: until all holders are back',
+  lost: 'kill -9: holders that have lost their seats',
+} as const;
 
 /** The pause between two new checkouts after the kill. */
 const probeEveryMs = 500;
@@ -63,7 +70,7 @@ async function compareCheckouts(route: Route, { rounds, checkouts }: HostingPlan
   for (let turn = 0; turn < rounds * checkouts; turn++) await checkoutMs(own);
   await checkoutMs(hosted);
   const sides = [() => checkoutMs(hosted), () => checkoutMs(own)] as const;
-  reportPairs(checkoutFigures, await alternate(sides, rounds, checkouts), 2, report);
+  reportPairs(hostingFailoverFigures.checkout, await alternate(sides, rounds, checkouts), 2, report);
 }
 
 async function measureKill(cluster: HostingCluster, watch: HolderWatch, report: Report): Promise<void> {
@@ -83,13 +90,14 @@ async function measureKill(cluster: HostingCluster, watch: HolderWatch, report: 
   const probed = await Promise.all(probes);
   const survivorMs = cpuMs(survivor.child.pid) - cpuBeforeMs;
 
+  const { firstCheckout, slowestCheckout, allBack, lost } = hostingFailoverFigures;
   const inSeconds = (what: string, ms: number, atMost: number): void =>
-    report.compare({ what: `kill -9: ${what}`, unit: 's' }, spread([ms / 1_000]), { atMost });
+    report.compare({ what, unit: 's' }, spread([ms / 1_000]), { atMost });
   report.note(`hosting        the killed process had ${sessions} holders, and ${watch.moved.size} have reconnected`);
-  inSeconds('until the first new checkout', Math.min(...probed.map(({ endedMs }) => endedMs)) - killedMs, 5);
-  inSeconds(`the slowest of ${probed.length} new checkouts`, Math.max(...probed.map(({ tookMs }) => tookMs)), 5);
-  inSeconds('until all holders are back', watch.allBackMs - killedMs, 30);
-  report.compare({ what: 'kill -9: holders that have lost their seats' }, spread([watch.lost.size]), { atMost: 0 });
+  inSeconds(firstCheckout, Math.min(...probed.map(({ endedMs }) => endedMs)) - killedMs, 5);
+  inSeconds(slowestCheckout, Math.max(...probed.map(({ tookMs }) => tookMs)), 5);
+  inSeconds(allBack, watch.allBackMs - killedMs, 30);
+  report.compare({ what: lost }, spread([watch.lost.size]), { atMost: 0 });
   report.add({ of: 'hosting', what: "the other process's CPU time meanwhile", unit: 'ms', ...spread([survivorMs]) });
 }
 

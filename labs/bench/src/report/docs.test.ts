@@ -1,6 +1,10 @@
 import { readFileSync } from 'node:fs';
+import { spread } from '@lic/support/quantiles';
 import { inRepository } from '@lic/support/repository';
 import { expect, it } from 'vitest';
+import { tunings } from '../failover/networks.ts';
+import { freezeName } from '../failover/report.ts';
+import { hostingFailoverFigures } from '../hosting/failover.ts';
 import { renderedFiles, storedRun } from './docs.ts';
 import { withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
@@ -63,4 +67,36 @@ it("replaces only the ledger's figures with those of a later run", () => {
   expect(merged).toMatchObject({ commit: run.commit, ledgerCommit: 'later', serviceCommit: run.serviceCommit });
   expect(rowsOf(merged, rate)).toEqual([rate]);
   expect(merged.rows).toHaveLength(run.rows.length);
+});
+
+it('shows frozen leaders under each tuning, in place of the comparison of unequal timeouts', () => {
+  const rows = tunings.flatMap((tuning) => [
+    { what: freezeName(tuning), of: 'triad', unit: 'ms', median: 700, min: 600, max: 800 },
+    { what: freezeName(tuning), of: 'etcd', unit: 'ms', median: 1_400, min: 1_100, max: 1_900 },
+  ]);
+  const written = withTables(page, withPartsOf(run, { ...run, commit: 'later', rows }, ['freezes']));
+  expect(written).toContain('| each with its defaults | 700 ms (600–800) | 1,400 ms (1,100–1,900) | 0.50 |');
+  expect(written).toMatch(/^\| frozen leader, loopback .* see below \| {2}\|$/m);
+  expect(written).toContain('This table is from commit later,');
+});
+
+it('shows the loss of a hosting process, and refuses a run in which a checkout has failed', () => {
+  const { checkout, lost, ...times } = hostingFailoverFigures;
+  const withTimes = (seconds: number): string => {
+    const row = (of: string, what: string, median: number, unit = '') => ({
+      of,
+      what,
+      unit,
+      goal: 5,
+      ...spread([median]),
+    });
+    const rows = [
+      ...checkout.map((what) => row(what.includes('÷') ? 'triad' : 'hosting', what, 1)),
+      ...Object.values(times).map((what) => row('triad', what, seconds, 's')),
+      row('triad', lost, 0),
+    ];
+    return withTables(page, withPartsOf(run, { ...run, rows }, ['hosting-failover']));
+  };
+  expect(withTimes(2)).toContain('| the slowest new checkout | ≈2 s | at most 5 s |');
+  expect(() => withTimes(Number.POSITIVE_INFINITY)).toThrow('no finite figure');
 });

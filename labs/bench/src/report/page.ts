@@ -1,10 +1,11 @@
 import { barePrograms } from '../clients/bare-programs.ts';
 import { loopback, regions } from '../failover/networks.ts';
 import { failoverName } from '../failover/report.ts';
-import { hostingFigures } from '../hosting/hosted-seats.ts';
 import { services } from '../office/activations.ts';
 import { plans } from '../plans.ts';
 import { contenders } from './charts.ts';
+import { freezes, hasFreezes } from './freezes-table.ts';
+import { hosting, hostingFailover } from './hosting-tables.ts';
 import { table, withPart } from './markdown.ts';
 import { cell, comparedCells, ratioCell } from './noise.ts';
 import { shownNumber } from './report.ts';
@@ -18,6 +19,7 @@ export function withTables(page: string, run: Run): string {
     origin,
     throughput,
     failover,
+    freezes,
     'peak-load': peakLoad,
     memory,
     grants,
@@ -27,6 +29,7 @@ export function withTables(page: string, run: Run): string {
     office,
     service,
     hosting,
+    'hosting-failover': hostingFailover,
   };
   return Object.entries(parts).reduce((text, [name, render]) => withPart(text, name, render(run)), page);
 }
@@ -80,8 +83,12 @@ function failover(run: Run): string {
       const what = failoverName(fault, network);
       const row = (query: Omit<RowQuery, 'what'>) => rowOf(run, { what, ...query });
       const [own, etcd] = [row({ transport: 'tls' }), row({ of: 'etcd' })];
+      const name = `${label}, ${network.name}`;
+      // This row would only compare unequal timeouts, and the table of frozen leaders has the fair comparison.
+      if (fault === 'freezes' && network === loopback && hasFreezes(run))
+        return [name, ...comparedCells([own, row({ of: release })]), 'see below', ''];
       const times = comparedCells([own, row({ of: release }), etcd]);
-      return [`${label}, ${network.name}`, ...times, (own.median / etcd.median).toFixed(2)];
+      return [name, ...times, (own.median / etcd.median).toFixed(2)];
     }),
   );
   const handover = rowOf(run, { what: 'planned handover, longest wait', transport: 'tls' });
@@ -222,31 +229,4 @@ function service(run: Run): string {
       row('peak memory', 'peak memory'),
     ],
   );
-}
-
-function hosting(run: Run): string {
-  const { customers, awake } = plans[run.plan].hosting;
-  const { memory: atRest, peakMemory, core, checkout, firstSeat } = hostingFigures;
-  const measured = (what: string): string => cell(rowOf(run, { of: 'hosting', what }));
-  const withGoal = (name: string, what: string): string[] => {
-    const row = rowOf(run, { what });
-    return [name, cell(row), `at most ${shownNumber(row.goal ?? Number.NaN)} ${row.unit}`.trimEnd()];
-  };
-  const comparison = ([first, second, ratio]: readonly [string, string, string]): string[][] => [
-    [first, measured(first), ''],
-    [second, measured(second), ''],
-    withGoal(ratio, ratio),
-  ];
-  const { processors, model, node } = run.hostingMachine ?? run.machine;
-  const figures = table(
-    [`With ${shownNumber(customers)} customers, ${shownNumber(awake)} of them awake`, 'measured', 'goal'],
-    [
-      withGoal('memory at rest', atRest),
-      ['peak memory', measured(peakMemory), ''],
-      withGoal('share of a CPU at rest', core),
-      ...comparison(checkout),
-      ...comparison(firstSeat),
-    ],
-  );
-  return `${figures}\n\nThis table is from ${processors} CPUs (${model}) and Node ${node}.`;
 }

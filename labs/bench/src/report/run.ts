@@ -17,9 +17,14 @@ export interface Run {
   /** The commit and the machine of hosted seats, if they were measured in a later run. */
   readonly hostingCommit?: string;
   readonly hostingMachine?: Machine;
+  /** Where the parts `freezes` and `hosting-failover` were measured, if that was in a later run. */
+  readonly freezesOrigin?: Origin;
+  readonly hostingFailoverOrigin?: Origin;
   readonly plan: PlanName;
   readonly rows: readonly Result[];
 }
+
+export type Origin = Pick<Run, 'commit' | 'machine'>;
 
 /** Replaces the kills and freezes of a run with those of a later one. */
 export function withFailoversOf(run: Run, later: Run): Run {
@@ -27,12 +32,15 @@ export function withFailoversOf(run: Run, later: Run): Run {
   return { ...run, failoverCommit: later.commit, rows: [...others, ...later.rows] };
 }
 
-/** Replaces the figures of the parts `ledger`, `activations` and `hosting` in a run with those that a later one has. */
+/** Replaces the figures of the parts that may be measured alone with those that a later run has. */
 export function withPartsOf(run: Run, later: Run, parts: readonly string[]): Run {
   const keyOf = (row: Result): string => `${row.of} ${subject(row)}`;
   const replaced = new Set(later.rows.map(keyOf));
+  const origin = { commit: later.commit, machine: later.machine };
   return {
     ...run,
+    ...(parts.includes('freezes') && { freezesOrigin: origin }),
+    ...(parts.includes('hosting-failover') && { hostingFailoverOrigin: origin }),
     ...(parts.includes('ledger') && { ledgerCommit: later.commit }),
     ...(parts.includes('activations') && { serviceCommit: later.commit }),
     ...(parts.includes('hosting') && { hostingCommit: later.commit, hostingMachine: later.machine }),

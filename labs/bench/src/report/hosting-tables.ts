@@ -1,0 +1,57 @@
+import { hostingFailoverFigures } from '../hosting/failover.ts';
+import { hostingFigures } from '../hosting/hosted-seats.ts';
+import { plans } from '../plans.ts';
+import { table } from './markdown.ts';
+import { cell } from './noise.ts';
+import { originText } from './origin.ts';
+import { shownNumber } from './report.ts';
+import { figure, type Run, rowOf, rowsOf } from './run.ts';
+
+/** The table of one hosting process. */
+export function hosting(run: Run): string {
+  const { memory, peakMemory, core, checkout, firstSeat } = hostingFigures;
+  const figures = table(head(run), [
+    withGoal(run, 'memory at rest', memory),
+    withoutGoal(run, 'peak memory', peakMemory),
+    withGoal(run, 'share of a CPU at rest', core),
+    ...comparison(run, checkout),
+    ...comparison(run, firstSeat),
+  ]);
+  const { processors, model, node } = run.hostingMachine ?? run.machine;
+  return `${figures}\n\nThis table is from ${processors} CPUs (${model}) and Node ${node}.`;
+}
+
+/** The table of two hosting processes, of which one is killed. */
+export function hostingFailover(run: Run): string {
+  const { checkout, firstCheckout, slowestCheckout, allBack, lost } = hostingFailoverFigures;
+  if (rowsOf(run, { what: lost }).length === 0)
+    return 'The stored run lacks this part. `npm run bench -- --only hosting-failover` measures it.';
+  const figures = table(head(run), [
+    ...comparison(run, checkout),
+    withGoal(run, 'from the kill to the first new checkout', firstCheckout),
+    withGoal(run, 'the slowest new checkout', slowestCheckout),
+    withGoal(run, 'from the kill until all holders are back', allBack),
+    ['holders that have lost their seats', figure(run, { what: lost }), '0'],
+  ]);
+  return `${figures}\n\n${originText(run.hostingFailoverOrigin ?? run)}`;
+}
+
+function head(run: Run): string[] {
+  const { customers, awake } = plans[run.plan].hosting;
+  return [`With ${shownNumber(customers)} customers, ${shownNumber(awake)} of them awake`, 'measured', 'goal'];
+}
+
+function withoutGoal(run: Run, name: string, what: string): string[] {
+  return [name, cell(rowOf(run, { of: 'hosting', what })), ''];
+}
+
+function withGoal(run: Run, name: string, what: string): string[] {
+  const row = rowOf(run, { what });
+  // JSON can't store the infinite time of a checkout that has failed.
+  if (!Number.isFinite(row.median)) throw new Error(`the run has no finite figure for "${what}"`);
+  return [name, cell(row), `at most ${shownNumber(row.goal ?? Number.NaN)} ${row.unit}`.trimEnd()];
+}
+
+function comparison(run: Run, [first, second, ratio]: readonly [string, string, string]): string[][] {
+  return [withoutGoal(run, first, first), withoutGoal(run, second, second), withGoal(run, ratio, ratio)];
+}
