@@ -4,7 +4,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { ed25519Scheme, hostBindingOf, keyIdOf, signLicense } from '@lic/core';
-import { errorCode, type Runtime } from '@lic/interfaces';
+import { errorCode, type Runtime, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { serveTriad } from '../../testing/served-triad.ts';
@@ -46,18 +46,19 @@ async function recordWith(names: readonly string[], issuedAtMs: number): Promise
 }
 
 /** An activated desktop in a new home, and a service on loopback that sells what the test says. */
-async function desktop() {
+async function desktop(logger = silentLogger) {
   const home = testDirectory();
   for (const name of ['HOME', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'APPDATA', 'LOCALAPPDATA']) vi.stubEnv(name, home);
   const spy = vi.spyOn(thisMachine, 'hostFacts').mockResolvedValue(facts);
   const service = { bought: ['compare'], paths: [] as unknown[] };
   const server = createServer((request, response) => {
     service.paths.push(request.url);
-    void recordWith(service.bought, service.paths.length).then((record) => response.end(JSON.stringify(record)));
+    if (request.url === '/v1/deactivate') response.end(JSON.stringify({ isReleased: true }));
+    else void recordWith(service.bought, service.paths.length).then((record) => response.end(JSON.stringify(record)));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const activation = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const client = createClient({ vendor, vendorKey, transports, activation, runtime: patient });
+  const client = createClient({ vendor, vendorKey, transports, activation, runtime: patient, logger });
   onTestFinished(async () => {
     await client.close();
     server.close();
@@ -72,6 +73,27 @@ async function desktop() {
   const use = (feature: string): Promise<string> => client.withLicense(feature, () => 'granted').catch(errorCode);
   return { client, service, directory, attempt, endPause, use };
 }
+
+test('an activated machine gets a seat without asking the service, and none once it is deactivated', async () => {
+  const { client, service, use } = await desktop();
+  expect(await use('compare')).toBe('granted');
+  expect(service.paths).toEqual(['/v1/activate']);
+  await client.deactivate();
+  expect(service.paths).toEqual(['/v1/activate', '/v1/deactivate']);
+  expect(await use('compare')).toBe('SERVERS_NOT_CONFIGURED');
+});
+
+test("a checkout that is cancelled on its way through the sources rejects with the signal's reason", async () => {
+  const debug = vi.fn();
+  const { client } = await desktop({ ...silentLogger, debug });
+  const cancel = new AbortController();
+  const reason = new Error('The user has closed the dialog.');
+  // The call's first check of the signal passes, and the cancellation follows at once.
+  vi.spyOn(cancel.signal, 'throwIfAborted').mockImplementationOnce(() => cancel.abort(reason));
+  await expect(client.checkout('compare', { signal: cancel.signal })).rejects.toBe(reason);
+  // The client replaces any error of a cancelled call, so only its log shows what the sources have thrown.
+  expect(debug).toHaveBeenCalledWith('checkout failed', expect.objectContaining({ reason: reason.message }));
+});
 
 test('a denial fetches a feature that was just bought, which ends the pause', async () => {
   const { service, attempt, endPause, use } = await desktop();
