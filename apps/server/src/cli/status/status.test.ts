@@ -162,3 +162,10 @@ it.each<Partial<ServerInReport>>([
 ])('raises the alarm if the only running server has %j', (server) => {
   expect(shownAlone(server)).toMatch(/^No quorum.*NO_QUORUM.*SERVER_LOST/s);
 });
+
+it('shows when a borrow expires', () => {
+  const seat = { feature: 'compare', version: '12.0', count: 1, user: 'ann', host: 'laptop' };
+  const times = { since: '2026-01-11T09:00:00.000Z', until: '2026-01-13T17:30:00.000Z' };
+  const text = shownFor([{}], { grants: [{ id: 'b12', state: 'borrowed', ...seat, ...times }] });
+  expect(text).toMatch(/^b12 .* borrowed until 2026-01-13 17:30 UTC$/m);
+});

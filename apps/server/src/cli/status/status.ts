@@ -113,43 +113,32 @@ export function showStatus(report: StatusReport, setting?: string): void {
   print('');
   printTable(
     ['GRANT', 'FEATURE', 'SEATS', 'USER', 'HOST', 'HELD FOR', 'STATE'],
-    report.grants.map(
-      ({
-        id,
-        feature,
-        count,
-        user,
-        host,
-        since,
-        state,
-        inGrace,
-        overdraft,
-        share,
-        takes,
-        relayedBy,
-        booked,
-        fromBooking,
-      }) => [
-        id,
-        feature,
-        String(count),
-        plain(user),
-        plain(host),
-        spanText(nowMs - Date.parse(since)),
-        [
-          ...(booked === undefined || state !== 'active' ? [state] : []),
-          ...(booked === undefined ? [] : [`booking of ${booked}`]),
-          ...(fromBooking === true ? ['from a booking'] : []),
-          ...(takes === undefined ? [] : [`takes ${takes.count} of ${takes.feature}`]),
-          ...(share === undefined ? [] : ['shared']),
-          ...(inGrace === true ? ['grace'] : []),
-          ...(overdraft === true ? ['overdraft'] : []),
-          ...(relayedBy === undefined ? [] : [`through ${plain(relayedBy)}`]),
-        ].join(', '),
-      ],
-    ),
+    report.grants.map((grant) => [
+      grant.id,
+      grant.feature,
+      String(grant.count),
+      plain(grant.user),
+      plain(grant.host),
+      spanText(nowMs - Date.parse(grant.since)),
+      grantStateText(grant),
+    ]),
   );
   if (report.grantsCut) print(style('dim', `… and more: only the first ${report.grants.length} are shown`));
+}
+
+function grantStateText(grant: StatusReport['grants'][number]): string {
+  const { state, until, inGrace, overdraft, share, takes, relayedBy, booked, fromBooking } = grant;
+  const first = state === 'borrowed' && until !== undefined ? `borrowed until ${momentText(until)}` : state;
+  return [
+    ...(booked === undefined || state !== 'active' ? [first] : []),
+    ...(booked === undefined ? [] : [`booking of ${booked}`]),
+    ...(fromBooking === true ? ['from a booking'] : []),
+    ...(takes === undefined ? [] : [`takes ${takes.count} of ${takes.feature}`]),
+    ...(share === undefined ? [] : ['shared']),
+    ...(inGrace === true ? ['grace'] : []),
+    ...(overdraft === true ? ['overdraft'] : []),
+    ...(relayedBy === undefined ? [] : [`through ${plain(relayedBy)}`]),
+  ].join(', ');
 }
 
 /** Earlier failovers are listed for this long, ms. */
