@@ -14,6 +14,8 @@ export interface InboxOwner {
   readonly isOpen: boolean;
   /** Handles a message. Returns a promise if the message is a request that stays in flight until that settles. */
   handle(message: Message): Promise<void> | undefined;
+  /** Whether a message is a heartbeat, which does not wait for the limits of requests in flight. */
+  isHeartbeat?(message: Message): boolean;
   /** Applies or releases backpressure. */
   setReading(on: boolean): void;
   /** All inboxes together are too large, and this one was emptied: the owner has to abort the connection. */
@@ -97,7 +99,8 @@ export class Inbox implements MessageSource {
   /** Handles a received message at once if the limits allow it, and queues it otherwise. */
   add(message: Message): void {
     const { scheduler } = this.#group;
-    if (this.#waiting === undefined && this.#mayHandle && scheduler.mayHandleNow(this)) {
+    const isNext = this.#waiting === undefined && this.#mayHandle && scheduler.mayHandleNow(this);
+    if (isNext || this.#mayOvertake(message)) {
       this.#handle(message);
       scheduler.handled();
       return;
@@ -181,6 +184,17 @@ export class Inbox implements MessageSource {
   end(): void {
     this.#state = 'ending';
     this.#endIfDone();
+  }
+
+  /**
+   * Requests stay in flight until the log has committed them. A heartbeat needs no commit, and its lease would run out
+   * behind them if the disks are slow. The rate limits and the time slice still apply to it.
+   */
+  #mayOvertake(message: Message): boolean {
+    if (!this.hasSession || this.#isPaused || this.#delay !== undefined) return false;
+    const { scheduler, policy } = this.#group;
+    const waitsForLog = scheduler.isFull || this.#inFlight >= policy.requestsPerConnection();
+    return waitsForLog && scheduler.hasTime(this.hasSession) && this.#owner.isHeartbeat?.(message) === true;
   }
 
   #endIfDone(): void {

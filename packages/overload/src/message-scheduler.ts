@@ -46,6 +46,11 @@ export class MessageScheduler {
     return sinceMs === undefined ? 0 : this.#clock.monotonic() - sinceMs;
   }
 
+  /** Whether the requests in flight of all clients have reached their limit. */
+  get isFull(): boolean {
+    return this.#inFlight >= limits.messages.inFlightMax;
+  }
+
   /** Whether a message that has just arrived may skip the queue. Afterwards call {@link MessageScheduler.handled}. */
   mayHandleNow({ hasSession }: Pick<MessageSource, 'hasSession'>): boolean {
     // A client with a session does not wait behind clients without one.
@@ -53,6 +58,16 @@ export class MessageScheduler {
       ? this.#sessionsQueued === 0
       : this.#queue.size === 0 && this.#acceptingSinceMs === undefined;
     return isFree && this.#hasCapacity(hasSession);
+  }
+
+  /** Whether the time slice allows another message. Time spent on other work refills the slice. */
+  hasTime(hasSession: boolean): boolean {
+    const { sliceMsMax, longSliceMsMax } = limits.messages;
+    const nowMs = this.#clock.monotonic();
+    this.#workedMs = Math.max(0, this.#workedMs - (nowMs - this.#measuredAtMs));
+    this.#measuredAtMs = nowMs;
+    const isLong = hasSession || this.#queue.size >= limits.storm.longSliceQueueMin;
+    return this.#workedMs < (isLong ? longSliceMsMax : sliceMsMax);
   }
 
   /** Counts the time that a message has taken. */
@@ -100,16 +115,9 @@ export class MessageScheduler {
     if (this.#queuedAtMs.delete(source) && source.hasSession) this.#sessionsQueued--;
   }
 
-  /**
-   * Whether the time slice and the in-flight limit allow another message. Time spent on other work refills the slice.
-   */
+  /** Whether the time slice and the in-flight limit allow another message. */
   #hasCapacity(hasSession = false): boolean {
-    const { sliceMsMax, longSliceMsMax, inFlightMax } = limits.messages;
-    const nowMs = this.#clock.monotonic();
-    this.#workedMs = Math.max(0, this.#workedMs - (nowMs - this.#measuredAtMs));
-    this.#measuredAtMs = nowMs;
-    const isLong = hasSession || this.#queue.size >= limits.storm.longSliceQueueMin;
-    return this.#workedMs < (isLong ? longSliceMsMax : sliceMsMax) && this.#inFlight < inFlightMax;
+    return this.hasTime(hasSession) && !this.isFull;
   }
 
   /** Whether a connection was accepted in this iteration, and accepting may still come first. */
@@ -125,7 +133,7 @@ export class MessageScheduler {
   }
 
   #scheduleIfNeeded(): void {
-    if (this.#queue.size > 0 && this.#inFlight < limits.messages.inFlightMax) this.#scheduleSlice();
+    if (this.#queue.size > 0 && !this.isFull) this.#scheduleSlice();
   }
 
   #scheduleSlice(): void {

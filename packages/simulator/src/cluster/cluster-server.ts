@@ -28,6 +28,8 @@ export interface ClusterServerParts {
   readonly raft: RaftOptions;
   /** Duration of a disk sync, ms, or a function that generates it. */
   readonly syncMs: number | (() => number);
+  /** The size of the log's files. Default: a few KiB, so that a run goes through many. */
+  readonly segmentBytes?: number | undefined;
   /** Default: servers need no CPU time. */
   readonly costs?: ServerCosts;
   /** Wraps a server's consensus, for example in a check. Default: nothing. */
@@ -93,7 +95,7 @@ export class ClusterServer {
     );
     const random = parts.world.random.fork(`disk of ${named.name}`);
     this.disk = new LogDisk(random);
-    this.#segmentBytes = random.pick(segmentBytes);
+    this.#segmentBytes = parts.segmentBytes ?? random.pick(segmentBytes);
     this.#named = named;
     this.#parts = parts;
   }

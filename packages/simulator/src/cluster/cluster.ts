@@ -44,6 +44,7 @@ export interface ClusterOptions
   /** The latency between hosts. Default 1 – 2 ms. */
   readonly latency?: Latency;
   readonly raft?: RaftOptions;
+  readonly segmentBytes?: ClusterServerParts['segmentBytes'];
   /** Wraps a server's consensus. */
   readonly wrapConsensus?: ClusterServerParts['wrapConsensus'];
 }
@@ -88,6 +89,7 @@ export class Cluster {
       isNew: options.isNew ?? true,
       raft: options.raft ?? {},
       syncMs,
+      segmentBytes: options.segmentBytes,
       ...(options.log === 'shared'
         ? { service: createMemoryConsensusService({ runtime: world.runtime('service') }) }
         : {}),

@@ -166,6 +166,20 @@ describe('requests in flight', () => {
     await world.run({ forMs: 1 });
     expect(test.messages).toHaveLength(20);
   });
+
+  it('are overtaken by a heartbeat, but not by a message that only looks like one', async () => {
+    const connection = await greeted();
+    test.answered = new Promise(() => {});
+    test.limits.clientLimits = { requestsPerConnection: 1 };
+    connection.receive(status(1));
+    await world.run({ forMs: 1 });
+    test.messages[0]!.link.beginSession();
+    connection.receive('{"t":"heartbeat","t":"status","id":2}');
+    connection.receive('{"t":"heartbeat"');
+    connection.receive(JSON.stringify({ t: 'heartbeat', session: 'a'.repeat(22), epoch: 1, number: 1 }));
+    await world.run({ forMs: 1 });
+    expect(test.messages.map(({ message }) => message.t)).toEqual(['status', 'heartbeat']);
+  });
 });
 
 describe('waiting messages of all clients', () => {

@@ -203,6 +203,17 @@ export class HubLink implements ClientLink, InboxOwner {
     this.#connection.setReading?.(on);
   }
 
+  isHeartbeat(frame: Frame): boolean {
+    // The search spares most other messages a second decoding.
+    if (typeof frame !== 'string' || !frame.includes('"heartbeat"')) return false;
+    try {
+      return decodeClientMessage(frame).t === 'heartbeat';
+    } catch {
+      // The message is refused when its turn comes.
+      return false;
+    }
+  }
+
   handle(frame: Frame): Promise<void> | undefined {
     if (typeof frame !== 'string')
       return this.#refuse('BAD_MESSAGE', 'A client sends JSON in text frames; this one was binary.', {});
