@@ -48,6 +48,11 @@ it('does not take a stopped leader for a running one while its next start waits 
   expect(code, text).toBe(0);
 });
 
+it('keeps seats when many requests meet batches of one entry and a slow disk', { timeout: 120_000 }, async () => {
+  const { text, code } = await simulate('--seed', 654403761, '--seconds', 30);
+  expect(code, text).toBe(0);
+});
+
 if (isLong)
   it('waits for a borrow that may not be returned while license time stands still', { timeout: 300_000 }, async () => {
     const { text, code } = await simulate('--seed', 2030667526, '--seconds', seconds);

@@ -49,13 +49,19 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
 }
 
 /**
- * Lengthens leases that can expire before their first heartbeat is answered, without any fault. A lease counts from the
- * checkout's sending (guarantee L1 Lease). The checkout takes a round trip to the leader, and two commits if the window
- * of appends is full. The heartbeat waits for a round, and takes two more round trips. Real leases last 10 s or more.
+ * The shortest lease that can't expire before its first heartbeat is answered, without any fault. A lease counts from
+ * the checkout's sending (guarantee L1 Lease). The checkout takes a round trip to the leader, and two commits if the
+ * window of appends is full. The heartbeat waits for a round, and takes two more round trips. Real leases last 10 s or
+ * more.
  */
-export function withUsableLeases({ latency, sync, timing }: Plan, features: readonly Feature[]): Feature[] {
+export function usableLeaseSecondsMin({ latency, sync, timing }: Plan): number {
   const roundTripMs = 2 * latency.maxMs;
-  const secondsMin = Math.ceil((5 * roundTripMs + 2 * sync.maxMs + timing.roundMs) / 1_000);
+  return Math.ceil((5 * roundTripMs + 2 * sync.maxMs + timing.roundMs) / 1_000);
+}
+
+/** Lengthens the leases that are shorter than {@link usableLeaseSecondsMin}. */
+export function withUsableLeases(plan: Plan, features: readonly Feature[]): Feature[] {
+  const secondsMin = usableLeaseSecondsMin(plan);
   return features.map((one) =>
     (one.leaseSeconds ?? secondsMin) < secondsMin ? { ...one, leaseSeconds: secondsMin } : one,
   );

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { commitsInTime } from './log-capacity.ts';
 import { generateSchedule, parseSchedule } from './schedule.ts';
 
 describe('a schedule', () => {
@@ -25,10 +26,17 @@ describe('a schedule', () => {
     expect(new Set(kinds.map((each) => [...each].sort().join())).size).toBeGreaterThan(30);
   });
 
-  it('gives tens of clients on slow disks a log that can commit within a lease', () => {
-    const plans = Array.from({ length: 300 }, (_, seed) => generateSchedule(seed, 1).plan);
-    const unbatched = plans.filter(({ raft }) => raft.inFlightMax !== undefined && raft.appendEntriesMax === 1);
-    expect(new Set(unbatched.map(({ raft }) => raft.appendsInFlightMax))).toEqual(new Set([8]));
+  it('has a log that commits within half of the shortest lease, so that `kept` applies to every seed', () => {
+    const schedules = Array.from({ length: 300 }, (_, seed) => generateSchedule(seed, 1));
+    const tooSlow = schedules.filter(({ plan, clients }) => !commitsInTime(plan, clients.length));
+    expect(tooSlow.map(({ seed }) => seed)).toEqual([]);
+  });
+
+  it('widens the window of two entries with which three clients on a slow disk lost a seat', () => {
+    const { plan, clients } = generateSchedule(654_403_761, 1);
+    const drawn = { ...plan, raft: { ...plan.raft, appendsInFlightMax: 2 } };
+    expect(commitsInTime(drawn, clients.length)).toBe(false);
+    expect(plan.raft).toMatchObject({ appendEntriesMax: 1, appendsInFlightMax: 8 });
   });
 
   it('has tens of clients on slow disks with the limits of a real server', () => {
@@ -41,7 +49,7 @@ describe('a schedule', () => {
   it('counts jobs and consumers as load on a slow disk', () => {
     const { clients, plan } = generateSchedule(3_578_392_636, 1);
     expect([clients.length, plan.jobs, plan.consumers]).toEqual([5, 2, 3]);
-    expect(plan.raft).toMatchObject({ appendEntriesMax: 1, appendsInFlightMax: 8 });
+    expect(plan.raft).toMatchObject({ appendEntriesMax: 2, appendsInFlightMax: 8 });
   });
 
   it('has leases of one second only where a checkout and its first heartbeat fit into them', () => {

@@ -1,6 +1,7 @@
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import * as z from 'zod';
 import { accountActions, actionKinds, faultKinds } from '../faults/fault-kinds.ts';
+import { withSufficientLog } from './log-capacity.ts';
 import { generateHabits, generatePlan, type Plan, pickMs, planSchema, type RangeMs } from './plan.ts';
 import { withRegions } from './round-trips.ts';
 
@@ -57,21 +58,11 @@ const firstAccountActionId = 2_000_000;
  */
 const longReturnShare = 0.3;
 
-/**
- * Clients count as many if one entry for each of them takes longer than `manyClientsMsMin`. A server then reports that
- * it is busy from `busyFrom` entries on.
- */
-const manyClientsMin = 6;
-const manyClientsMsMin = 400;
+/** With more clients than this, and tiny batches, servers answer `BUSY` from `busyFrom` commands in flight on. */
+const fewClientsMax = 6;
 const busyFrom = 20;
 /** The most entries of a batch that counts as tiny. */
 const tinyBatchMax = 5;
-/** The latency from which a link or a disk counts as slow. */
-const slowMsMin = 20;
-/** The longest pause of clients that count as eager. */
-const eagerMsMax = 200;
-/** The minimum number of appends in flight over slow links. */
-const inFlight = 8;
 
 /** Generates the schedule of a seed. */
 export function generateSchedule(seed: number, seconds: number): Schedule {
@@ -79,7 +70,7 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   const profile = generateHabits(random.fork('habits'));
   const forReturn = random.fork('return');
   const plan = {
-    ...withBounds(withRegions(generatePlan(random.fork('plan')), random.fork('regions')), profile.clients),
+    ...withEarlyBusy(withRegions(generatePlan(random.fork('plan')), random.fork('regions')), profile.clients),
     ...(forReturn.chance(longReturnShare)
       ? { returnMsOfClient: Math.ceil(forReturn.between(600, 2_000) / profile.clients) }
       : {}),
@@ -89,11 +80,12 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   const forAccounts = random.fork('accounts');
   const hasAccounts = forAccounts.chance(accountsShare);
   const forActions = random.fork('deeds');
+  // Syncs should meet bookings.
+  const jobs = hasAccounts ? Math.max(1, plan.jobs) : plan.jobs;
   return {
     seed,
     seconds,
-    // Syncs should meet bookings.
-    plan: hasAccounts ? { ...plan, jobs: Math.max(1, plan.jobs) } : plan,
+    plan: withSufficientLog({ ...plan, jobs }, profile.clients),
     clients: Array.from({ length: profile.clients }, (_, at) => at + 1),
     faults: timesUntil(seconds, faults.length === 0 ? undefined : faultEvery, random.fork('fault times')).map(
       (atMs, at) => ({
@@ -120,35 +112,11 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
   };
 }
 
-/**
- * Keeps the tiny batches and windows that provoke rare interleavings from starving the workload. No server has them:
- * `lic` has no key for these limits of `raft()`. A log that batches as a server's does is never adapted, whatever its
- * disks, links and load.
- *
- * With tiny batches, slow disks and links can't keep up with tens of clients, so servers report early that they are
- * busy. One entry in flight allows only a dozen commands a second there, and commands would wait for longer than the
- * shortest lease, so the window is widened.
- */
-function withBounds(plan: Plan, clients: number): Plan {
-  const { latency, sync, raft, think } = plan;
-  if ((raft.appendEntriesMax ?? Number.POSITIVE_INFINITY) > tinyBatchMax) return plan;
-  // An entry takes a mean round trip and a sync.
-  const entryMs = latency.minMs + latency.maxMs + sync.maxMs;
-  const hasManyClients = clients > manyClientsMin && clients * entryMs > manyClientsMsMin;
-  const isDiskBound = sync.maxMs > slowMsMin && raft.appendsInFlightMax === 1 && think.maxMs <= eagerMsMax;
-  const isCrowded = sync.maxMs > slowMsMin && clients + plan.jobs + plan.consumers > manyClientsMin;
-  const isHampered =
-    (latency.maxMs > slowMsMin || isDiskBound || hasManyClients || isCrowded) &&
-    raft.appendEntriesMax === 1 &&
-    (raft.appendsInFlightMax ?? inFlight) < inFlight;
-  return {
-    ...plan,
-    raft: {
-      ...raft,
-      ...(hasManyClients ? { inFlightMax: busyFrom } : {}),
-      ...(isHampered ? { appendsInFlightMax: inFlight } : {}),
-    },
-  };
+/** Lets some runs reach the refusals of a busy server, for which a real server needs 65 536 commands in flight. */
+function withEarlyBusy(plan: Plan, clients: number): Plan {
+  const { appendEntriesMax = Infinity } = plan.raft;
+  if (clients <= fewClientsMax || appendEntriesMax > tinyBatchMax) return plan;
+  return { ...plan, raft: { ...plan.raft, inFlightMax: busyFrom } };
 }
 
 /** In some runs one machine is exchanged for another. */
