@@ -30,7 +30,7 @@ export function withSufficientLog(plan: Plan, clients: number): Plan {
   const { appendEntriesMax = Infinity, appendsInFlightMax = appendsInFlightOfServer } = plan.raft;
   const takesAllAtOnce = appendEntriesMax * appendsInFlightMax >= openCommandsMax(plan, clients);
   if (takesAllAtOnce || commitsInTime(plan, clients)) return plan;
-  const wider =
+  const wider: Plan['raft'] =
     appendsInFlightMax < appendsInFlightOfServer
       ? { appendsInFlightMax: 2 * appendsInFlightMax }
       : { appendEntriesMax: 2 * appendEntriesMax };
