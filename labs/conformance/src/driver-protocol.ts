@@ -107,7 +107,8 @@ const activationSchema = z.object({
   paidUntilMs: optional(z.number()),
   fileEndsAtMs: optional(z.number()),
   isRunningOut: z.boolean(),
-  isHosted: optional(z.boolean()),
+  // A client may leave the field out for a desktop, as JavaScript and all releases up to 0.6.0 do.
+  isHosted: optional(z.boolean()).transform((isHosted) => isHosted === true),
   problem: optional(z.string()),
 });
 
