@@ -35,13 +35,4 @@ static inline void write_hosted_record(char text[SENTENCE_SIZE], int port, int i
               issued_ms, port, port);
 }
 
-/** An empty value removes the key. */
-static inline void set_key_variable(const char *value) {
-#ifdef _WIN32
-  CHECK(_putenv_s("ACME_LICENSE_KEY", value) == 0);
-#else
-  CHECK(setenv("ACME_LICENSE_KEY", value, 1) == 0);
-#endif
-}
-
 #endif

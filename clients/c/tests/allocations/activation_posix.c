@@ -76,7 +76,7 @@ int main(int argc, char **argv) {
   fail_each(step);
   write_hosted_record(hosted_record, closed_port(), 1);
   // Each checkout then asks both kinds of key.
-  set_key_variable("KEY");
+  CHECK(setenv("ACME_LICENSE_KEY", "KEY", 1) == 0);
   fail_each(step);
   return EXIT_SUCCESS;
 }

@@ -39,6 +39,9 @@ lic_client *open_local(lic_options options);
 /** The file that LIC_TRIAL names. The caller frees it. */
 struct buffer read_trial(void);
 
+/** Sets ACME_LICENSE_KEY. An empty value removes the key. */
+void set_key_variable(const char *value);
+
 void test_system(void);
 
 /** LIC_TRIAL names tests/trial.lic, and the setting is empty. */
