@@ -29,7 +29,8 @@ const answers: Readonly<Record<string, RegExp>> = {
   uninstall: /install.html#debian/,
   'email notifications': /monitoring.html#alerts/,
   'pay per use': /licenses.html#metered/,
-  'ssl certificate': /configuration.html#tls|setup.html#switching-to-tls|office-service.html#https/,
+  'ssl certificate':
+    /configuration.html#tls|setup.html#switching-to-tls|office-service.html#https|hosting.html#the-certificate/,
   'prevent piracy': /vendor\/security|what-a-pirate/,
   'air-gapped network': /setup.html#without-a-way|sales.html#offline/,
   'migrate from flexlm': /from-flexnet/,
