@@ -98,7 +98,7 @@ export class MoveDesk {
       if (open !== undefined && (await this.#moves.mayBeSigned(sale, open))) throw lostInRestore();
       return this.#moves.callOff(sale, 'customer');
     }, customer);
-    if (!wasMoving) return { wasMoving, message: 'No move is under way. The seats stay hosted.' };
+    if (!wasMoving) return { wasMoving, message: 'No move is pending. The seats stay hosted.' };
     this.#context.logger.info('a move is called off by the customer', { customer });
     return { wasMoving, message: 'The move is called off. The seats stay hosted.' };
   }
