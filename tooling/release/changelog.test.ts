@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { manifestOf } from '../packages.mjs';
+import { clientDirectories, manifestOf, packageDirectories } from '../packages.mjs';
 import { root } from '../process.mjs';
-import { changelogFile, hasEntryFor, parseChangeset, withVersion } from './changelog.mjs';
+import { changelogFile, hasEntryFor, parseChangeset, pendingChanges, withVersion } from './changelog.mjs';
 
 const parts = ['@lic/server', '@lic/client-c', '@lic/client-cpp', '@lic/core'];
 const [preface, earlier] = ['# Changelog\n\nAll parts.\n\n', '## 0.1.0\n\nSeats.\n'];
@@ -65,4 +65,12 @@ test.for(['core', 'client-cpp', 'server client-c core', 'server client-c client-
 
 test('the changelog begins with the current version', () => {
   expect(/^## (.+)/m.exec(readFileSync(changelogFile, 'utf8'))?.[1]).toBe(manifestOf(root).version);
+});
+
+test('each changeset names only packages that exist, or else it would stop `npm run bump`', () => {
+  const names = [...packageDirectories(), ...clientDirectories()].map((directory) => manifestOf(directory).name);
+  const unknown = pendingChanges().flatMap(({ file, packages }) =>
+    packages.filter((name) => !names.includes(name)).map((name) => `${file}: ${name}`),
+  );
+  expect(unknown).toEqual([]);
 });
