@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { keyIdOf, type License, verifyLicenses } from '@lic/core';
 import { hourMs, silentLogger } from '@lic/interfaces';
+import { PostgresStore } from '@lic/office-postgres';
 import { runtime } from '@lic/runtime';
 import { openOffice } from '@lic/server/src/cli/office/open-office.ts';
 import { lic, type Printed } from '@lic/server/src/testing/printed.ts';
@@ -48,6 +49,9 @@ export class ServedSample {
     const read = (name: string): Promise<string> => readFile(copy.at(name), 'utf8');
     const answers: ShopAnswers = JSON.parse(await read('answers.json'));
     vi.setSystemTime(answers.atMs + hourMs / 2);
+    // A database's real clock would be past the sample's paid periods, and it decides how many places a sale has.
+    const databaseClock = vi.spyOn(PostgresStore.prototype, 'sharedTimeMs').mockImplementation(async () => Date.now());
+    onTestFinished(() => databaseClock.mockRestore());
     vi.stubEnv('LIC_OFFICE_SECRET', copy.at('office.secret'));
 
     const place = database ?? copy.at('office');
