@@ -68,9 +68,15 @@ async function hashOf(sources: readonly string[]): Promise<string> {
 
 /** The lock is a file with the id of its owner, so that a killed build blocks nobody. */
 function tryLock(lock: string): boolean {
-  const owner = existsSync(lock) ? Number(readFileSync(lock, 'utf8')) : 0;
-  if (owner > 0 && !isAlive(owner)) rmSync(lock);
-  if (existsSync(lock)) return false;
-  writeFileSync(lock, String(process.pid), { flag: 'wx' });
-  return true;
+  try {
+    const owner = existsSync(lock) ? Number(readFileSync(lock, 'utf8')) : 0;
+    if (owner > 0 && !isAlive(owner)) rmSync(lock);
+    writeFileSync(lock, String(process.pid), { flag: 'wx' });
+    return true;
+  } catch (error) {
+    // Another process holds the lock, or has removed it between two of these calls.
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'EEXIST' || code === 'ENOENT') return false;
+    throw error;
+  }
 }
