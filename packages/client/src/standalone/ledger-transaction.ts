@@ -167,11 +167,25 @@ export class LedgerTransaction {
     return reply;
   }
 
-  #takeAgain({ feature, version, count }: GrantView): GrantView | 'expired' | 'reclaimed' {
+  #takeAgain(view: GrantView): GrantView | 'expired' | 'reclaimed' {
+    const { feature, version, count } = view;
     const request = { kind: 'checkout', feature, version, count, releasedAt } as const;
-    // As long as the holder was in the store, the other clients have left room for it.
-    const reply = this.#holders.has(this.#opener.id) ? this.#run(request, this.#opener) : this.request(request);
+    const holder = this.#holders.get(this.#opener.id);
+    const reply = holder === undefined ? this.request(request) : this.#takeAsHolder(request, holder, poolOf(view));
     return grantsIn(reply)[0] ?? (reply.kind === 'denied' && reply.denial.code === 'EXPIRED' ? 'expired' : 'reclaimed');
+  }
+
+  /** Takes a seat again for an opener whose holder is still in the store. */
+  #takeAsHolder(request: SeatRequest, holder: Holder, seats: SeatsTaken): LedgerReply {
+    // As long as the holder was in the store, the other clients have left room for it.
+    const reply = this.#run(request, this.#opener);
+    const isFull = reply.kind === 'denied' && reply.denial.code === 'NO_SEATS';
+    const isListed = this.#seatsOutsideLedger(this.#opener.id, holder).some((one) => areSameSeats(one, seats));
+    if (!isFull || !isListed) return reply;
+    // The holder comes from this process's memory, so the others could not see it, and have filled the pool. All keep
+    // their seats, but the ledger can't hold that many. The other holders stay, and take their grants again in turn.
+    for (const id of this.#holders.keys()) if (id !== this.#opener.id) this.#endGrants(id);
+    return this.#run(request, this.#opener);
   }
 
   #grants(id: string): readonly GrantView[] {

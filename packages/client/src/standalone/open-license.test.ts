@@ -209,6 +209,22 @@ describe('without a usable store', () => {
     expect(await codeOf((await start(0, { store: { ...store } })).checkout('compare'))).toBe('NO_SEATS');
   });
 
+  test('held seats stay, although another process has filled the pool meanwhile', async () => {
+    const { start, pass, store } = await machineWith({});
+    // Each store object stands for a process, since its clients share their records in memory.
+    const inProcess = (id: string) => ({ ...store, machine: { ...thisMachine, processId: () => id } });
+    const first = await start(0, { store: inProcess('first') });
+    const second = await start(0, { store: inProcess('second') });
+    store.before = fullDisk;
+    const unseen = await first.checkout('compare');
+    store.before = () => {};
+    const stored = await second.checkout('compare');
+    await pass(2 * stored.leaseMs);
+    expect([unseen.holds, stored.holds]).toEqual([true, true]);
+    await stored.checkin();
+    expect(await codeOf(second.checkout('compare'))).toBe('NO_SEATS');
+  });
+
   test('disposing of grants and closing take about two seconds in all', async () => {
     const { start, pass, store } = await machineWith({ count: 3 });
     const license = await start();
@@ -264,6 +280,18 @@ describe('processes that share a store', () => {
     stopped.runtime.resume();
     await pass(grant.leaseMs);
     expect(grant.ended).toEqual({ code: 'reclaimed' });
+  });
+
+  test("take a sleeper's seat for good, although it keeps another with a longer lease", async () => {
+    const { start, pass } = await machineWith({}, { name: 'merge', leaseSeconds: 3_600 });
+    const sleeper = await start();
+    const grants = [await sleeper.checkout('compare'), await sleeper.checkout('merge')];
+    sleeper.runtime.pause();
+    await pass(600_000);
+    grants.push(await (await start()).checkout('compare'));
+    sleeper.runtime.resume();
+    await pass(60_000);
+    expect(grants.map(({ holds }) => holds)).toEqual([false, true, true]);
   });
 
   test.each([
