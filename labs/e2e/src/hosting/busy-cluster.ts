@@ -62,16 +62,20 @@ export class BusyCluster implements AsyncDisposable {
     await this.expectService();
   }
 
+  /** Checks that the servers see their users' addresses, and not the balancers'. Call it before the first turn. */
+  async expectOwnAddresses(): Promise<void> {
+    const copy = await this.#copy('first-copy');
+    await Promise.all(this.teams.map((team) => team.expectOwnAddress(copy)));
+  }
+
   /** Ends all work, and checks each customer's record in a backup. */
   async expectWholeRecords(): Promise<void> {
-    const { processes, vendor, data } = this.cluster;
+    const { processes } = this.cluster;
     await Promise.all(this.teams.map((team) => team.leave()));
     // A server writes the end of its usage record when it stops.
     for (const { child } of processes.filter((process) => process.child.isRunning))
       expect(await child.stop('SIGTERM')).toBe(0);
-    const copy = vendor.directory.at('copy');
-    const { code, stdout, stderr } = await runLic(['hosting', 'copy', data, copy]);
-    expect(code, stdout + stderr).toBe(0);
+    const copy = await this.#copy('last-copy');
     await Promise.all(this.teams.map((team) => team.expectWholeRecord(copy)));
     expect(this.teams.flatMap(({ violations }) => violations)).toEqual([]);
   }
@@ -79,5 +83,14 @@ export class BusyCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.teams.map((team) => team[Symbol.asyncDispose]()));
     await this.cluster[Symbol.asyncDispose]();
+  }
+
+  /** Copies the database into a new directory, and resolves to its path. */
+  async #copy(name: string): Promise<string> {
+    const { vendor, data } = this.cluster;
+    const copy = vendor.directory.at(name);
+    const { code, stdout, stderr } = await runLic(['hosting', 'copy', data, copy]);
+    expect(code, stdout + stderr).toBe(0);
+    return copy;
   }
 }

@@ -22,6 +22,7 @@ it('seats and queues outlast a process, the primary and a balancer', { timeout: 
   expect(wakeUps).not.toContain(0);
   expect(wakeUps.reduce((sum, count) => sum + count)).toBe(busy.teams.length);
   expect(await busy.metric('lic_hosting_sessions')).toEqual(wakeUps.map((count) => count * usersPerTeam));
+  await busy.expectOwnAddresses();
   await busy.expectService();
 
   await process.child.stop('SIGKILL');

@@ -68,6 +68,7 @@ describe.skipIf(whyNoHostingCluster !== undefined)('a hosting cluster (needs pos
       await using busy = await BusyCluster.start({ balancing });
       while (busy.teams.length < 4) await busy.addTeam();
       if (balancing === 'standby') expect(await busy.metric('lic_hosting_awake_customers')).toEqual([4, 0]);
+      await busy.expectOwnAddresses();
 
       const done: string[] = [];
       for (const [name, fault] of planOf(random)) {

@@ -123,12 +123,15 @@ export class HostedTeam implements AsyncDisposable {
     expect(this.#holders.filter(({ grant }) => grant.holds)).toHaveLength(seats);
   }
 
-  /** Checks the log and the usage record in a copy of the database, which was made after all users had left. */
-  async expectWholeRecord(copy: string): Promise<void> {
-    const folder = join(copy, 'customers', this.label.slice(0, 2), this.label);
-    expect(await readFile(join(folder, 'log'), 'latin1'), 'the address of the PROXY header').toContain(ownAddress);
+  /** Checks the log in a copy of the database. A snapshot has the first user's address only while it holds its seat. */
+  async expectOwnAddress(copy: string): Promise<void> {
+    const log = await readFile(join(this.#directoryIn(copy), 'log'), 'latin1');
+    expect(log.includes(ownAddress), 'the log has the address of the PROXY header').toBe(true);
+  }
 
-    const usage = join(folder, 'usage');
+  /** Checks the usage record in a copy of the database, which was made after all users had left. */
+  async expectWholeRecord(copy: string): Promise<void> {
+    const usage = join(this.#directoryIn(copy), 'usage');
     const lines = await linesIn(usage);
     const verified = await runLic([
       'report',
@@ -162,6 +165,10 @@ export class HostedTeam implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#leaving.abort();
     await Promise.all(this.#clients.map((client) => client.close()));
+  }
+
+  #directoryIn(copy: string): string {
+    return join(copy, 'customers', this.label.slice(0, 2), this.label);
   }
 
   async #enqueue(client: Client): Promise<void> {
