@@ -25,7 +25,7 @@ async function restore({ cluster, first, second }: Pair, backup: HostingCluster[
 }
 
 describe('a balancer that spreads a customer', () => {
-  it('causes at most one takeover in 10 s, and the alarm that names it', () =>
+  it('causes a limited rate of takeovers, and the alarm that names it', () =>
     onPair(async ({ cluster, first, second, customer, holder }) => {
       await holder(customer);
       cluster.checker.promised = 'count';

@@ -25,6 +25,17 @@ describe('hosting processes on one database', () => {
       expect(eve.holds).toBe(true);
     }));
 
+  it('serve a customer within the default wait when its process returns right after a takeover', () =>
+    onPair(async ({ cluster, first, customer, holder }) => {
+      await (await holder(customer)).leave();
+      await first.stop();
+      await (await holder(customer)).leave();
+      await first.start();
+      await cluster.within(2_000, () => cluster.balancers.route(customer.label) === first);
+      expect(await cluster.addUser(customer).checkout()).toBe('granted');
+      expect(takeoversOf(cluster, customer)).toBe(3);
+    }));
+
   it('fail the health check without the database, and pass it again afterwards', () =>
     onPair(async ({ cluster, first, second }) => {
       cluster.database.cutOff(first.runtime, 10_000);

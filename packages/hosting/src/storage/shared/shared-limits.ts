@@ -11,8 +11,12 @@ export const sharedLimits = {
   giveUpAfterMs: 20_000,
   /** An owner that has written within this time counts as alive. */
   aliveMs: 3_000,
-  /** The shortest time for which a process that is alive keeps a customer. */
-  takeoverGapMs: 10_000,
+  /**
+   * The shortest time for which a process that is alive keeps a customer. It outlasts the second in which two balancers
+   * may disagree. It is well below a client's default wait of 10 s, because a process that has just restarted gets its
+   * customers' clients back, and must refuse them for this long.
+   */
+  takeoverGapMs: 3_000,
   /** So many takeovers from processes that were alive, each within `spreadWithinMs` of the last, raise the alarm. */
   spreadContests: 3,
   spreadWithinMs: 600_000,
