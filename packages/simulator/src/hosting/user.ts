@@ -66,6 +66,7 @@ export class User {
       // Until a server opens for checkouts, a new request has no place yet, and every client reports the first.
       const onQueued: CheckoutOptions['onQueued'] = ({ position, opensInMs }) => {
         if (opensInMs === undefined) this.#moveTo(position);
+        else this.#losePlace();
       };
       this.grant = await this.client.checkout(feature, queues ? { wait: dayMs, onQueued } : {});
     } catch (error) {
@@ -92,6 +93,11 @@ export class User {
     if (this.position !== undefined && position > this.position)
       this.#setBack(`has fallen from place ${this.position} to ${position}`);
     this.position = position;
+  }
+
+  #losePlace(): void {
+    if (this.position !== undefined) this.#setBack('has lost its place in the queue, and waits for checkouts to open');
+    this.position = undefined;
   }
 
   #leaveQueue(code: string): void {
