@@ -16,6 +16,8 @@ import { anyAddOn, anyFirstSale, anyRenewal, anyUpdate, type Habits } from './wi
 const serverNames = ['primary', 'secondary-1', 'secondary-2'];
 /** The days from an end until its renewal; negative if that is early. */
 const delays = [-200, -60, -30, -10, 0, 60, 200, 450];
+/** The most licenses that a new license of an add-on with its own dates may supersede. */
+const addOnIdsMax = 95;
 
 /** One customer's random orders, month by month. */
 export class Customer {
@@ -124,13 +126,21 @@ export class Customer {
     try {
       await account.sell(anyAddOn(account.occasion(), { ...this.#habits, products }));
     } catch (error) {
-      // Named seats are signed anew for each end date, so add-ons that have ended still take up ids.
-      const named = account.files.sent.flatMap(({ sold }) => sold.lines.filter((line) => termsOf(line)[0]?.named));
-      const others = [...account.sold.lines, ...named].filter(({ term }) => typeof term === 'number');
-      if (!errorMessage(error).includes('the common end date') || new Set(others.map((one) => one.reference)).size < 20)
-        throw error;
+      if (!errorMessage(error).includes('the common end date') || !this.#isNearLimitsOfFile()) throw error;
       await account.sell(this.#commonAddOn(products));
     }
+  }
+
+  /** Whether the customer can have reached a limit of "The licenses of a file" in docs/reference/vendor-office.md. */
+  #isNearLimitsOfFile(): boolean {
+    const { files, sold } = this.#account;
+    // Named seats are signed anew for each end date, so add-ons that have ended still take up ids.
+    const named = files.sent.flatMap((file) => file.sold.lines.filter((line) => termsOf(line)[0]?.named));
+    const dated = [...sold.lines, ...named].filter(({ term }) => typeof term === 'number');
+    // After a reduction, rented seats may inherit the ids of many permanent licenses, which never expire.
+    const rented = files.sent.at(-1)!.licenses.filter(({ last }) => last < Infinity);
+    const hasFullList = rented.some(({ supersedes }) => supersedes.size >= addOnIdsMax);
+    return hasFullList || new Set(dated.map((one) => one.reference)).size >= 20;
   }
 
   /** A triad exchanges one server at a time, so the customer loads the file at once. Another rehost may follow. */
