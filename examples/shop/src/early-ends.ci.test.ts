@@ -181,6 +181,28 @@ it.each([
   expect(await shop.on('2031-02-01')).toEqual([{ compare: 1, studio: 0, desktops: 10 }]);
 });
 
+it("keeps a cancelled subscriber's paid year if an invoice of 0.6.0 for the year before is refunded", async () => {
+  await using shop = await openShop({ mayReduce: true });
+  await shop.postUndated('in_1', { products: { studio: 5 }, from: '2031-01-15', until: '2032-01-15' });
+  shop.shop.links.set('in_1', 'sub_1');
+  vi.setSystemTime(yearEnd);
+  await shop.pay('in_2', 'subscription_cycle', line(floating, 5, between(yearEnd, '2033-01-15T10:00Z')));
+  vi.setSystemTime('2032-02-01');
+  await shop.cancel();
+  await shop.creditPart('in_1');
+  expect(await shop.seats('2032-06-01')).toEqual([5]);
+});
+
+it('refunds an invoice of 0.6.0 whose credit note has overtaken its repeat', async () => {
+  await using shop = await openShop({ mayReduce: true });
+  await shop.postUndated('in_1', { products: { studio: 5 }, from: '2031-01-15', until: '2032-01-15' });
+  shop.shop.links.set('in_1', 'sub_1');
+  const charged = line(floating, 5, year);
+  await shop.creditPart('in_1', charged.amount);
+  await shop.pay('in_1', 'subscription_create', charged);
+  expect(await shop.seats('2031-06-01')).toEqual([0]);
+});
+
 it('takes the repeats of invoices that 0.6.0 has recorded or left waiting for the same orders', async () => {
   await using shop = await openShop();
   const old = { type: 'subscription', customer: 'sub_1', until: '2032-01-15', licensee: 'Example Ltd' } as const;

@@ -12,6 +12,8 @@ interface Kinds {
   readonly credits: Readonly<Record<string, number>>;
   /** Of a subscription: when each of its invoices was last refunded in part. */
   readonly refunds: Readonly<Record<string, number>>;
+  /** Of a subscription: the start of the earliest renewal that this webhook has seen. */
+  readonly renewed: number;
   /** Of a subscription: when it has ended. */
   readonly ended: number;
   /** Of a dispute: the outcomes that it has had. */

@@ -44,9 +44,16 @@ export async function onCreditNote(creditNote: CreditNote, context: Context): Pr
   if (paid === undefined) return `${creditNote.id} credits no known subscription.`;
   const credits = { ...noted(links, 'credits', paid.invoice), [creditNote.id]: creditNote.total };
   note(links, 'credits', paid.invoice, credits);
+  return (await refundIfCredited(paid, context)) ?? (await refundPart(paid, creditNote.created, context));
+}
+
+/** Takes an invoice's period back if its credit notes add up to its total. Either may have become known first. */
+export async function refundIfCredited(paid: Paid, context: Context): Promise<string | undefined> {
+  const credits = noted(context.links, 'credits', paid.invoice);
+  const terms = noted(context.links, 'terms', paid.invoice);
+  if (credits === undefined || terms === undefined) return undefined;
   const credited = Object.values(credits).reduce((sum, total) => sum + total, 0);
-  const isWhole = credited >= (noted(links, 'terms', paid.invoice)?.total ?? Infinity);
-  return await (isWhole ? refundAll(paid, context) : refundPart(paid, creditNote.created, context));
+  return credited >= terms.total ? await refundAll(paid, context) : undefined;
 }
 
 /** Handles `charge.dispute.closed`. A dispute that you have lost is a refund, until the bank changes its mind. */
@@ -102,8 +109,8 @@ async function endIfRefunded(customer: string, { links, office }: Context): Prom
   if (endedAt === undefined) return undefined;
   const isRefunded = Object.entries(noted(links, 'refunds', customer) ?? {}).some(([invoice, refundedAt]) => {
     const isGoodwill = refundedAt < endedAt - refundLeadSecondsMax;
-    // An earlier version of this webhook has noted no terms.
-    const paidUntil = noted(links, 'terms', invoice)?.end ?? Infinity;
+    // An earlier version of this webhook has noted no terms. The periods of its invoices end with the next renewal.
+    const paidUntil = noted(links, 'terms', invoice)?.end ?? noted(links, 'renewed', customer) ?? Infinity;
     return !isGoodwill && paidUntil > endedAt;
   });
   if (!isRefunded) return undefined;

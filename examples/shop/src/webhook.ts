@@ -1,8 +1,8 @@
 import Stripe from 'stripe';
 import { creditedEndOf, type Invoice, idOf, orderOf } from './invoice-order.ts';
-import { type Links, note } from './notes.ts';
+import { type Links, note, noted } from './notes.ts';
 import { type AdminAccess, type OfficeAccess, post, type SubscriptionOrder } from './orders.ts';
-import { onCancellation, onCreditNote, onDispute, onRefund } from './refunds.ts';
+import { onCancellation, onCreditNote, onDispute, onRefund, refundIfCredited } from './refunds.ts';
 
 /** What the webhook needs. */
 export interface Shop {
@@ -45,17 +45,27 @@ async function handle(event: Stripe.Event, shop: Shop): Promise<string> {
 async function onInvoice(invoice: Invoice, shop: Shop): Promise<string> {
   const order = orderOf(invoice);
   const end = creditedEndOf(invoice);
-  const periodEnd = Math.max(
-    0,
-    ...invoice.lines.data.filter(({ amount }) => amount >= 0).map(({ period }) => period.end),
-  );
-  note(shop.links, 'terms', invoice.id, { total: invoice.total, end: periodEnd });
-  shop.links.set(invoice.id, order?.customer ?? '');
+  noteInvoice(invoice, order?.customer, shop.links);
 
   const outcomes: string[] = [];
-  if (order !== undefined) outcomes.push(await payPeriod(order, shop));
+  if (order !== undefined) {
+    outcomes.push(await payPeriod(order, shop));
+    const refund = await refundIfCredited({ invoice: invoice.id, customer: order.customer }, shop);
+    if (refund !== undefined) outcomes.push(refund);
+  }
   if (end !== undefined) outcomes.push(`The end of the credited time is ${(await post(end, shop.office)).state}.`);
   return outcomes.length === 0 ? 'The invoice pays for no subscription.' : outcomes.join(' ');
+}
+
+/** Notes what a later refund has to know of an invoice. `customer` is undefined if it pays for no subscription. */
+function noteInvoice(invoice: Invoice, customer: string | undefined, links: Links): void {
+  const periods = invoice.lines.data.filter(({ amount }) => amount >= 0).map(({ period }) => period);
+  note(links, 'terms', invoice.id, { total: invoice.total, end: Math.max(0, ...periods.map(({ end }) => end)) });
+  links.set(invoice.id, customer ?? '');
+  if (customer === undefined || invoice.billing_reason !== 'subscription_cycle') return;
+  // A renewal may also bill changes of the period before it, which start earlier.
+  const renewedAt = Math.max(...periods.map(({ start }) => start));
+  note(links, 'renewed', customer, Math.min(renewedAt, noted(links, 'renewed', customer) ?? Infinity));
 }
 
 async function payPeriod(order: SubscriptionOrder, shop: Shop): Promise<string> {
