@@ -92,6 +92,9 @@ export class Subscriber {
       ? isOldItem && !this.#mayHaveItems
       : !this.isOnDesktops || others.length === 0;
     const mayAdd = this.#mayHaveItems && (this.isFromOldShop ? this.#itemCount === 1 : items.length < 2);
+    const hasHadOtherPlan = billing.bills.some(({ charged }) =>
+      charged.some(({ product }) => product === otherPlan.product),
+    );
     return [
       { name: 'buys more', isPossible: true, run: () => billing.change(resized(more)) },
       {
@@ -109,7 +112,14 @@ export class Subscriber {
         ...(otherPlan.product === 'compare' && { mayReduce: true }),
         run: () => billing.change([...others, otherPlan]),
       },
-      { name: 'adds an item', isPossible: mayAdd, run: () => billing.change([...items, this.#itemBeside(chosen)]) },
+      {
+        name: 'adds an item',
+        isPossible: mayAdd,
+        // If this invoice overtakes that of the changed plan, two items have one product, and their desktops add up.
+        // The late invoice then takes desktops away, which no order may do without a clerk.
+        ...(this.isOnDesktops && hasHadOtherPlan && { mayReduce: true }),
+        run: () => billing.change([...items, this.#itemBeside(chosen)]),
+      },
       { name: 'removes an item', isPossible: others.length > 0, mayReduce: true, run: () => billing.change(others) },
       {
         name: 'swaps an item',
