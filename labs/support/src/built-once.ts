@@ -67,7 +67,7 @@ async function hashOf(sources: readonly string[]): Promise<string> {
 }
 
 /** The lock is a file with the id of its owner, so that a killed build blocks nobody. */
-function tryLock(lock: string): boolean {
+export function tryLock(lock: string): boolean {
   try {
     const owner = existsSync(lock) ? Number(readFileSync(lock, 'utf8')) : 0;
     if (owner > 0 && !isAlive(owner)) rmSync(lock);

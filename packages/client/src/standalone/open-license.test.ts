@@ -221,6 +221,8 @@ describe('without a usable store', () => {
     const stored = await second.checkout('compare');
     await pass(2 * stored.leaseMs);
     expect([unseen.holds, stored.holds]).toEqual([true, true]);
+    // Each client makes room in the ledger for the seat that it holds, but that must not give it a further one.
+    for (const client of [first, second, first]) expect(await codeOf(client.checkout('compare'))).toBe('NO_SEATS');
     await stored.checkin();
     expect(await codeOf(second.checkout('compare'))).toBe('NO_SEATS');
   });
