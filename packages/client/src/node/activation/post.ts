@@ -7,6 +7,7 @@ import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
+import { serviceDialers } from './service-dialers.ts';
 import { type SiteProxy, siteProxy } from './site-proxy.ts';
 import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
 
@@ -88,7 +89,8 @@ function refusalIn(text: string, codes: readonly string[] | 'all'): LicError | u
 }
 
 async function exchange(url: URL, options: Exchange): Promise<{ status: number; text: string }> {
-  const socket = await reach(url, options);
+  const dial = serviceDialers.get(options.runtime);
+  const socket = await (dial === undefined ? reach(url, options) : dial(options.signal));
   const { token, limits = defaultLimits } = options;
   const headers = {
     Host: url.host,
