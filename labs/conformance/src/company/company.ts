@@ -9,6 +9,7 @@ import { NetworkNamespace } from '@lic/support/network-namespace';
 import { sh } from '@lic/support/shell';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { ClientUnderTest } from '../clients/client-under-test.ts';
+import { answersWithLineFeeds, listenAsProxy } from '../servers/http-proxy.ts';
 import { javaKeyStore } from '../servers/java-key-store.ts';
 import { type Listener, listen } from '../servers/listener.ts';
 import type { Target } from '../servers/servers.ts';
@@ -21,6 +22,19 @@ const serviceHost = 'keys.acme.test';
 /** With this variable, a driver's machine can look the vendor's names up itself, and so connect without a proxy. */
 export const withDirectWay = { COMPANY_HOSTS: 'hosts.direct' };
 
+/** In the company's network, the first of these addresses drops all packets, and the second refuses connections. */
+const droppingAddress = '127.0.0.4';
+const refusingAddress = '127.0.0.3';
+
+/** With this variable, the names of the service and of the proxy lead to the two dead addresses first, and then to the working one. */
+export const withDeadAddresses = { COMPANY_HOSTS: 'hosts.dead' };
+
+/** The credentials that the proxies of {@link Company.lineFeedPorts} ask for. */
+export const lineFeedCredentials = 'ann:harbor';
+
+/** Discards the kernel's answers from one address. The rule has to precede that for local addresses. */
+const dropPackets = `ip rule add pref 10 lookup local; ip rule del pref 0; ip rule add pref 5 from ${droppingAddress} blackhole`;
+
 const makeCertificates = `
   request="openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
   $request -keyout ca.key -out ca.pem -subj /CN=Company -addext keyUsage=keyCertSign
@@ -32,6 +46,7 @@ const makeCertificates = `
 const enterMachine = `
   mount --bind "$0/\${COMPANY_HOSTS:-hosts}" /etc/hosts
   mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf
+  mount --bind "$0/gai.conf" /etc/gai.conf
   mount --bind "$0/certs" /etc/ssl/certs
   unset SSL_CERT_FILE SSL_CERT_DIR CURL_CA_BUNDLE NODE_EXTRA_CA_CERTS
   exec "$@"`;
@@ -47,7 +62,7 @@ export function missingForCompany(): string {
 }
 
 /**
- * A company's network: a namespace that has only a real Squid, a silent proxy, and the ports of a vendor's real office and
+ * A company's network: a namespace that has only a real Squid, a few faulty proxies, and the ports of a vendor's real office and
  * hosting process. Only Squid can look the vendor's names up.
  */
 export class Company implements Target, AsyncDisposable {
@@ -56,6 +71,8 @@ export class Company implements Target, AsyncDisposable {
   /** A hosted key with enough seats of `solve` for all. */
   key = '';
   silentPort = 0;
+  /** Proxies for the service whose answers to `CONNECT` have bare line feeds. */
+  readonly lineFeedPorts: number[] = [];
   /** In the order of their start. */
   readonly #parts: AsyncDisposable[] = [];
   #enter: readonly string[] = [];
@@ -88,13 +105,17 @@ export class Company implements Target, AsyncDisposable {
     const servicePort = portOf(this.#own(await listenWithTls(files, portOf(vendor.officeUrl))).address);
     this.activation = `https://${serviceHost}:${servicePort}`;
     this.silentPort = portOf(this.#own(await listen((socket) => socket.resume())).address);
+    for (const answer of answersWithLineFeeds) {
+      const proxy = await listenAsProxy(new URL(this.activation).host, this.activation, lineFeedCredentials, answer);
+      this.lineFeedPorts.push(portOf(this.#own(proxy).address));
+    }
 
     await writeMachineFiles(files, hosts);
     await configureSquid(files, { hosts, exemptDomain: seatsDomain });
     // Squid names its shared memory alike in each run, and a kill leaves it behind.
     const squid = `mount -t tmpfs tmpfs /dev/shm; (squid -N -d 1 -f ${files.at('squid.conf')} &)`;
-    const ports = [servicePort, portOf(vendor.address), this.silentPort];
-    const network = this.#own(await NetworkNamespace.start(files, ports, squid));
+    const ports = [servicePort, portOf(vendor.address), this.silentPort, ...this.lineFeedPorts];
+    const network = this.#own(await NetworkNamespace.start(files, ports, `${dropPackets}; ${squid}`));
     await network.init.line('Accepting SSL bumped');
     this.#enter = [...network.enter, 'unshare', '--mount', 'sh', '-ec', enterMachine, files.path];
   }
@@ -129,4 +150,10 @@ async function writeMachineFiles(files: TemporaryDirectory, vendorHosts: readonl
   await writeFile(files.at('nsswitch.conf'), 'passwd: files\ngroup: files\nhosts: files\n');
   await writeFile(files.at('hosts'), `127.0.0.1 localhost ${proxyHost}\n`);
   await writeFile(files.at('hosts.direct'), `127.0.0.1 localhost ${proxyHost} ${vendorHosts.join(' ')}\n`);
+  const addresses = [droppingAddress, refusingAddress, '127.0.0.1'];
+  const lines = addresses.map((address) => `${address} ${proxyHost} ${serviceHost}\n`);
+  await writeFile(files.at('hosts.dead'), `127.0.0.1 localhost\n${lines.join('')}`);
+  // Without these precedences, getaddrinfo() would sort the working address first.
+  const precedences = addresses.map((address, at) => `precedence ::ffff:${address}/128 ${100 - at}\n`);
+  await writeFile(files.at('gai.conf'), precedences.join(''));
 }

@@ -3,7 +3,14 @@ import type { Player, ProductOptions } from '../runner/player.ts';
 import type { FakeScenario } from '../runner/scenario.ts';
 import { Workstation } from '../runner/workstation.ts';
 import { impatient, inspectionAdvice } from '../scenarios/hosted/advice.ts';
-import { type Company, proxyHost, seatsDomain, withDirectWay } from './company.ts';
+import {
+  type Company,
+  lineFeedCredentials,
+  proxyHost,
+  seatsDomain,
+  withDeadAddresses,
+  withDirectWay,
+} from './company.ts';
 import { accounts, squidPorts } from './squid.ts';
 
 const unavailable = 'ACTIVATION_UNAVAILABLE';
@@ -89,6 +96,24 @@ export function companyScenarios(company: Company): readonly FakeScenario[] {
         await expectActivationError(company, laptop, { activationProxy }, company.activation);
         const product = await laptop.open(company, { activationProxy, ...impatient });
         await expectFailure(() => product.checkout('solve'), 'NO_SERVER', 'The hosted seats are out of reach.');
+      },
+    },
+    {
+      name: "ordinary day: the client passes over dead addresses of the service's name and of a proxy's",
+      async play(player) {
+        const laptop = await Workstation.start(player, withDeadAddresses);
+        await (await laptop.open(company)).activate(company.key);
+        await work(company, laptop, { activationProxy: proxyAt(squidPorts.userAgent) });
+      },
+    },
+    {
+      name: 'ordinary day: the service is reached through a proxy whose answer has bare line feeds',
+      async play(player) {
+        const laptop = await Workstation.start(player);
+        for (const port of company.lineFeedPorts) {
+          const activationProxy = `http://${lineFeedCredentials}@${proxyHost}:${port}`;
+          await (await laptop.open(company, { activationProxy })).activate(company.key);
+        }
       },
     },
     ...accounts.map((account) => passwordScenario(company, account)),

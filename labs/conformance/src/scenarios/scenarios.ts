@@ -10,6 +10,8 @@ import { installingScenarios } from './installing.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { localLicenseScenarios } from './local-licenses.ts';
+import { networkScenarios } from './ordinary-day/networks.ts';
+import { roamingScenarios } from './ordinary-day/roaming.ts';
 import { seatScenarios } from './seats.ts';
 import { severalSourcesScenarios } from './several-sources.ts';
 import { welcomeScenarios } from './welcomes.ts';
@@ -18,6 +20,7 @@ import { wireScenarios } from './wire.ts';
 /** The whole suite, in the order in which scenarios begin. */
 export const scenarios: readonly Scenario[] = [
   ...seatScenarios,
+  ...roamingScenarios,
   ...welcomeScenarios,
   ...grantScenarios,
   ...leaseScenarios,
@@ -32,4 +35,5 @@ export const scenarios: readonly Scenario[] = [
   ...localLicenseScenarios,
   ...severalSourcesScenarios,
   ...installingScenarios,
+  ...networkScenarios,
 ];

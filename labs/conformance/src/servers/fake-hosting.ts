@@ -23,7 +23,10 @@ interface ServiceRequest {
 }
 
 /** What the service answers: the record, a refusal, or the page of a reverse proxy whose service is down. */
-type ServiceAnswer = 'record' | 'LICENSE_KEY_UNKNOWN' | 'SALE_ENDED' | 'outage';
+type ServiceAnswer = 'record' | 'LICENSE_KEY_UNKNOWN' | 'SALE_ENDED' | 'NEEDS_CLERK' | 'outage';
+
+/** The message of each refusal of the service. */
+export const serviceMessage = 'The service refuses.';
 
 const randomText = (bytes: number): string => randomBytes(bytes).toString('base64url');
 const welcomeSchema = z.object({ t: z.literal('welcome'), nonce: z.string() });
@@ -74,6 +77,25 @@ export class FakeHosting implements Target, AsyncDisposable {
     this.secrets.push(this.access.secret);
   }
 
+  /** The vendor has accepted a move to the customer's own servers: hosted servers refuse all, and the service says why. */
+  beginMove(): void {
+    this.refusals = Infinity;
+    this.answer = 'NEEDS_CLERK';
+  }
+
+  callOffMove(): void {
+    this.refusals = 0;
+    this.answer = 'record';
+  }
+
+  /** From now on, records name the customer's own server, and have no access. */
+  finishMove(own: TlsFake): void {
+    this.refusals = Infinity;
+    this.answer = 'record';
+    this.served = own.addresses;
+    this.access = undefined;
+  }
+
   /** The `access` that a hello must have. It is computed as the protocol's page says, without the clients' code. */
   proofFor(nonce: string, certificateSha256: string): { readonly id: string; readonly proof: string } | undefined {
     if (this.access === undefined) return undefined;
@@ -103,8 +125,8 @@ export class FakeHosting implements Target, AsyncDisposable {
     const given = server.all('hello').findLast((hello) => hello.nonce === nonce)?.access;
     if (given !== undefined) this.secrets.push(given.proof);
     const wanted = this.proofFor(nonce, server.certificateSha256);
-    if (wanted === undefined) return true;
-    if (given?.id !== wanted.id || given.proof !== wanted.proof) return false;
+    const isProved = wanted === undefined || (given?.id === wanted.id && given.proof === wanted.proof);
+    if (!isProved) return false;
     if (this.refusals === 0) return true;
     this.refusals -= 1;
     return false;
@@ -115,7 +137,7 @@ export class FakeHosting implements Target, AsyncDisposable {
     const { answer } = this;
     this.#trace.note(`the service answers ${request.url} with: ${answer}`);
     if (answer === 'outage') return void response.writeHead(503).end('Service Unavailable');
-    const body = answer === 'record' ? this.#record() : { error: { code: answer, message: 'The service refuses.' } };
+    const body = answer === 'record' ? this.#record() : { error: { code: answer, message: serviceMessage } };
     response.writeHead(answer === 'record' ? 200 : 403, { 'content-type': 'application/json' });
     response.end(JSON.stringify(body));
   }

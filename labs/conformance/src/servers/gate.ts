@@ -2,13 +2,20 @@ import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { type Listener, listen, type TlsTerminator } from './listener.ts';
 
+/** The two sides of a connection that a gate forwards. */
+interface Link {
+  readonly near: Socket;
+  readonly far: Socket;
+  isSilent: boolean;
+}
+
 /** The network between a client and one server of the suite. It forwards TCP, until a scenario makes it fail. */
 export class Gate implements AsyncDisposable {
   /** New connections are accepted and never answered. */
   isBlocked = false;
   /** If set, the gate ends TLS with this certificate, and opens another TLS connection to the server. */
   terminator: TlsTerminator | undefined;
-  readonly #answers = new Set<Socket>();
+  readonly #links = new Set<Link>();
   readonly #port: number;
   #listener: Listener | undefined;
 
@@ -29,7 +36,15 @@ export class Gate implements AsyncDisposable {
 
   /** The open connections still carry requests, but no answers. */
   dropAnswers(): void {
-    for (const far of this.#answers) far.unpipe().resume();
+    for (const { far } of this.#links) far.unpipe().resume();
+  }
+
+  /** The client changes networks: the open connections carry nothing more, not even their end. New ones work. */
+  roam(): void {
+    for (const link of this.#links) {
+      link.isSilent = true;
+      for (const side of [link.near, link.far]) side.unpipe().pause();
+    }
   }
 
   /** Ends all connections. */
@@ -39,6 +54,7 @@ export class Gate implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#listener?.[Symbol.asyncDispose]();
+    for (const { far } of this.#links) far.destroy();
   }
 
   #forward(socket: Socket): void {
@@ -46,10 +62,15 @@ export class Gate implements AsyncDisposable {
     const target = { port: this.#port, host: '127.0.0.1', noDelay: true };
     const near = this.terminator?.accept(socket) ?? socket;
     const far = near === socket ? connect(target) : connectTls({ ...target, rejectUnauthorized: false });
-    this.#answers.add(far);
+    const link = { near, far, isSilent: false };
+    this.#links.add(link);
     far.on('error', () => {});
-    far.on('close', () => near.end());
-    near.on('close', () => far.destroy());
+    far.on('close', () => {
+      if (!link.isSilent) near.end();
+    });
+    near.on('close', () => {
+      if (!link.isSilent) far.destroy();
+    });
     near.pipe(far).pipe(near);
   }
 }

@@ -74,6 +74,11 @@ export class TlsFake extends FakeServer implements AsyncDisposable {
     this.cut();
   }
 
+  /** Undoes {@link TlsFake.goDown}. */
+  comeUp(): void {
+    this.#isDown = false;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#listener?.[Symbol.asyncDispose]();
   }

@@ -1,6 +1,12 @@
+/** The sentence for a network that may show its login page in place of every server. */
+export const signInAdvice = 'If this network wants a sign-in, as in a hotel, sign in with a browser.';
+
 /** The sentence of `NO_SERVER` for a network that may inspect TLS. */
 export const inspectionAdvice = (domain: string): string =>
-  `A proxy that inspects TLS can't carry hosted seats: ask your administrator to exempt ${domain} from inspection.`;
+  `A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt ${domain} from inspection.`;
+
+/** The advice after a connection that has finished its TLS handshake, and has brought no message. */
+export const signInOrInspectionAdvice = (domain: string): string => `${signInAdvice} ${inspectionAdvice(domain)}`;
 
 /** For a call that can only run out of time. It is shorter than a client's wait for a welcome. */
 export const impatient = { controlWaitMs: 2_500 };

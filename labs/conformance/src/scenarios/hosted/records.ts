@@ -3,47 +3,14 @@ import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
-import type { Player, ProductOptions } from '../../runner/player.ts';
-import type { Product } from '../../runner/product.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
-import { FakeHosting } from '../../servers/fake-hosting.ts';
+import type { FakeHosting } from '../../servers/fake-hosting.ts';
 import { listen, tlsTerminator } from '../../servers/listener.ts';
-import type { TlsFake } from '../../servers/tls-fake.ts';
 import { strangersKey } from '../../servers/vendor-keys.ts';
 import { features } from '../terms.ts';
-import { impatient, inspectionAdvice } from './advice.ts';
-
-/** A customer of a fake service, whose record names a fake server. */
-interface Customer {
-  readonly player: Player;
-  readonly hosting: FakeHosting;
-  readonly server: TlsFake;
-  readonly laptop: Workstation;
-  /** Opens a product, and activates the key with it. */
-  readonly activated: (options?: ProductOptions) => Promise<Product>;
-}
-
-/** Each of these scenarios also checks that the key, the token, the secrets and the proofs are in no log or error. */
-function scenario(name: string, play: (customer: Customer) => Promise<void>, hasVariable = false): FakeScenario {
-  return {
-    name,
-    isSlow: true,
-    async play(player) {
-      const hosting = player.own(await FakeHosting.listen(player.trace));
-      const server = await player.fake({ features });
-      hosting.serveAt(server);
-      const laptop = await Workstation.start(player, hasVariable ? { ACME_LICENSE_KEY: hosting.key } : {});
-      const activated = async (options?: ProductOptions): Promise<Product> => {
-        const product = await laptop.open(hosting, options);
-        await product.activate(hosting.key);
-        return product;
-      };
-      await play({ player, hosting, server, laptop, activated });
-      await laptop.expectKeptSecret(hosting.secrets);
-    },
-  };
-}
+import { impatient, signInOrInspectionAdvice } from './advice.ts';
+import { customerScenario as scenario } from './customer.ts';
 
 const pathsOf = ({ requests }: FakeHosting): unknown[] => requests.map(({ path }) => path);
 
@@ -215,6 +182,6 @@ export const recordScenarios: readonly FakeScenario[] = [
     const terminator = await tlsTerminator();
     hosting.served = [player.own(await listen((socket) => terminator.accept(socket).resume())).address];
     const product = await activated(impatient);
-    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', inspectionAdvice('127.0.0.1'));
+    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', signInOrInspectionAdvice('127.0.0.1'));
   }),
 ];

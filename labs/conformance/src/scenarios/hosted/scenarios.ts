@@ -1,5 +1,8 @@
 import type { HostedScenario, Scenario } from '../../runner/scenario.ts';
 import { lastDayOfSale } from '../../servers/hosted-server.ts';
+import { lenderScenarios } from '../ordinary-day/lenders.ts';
+import { moveScenarios } from '../ordinary-day/moves.ts';
+import { serviceScenarios } from '../ordinary-day/service.ts';
 import { scenarios } from '../scenarios.ts';
 import { recordScenarios } from './records.ts';
 import { saleScenarios } from './sales.ts';
@@ -22,6 +25,11 @@ const sharedScenarios = scenarios
   .map((scenario): HostedScenario => ({ ...scenario, triad: 'hosted' }));
 
 /** What a client with hosted seats has to do. */
-export const hostedScenarios: readonly Scenario[] = [...saleScenarios, ...sharedScenarios, ...recordScenarios].map(
-  (scenario) => ({ ...scenario, name: `hosted seats: ${scenario.name}` }),
-);
+export const hostedScenarios: readonly Scenario[] = [
+  ...saleScenarios,
+  ...serviceScenarios,
+  ...sharedScenarios,
+  ...moveScenarios,
+  ...lenderScenarios,
+  ...recordScenarios,
+].map((scenario) => ({ ...scenario, name: `hosted seats: ${scenario.name}` }));

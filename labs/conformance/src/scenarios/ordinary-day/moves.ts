@@ -1,0 +1,114 @@
+import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
+import type { FakeScenario } from '../../runner/scenario.ts';
+import { Workstation } from '../../runner/workstation.ts';
+import { serviceMessage } from '../../servers/fake-hosting.ts';
+import type { TlsFake } from '../../servers/tls-fake.ts';
+import { type Customer, customerScenario } from '../hosted/customer.ts';
+import { features } from '../terms.ts';
+
+const scenario = (name: string, play: (customer: Customer) => Promise<void>, hasVariable = false): FakeScenario =>
+  customerScenario(`ordinary day: ${name}`, play, hasVariable);
+
+/** Starts the customer's own server. It shares the grants of the hosted one, as if it had restored a backup. */
+async function restoredServer({ player, server }: Customer, lie = {}): Promise<TlsFake> {
+  server.options = { features, grants: [], lie };
+  return player.fake({ ...server.options, id: 'OWN' });
+}
+
+/** Closes the hosted server for a move, and waits until a client has asked the service for the reason. */
+async function beginMove({ player, hosting, server }: Customer): Promise<void> {
+  hosting.beginMove();
+  server.cut();
+  await player.trace.until('a refresh', () => hosting.requests.some(({ path }) => path === '/v1/refresh'));
+}
+
+/** Throws unless the seat's session has resumed at the customer's own server, without a proof or a new checkout. */
+async function expectResumedAt(own: TlsFake, hosted: TlsFake): Promise<void> {
+  const { session } = await own.untilHeard('resume');
+  expectEqual('the resumed session', session, hosted.all('checkout')[0]?.session);
+  expectEqual('the checkouts at the new server', own.all('checkout'), []);
+  const proofs = own.all('hello').flatMap(({ access }) => access ?? []);
+  expectEqual('the proofs at the new server', proofs, []);
+}
+
+/** A customer moves from hosted seats to its own servers. labs/e2e has such a move with real servers. */
+export const moveScenarios: readonly FakeScenario[] = [
+  scenario('a running program follows a move out of hosting, and keeps its seat', async (customer) => {
+    const { hosting, server } = customer;
+    const own = await restoredServer(customer);
+    const product = await customer.activated();
+    const seat = await product.checkout('compare');
+    await beginMove(customer);
+    hosting.finishMove(own);
+    await expectResumedAt(own, server);
+    await seat.untilHolds(true);
+    expectFields('the next seat', (await product.checkout('merge')).facts, { licenseId: 'OWN' });
+    await seat.checkin();
+    await own.untilHeard('checkin');
+  }),
+
+  scenario(
+    'a lost job with retake follows a move, although the old address is dead',
+    async (customer) => {
+      const { hosting, server, laptop } = customer;
+      const own = await restoredServer(customer, { leaseMs: 3_000 });
+      const seat = await (await laptop.open(hosting, { retake: true })).checkout('compare');
+      hosting.finishMove(own);
+      server.goDown();
+      await expectResumedAt(own, server);
+      await seat.untilHolds(true);
+    },
+    true,
+  ),
+
+  scenario('a seat that the new servers do not know ends, or is taken again with retake', async (customer) => {
+    const { player, hosting, server } = customer;
+    const own = await player.fake({ features, id: 'OWN' });
+    const plain = await (await customer.activated()).checkout('compare');
+    const retaken = await (await customer.laptop.open(hosting, { retake: true })).checkout('merge');
+    hosting.finishMove(own);
+    server.cut();
+    await plain.expectEnd('reclaimed', 'sessionEnded');
+    expectFields('the checkout at the new server', await own.untilHeard('checkout'), { feature: 'merge' });
+    await retaken.untilHolds(true);
+  }),
+
+  scenario('a running program keeps its seat through a move that is called off', async (customer) => {
+    const { hosting, server } = customer;
+    const product = await customer.activated({ retake: true });
+    const seat = await product.checkout('compare');
+    await beginMove(customer);
+    await expectError(product.checkout('merge'), 'NO_SERVER');
+    hosting.callOffMove();
+    await server.untilHeard('resume');
+    await product.checkout('merge');
+    await seat.expectKept();
+    const checkouts = server.all('checkout').filter(({ feature }) => feature === 'compare');
+    expectEqual('the number of checkouts of the held seat', checkouts.length, 1);
+  }),
+
+  scenario("during a move, a call fails with the service's message, and blames no proxy", async (customer) => {
+    const { player, hosting } = customer;
+    const onLaptop = await customer.activated();
+    const runner = await Workstation.start(player, { ACME_LICENSE_KEY: hosting.key });
+    const job = await runner.open(hosting);
+    hosting.beginMove();
+    for (const product of [onLaptop, job]) {
+      const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
+      const isPaused = /The hosted seats of .+ are paused\. /.test(message) && message.includes(serviceMessage);
+      expectThat(isPaused && !/proxy|quorum/i.test(message), `The message does not explain the move: ${message}`);
+    }
+    hosting.callOffMove();
+    for (const product of [onLaptop, job]) await product.checkout('merge');
+  }),
+
+  scenario('a hosted server that is not in control is out of reach, and lacks no quorum', async (customer) => {
+    const { server } = customer;
+    server.options = { features, welcome: { state: 'isolated' } };
+    const product = await customer.activated({ controlWaitMs: 1_500 });
+    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', 'The hosted seats are out of reach.');
+    await server.untilHeard('hello');
+    const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
+    expectThat(!/quorum|two of three|in control/i.test(message), `The message is meant for a triad: ${message}`);
+  }),
+];

@@ -1,0 +1,47 @@
+import type { Socket } from 'node:net';
+import { vendor } from '@lic/support/fake-server';
+import { expectFailure } from '../../runner/expectations.ts';
+import type { FakeScenario } from '../../runner/scenario.ts';
+import { answersWithLineFeeds, listenAsProxy } from '../../servers/http-proxy.ts';
+import { listen, tlsTerminator } from '../../servers/listener.ts';
+import { signInAdvice } from '../hosted/advice.ts';
+import { features } from '../terms.ts';
+import { usualWait } from './defaults.ts';
+
+/** Answers the first bytes as a hotel's gateway does. */
+function showLoginPage(socket: Socket): void {
+  socket.once('data', () => socket.end('HTTP/1.1 302 Found\r\nLocation: /login\r\nContent-Length: 0\r\n\r\n'));
+}
+
+/** What stands between a client and license servers in other people's networks. */
+export const networkScenarios: readonly FakeScenario[] = [
+  {
+    name: "ordinary day: a hotel's page in place of the servers gets the advice to sign in",
+    isSlow: true,
+    async play(player) {
+      const terminator = await tlsTerminator();
+      const withTls = (socket: Socket): void => showLoginPage(terminator.accept(socket));
+      for (const gateway of [showLoginPage, withTls]) {
+        const { address } = player.own(await listen(gateway));
+        const target = { addresses: [address], vendorKeys: [vendor.publicKey] };
+        const product = await player.open(target, { controlWaitMs: 1_000 });
+        await expectFailure(() => product.checkout('compare'), 'NO_SERVER', signInAdvice);
+      }
+    },
+  },
+  {
+    name: 'ordinary day: servers are reached through a proxy whose answer has bare line feeds',
+    isSlow: true,
+    async play(player) {
+      const server = await player.fake({ features });
+      const down = await player.fake({ features });
+      down.goDown();
+      const credentials = 'ann:harbor';
+      for (const answer of answersWithLineFeeds) {
+        const proxy = player.own(await listenAsProxy(new URL(down.address).host, server.address, credentials, answer));
+        const url = proxy.address.replace('tls://', `http://${credentials}@`);
+        await player.checkout(down, 'compare', { proxy: url, ...usualWait });
+      }
+    },
+  },
+];

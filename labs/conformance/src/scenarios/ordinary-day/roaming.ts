@@ -1,0 +1,101 @@
+import { dayMs } from '@lic/interfaces';
+import { expectError, expectThat } from '../../runner/expectations.ts';
+import type { Player } from '../../runner/player.ts';
+import type { Product } from '../../runner/product.ts';
+import type { TriadScenario } from '../../runner/scenario.ts';
+import { usualWait } from './defaults.ts';
+
+/** A product on a laptop that can change networks, and a pool of two seats. */
+interface Traveller {
+  readonly player: Player;
+  readonly product: Product;
+  readonly feature: string;
+  /** The open connections go silent, and new ones work. */
+  readonly roam: () => void;
+  /** Throws unless a colleague gets both seats long before a lease could end. */
+  readonly expectFree: () => Promise<unknown>;
+}
+
+const solve = { count: 2, borrow: { longestSeconds: 7 * 86_400, countMax: 1 } };
+
+function scenario(name: string, play: (traveller: Traveller) => Promise<void>): TriadScenario {
+  return {
+    name: `ordinary day: ${name}`,
+    triad: 'shared',
+    features: { solve },
+    async play(player, site) {
+      const { triad } = site;
+      const feature = site.feature('solve');
+      const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
+      const product = await player.open(triad.behind(gates), usualWait);
+      const colleague = await player.open(triad, { user: 'bob', host: 'lab' });
+      const roam = (): void => {
+        player.trace.note('the open connections go silent');
+        for (const gate of gates) gate.roam();
+      };
+      const expectFree = () => colleague.checkout(feature, { count: solve.count, waitMs: 10_000 });
+      await play({ player, product, feature, roam, expectFree });
+    },
+  };
+}
+
+/** Each call works at the first try after a change of networks. These are also played on hosted seats. */
+export const roamingScenarios: readonly TriadScenario[] = [
+  scenario('a holder changes networks, and checks out another seat', async ({ product, feature, roam }) => {
+    const first = await product.checkout(feature);
+    roam();
+    await product.checkout(feature);
+    await first.expectKept();
+  }),
+
+  scenario('a product that holds nothing changes networks, and checks out', async ({ product, feature, roam }) => {
+    await (await product.checkout(feature)).checkin();
+    roam();
+    await product.checkout(feature, { count: 2 });
+  }),
+
+  scenario('a product without a session changes networks, and borrows', async ({ player, product, feature, roam }) => {
+    await product.features();
+    roam();
+    await product.borrow({ file: await player.file('a.borrow'), feature, forMs: dayMs });
+  }),
+
+  scenario('a holder changes networks, and checks in', async ({ product, feature, roam, expectFree }) => {
+    const seat = await product.checkout(feature);
+    roam();
+    await seat.checkin();
+    await expectFree();
+  }),
+
+  scenario('a holder changes networks, and quits', async ({ product, feature, roam, expectFree }) => {
+    await product.checkout(feature);
+    await product.checkout(feature);
+    roam();
+    await product.close();
+    await expectFree();
+  }),
+
+  scenario('a holder changes networks, checks in, and quits', async ({ product, feature, roam, expectFree }) => {
+    const seat = await product.checkout(feature);
+    await product.checkout(feature);
+    roam();
+    await seat.checkin();
+    await product.close();
+    await expectFree();
+  }),
+
+  {
+    name: 'ordinary day: a network that has gone silent is not called a lack of quorum',
+    triad: 'shared',
+    features: { solve },
+    async play(player, { triad, feature }) {
+      const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
+      const product = await player.open(triad.behind(gates), usualWait);
+      await product.checkout(feature('solve'));
+      for (const gate of gates) Object.assign(gate, { isBlocked: true }).roam();
+      const { message } = await expectError(product.checkout(feature('solve')), 'NO_SERVER');
+      expectThat(!/quorum|two of three/i.test(message), `The message blames the servers: ${message}`);
+      for (const gate of gates) Object.assign(gate, { isBlocked: false }).cut();
+    },
+  },
+];
