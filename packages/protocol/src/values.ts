@@ -185,7 +185,7 @@ export const statusReportSchema = z.object({
   term: z.int(),
   /** The hash of the licenses in force, or null if there are none. */
   licenseHash: z.string().nullable(),
-  /** The license time on which the servers agree, in ISO format. */
+  /** The present license time, which the next command would get, in ISO format. */
   licenseTime: z.string().nullable(),
   /** Whether checkouts are open. They are closed for a while after the servers were formed or recovered. */
   open: z.boolean(),

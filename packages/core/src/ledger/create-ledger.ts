@@ -159,7 +159,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
     licenseTexts: () => (state.license === null ? [] : [state.licenseText, ...state.otherTexts]),
     formerLicenseHashes: () => state.formerLicenseHashes,
     superseded: (licenses = state.licenses) => supersededAmong(state, licenses),
-    pools: () => [...viewPools(state)],
+    pools: (nowMs) => [...viewPools(state, nowMs)],
     walkPools: () => viewPools(state),
     session(id) {
       const session = state.sessionsById.get(id);
@@ -289,17 +289,18 @@ function unknownVersion(version: number, { min, max }: LedgerVersionRange): LicE
   );
 }
 
-function viewPools(state: LedgerState): IterableIterator<PoolView> {
+function viewPools(state: LedgerState, nowMs = 0): IterableIterator<PoolView> {
   const removed: Pool[] = [];
   for (const pool of state.pools.walk()) if (pool.isRemoved && isTaken(pool)) removed.push(pool);
-  return map([...state.licensed, ...removed], (pool) =>
-    Object.assign(
-      viewPool(pool, state.timeMs),
-      viewUnits(state, pool),
-      viewReturns(state, pool),
+  return map([...state.licensed, ...removed], (pool) => {
+    const timeMs = Math.max(state.timeMs, nowMs);
+    return Object.assign(
+      viewPool(pool, timeMs),
+      viewUnits(state, pool, timeMs),
+      viewReturns(state, pool, timeMs),
       viewReserved(state, pool),
-    ),
-  );
+    );
+  });
 }
 
 /**

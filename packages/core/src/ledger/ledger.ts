@@ -56,8 +56,12 @@ export interface Ledger extends StateMachine<LedgerResult> {
   formerLicenseHashes?(): readonly string[];
   /** The licenses that count in a set although they were once superseded. The default is the set in force. */
   superseded(licenses?: readonly License[]): readonly SupersededLicense[];
-  /** The pools in the license's order, then removed pools that still have grants (count 0). O(pools). */
-  pools(): readonly PoolView[];
+  /**
+   * The pools in the license's order, then removed pools that still have grants (count 0). O(pools). `nowMs` is the
+   * present license time, since a period in which nothing was counted ends without a command. Default: the time of the
+   * last command.
+   */
+  pools(nowMs?: number): readonly PoolView[];
   /** The pools, iterated lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */
   walkPools(): IterableIterator<PoolView>;
   session(id: string): SessionView | undefined;

@@ -110,7 +110,7 @@ function printTime({ licenseTime, clock, pendingLeapMs, customerTime }: HostingT
   if (minutesAhead(licenseTime, clock) > 0)
     print(`The clock is ${minutesAhead(licenseTime, clock)} min behind. If it is correct, run lic hosting time reset.`);
   if (customerTime === undefined) return;
-  print(`The customer's last entry has the time ${customerTime}.`);
+  print(`The customer's license time is ${customerTime}.`);
   const aheadMinutes = minutesAhead(customerTime, licenseTime);
   if (aheadMinutes > 0)
     print(`That is ${aheadMinutes} min ahead. To set it back, run lic hosting time reset with --customer.`);

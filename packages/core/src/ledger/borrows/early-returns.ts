@@ -25,10 +25,10 @@ export function countReturn(state: LedgerState, borrow: Borrow): LedgerReply | u
 }
 
 /** The part of a pool's view that shows its limit on early returns. */
-export function viewReturns(state: LedgerState, pool: Pool): Pick<PoolView, 'earlyReturns'> {
+export function viewReturns(state: LedgerState, pool: Pool, timeMs: number): Pick<PoolView, 'earlyReturns'> {
   const { returnLimit: limit } = pool;
   if (limit === undefined) return {};
-  const period = limit.seatsMax === 0 ? {} : { untilMs: periodEndMs(limit.per, state.timeMs) };
+  const period = limit.seatsMax === 0 ? {} : { untilMs: periodEndMs(limit.per, timeMs) };
   return { earlyReturns: { left: seatsLeft(state, pool, limit), ...period } };
 }
 

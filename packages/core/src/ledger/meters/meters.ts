@@ -69,8 +69,8 @@ export function unitsLeft(state: LedgerState, pool: Pool): number {
 }
 
 /** License time at which the pool's counter resets, UTC ms; undefined: never. */
-export function resetsAtMs(state: LedgerState, { units }: Pool): number | undefined {
-  return units === undefined || units.per === 'once' ? undefined : periodEndMs(units.per, state.timeMs);
+export function resetsAtMs({ timeMs }: Pick<LedgerState, 'timeMs'>, { units }: Pool): number | undefined {
+  return units === undefined || units.per === 'once' ? undefined : periodEndMs(units.per, timeMs);
 }
 
 /** Deletes meters whose period is over, and consumptions that are too old for their request to be repeated. */
@@ -100,11 +100,11 @@ export function forgetConsumption(state: LedgerState, consumption: Consumption):
 }
 
 /** The unit counts that a metered pool shows instead of seats. */
-export function viewUnits(state: LedgerState, pool: Pool): Partial<PoolView> {
+export function viewUnits(state: LedgerState, pool: Pool, timeMs: number): Partial<PoolView> {
   const { units } = pool;
   if (units === undefined) return {};
   const used = unitsUsed(state, pool);
-  const resets = resetsAtMs(state, pool);
+  const resets = resetsAtMs({ timeMs }, pool);
   return {
     count: units.count,
     inUse: used,

@@ -29,9 +29,8 @@ export const transfer: Verb<'transfer'> = async ({ self, roster, failback: { tra
   };
 };
 
-export const time: Verb<'time'> = async ({ ledger, clock, runtime, roster, self }) => {
-  const licenseTime = new Date(ledger.summary().licenseTimeMs).toISOString();
-  const agreed = new Date(clock.stampMs()).toISOString();
+export const time: Verb<'time'> = async ({ clock, runtime, roster, self }) => {
+  const licenseTime = new Date(clock.stampMs()).toISOString();
   const pendingLeapMs = clock.pendingLeapMs();
   const clocks = [
     { server: roster.nameOf(self), offsetMs: 0, alarm: clock.alarm },
@@ -46,7 +45,7 @@ export const time: Verb<'time'> = async ({ ledger, clock, runtime, roster, self 
       pendingLeapMs === null
         ? `License time is ${licenseTime}.`
         : `License time is ${licenseTime}; the clocks are ${Math.round(pendingLeapMs / 60_000)} min ahead of it. If the clocks are correct, run lic time accept.`,
-    result: { licenseTime, agreed, here: new Date(runtime.now()).toISOString(), pendingLeapMs, clocks },
+    result: { licenseTime, agreed: licenseTime, here: new Date(runtime.now()).toISOString(), pendingLeapMs, clocks },
   };
 };
 

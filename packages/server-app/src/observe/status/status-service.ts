@@ -194,6 +194,7 @@ export class StatusService {
     const inControl = isFresh ? servers.find((endpoint) => endpoint.id === leader) : undefined;
     const nameOf = (id: PeerId | undefined): string | undefined => servers.find((one) => one.id === id)?.name;
     const license = ledger.license();
+    // The ledger's own time is that of its last command, which may be days ago.
     const timeMs = Math.max(summary.licenseTimeMs, clock.stampMs());
     const grants = [];
     for (const grant of hasSeats ? ledger.grants() : []) {
@@ -235,12 +236,12 @@ export class StatusService {
       ...(controlChanges.length > 0 && { controlChanges }),
       term,
       licenseHash: summary.licenseHash,
-      licenseTime: summary.licenseHash === null ? null : new Date(summary.licenseTimeMs).toISOString(),
+      licenseTime: summary.licenseHash === null ? null : new Date(timeMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
       servers: rows,
-      pools: hasSeats ? ledger.pools().map((pool) => poolInReport(pool, license, timeMs)) : [],
+      pools: hasSeats ? ledger.pools(timeMs).map((pool) => poolInReport(pool, license, timeMs)) : [],
       grants,
       grantsCut: summary.grants > grants.length,
       sessions: summary.sessions,
