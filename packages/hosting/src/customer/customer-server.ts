@@ -15,7 +15,7 @@ import { SeatFigures } from './seat-figures.ts';
 
 /** The default lease is five minutes, so that a short outage of the process or the internet stops nobody. */
 const settings = { leaseMs: 300_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
-/** There are no peers. A long round makes periodic work rare, and lets clients wait out a pull before they repeat. */
+/** There are no peers. A long round makes periodic work rare. */
 const timing = { roundMs: 1_000, electionTimeoutMinMs: 5_000, electionTimeoutMaxMs: 10_000 };
 /** The longest time until a server serves, ms. */
 const startMsMax = 60_000;

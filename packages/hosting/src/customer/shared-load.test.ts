@@ -65,3 +65,11 @@ it('ends the extension after the crowd has left', async () => {
   await customer.pass(15_000);
   expect(customer.server.sessions).toBe(0);
 });
+
+it('announces a repeat time whose fourfold fits into the wait of a call, also while it is overloaded', async () => {
+  const { customer, load } = await withHolder(26_000);
+  const welcome = async () => JSON.parse((await customer.connect('bob')).frames[0] ?? '');
+  expect(await welcome()).toMatchObject({ settings: { repeatAfterMs: 1_000 } });
+  load.isOverloaded = true;
+  expect(await welcome()).toMatchObject({ settings: { repeatAfterMs: 2_000 } });
+});

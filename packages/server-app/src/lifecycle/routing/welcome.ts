@@ -11,6 +11,12 @@ import type { Relays } from '../../edge/relay/relays.ts';
  */
 const repeatAfterRounds = 2.5;
 /**
+ * The same for a hosted server, which has no peers, ms. Clients give up a silent connection after four times this, and
+ * a call waits for 10 s. A client that connects to an overloaded process gets the longest time that leaves room for a
+ * new handshake, since each connection that it gives up adds to the load.
+ */
+const hostedRepeatAfterMs = { usual: 1_000, overloaded: 2_000 };
+/**
  * Clients that dial all servers after a slow answer are given a longer wait: this much for each session, up to a limit,
  * ms.
  */
@@ -38,7 +44,7 @@ export async function makeWelcome(
   hello: HelloMessage,
   { certificateSha256, remote: { origin } }: Pick<Connection, 'remote' | 'certificateSha256'>,
 ): Promise<WelcomeMessage> {
-  const { options, runtime, bootId, ledger, license, roster, status, peers, self, timing } = context;
+  const { options, runtime, bootId, ledger, license, roster, status, peers, self } = context;
   const summary = ledger.summary();
   const texts = ledger.licenseTexts();
   const { state, term } = status.view();
@@ -49,7 +55,6 @@ export async function makeWelcome(
   const forPage = (hint: ControlHint): ControlHint =>
     isPlainPage ? { ...hint, addresses: [...hint.addresses].reverse() } : hint;
   const control = status.leaderHint();
-  const leastMs = repeatAfterRounds * timing.roundMs;
   const impatientMs = hello.patient === true ? 0 : summary.sessions * repeatPerSessionMs;
   const licenseHash = summary.licenseHash ?? license.initial.hash;
   // A yielding instance sends no client the addresses of its rivals. A client finds them only in its own configuration.
@@ -70,7 +75,7 @@ export async function makeWelcome(
     ...(status.isAvoided ? { avoid: true } : {}),
     servers: servers.flatMap((endpoint) => hintOf(endpoint) ?? []).map(forPage),
     settings: {
-      repeatAfterMs: Math.max(leastMs, Math.min(impatientMs, repeatAfterMsMax)),
+      repeatAfterMs: Math.max(leastRepeatAfterMs(context), Math.min(impatientMs, repeatAfterMsMax)),
       leaseMs: summary.settings?.leaseMs ?? options.settings.leaseMs,
       ...(returnOverMs === undefined ? {} : { returnOverMs }),
     },
@@ -83,4 +88,9 @@ export async function makeWelcome(
   const signature = await options.scheme.sign(options.identity.privateKeyPem, encoder.encode(welcomeText(welcome)));
   // A spread with a new field would make V8 allocate a hidden class for each welcome, in the old generation.
   return Object.assign(welcome, { signature: Buffer.from(signature).toString('base64url') });
+}
+
+function leastRepeatAfterMs({ options: { host }, timing }: WelcomeParts): number {
+  if (host === undefined) return repeatAfterRounds * timing.roundMs;
+  return host.isOverloaded() ? hostedRepeatAfterMs.overloaded : hostedRepeatAfterMs.usual;
 }
