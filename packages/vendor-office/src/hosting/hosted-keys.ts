@@ -9,7 +9,7 @@ import { unknownToken } from '../sales/token.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { issueHostedFile } from './hosted-file.ts';
 import type { HostedRecord, KeyRequest } from './messages.ts';
-import { wasHosted } from './moving/move-state.ts';
+import { openMoveOf, wasHosted } from './moving/move-state.ts';
 
 const tokenPurpose = 'hosted';
 const claimSchema = z.object({ customer: z.string(), accessId: z.string(), moveId: z.string().optional() });
@@ -43,6 +43,7 @@ export class HostedKeys {
     }
     if (sale.start.sale?.vendor !== vendor) throw unknownKey();
     assertRunning(sale, await reachedNow(context.office.store));
+    assertNotMoving(sale);
     if (sale.head.sale !== undefined)
       await issueHostedFile(context, sale, context.signerFor(vendorKeys)).catch((error: unknown) =>
         context.problems.rethrow(sale.customer, error),
@@ -65,7 +66,8 @@ export class HostedKeys {
   /**
    * Makes the next record, with the catalog's present addresses. It takes no lock and writes nothing.
    *
-   * @throws `LICENSE_KEY_UNKNOWN` if the key was replaced, `SALE_ENDED`, or `ACTIVATION_UNAVAILABLE` after a restore.
+   * @throws `LICENSE_KEY_UNKNOWN` if the key was replaced, `SALE_ENDED`, `NEEDS_CLERK` during a move, or
+   * `ACTIVATION_UNAVAILABLE` after a restore.
    */
   async refresh({ customer, accessId, moveId }: HostedClaim): Promise<HostedRecord> {
     const { office, problems, restores, startup } = this.#context;
@@ -80,7 +82,10 @@ export class HostedKeys {
 
     const isCurrent = accessIdOf(sale.label, sale.key) === accessId;
     const whyNot = whyEnded(sale, await reachedNow(office.store));
-    if (isCurrent && whyNot === undefined) return this.#recordOf(sale);
+    if (isCurrent && whyNot === undefined) {
+      assertNotMoving(sale);
+      return this.#recordOf(sale);
+    }
     const isRecorded = sale.history.activity?.some(
       (one) => one.type === 'key' && accessIdOf(sale.label, one) === accessId,
     );
@@ -121,6 +126,15 @@ export class HostedKeys {
       access: { id, secret: accessSecretOf(secret, id) },
     };
   }
+}
+
+/** The hosted server refuses every user during a move, and only the service can say why. */
+function assertNotMoving(sale: HostedSale): void {
+  if (openMoveOf(sale) === undefined) return;
+  throw new LicError(
+    'NEEDS_CLERK',
+    "The seats are being moved to your organization's own license servers, and your license key stays valid. Try again in ten minutes, and ask your administrator if this lasts.",
+  );
 }
 
 function restored(): LicError {

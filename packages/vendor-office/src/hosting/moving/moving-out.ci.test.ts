@@ -138,7 +138,6 @@ describe('a move out of hosted seats', () => {
     expect(closing.revision).toBeGreaterThan(before.revision);
     expect(hosted.access.id).not.toBe(record.access.id);
     expect(hosted.access.secret).toBe(accessSecretOf(await office.hostingSecret(), hosted.access.id));
-    expect((await office.refresh(record.token)).body).toMatchObject({ access: record.access });
     expect((await office.ask(1, { server: stranger })).error).toMatchObject(refusal('NEEDS_CLERK', 'none of them'));
 
     await office.start();
@@ -166,6 +165,29 @@ describe('a move out of hosted seats', () => {
     }
     expect((await office.callOff()).error.code).toBe('MOVE_SIGNED');
     await expect(office.call('declineServers', decision)).rejects.toMatchObject({ code: 'MOVE_SIGNED' });
+  });
+
+  it('is explained to valid keys and tokens from its acceptance until it is called off', async () => {
+    await using office = await movingOffice();
+    const { token, access } = await office.redeem();
+    const answers = async () => [(await office.refresh(token)).body, await office.redeem()];
+    await office.register();
+    expect(await answers()).toMatchObject([{ access }, { access }]);
+
+    await office.call('acceptServers', await office.decision());
+    const error = refusal('NEEDS_CLERK', 'are being moved');
+    expect(await answers()).toMatchObject([{ error }, { error }]);
+    await office.callOff();
+    expect(await answers()).toMatchObject([{ access }, { access }]);
+  });
+
+  it('is not revealed to a replaced key or its token', async () => {
+    await using office = await movingOffice();
+    const { token } = await office.redeem();
+    await office.close();
+    await office.sales.key('acme', { replace: true });
+    const error = { code: 'LICENSE_KEY_UNKNOWN', message: expect.not.stringContaining('move') };
+    expect([(await office.refresh(token)).body, await office.redeem()]).toMatchObject([{ error }, { error }]);
   });
 
   it("needs the first administrator's present secret", async () => {
