@@ -16,9 +16,10 @@ import { type LicensedFeature, listFeatures } from './licensed-features.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
 import type { Holding } from './logic/grants/holding.ts';
-import type { CallId, SessionlessRequest, Wanted } from './logic/inputs.ts';
+import type { CallId, Clocks, Servers, SessionlessRequest, Wanted } from './logic/inputs.ts';
 import type { CallOutput } from './logic/outputs.ts';
 import { defaultTiming } from './logic/timing.ts';
+import { LostSeats } from './lost-seats.ts';
 import {
   checkCall,
   checkClientOptions,
@@ -49,6 +50,7 @@ import { knownOrigins, withOrigin } from './options/servers-origin.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
 import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
+import { type Destination, redirects } from './redirects.ts';
 import { RetakenGrants } from './retaken-grants.ts';
 
 /**
@@ -99,6 +101,9 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #grantParts: GrantParts;
   readonly #disposals = { isOverdue: false };
   readonly #retaken: RetakenGrants | undefined;
+  readonly #schemes: readonly string[];
+  readonly #lostSeats = new LostSeats();
+  #destination: Destination;
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
@@ -110,6 +115,8 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     const vendorKey = checkedTrust(options);
     const revoked = checkedRevoked(options.revoked);
     const { schemes, transportFor, prefetch } = chooseTransports(options.transports, { runtime, logger });
+    this.#schemes = schemes;
+    this.#destination = { addresses: servers, access };
     this.#origin = options.serversOrigin ?? knownOrigins.get(servers);
     for (const address of servers) transportFor(address, this.#origin);
     const timing = {
@@ -141,17 +148,20 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     if (options.retake)
       this.#retaken = new RetakenGrants({ runtime, logger, checkout: (...request) => this.#take(...request) });
     const booking = shownKey(options.booking, logger);
-    this.#logic = new ClientLogic(
-      // A hosted server's own addresses may be outdated. Without schemes, the logic learns none.
-      { addresses: servers, schemes: access ? [] : schemes, identity, timing, booking },
-      runtime.random(entropyBytes),
-    );
+    this.#logic = new ClientLogic({ ...this.#servers(), identity, timing, booking }, runtime.random(entropyBytes));
+    redirects.set(this, {
+      redirect: (destination) => this.#redirect(destination),
+      onLost: (listener) => this.#lostSeats.listen(listener),
+    });
     this.#driver = new Driver({
       runtime,
       logger,
       transportFor,
-      prefetch: (learned) => (access ? servers : [...servers, ...learned]).forEach(prefetch),
-      access,
+      prefetch: (learned) => {
+        const { addresses, kind } = this.#servers();
+        for (const address of kind === 'hosted' ? addresses : [...addresses, ...learned]) prefetch(address);
+      },
+      access: () => this.#destination.access,
       logic: this.#logic,
       trust: this.#trust,
       agent: options.agent ?? agentDefault,
@@ -163,8 +173,8 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       logger,
       runtime,
       disposals: this.#disposals,
-      stateOf: (held) => this.#logic.stateOf(held, this.#driver.clocks()),
-      holds: (held) => this.#logic.holds(held, this.#driver.clocks()),
+      stateOf: (held) => this.#logic.stateOf(held, this.#checkedClocks()),
+      holds: (held) => this.#logic.holds(held, this.#checkedClocks()),
       wake: () => this.#driver.input({ kind: 'wake' }),
       active: (held) => this.#logic.active(held, this.#driver.clocks()),
       checkin: (id) => this.#checkin(id),
@@ -290,6 +300,26 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return this.close();
   }
 
+  #servers(): Servers {
+    const { addresses, access } = this.#destination;
+    // A hosted server's own addresses may be outdated. Without schemes, the logic learns none.
+    return access ? { addresses, schemes: [], kind: 'hosted' } : { addresses, schemes: this.#schemes, kind: 'own' };
+  }
+
+  #redirect(destination: Destination): void {
+    const before = JSON.stringify(this.#servers());
+    this.#destination = destination;
+    const servers = this.#servers();
+    if (JSON.stringify(servers) !== before) this.#driver.input({ kind: 'redirect', servers });
+  }
+
+  /** Reads the clocks. If they show that the machine has slept, the logic is woken, so that it asks a server at once. */
+  #checkedClocks(): Clocks {
+    const clocks = this.#driver.clocks();
+    if (this.#logic.hasSlept(clocks)) this.#driver.input({ kind: 'wake' });
+    return clocks;
+  }
+
   #requireVendorKey(): void {
     if (this.#trust.isByLicense) return;
     const message =
@@ -347,6 +377,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       case 'grantEvent':
         this.#grants.get(output.holding)?.handle(output.event);
         if (output.event.type === 'ended') this.#grants.delete(output.holding);
+        this.#lostSeats.note(output.holding, output.event);
         break;
       case 'clientEvent':
         this.emit(output.event.type, output.event);

@@ -6,7 +6,7 @@ import type { CheckoutOptions } from './options/options.ts';
 /** The end reasons after which a seat is taken again, because nobody meant to end the grant. */
 const accidents = new Set(['reclaimed', 'disconnected', 'sessionEnded', 'recovered']);
 const finalDenials = new Set(['EXPIRED', 'UNKNOWN_FEATURE', 'VERSION_NOT_LICENSED', 'EXCLUDED', 'NOT_INCLUDED']);
-const retryMs = 15_000;
+const retryMs = 10_000;
 
 /** Whether a denial stops the retries. An expired trial's denial does not, while servers may come back. */
 export function isFinalDenial(error: unknown): boolean {

@@ -20,7 +20,8 @@ export interface DriverParts {
   readonly logic: ClientLogic;
   readonly trust: Trust;
   readonly agent: string;
-  readonly access?: HandshakeParts['access'];
+  /** What the next hello proves. */
+  access?(): HandshakeParts['access'];
   /** Timeout for the dial and the handshake. `acceptedTimeoutMs` replaces it once the connection is accepted. */
   readonly connectTimeoutMs: number;
   readonly acceptedTimeoutMs: number;
@@ -172,12 +173,12 @@ export class Driver {
 
   /** Builds the options of one handshake. `timeoutFactor` multiplies its timeouts. */
   #handshake(address: string, signal: AbortSignal, timeoutFactor = 1): HandshakeParts {
-    const { runtime, trust, agent, access, connectTimeoutMs, acceptedTimeoutMs } = this.#parts;
+    const { runtime, trust, agent, connectTimeoutMs, acceptedTimeoutMs } = this.#parts;
     return {
       runtime,
       trust,
       agent,
-      access,
+      access: this.#parts.access?.(),
       transport: this.#parts.transportFor(address),
       timeoutMs: connectTimeoutMs * timeoutFactor,
       acceptedTimeoutMs: Math.max(acceptedTimeoutMs, connectTimeoutMs * timeoutFactor),

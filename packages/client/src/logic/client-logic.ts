@@ -5,33 +5,23 @@ import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';
 import { type CheckoutCall, Checkouts } from './calls/checkouts.ts';
 import { SessionlessRequests } from './calls/sessionless-requests.ts';
+import { Closing } from './closing.ts';
 import { Entropy } from './entropy.ts';
 import type { GrantState, Holding } from './grants/holding.ts';
 import type { KnownLicenses } from './grants/known-license.ts';
 import { LicenseFetches } from './grants/license-fetches.ts';
-import type { CallId, Clocks, Input, LinkId } from './inputs.ts';
+import type { CallId, Clocks, Input, LinkId, Servers, ServersKind } from './inputs.ts';
 import type { HandlerContext } from './message-handlers.ts';
 import type { Output } from './outputs.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
 import { ServerLinks } from './servers/server-links.ts';
+import type { Need } from './servers/silence.ts';
 import { isHealthy, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
 import { Session } from './session.ts';
-import {
-  closeAgainWaitMs,
-  closeWaitMs,
-  idleSessionFraction,
-  type LogicTiming,
-  leaseMsDefault,
-  movingMsMax,
-  repeatAfterMsDefault,
-} from './timing.ts';
+import { idleSessionFraction, type LogicTiming, leaseMsDefault, movingMsMax, repeatAfterMsDefault } from './timing.ts';
 
 /** Options of a client's logic. */
-export interface LogicOptions {
-  /** The configured addresses, best first. */
-  readonly addresses: readonly string[];
-  /** URL schemes that the driver can dial. */
-  readonly schemes: readonly string[];
+export interface LogicOptions extends Servers {
   readonly identity: Identity;
   readonly timing: LogicTiming;
   /** The booking key that checkouts send. */
@@ -66,13 +56,15 @@ export class ClientLogic {
   /** An announced leadership transfer, until it happens or expires. */
   #moving: { readonly from: LinkId | undefined; readonly untilMs: number } | null = null;
   #isKeptAlive = true;
-  #closing: { readonly call: CallId; readonly untilMs: number } | null = null;
+  #closing: Closing | null = null;
+  #serversKind: ServersKind;
   #isClosed = false;
   /** Since when the session has had only requests that it can't deliver, monotonic ms. */
   #leftoverSinceMs: number | null = null;
 
   constructor(options: LogicOptions, entropy: Uint8Array) {
     this.#options = options;
+    this.#serversKind = options.kind ?? 'own';
     this.#entropy.fill(entropy);
     const emit = (output: Output) => void this.#outputs.push(output);
     this.#links = new ServerLinks({ ...options, entropy: this.#entropy, emit });
@@ -85,6 +77,7 @@ export class ClientLogic {
       checkins: this.#checkins,
       sessionless: this.#sessionless,
       controlWaitMs: options.timing.controlWaitMs,
+      kind: () => this.#serversKind,
     });
     this.#session = this.#newSession();
     this.#context = this.#newContext();
@@ -138,6 +131,11 @@ export class ClientLogic {
     return this.#session.holdings.holds(holding, clocks);
   }
 
+  /** Whether the machine has slept since the last step. The logic then needs a `wake` at once. */
+  hasSlept(clocks: Clocks): boolean {
+    return !this.#isClosed && this.#session.holdings.hasUnseenSkew(clocks);
+  }
+
   /** Records the user's activity, which the next heartbeat reports. */
   active(holding: Holding, clocks: Clocks): void {
     this.#session.holdings.active(holding, clocks);
@@ -175,7 +173,9 @@ export class ClientLogic {
         break;
       case 'message': {
         const link = this.#links.get(input.link);
-        if (link !== undefined) this.#fetches.receive(link, input.message);
+        if (link === undefined) break;
+        link.askedMs = Infinity;
+        this.#fetches.receive(link, input.message);
         break;
       }
       case 'checkout':
@@ -192,8 +192,12 @@ export class ClientLogic {
         this.#sessionless.ask(input.call, input.body, nowMs);
         if (!this.#links.hasOpen) this.#links.resetBackoff(nowMs);
         break;
+      case 'redirect':
+        this.#serversKind = input.servers.kind ?? 'own';
+        this.#links.redirect(input.servers);
+        break;
       case 'close':
-        this.#close(input.call, input.hasWaited ? closeAgainWaitMs : closeWaitMs);
+        this.#close(new Closing(input, nowMs));
         break;
     }
   }
@@ -255,12 +259,14 @@ export class ClientLogic {
     session.releasing.set(grant, true);
     session.requests.add({ t: 'checkin', grant }, call);
     this.#checkins.begin(call, this.#clocks.monotonicMs);
+    if (session.bound === null) this.#links.resetBackoff(this.#clocks.monotonicMs);
   }
 
-  #close(call: CallId, waitMs: number): void {
+  #close(closing: Closing): void {
     const session = this.#session;
     if (this.#closing !== null) return;
-    this.#closing = { call, untilMs: this.#clocks.monotonicMs + waitMs };
+    this.#closing = closing;
+    if (session.bound === null) this.#links.resetBackoff(this.#clocks.monotonicMs);
     const isKnown =
       !session.requests.isUnused && (session.bound !== null || session.holdings.size > 0 || !session.requests.isEmpty);
     this.#deadlines.failAll(
@@ -286,19 +292,27 @@ export class ClientLogic {
   #settle(): void {
     const nowMs = this.#clocks.monotonicMs;
     this.#fetches.watchExpiry();
-    if (this.#session.holdings.checkLeases(this.#clocks)) this.#session.heartbeats.force();
+    if (this.#session.holdings.checkLeases(this.#clocks)) this.#afterSleep(nowMs);
     if (this.#moving !== null && (nowMs >= this.#moving.untilMs || this.#session.bound?.link !== this.#moving.from))
       this.#moving = null;
     this.#expire(nowMs);
     if (this.#isClosed) return;
     const view = this.#view();
     steer(view, nowMs);
+    if (this.#closing !== null && this.#links.all().some(({ isStale }) => isStale)) this.#closing.extend();
     this.#noteHealth(view, nowMs);
     this.#session.flush(nowMs);
     if (nowMs >= this.#beatDueMs()) this.#session.beat(nowMs);
     this.#sessionless.flush(this.#links, nowMs);
     if (this.#links.searchSinceMs !== null) this.#links.dialDue(nowMs, searchTiming(this.#view()));
     this.#keepAlive();
+  }
+
+  /** Asks a server at once whether the seats are still held. The machine may be on another network by now. */
+  #afterSleep(nowMs: number): void {
+    const { heartbeats, holdings, bound, binding } = this.#session;
+    heartbeats.force();
+    if (holdings.size > 0) this.#links.restart((bound ?? binding)?.link ?? null, nowMs);
   }
 
   #expire(nowMs: number): void {
@@ -327,6 +341,16 @@ export class ClientLogic {
     return this.#session.holdings.size > 0 || this.#checkouts.wantedCount > 0;
   }
 
+  #need(): Need {
+    const { holdings } = this.#session;
+    const isLost = holdings.hasLost(this.#clocks.monotonicMs);
+    if (this.#closing !== null) return 'close';
+    if (holdings.size > 0 && holdings.isSkewed && !isLost) return 'sleep';
+    if (this.#checkins.size > 0) return 'checkin';
+    if (this.#checkouts.wantedCount > 0 || this.#sessionless.size > 0) return 'call';
+    return isLost ? 'lost' : 'none';
+  }
+
   #view(): SteeringView {
     const { holdings } = this.#session;
     return {
@@ -336,7 +360,9 @@ export class ClientLogic {
       isNeeded: this.#isWanted() || !this.#session.requests.isEmpty,
       hasSessionless: this.#sessionless.size > 0,
       isMoving: this.#moving !== null,
-      isAwaited: this.#checkouts.wantedCount > 0 || this.#checkins.size > 0 || this.#sessionless.size > 0,
+      need: this.#need(),
+      isLost: holdings.hasLost(this.#clocks.monotonicMs),
+      controlWaitMs: this.#options.timing.controlWaitMs,
       leaseMs: Math.min(holdings.shortestLeaseMs, this.#settings.leaseMs) + holdings.extensionMs,
       reconnectDelay: this.#reconnectDelay,
       staggerMs: this.#options.timing.staggerMs,

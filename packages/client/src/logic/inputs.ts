@@ -16,6 +16,19 @@ export type LinkId = number;
 /** A pending call of the product, numbered by the driver. */
 export type CallId = number;
 
+/** Who runs the servers: the vendor, for hosted seats, or the customer. */
+export type ServersKind = 'hosted' | 'own';
+
+/** Where the servers are, and who runs them. */
+export interface Servers {
+  /** The configured addresses, best first. */
+  readonly addresses: readonly string[];
+  /** The URL schemes of the addresses that may be learned from servers. */
+  readonly schemes: readonly string[];
+  /** Default: `own`. */
+  readonly kind?: ServersKind;
+}
+
 /** Why a connection failed. */
 export interface LinkFailure {
   readonly code: string;
@@ -91,5 +104,7 @@ export type Input =
   | { readonly kind: 'abandon'; readonly call: CallId }
   | { readonly kind: 'checkin'; readonly call: CallId; readonly grant: string }
   | { readonly kind: 'ask'; readonly call: CallId; readonly body: SessionlessRequest }
+  /** The servers have moved. */
+  | { readonly kind: 'redirect'; readonly servers: Servers }
   /** The product closes the client. `hasWaited` means that a disposal has just timed out. */
   | { readonly kind: 'close'; readonly call: CallId; readonly hasWaited?: boolean };

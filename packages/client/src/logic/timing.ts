@@ -29,6 +29,17 @@ export const leaseMsDefault = 60_000;
 export const staleFactor = 4;
 /** Longest time without an answer before a slow server is dialled again. */
 export const staleMsMax = 20_000;
+/**
+ * The least silence after which a connection is given up for a checkin, a call or after a sleep, ms. The machine may
+ * have changed networks, which ends no connection.
+ */
+export const hurriedSilenceMsMin = 1_000;
+/** The silence after which a closing client gives its connection up, ms. */
+export const closeSilenceMs = 1_000;
+/** The longest silence after a sleep, ms. It leaves time for a new connection before `lost` is reported. */
+export const sleptSilenceMsMax = 2_000;
+/** The longest time between two dials of an address while a seat is lost, ms. */
+export const lostRedialMsMax = 10_000;
 /** How long an accepted dial gets for its handshake before another server is dialled for a waiting call, ms. */
 export const handshakeWaitMsMin = 3_000;
 /** The minimum stagger and handshake wait while a call waits, as fractions of the total reconnect time. */
@@ -71,6 +82,8 @@ export const expiryFetchLeadMs = 60_000;
 export const closeWaitMs = 2_000;
 /** Timeout of `close()` after a disposal that has timed out. */
 export const closeAgainWaitMs = 250;
+/** How much longer `close()` waits once it has given up a silent connection, ms. */
+export const closeExtensionMs = 3_000;
 /** An announced leadership transfer that has not happened after this time is ignored. */
 export const movingMsMax = 15_000;
 /** Limit for a session's unanswered requests. Further requests wait. */

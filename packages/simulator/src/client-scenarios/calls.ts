@@ -10,11 +10,12 @@ import {
   result,
   type Scenario,
   type Steps,
+  send,
   wait,
 } from './steps.ts';
 import { leaseMs, setup } from './values.ts';
 
-const retryMs = 15_000;
+const retryMs = 10_000;
 const anyCheckout = { t: 'checkout' };
 
 const report = {
@@ -73,6 +74,20 @@ export const callScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'a list of features outlasts a silent connection',
+    guarantees: ['F4'],
+    steps: [
+      holding('distant1'),
+      answer(1, 'heartbeat', null),
+      resumes(1, [grant(1)]),
+      call('features', { as: 'list' }),
+      expect({ t: 'hello', server: 1 }, { withinMs: 5_300, as: 'fresh' }),
+      expect({ t: 'status', link: '$fresh.link' }, { withinMs: 1_500, as: 'status' }),
+      send({ t: 'statusAnswer', id: '$status.id', report }, 'status'),
+      result('list', 'OK'),
+    ],
+  },
+  {
     name: 'a reclaimed seat is taken again, and its checkin names the new grant',
     guarantees: ['L4'],
     steps: [
@@ -85,7 +100,7 @@ export const callScenarios: readonly Scenario[] = [
     ],
   },
   {
-    name: 'a seat that somebody else has taken is asked for every 15 s',
+    name: 'a seat that somebody else has taken is asked for every 10 s',
     guarantees: ['L4'],
     steps: [
       reclaimed,

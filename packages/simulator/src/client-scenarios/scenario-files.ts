@@ -4,6 +4,7 @@ import { failoverScenarios } from './failover.ts';
 import { leaseScenarios } from './leases.ts';
 import { licenseScenarios } from './licenses.ts';
 import { oneAddressScenarios } from './one-address.ts';
+import { ordinaryDayScenarios } from './ordinary-days.ts';
 import { requestScenarios, schedulerScenarios } from './requests.ts';
 import { type Scenario, type Steps, wait } from './steps.ts';
 import { setup, values } from './values.ts';
@@ -17,6 +18,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...leaseScenarios,
     ...failoverScenarios,
     ...oneAddressScenarios,
+    ...ordinaryDayScenarios,
     ...licenseScenarios,
   ].map(withLastCheck),
   'calls.json': callScenarios.map(withLastCheck),

@@ -76,6 +76,9 @@ export const welcomes = {
   isolated1: await welcome(1, 1, { state: 'isolated', control: null }),
   bookings1: await welcome(1, 1, { bookings: true }),
   crowded1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000 } }),
+  // Hosted servers of 0.7.0 announce this wait.
+  distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
+  busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, returnOverMs: 600_000 } }),
   larger1: await welcome(1, 1, { license: larger }),
   forged1: await welcome(1, 1, { license: forged }),
   intercepted1: await welcome(1, 1, { certificateSha256: sha256Hex('another certificate') }),

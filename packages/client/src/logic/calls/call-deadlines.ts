@@ -1,4 +1,5 @@
 import { lookupLimits } from '@lic/interfaces';
+import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import { noLeaderFailure, noServerFailure, permanentFailure } from '../servers/failures.ts';
 import type { ServerLinks } from '../servers/server-links.ts';
@@ -16,6 +17,7 @@ export interface CallDeadlinesParts {
   readonly checkins: Checkins;
   readonly sessionless: SessionlessRequests;
   readonly controlWaitMs: number;
+  kind(): ServersKind;
 }
 
 /**
@@ -87,15 +89,15 @@ export class CallDeadlines {
   }
 
   noLeader(): Failure {
-    return noLeaderFailure(this.#parts.links, this.#serverWaitMs);
+    return noLeaderFailure(this.#parts.links, this.#serverWaitMs, this.#parts.kind());
   }
 
   #failureOf({ refusal }: Request, session: Session): Failure {
-    const { links, controlWaitMs } = this.#parts;
-    if (session.bound === null || refusal?.code !== 'BUSY') return noLeaderFailure(links, controlWaitMs);
+    const { links, controlWaitMs, kind } = this.#parts;
+    if (session.bound === null || refusal?.code !== 'BUSY') return noLeaderFailure(links, controlWaitMs, kind());
     return {
       code: 'BUSY',
-      message: `The server in control was overloaded for ${controlWaitMs / 1000} s: ${refusal.message} Try again later.`,
+      message: `The license server was overloaded for ${controlWaitMs / 1000} s: ${refusal.message} Try again later.`,
     };
   }
 

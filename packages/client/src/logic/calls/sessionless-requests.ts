@@ -77,6 +77,7 @@ export class SessionlessRequests {
       pending.id = this.#nextId();
       pending.ids.push(pending.id);
       pending.sentMs = nowMs;
+      if (isRepeatable(pending)) link.askedMs = Math.min(link.askedMs, nowMs);
       this.#emit({ kind: 'send', link: link.id, message: { ...pending.body, id: pending.id } });
     }
   }
@@ -131,7 +132,8 @@ export class SessionlessRequests {
   expire(nowMs: number, waitMs: number, failureOf: () => Failure): void {
     for (const pending of [...this.#pending]) {
       if (nowMs < pending.startedMs + waitMs) continue;
-      this.#fail(pending, pending.link === null ? failureOf() : timeout(pending.body.t, waitMs));
+      const isUnanswered = pending.link !== null && !isRepeatable(pending);
+      this.#fail(pending, isUnanswered ? timeout(pending.body.t, waitMs) : failureOf());
     }
   }
 

@@ -65,6 +65,16 @@ export class Holdings {
     return this.#skewedSinceMs !== null;
   }
 
+  /** Whether the lease of a grant has run out. */
+  hasLost(nowMs: number): boolean {
+    return this.#active.size > 0 && nowMs >= this.#nextLossMs();
+  }
+
+  /** Whether the clocks have diverged, and {@link Holdings.checkLeases} has yet to notice it. */
+  hasUnseenSkew(clocks: Clocks): boolean {
+    return this.#skewedSinceMs === null && this.#hasClockSkew(clocks);
+  }
+
   /** The shortest lease of all grants, ms; Infinity without any. */
   get shortestLeaseMs(): number {
     if (this.#shortestLeaseMs === undefined) {
@@ -201,14 +211,14 @@ export class Holdings {
 
   /** Detects clock skew, and emits `lost` for grants whose lease has expired. Returns whether the skew is new. */
   checkLeases(clocks: Clocks): boolean {
-    const isNewSkew = this.#skewedSinceMs === null && this.#hasClockSkew(clocks);
+    const isNewSkew = this.hasUnseenSkew(clocks);
     if (isNewSkew) {
       this.#skewedSinceMs = clocks.monotonicMs;
       // The monotonic clock may have stood still while the machine slept.
       this.#extendedMs = -Infinity;
       this.reconnecting();
     }
-    if (this.#active.size > 0 && clocks.monotonicMs >= this.#nextLossMs()) {
+    if (this.hasLost(clocks.monotonicMs)) {
       for (const holding of this.all()) {
         if (holding.isLost || clocks.monotonicMs < this.#lossMs(holding)) continue;
         holding.isLost = true;

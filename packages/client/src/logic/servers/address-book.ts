@@ -1,6 +1,6 @@
 import type { ControlHint } from '@lic/protocol';
 import type { Entropy } from '../entropy.ts';
-import type { LinkFailure, LinkId } from '../inputs.ts';
+import type { LinkFailure, LinkId, Servers } from '../inputs.ts';
 import type { LogicTiming } from '../timing.ts';
 
 /** Limit for addresses that are learned from servers. Configured addresses don't count. */
@@ -51,27 +51,32 @@ export interface DialSchedule {
   readonly fromMs: number;
   /** The minimum time between two dials of an address that failed, ms. */
   readonly redialMs: number;
+  /** The longest time between two dials of an address, ms. */
+  readonly redialMsMax: number;
 }
 
-export interface AddressBookParts {
-  readonly addresses: readonly string[];
-  readonly schemes: readonly string[];
+export interface AddressBookParts extends Servers {
   readonly timing: LogicTiming;
   readonly entropy: Entropy;
 }
 
 /** The known addresses, and which to dial when. */
 export class AddressBook {
-  readonly #endpoints: Endpoint[];
-  readonly #schemes: ReadonlySet<string>;
+  #endpoints: Endpoint[] = [];
+  #schemes: ReadonlySet<string> = new Set();
   readonly #timing: LogicTiming;
   readonly #entropy: Entropy;
 
   constructor({ addresses, schemes, timing, entropy }: AddressBookParts) {
-    this.#endpoints = addresses.map((address) => newEndpoint(address, true));
-    this.#schemes = new Set(schemes);
     this.#timing = timing;
     this.#entropy = entropy;
+    this.replace({ addresses, schemes });
+  }
+
+  /** Forgets all addresses, and begins with these. */
+  replace({ addresses, schemes }: Servers): void {
+    this.#endpoints = addresses.map((address) => newEndpoint(address, true));
+    this.#schemes = new Set(schemes);
   }
 
   /** The address of a connection or dial. */
@@ -230,9 +235,11 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   isAvoided: false,
 });
 
-function dialMs({ isUrgent, nextDialMs, failures, dialledMs }: Endpoint, { fromMs, redialMs }: DialSchedule): number {
-  if (isUrgent) return nextDialMs;
-  return Math.max(nextDialMs, fromMs, failures > 0 ? dialledMs + redialMs : -Infinity);
+function dialMs({ isUrgent, nextDialMs, failures, dialledMs }: Endpoint, schedule: DialSchedule): number {
+  const latestMs = schedule.redialMsMax === Infinity ? Infinity : dialledMs + schedule.redialMsMax;
+  if (isUrgent) return Math.min(nextDialMs, latestMs);
+  const restedMs = failures > 0 ? dialledMs + schedule.redialMs : -Infinity;
+  return Math.min(Math.max(nextDialMs, schedule.fromMs, restedMs), latestMs);
 }
 
 /** Whether `one` is dialled before `than`. If both wait for other dials, the address that was due first wins. */

@@ -1,3 +1,4 @@
+import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import type { ServerLinks } from './server-links.ts';
 
@@ -12,27 +13,34 @@ export function permanentFailure(links: ServerLinks): Failure | undefined {
   return { code, message: servers[0]?.message ?? code, details: { servers } };
 }
 
-/** Why no leader answered, with the state of each reached server. */
-export function noLeaderFailure(links: ServerLinks, waitedMs: number): Failure {
+/**
+ * Why no leader answered, with the state of each server that answers. Hosted seats have no quorum that a user could
+ * know of or restore, so they are only out of reach.
+ */
+export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: ServersKind): Failure {
   const permanent = permanentFailure(links);
   if (permanent !== undefined) return permanent;
-  const reached = links.all().map(({ server, state }) => `${server.name} is ${state}`);
-  if (reached.length > 0) {
-    return {
-      code: 'NO_QUORUM',
-      message:
-        `No server was in control within ${waitedMs / 1000} s (${reached.join(', ')}). New seats are granted once the ` +
-        'servers have a quorum, such as two of three; held seats are kept. See lic status, then try again.' +
-        links.lookups.advice(),
-      details: { servers: links.all().map(({ server, state }) => ({ name: server.name, state })) },
-    };
-  }
-  return noServerFailure(links, ` within ${waitedMs / 1000} s`);
+  const servers = links.all();
+  if (kind === 'hosted' || servers.every(({ isStale }) => isStale))
+    return noServerFailure(links, ` within ${waitedMs / 1000} s`);
+  const states = servers.map(({ server, state, isStale }) => `${server.name} is ${isStale ? 'silent' : state}`);
+  return {
+    code: 'NO_QUORUM',
+    message:
+      `No server was in control within ${waitedMs / 1000} s (${states.join(', ')}). New seats are granted once the ` +
+      'servers have a quorum, such as two of three; held seats are kept. See lic status, then try again.' +
+      links.lookups.advice(),
+    details: { servers: servers.map(({ server, state }) => ({ name: server.name, state })) },
+  };
 }
 
 /** Why no server was reached, for each address. */
 export function noServerFailure(links: ServerLinks, within = ''): Failure {
-  const servers = links.lookups.withPending(links.failures());
+  const servers = [...links.lookups.withPending(links.failures())];
+  for (const { address } of links.all()) {
+    const isListed = servers.some((failure) => failure.address === address);
+    if (!isListed) servers.push({ address, code: 'TIMEOUT', message: 'the server has not served the request' });
+  }
   const tried = servers.map(({ address, message }) => `${address}: ${message}`);
   return {
     code: 'NO_SERVER',

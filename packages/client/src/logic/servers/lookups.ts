@@ -29,6 +29,11 @@ export class Lookups {
     if (isSlow && state === 'resolved') this.#resolvedMs = nowMs;
   }
 
+  /** Until when the resolver may have delayed this dial, monotonic ms; Infinity while it does. */
+  endMsOf(link: LinkId): number {
+    return this.#pending.has(link) ? Infinity : this.#resolvedMs;
+  }
+
   /** Until when the resolver has delayed a dial, monotonic ms; Infinity while it does. */
   get delayedUntilMs(): number {
     for (const { address } of this.#pending.values()) if (!this.#hopeless.has(address)) return Infinity;

@@ -5,6 +5,13 @@ import type { Endpoint } from './address-book.ts';
 /** The jitter makes a pause longer by up to this fraction. */
 const jitterFraction = 1 / 4;
 
+interface Pauses {
+  /** The first pause, ms. */
+  readonly handshakeWaitMs: number;
+  /** The longest time between two dials of an address, ms. */
+  readonly redialMsMax: number;
+}
+
 /**
  * Decides when to dial an address again that has accepted a connection and sends no welcome (guarantee F4 Finding
  * control). The address may be a proxy that has passed the connection to a frozen server. It may also be a busy server,
@@ -24,17 +31,18 @@ export class SecondDial {
   }
 
   /** When the next second dial is due, monotonic ms. `silent` lists the addresses that have sent no welcome yet. */
-  dueMs(silent: readonly Endpoint[], handshakeWaitMs: number): number {
+  dueMs(silent: readonly Endpoint[], { handshakeWaitMs, redialMsMax }: Pauses): number {
     if (silent.length === 0) return Infinity;
     const sinceMs = Math.max(this.#dialledMs, ...silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity));
-    return sinceMs + handshakeWaitMs * 2 ** (silent.length - 1 + this.#count) * (1 + (this.#jitter ?? 0));
+    const pauseMs = handshakeWaitMs * 2 ** (silent.length - 1 + this.#count) * (1 + (this.#jitter ?? 0));
+    return sinceMs + Math.min(pauseMs, redialMsMax / silent.length);
   }
 
   /** The address to dial now, if one is due. The addresses take turns. */
-  takeDue(silent: readonly Endpoint[], handshakeWaitMs: number, nowMs: number): Endpoint | undefined {
-    if (nowMs < this.dueMs(silent, handshakeWaitMs)) return undefined;
+  takeDue(silent: readonly Endpoint[], pauses: Pauses, nowMs: number): Endpoint | undefined {
+    if (nowMs < this.dueMs(silent, pauses)) return undefined;
     this.#jitter ??= jitterFraction * this.#entropy.fraction();
-    if (nowMs < this.dueMs(silent, handshakeWaitMs)) return undefined;
+    if (nowMs < this.dueMs(silent, pauses)) return undefined;
     this.#jitter = undefined;
     this.#dialledMs = nowMs;
     return silent[this.#count++ % silent.length];

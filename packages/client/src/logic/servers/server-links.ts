@@ -1,18 +1,11 @@
 import { SmallMap } from '@lic/interfaces';
 import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@lic/protocol';
 import type { KnownLicenses } from '../grants/known-license.ts';
-import type { Clocks, LinkFailure, LinkId } from '../inputs.ts';
+import type { Clocks, LinkFailure, LinkId, Servers } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';
-import {
-  AddressBook,
-  type AddressBookParts,
-  byPreference,
-  type DialSchedule,
-  type Endpoint,
-  isNetworkFailure,
-} from './address-book.ts';
+import { AddressBook, type AddressBookParts, byPreference, isNetworkFailure } from './address-book.ts';
+import { Dials, type DialTiming } from './dials.ts';
 import { Lookups } from './lookups.ts';
-import { SecondDial } from './second-dial.ts';
 
 /** A connection to a verified server. */
 export interface ServerLink {
@@ -26,6 +19,8 @@ export interface ServerLink {
   hintedSinceMs: number;
   /** Whether an answer is overdue. If so, any other connection to a leader is preferred. */
   isStale: boolean;
+  /** Since when a request without a session has had no message after it, monotonic ms; Infinity if none has. */
+  askedMs: number;
   /**
    * Since when another server has named this server as leader of a term that this link has not reported, monotonic ms.
    */
@@ -50,17 +45,9 @@ export interface ServerLink {
 }
 
 /** How long a search waits for a slow server before it dials another. */
-export interface SearchTiming {
-  /** The pause after a dial that no machine has accepted yet, ms. */
-  readonly staggerMs: number;
-  /** The pause after an accepted dial, ms. It doubles with each accepted dial. */
-  readonly handshakeWaitMs: number;
-  /** The minimum time between two dials of a server that failed, while another dial is pending, ms. */
-  readonly redialMs: number;
+export interface SearchTiming extends DialTiming {
   /** A connection that is already known to be too slow. */
   readonly slow: LinkId | null;
-  /** Until when a leader may take to bind the session, monotonic ms. A handshake would only slow both sides down. */
-  readonly notBeforeMs: number;
 }
 
 /**
@@ -71,16 +58,20 @@ export interface SearchTiming {
 export class ServerLinks {
   readonly lookups = new Lookups();
   readonly #addresses: AddressBook;
-  readonly #dialling = new SmallMap<LinkId, Endpoint>();
+  readonly #dials: Dials;
   readonly #open = new SmallMap<LinkId, ServerLink>();
-  readonly #second: SecondDial;
   readonly #emit: Emit;
-  #nextLink = 1;
   #searchSinceMs: number | null = null;
 
   constructor(parts: AddressBookParts & { readonly emit: Emit }) {
     this.#addresses = new AddressBook(parts);
-    this.#second = new SecondDial(parts.entropy);
+    this.#dials = new Dials({
+      addresses: this.#addresses,
+      lookups: this.lookups,
+      entropy: parts.entropy,
+      emit: parts.emit,
+      hasAnsweringServer: () => [...this.#open.values()].some(({ isStale }) => !isStale),
+    });
     this.#emit = parts.emit;
   }
 
@@ -98,7 +89,7 @@ export class ServerLinks {
    * pending, and for `withinMs` after a leader's welcome.
    */
   answeringUntilMs(withinMs: number): number {
-    for (const { acceptedMs } of this.#dialling.values()) if (acceptedMs !== null) return Infinity;
+    if (this.#dials.isAnyAccepted) return Infinity;
     let untilMs = -Infinity;
     for (const { state, upMs } of this.#open.values())
       if (state === 'in-control') untilMs = Math.max(untilMs, upMs + withinMs);
@@ -173,105 +164,57 @@ export class ServerLinks {
     this.#addresses.resetBackoff(nowMs);
   }
 
+  /** Starts afresh after a sleep, which dials and other connections than `keep` are unlikely to have survived. */
+  restart(keep: LinkId | null, nowMs: number): void {
+    this.endSearch(keep);
+    this.resetBackoff(nowMs);
+  }
+
+  /** Dials other addresses from now on. The open connections stay, but any new one is preferred. */
+  redirect(servers: Servers): void {
+    this.#dials.cancelAll();
+    for (const link of this.#open.values()) link.isStale = true;
+    this.#addresses.replace(servers);
+  }
+
   /** Ends the search, and all connections but `keep`. */
   endSearch(keep: LinkId | null): void {
     this.#searchSinceMs = null;
-    for (const link of [...this.#dialling.keys(), ...this.#open.keys()]) if (link !== keep) this.#hangUp(link);
-    this.#reviewSecond();
+    this.#dials.cancelAll();
+    for (const link of [...this.#open.keys()]) if (link !== keep) this.#hangUp(link);
     const kept = this.#addresses.of(keep);
     if (kept !== undefined) kept.failures = 0;
   }
 
   /** Dials the addresses that are due in the running search. */
   dialDue(nowMs: number, timing: SearchTiming): void {
-    for (;;) {
-      const endpoint = this.#addresses.due(nowMs, this.#dialSchedule(timing));
-      if (endpoint === undefined) break;
-      const link = this.#dial(endpoint);
-      endpoint.link = link;
-      endpoint.dialledMs = nowMs;
-      endpoint.acceptedMs = null;
-      endpoint.isUrgent = false;
-      this.#dialling.set(link, endpoint);
-    }
-    const endpoint = this.#second.takeDue(this.#silent(), timing.handshakeWaitMs, nowMs);
-    if (endpoint === undefined) return;
-    this.#endSecond();
-    this.#second.pending = { link: this.#dial(endpoint), endpoint, dialledMs: nowMs };
-  }
-
-  #dial({ address, timeouts }: Endpoint): LinkId {
-    const link = this.#nextLink++;
-    this.#emit({ kind: 'dial', link, address, timeoutFactor: 2 ** timeouts });
-    return link;
-  }
-
-  /**
-   * The addresses that have accepted a dial but sent no welcome. The list is empty while another server answers, since
-   * that server will name the leader or relay to it.
-   */
-  #silent(): readonly Endpoint[] {
-    for (const { isStale } of this.#open.values()) if (!isStale) return [];
-    return [...this.#dialling.values()].filter(({ acceptedMs }) => acceptedMs !== null);
-  }
-
-  /** Ends the second dial unless the first one is still silent. */
-  #reviewSecond(): void {
-    const silent = this.#silent();
-    if (silent.length === 0) this.#second.resetBackoff();
-    if (!silent.some((endpoint) => endpoint === this.#second.pending?.endpoint)) this.#endSecond();
-  }
-
-  #endSecond(): void {
-    if (this.#second.pending !== undefined) this.#hangUp(this.#second.pending.link);
-    this.#second.pending = undefined;
-  }
-
-  /** If `id` is the second dial, it replaces the first dial of its address. */
-  #promoteSecond(id: LinkId): void {
-    if (this.#second.pending?.link !== id) return;
-    const { endpoint, dialledMs } = this.#second.pending;
-    this.#second.pending = undefined;
-    if (endpoint.link !== null) this.#hangUp(endpoint.link);
-    endpoint.link = id;
-    endpoint.dialledMs = dialledMs;
-    this.#dialling.set(id, endpoint);
+    this.#dials.beginDue(nowMs, this.#dialTiming(timing));
   }
 
   /** When the running search dials its next address, monotonic ms. */
   nextDialMs(timing: SearchTiming): number {
-    const secondMs = this.#second.dueMs(this.#silent(), timing.handshakeWaitMs);
-    return Math.min(this.#addresses.nextDialMs(this.#dialSchedule(timing)), secondMs);
+    return this.#dials.nextMs(this.#dialTiming(timing));
   }
 
   accepted(id: LinkId, nowMs: number): void {
-    const endpoint = this.#dialling.get(id);
-    if (endpoint !== undefined) endpoint.acceptedMs = nowMs;
+    this.#dials.accepted(id, nowMs);
   }
 
-  /**
-   * When the next address that is not urgent may be dialled. Servers that have accepted a dial, or are connected and
-   * will learn the leader, get time first. A reconnect storm makes them slow, and more dials would make them slower.
-   */
-  #dialSchedule({ staggerMs, handshakeWaitMs, redialMs, slow, notBeforeMs }: SearchTiming): DialSchedule {
-    let fromMs = notBeforeMs;
-    let waited = 0;
-    for (const { acceptedMs, dialledMs } of this.#dialling.values()) {
-      const nextMs = acceptedMs === null ? dialledMs + staggerMs : acceptedMs + handshakeWaitMs * 2 ** waited++;
-      fromMs = Math.max(fromMs, nextMs);
+  /** Gives the connected servers, which will learn the leader, time before other servers are dialled. */
+  #dialTiming(timing: SearchTiming): DialTiming {
+    let { notBeforeMs } = timing;
+    for (const { id, state, isStale, upMs, roundTripMs } of this.#open.values()) {
+      const willNameLeader = id !== timing.slow && !isStale && knowsLeader.has(state);
+      if (willNameLeader) notBeforeMs = Math.max(notBeforeMs, upMs + roundTripMs);
     }
-    for (const { id, state, isStale, upMs, roundTripMs } of this.#open.values())
-      if (id !== slow && !isStale && knowsLeader.has(state)) fromMs = Math.max(fromMs, upMs + roundTripMs);
-    return { fromMs, redialMs: this.#dialling.size > 0 ? redialMs : 0 };
+    return { ...timing, notBeforeMs };
   }
 
   /** Adds the connection to a verified server. Returns undefined if the connection is no longer needed. */
   up(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses, clocks: Clocks): ServerLink | undefined {
     const nowMs = clocks.monotonicMs;
-    this.#promoteSecond(id);
-    const endpoint = this.#dialling.get(id);
+    const endpoint = this.#dials.succeeded(id);
     if (endpoint === undefined) return undefined;
-    this.#dialling.delete(id);
     const { server, state, term, control } = welcome;
     endpoint.key = server.key;
     endpoint.failure = null;
@@ -288,6 +231,7 @@ export class ServerLinks {
       control,
       hintedSinceMs: nowMs,
       isStale: false,
+      askedMs: Infinity,
       doubtedSinceMs: null,
       hasBindingOut: false,
       relays: welcome.relays === true,
@@ -301,7 +245,7 @@ export class ServerLinks {
     };
     const twin = [...this.#open.values()].find((other) => other.server.key === server.key && !other.isStale);
     this.#open.set(id, link);
-    this.#reviewSecond();
+    this.#dials.reviewSecond();
     if (twin !== undefined) {
       this.#hangUp(id);
       return undefined;
@@ -313,11 +257,8 @@ export class ServerLinks {
   }
 
   failed(id: LinkId, failure: LinkFailure, nowMs: number): void {
-    if (this.#second.pending?.link === id) this.#second.pending = undefined;
-    const endpoint = this.#dialling.get(id);
+    const endpoint = this.#dials.failed(id);
     if (endpoint === undefined) return;
-    this.#dialling.delete(id);
-    this.#reviewSecond();
     this.#addresses.backOff(endpoint, failure, nowMs);
     endpoint.unreachableMs = isNetworkFailure(failure) ? nowMs : -Infinity;
     if (!isNetworkFailure(failure))
@@ -380,6 +321,17 @@ export class ServerLinks {
     endpoint.isUrgent = true;
   }
 
+  /** Redials the servers that have left a request without a session unanswered for `afterMs`. */
+  giveUpSilent(nowMs: number, afterMs: number): void {
+    for (const { id, askedMs } of this.#open.values()) if (nowMs >= askedMs + afterMs) this.goStale(id, nowMs);
+  }
+
+  nextSilentMs(afterMs: number): number {
+    let nextMs = Infinity;
+    for (const { askedMs, isStale } of this.#open.values()) if (!isStale) nextMs = Math.min(nextMs, askedMs + afterMs);
+    return nextMs;
+  }
+
   /**
    * Drops dead connections and redials their servers. A connection is dead if another server names its server as
    * leader, and it does not report that itself within `afterMs`.
@@ -413,7 +365,6 @@ export class ServerLinks {
   #hangUp(id: LinkId, isOrderly = this.#open.get(id)?.hasBindingOut !== true): void {
     const endpoint = this.#addresses.of(id);
     if (endpoint !== undefined) endpoint.link = null;
-    this.#dialling.delete(id);
     this.#open.delete(id);
     this.#emit({ kind: 'hangUp', link: id, isOrderly });
   }

@@ -4,13 +4,13 @@ import {
   idleHandshakeWaitFraction,
   idleRedialFraction,
   idleStaggerMs,
-  staleFactor,
-  staleMsMax,
+  lostRedialMsMax,
   stormHandshakeWaitFraction,
   stormStaggerFraction,
 } from '../timing.ts';
 import type { ReconnectDelay } from './reconnect-delay.ts';
 import type { SearchTiming, ServerLink, ServerLinks } from './server-links.ts';
+import { callSilenceMsMax, type Need, type SilenceFacts, slowAfterMs, staleAfterMs } from './silence.ts';
 
 /** The state that determines connections and bindings. */
 export interface SteeringView {
@@ -23,8 +23,10 @@ export interface SteeringView {
   readonly hasSessionless: boolean;
   /** Whether the bound server has announced a leadership transfer. */
   readonly isMoving: boolean;
-  /** Whether a call is waiting. Otherwise the client only holds seats, and can do without a server for a while. */
-  readonly isAwaited: boolean;
+  readonly need: Need;
+  /** Whether the lease of a seat has run out. */
+  readonly isLost: boolean;
+  readonly controlWaitMs: number;
   readonly leaseMs: number;
   readonly reconnectDelay: ReconnectDelay;
   /** The delay between the first dials of a search, ms. */
@@ -35,19 +37,21 @@ export interface SteeringView {
 export function isHealthy(view: SteeringView, nowMs: number): boolean {
   const { session } = view;
   if (session.bound === null || session.noQuorumSinceMs <= nowMs) return false;
-  return nowMs < session.awaitedSinceMs() + slowAfterMs(view);
+  return nowMs < session.awaitedSinceMs() + slowAfterMs(silenceFacts(view));
 }
 
 /** How long to wait for servers that make progress. */
 export function searchTiming(view: SteeringView): SearchTiming {
-  const { session, isAwaited, leaseMs, staggerMs, reconnectDelay } = view;
+  const { session, need, leaseMs, staggerMs, reconnectDelay } = view;
+  const redialMsMax = view.isLost ? lostRedialMsMax : Infinity;
   const slow = session.bound?.link ?? null;
   const notBeforeMs = session.binding?.isRelay === false ? session.binding.sentMs + view.repeatAfterMs : -Infinity;
-  if (isAwaited)
+  if (need !== 'none' && need !== 'lost')
     return {
       staggerMs: Math.max(staggerMs, reconnectDelay.overMs * stormStaggerFraction),
       handshakeWaitMs: Math.max(handshakeWaitMsMin, reconnectDelay.overMs * stormHandshakeWaitFraction),
       redialMs: 0,
+      redialMsMax,
       slow,
       notBeforeMs,
     };
@@ -60,6 +64,7 @@ export function searchTiming(view: SteeringView): SearchTiming {
     staggerMs: Math.max(staggerMs, idleStaggerMs),
     handshakeWaitMs,
     redialMs: leaseMs * idleRedialFraction,
+    redialMsMax,
     slow,
     notBeforeMs,
   };
@@ -71,17 +76,24 @@ export function searchTiming(view: SteeringView): SearchTiming {
  * unreachable, a stand-by may relay. In the steady state there is one connection.
  */
 export function steer(view: SteeringView, nowMs: number): void {
-  const { links, session, isNeeded, hasSessionless, reconnectDelay } = view;
+  const { links, isNeeded, reconnectDelay } = view;
   if (links.searchSinceMs !== null) links.dropDoubtful(nowMs, view.repeatAfterMs);
+  links.giveUpSilent(nowMs, callSilenceMsMax(view.controlWaitMs));
   dropInvalid(view);
   if (isNeeded) bindBest(view, nowMs);
-  const isSettled = isNeeded
-    ? isHealthy(view, nowMs) && !view.isMoving && session.bound?.isRelay !== true
-    : !hasSessionless;
-  if (isSettled) {
+  if (isSettled(view, nowMs)) {
     reconnectDelay.found();
     if (links.searchSinceMs !== null) links.endSearch(linkToKeep(view));
-  } else if (view.isAwaited || nowMs >= reconnectDelay.afterLoss(nowMs, view.leaseMs)) links.search(nowMs);
+  } else if (view.need !== 'none' || nowMs >= reconnectDelay.afterLoss(nowMs, view.leaseMs)) links.search(nowMs);
+}
+
+/** Whether the client needs no other connection than the one that it has. */
+function isSettled(view: SteeringView, nowMs: number): boolean {
+  const { links, session, hasSessionless } = view;
+  if (!view.isNeeded) return !hasSessionless;
+  if (session.bound === null || session.bound.isRelay || view.isMoving) return false;
+  const isAskedInVain = hasSessionless && links.get(session.bound.link)?.isStale === true;
+  return isHealthy(view, nowMs) && !isAskedInVain;
 }
 
 /** When {@link steer} may decide differently only because time has passed, monotonic ms. */
@@ -90,38 +102,25 @@ export function nextSteerMs(view: SteeringView, nowMs: number): number {
   const awaitedMs = session.awaitedSinceMs();
   const target = session.bound ?? session.binding;
   const isUnbound = target === null;
+  const silence = silenceFacts(view);
   const mayRelay = isUnbound || links.get(target.link)?.isStale === true;
   return Math.min(
     links.searchSinceMs === null ? Infinity : links.nextDialMs(searchTiming(view)),
     links.nextDoubtMs(repeatAfterMs),
     view.reconnectDelay.nextMs(nowMs),
-    later(awaitedMs + slowAfterMs(view), nowMs),
-    later(awaitedMs + staleAfterMs(view), nowMs),
+    links.nextSilentMs(callSilenceMsMax(view.controlWaitMs)),
+    later(awaitedMs + slowAfterMs(silence), nowMs),
+    later(awaitedMs + staleAfterMs(silence), nowMs),
     mayRelay ? links.nextRelayMs(nowMs, repeatAfterMs) : Infinity,
     isUnbound ? later(session.bindNotBeforeMs, nowMs) : Infinity,
   );
 }
 
-/**
- * How long an answer may take before other servers are asked for the leader, ms. A slow server gets twice its last
- * response time.
- */
-function slowAfterMs(view: SteeringView): number {
-  return Math.max(view.repeatAfterMs, Math.min(2 * slownessMs(view), staleMsMax / 2));
-}
-
-/**
- * How long an answer may take before the server is dialled again, ms. A server that was slow before gets more time:
- * otherwise each repeated resume would overtake the last, and none would succeed.
- */
-function staleAfterMs(view: SteeringView): number {
-  return Math.max(staleFactor * view.repeatAfterMs, Math.min(staleFactor * slownessMs(view), staleMsMax));
-}
-
-/** The server's latest response time, or its handshake time before the first answer, ms. */
-function slownessMs({ session, links }: SteeringView): number {
+function silenceFacts({ session, links, need, repeatAfterMs, controlWaitMs }: SteeringView): SilenceFacts {
+  // Before a server's first answer, the time of its handshake shows how slow it is.
   const welcomeMs = session.binding === null ? 0 : (links.get(session.binding.link)?.roundTripMs ?? 0);
-  return Math.max(session.roundTripMs, welcomeMs);
+  const slownessMs = Math.max(session.roundTripMs, welcomeMs);
+  return { need, isResuming: session.binding?.isOpening === false, slownessMs, repeatAfterMs, controlWaitMs };
 }
 
 /** `atMs` if it is in the future, else Infinity: the last step has handled the past. */
@@ -151,7 +150,7 @@ function bindBest(view: SteeringView, nowMs: number): void {
   const current = links.get(target.link);
   if (best === undefined || best.id === target.link) {
     const silentMs = nowMs - session.awaitedSinceMs();
-    if (silentMs < staleAfterMs(view) || current?.isStale !== false) return;
+    if (silentMs < staleAfterMs(silenceFacts(view)) || current?.isStale !== false) return;
     links.goStale(target.link, nowMs);
     // A stand-by may be better now.
     bindBest(view, nowMs);
@@ -164,6 +163,8 @@ function bindBest(view: SteeringView, nowMs: number): void {
   if (isBetter) session.bind(best, nowMs);
 }
 
-function linkToKeep({ links, session }: SteeringView): number | null {
-  return session.bound?.link ?? links.best()?.id ?? links.all()[0]?.id ?? null;
+function linkToKeep({ links, session, isNeeded }: SteeringView): number | null {
+  const bound = session.bound === null ? undefined : links.get(session.bound.link);
+  if (bound !== undefined && (isNeeded || !bound.isStale)) return bound.id;
+  return links.best()?.id ?? links.all()[0]?.id ?? null;
 }

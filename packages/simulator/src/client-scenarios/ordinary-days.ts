@@ -1,0 +1,200 @@
+// A laptop changes networks, sleeps, meets a hotel's gateway, or has a wrong date for a while.
+import { dayMs } from '@lic/interfaces';
+import { grant, granted, heartbeatAnswer, holding, reply, resumes, start } from './servers.ts';
+import {
+  allowAllBut,
+  answer,
+  call,
+  checkin,
+  checkout,
+  event,
+  expect,
+  holds,
+  jump,
+  listen,
+  reset,
+  result,
+  type Scenario,
+  type Steps,
+  send,
+  wait,
+} from './steps.ts';
+import { leaseMs } from './values.ts';
+
+const hello = { t: 'hello', server: 1 };
+/** Half of a call's default wait, and a margin. */
+const halfWaitMs = 5_300;
+/** The silence that a client accepts when it gives seats back or has slept, and a margin. */
+const shortSilenceMs = 1_300;
+/** The longest time between two dials of a client that is lost, and a margin. */
+const lostRedialMs = 10_300;
+
+/** The open connection goes silent. A new one works, and its resume lists these grants. */
+const roam = (...grants: readonly ReturnType<typeof grant>[]): Steps => [
+  answer(1, 'heartbeat', null),
+  resumes(1, grants),
+];
+
+const grantedAgain = (seq: number): Steps => granted('again', grant(seq, { checkoutSeq: '$again.seq' }), { epoch: 2 });
+
+/** What a network without a way to the servers does with new connections. */
+const deadEnds = [
+  ['refuses connections', 'refuse'],
+  ['drops packets', 'ignore'],
+  ['accepts connections and stays silent', 'accept'],
+] as const;
+
+const lostScenarios = deadEnds.map(
+  ([what, mode]): Scenario => ({
+    name: `a client that is lost dials every 10 s, on a network that ${what}`,
+    guarantees: ['L4'],
+    steps: [
+      holding('busy1'),
+      [1, 2, 3].map((server) => listen(server, mode)),
+      answer(1, 'hello', null),
+      answer(1, 'heartbeat', null),
+      reset(1),
+      event('a', 'lost', leaseMs + 1_000),
+      wait(2 * leaseMs),
+      Array.from({ length: 8 }, () => expect({ t: 'dial', server: 1 }, { withinMs: lostRedialMs })),
+      resumes(1, [grant(1)]),
+      start('busy1'),
+      event('a', 'resumed', lostRedialMs),
+    ],
+  }),
+);
+
+export const ordinaryDayScenarios: readonly Scenario[] = [
+  {
+    name: 'a checkout outlasts a silent connection',
+    guarantees: ['F4'],
+    steps: [
+      holding('distant1'),
+      roam(grant(1)),
+      checkout('b'),
+      expect({ t: 'checkout', seq: 2 }),
+      expect(hello, { withinMs: halfWaitMs }),
+      expect({ t: 'checkout', seq: 2, epoch: 2 }, { as: 'again' }),
+      grantedAgain(2),
+      result('b', 'OK'),
+      holds('a', true),
+    ],
+  },
+  {
+    name: 'a checkout outlasts a silent connection that holds nothing',
+    guarantees: ['F4'],
+    steps: [
+      holding('distant1'),
+      checkin('a'),
+      expect({ t: 'checkin' }, { as: 'back' }),
+      reply('back', 'done'),
+      wait(1_000),
+      roam(),
+      checkout('b'),
+      expect({ t: 'checkout' }),
+      expect({ t: 'checkout' }, { withinMs: halfWaitMs, as: 'again' }),
+      grantedAgain(3),
+      result('b', 'OK'),
+    ],
+  },
+  {
+    name: 'a checkin is repeated on a new connection after a second of silence',
+    guarantees: ['F4'],
+    steps: [
+      holding('busy1'),
+      roam(grant(1)),
+      checkin('a'),
+      expect({ t: 'checkin', epoch: 1 }),
+      expect({ t: 'checkin', epoch: 2 }, { withinMs: shortSilenceMs }),
+    ],
+  },
+  {
+    name: 'a close says goodbye on a new connection after a second of silence',
+    guarantees: ['F4'],
+    steps: [
+      holding('busy1'),
+      roam(grant(1)),
+      call('close'),
+      expect({ t: 'goodbye', epoch: 1 }),
+      expect({ t: 'goodbye', epoch: 2 }, { withinMs: shortSilenceMs }),
+    ],
+  },
+  {
+    name: 'a close whose connection is silent waits for a slow new one',
+    guarantees: ['F4'],
+    steps: [
+      holding('distant1'),
+      roam(grant(1)),
+      answer(1, 'hello', null),
+      call('close'),
+      expect(hello, { withinMs: shortSilenceMs, as: 'slow' }),
+      allowAllBut(2_500),
+      send('$distant1', 'slow'),
+      expect({ t: 'goodbye', epoch: 2 }),
+    ],
+  },
+  {
+    name: 'a close connects at once, while other clients spread their return',
+    guarantees: ['B4'],
+    steps: [
+      holding('busy1'),
+      resumes(1, [grant(1)]),
+      reset(1),
+      call('close'),
+      expect({ t: 'goodbye', epoch: 2 }, { withinMs: 500 }),
+    ],
+  },
+  {
+    name: 'a reading that notices a sleep causes a heartbeat, and a new network causes no loss',
+    guarantees: ['L4'],
+    steps: [
+      holding('busy1'),
+      wait(1_000),
+      roam(grant(1)),
+      jump({ wallMs: 120_000 }),
+      holds('a', false),
+      expect({ t: 'heartbeat' }),
+      expect({ t: 'resume' }, { withinMs: shortSilenceMs }),
+      answer(1, 'heartbeat', heartbeatAnswer('it')),
+      holds('a', true),
+      wait(leaseMs),
+    ],
+  },
+  {
+    name: 'a client that wakes without a connection dials at once',
+    guarantees: ['L4'],
+    steps: [
+      holding('busy1'),
+      [1, 2, 3].map((server) => listen(server, 'refuse')),
+      reset(1),
+      wait(leaseMs - 5_000),
+      resumes(1, [grant(1)]),
+      listen(1, 'accept'),
+      jump({ wallMs: 120_000 }),
+      holds('a', false),
+      expect({ t: 'resume' }, { withinMs: 500 }),
+      holds('a', true),
+    ],
+  },
+  ...lostScenarios,
+  {
+    name: 'a wrong date leaves no trace once it is corrected',
+    guarantees: ['C1'],
+    steps: [
+      holding(),
+      jump({ wallMs: 7 * 365 * dayMs }),
+      holds('a', false),
+      wait(1_000),
+      holds('a', true),
+      jump({ wallMs: -7 * 365 * dayMs }),
+      holds('a', false),
+      wait(1_000),
+      checkout('b', { feature: 'draft' }),
+      expect({ t: 'checkout' }, { as: 'second' }),
+      granted('second', grant(2, { feature: 'draft' })),
+      result('b', 'OK'),
+      wait(20_000),
+      holds('b', true),
+    ],
+  },
+];
