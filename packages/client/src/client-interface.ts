@@ -137,7 +137,10 @@ export interface Client extends Listenable<ClientEvents>, AsyncDisposable {
    * choose one. The token signs the request and is not sent, except to a server of version 0.0.0 that a license names.
    */
   admin(request: AdminRequest, token: string): Promise<AdminResult>;
-  /** Checks in all grants and closes all connections. Waits at most 2 s, never rejects, and may be repeated. */
+  /**
+   * Checks in all grants and closes all connections. It waits at most 2 s, or 5 s if it has to replace a silent
+   * connection. It never rejects, and may be repeated.
+   */
   close(): Promise<void>;
   /** Calls {@link Client.close}, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>;
