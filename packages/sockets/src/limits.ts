@@ -34,7 +34,7 @@ export interface SocketLimits {
   readonly handshakeMsMax: number;
   /** How long `close` waits until the sent frames are written and the other side has closed as well. */
   readonly lingerMsMax: number;
-  /** The duration of silence after which the other side is probed. */
+  /** The longest silence before the other side is probed. The probe comes up to a quarter of this time earlier. */
   readonly pingAfterMs: number;
   /**
    * The duration of silence after which the connection ends with the kind `timeout`. It must be at least twice
@@ -54,7 +54,7 @@ export const socketDefaults: SocketLimits = {
   handshakesMsMax: 60_000,
   handshakeMsMax: 5_000,
   lingerMsMax: 1_000,
-  // Longer than the interval of clients' heartbeats with the default lease, which then need no probes.
+  // Even the earliest probe comes later than a client's next heartbeat with the default lease.
   pingAfterMs: 20_000,
   silenceMsMax: 60_000,
 };

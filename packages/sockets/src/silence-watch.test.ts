@@ -27,8 +27,8 @@ it('staggers the probes of connections that began together', { tags: 'slow' }, a
   const connections = Array.from({ length: 1_000 }, silent);
   for (const connection of connections) watch.add(connection);
   let probedBefore = 0;
-  for (let ms = 0; ms < 2 * limits.pingAfterMs + 100; ms += 50) {
-    await vi.advanceTimersByTimeAsync(50);
+  for (let ms = 0; ms < limits.pingAfterMs; ms += 20) {
+    await vi.advanceTimersByTimeAsync(20);
     const probed = connections.filter(({ ping }) => ping.mock.calls.length > 0).length;
     expect(probed - probedBefore).toBeLessThan(50);
     probedBefore = probed;
@@ -49,4 +49,23 @@ it('closes a silent connection on time, whenever it began, and keeps an active o
     expect(active.endSilent).not.toHaveBeenCalled();
     for (const one of watched) one.cancel();
   }
+});
+
+it.each([0, 1, 2_499, 2_501, 4_999])('probes within pingAfterMs of traffic that comes after %i ms', async (afterMs) => {
+  const connection = silent();
+  const watched = new SilenceWatch({ ...limits, runtime }).add(connection);
+  await vi.advanceTimersByTimeAsync(afterMs);
+  connection.heardBytes++;
+  let trafficAtMs = Date.now();
+  let longestMs = 0;
+  // The other side answers each probe at once.
+  connection.ping.mockImplementation(() => {
+    longestMs = Math.max(longestMs, Date.now() - trafficAtMs);
+    trafficAtMs = Date.now();
+    connection.heardBytes++;
+  });
+  await vi.advanceTimersByTimeAsync(10 * limits.pingAfterMs);
+  expect(connection.ping.mock.calls.length).toBeGreaterThanOrEqual(10);
+  expect(longestMs).toBeLessThanOrEqual(limits.pingAfterMs);
+  watched.cancel();
 });

@@ -22,10 +22,16 @@ export interface SilenceWatchOptions {
  * single timer all connections would be probed at once.
  */
 const groupsMax = 64;
+/**
+ * The time between two checks, as a fraction of `pingAfterMs`. A silence may begin up to one interval before the first
+ * check that counts it, so a probe comes after 76 to 95 % of `pingAfterMs`. The rest is a margin for late timers.
+ */
+const checkFraction = 0.19;
+const checksPerProbe = 4;
 
 /**
- * Probes silent connections and ends half-open ones. It counts intervals of `pingAfterMs` without traffic instead of
- * time, so that a stall of this process does not count as silence of the other side.
+ * Probes silent connections and ends half-open ones. It counts checks without traffic instead of time, so that a
+ * stall of this process does not count as silence of the other side.
  */
 export class SilenceWatch {
   readonly #options: SilenceWatchOptions;
@@ -60,16 +66,18 @@ class Group {
   readonly quietChecksMax: number;
   readonly silenceMsMax: number;
   readonly #options: SilenceWatchOptions;
+  readonly #checkEveryMs: number;
   readonly #firstCheckMs: number;
   readonly #members = new Set<Member>();
   #timer: Timer | undefined;
 
-  /** `phase`, a fraction of `pingAfterMs`, spreads groups that begin at the same time. */
+  /** `phase`, a fraction of the time between two checks, spreads groups that begin at the same time. */
   constructor(options: SilenceWatchOptions, phase: number) {
-    this.quietChecksMax = Math.max(2, Math.ceil(options.silenceMsMax / options.pingAfterMs));
+    this.#checkEveryMs = options.pingAfterMs * checkFraction;
+    this.quietChecksMax = Math.ceil(Math.max(options.silenceMsMax, 2 * options.pingAfterMs) / this.#checkEveryMs);
     this.silenceMsMax = options.silenceMsMax;
     this.#options = options;
-    this.#firstCheckMs = options.pingAfterMs * phase;
+    this.#firstCheckMs = this.#checkEveryMs * phase;
   }
 
   add(connection: Watched): Member {
@@ -91,7 +99,7 @@ class Group {
   }
 
   #checkAll(): void {
-    this.#arm(this.#options.pingAfterMs);
+    this.#arm(this.#checkEveryMs);
     for (const member of this.#members) member.check();
   }
 }
@@ -105,6 +113,7 @@ class Member implements Timer {
    */
   #receivedBytes = -1;
   #quietChecks = 0;
+  #checksUntilProbe = checksPerProbe;
 
   constructor(group: Group, connection: Watched) {
     this.#group = group;
@@ -123,8 +132,12 @@ class Member implements Timer {
     if (this.#quietChecks >= this.#group.quietChecksMax) {
       this.cancel();
       this.#connection.endSilent(this.#group.silenceMsMax);
+      return;
     }
     // While this side does not read, it sends probes to show that it is alive.
-    else if (isQuiet || !isReading) this.#connection.ping();
+    this.#checksUntilProbe = isQuiet || !isReading ? this.#checksUntilProbe - 1 : checksPerProbe;
+    if (this.#checksUntilProbe > 0) return;
+    this.#checksUntilProbe = checksPerProbe;
+    this.#connection.ping();
   }
 }
