@@ -1,24 +1,15 @@
-import { type BorrowToken, isSameHostName, type VendorKeys, verifyBorrowToken } from '@lic/core';
+import { type BorrowToken, isSameHostName, type VendorKeys } from '@lic/core';
 import { isLicError, LicError, type Runtime } from '@lic/interfaces';
-import { encodeClientMessage, isLongerThan, protocolLimits } from '@lic/protocol';
-import { ClientError, isDenialError } from '../errors.ts';
+import { isDenialError } from '../errors.ts';
 import { base64url } from '../logic/entropy.ts';
 import type { SessionlessRequest, Wanted, WantedFeature } from '../logic/inputs.ts';
 import type { Revoked } from '../options/options.ts';
 import { runSerially } from '../run-serially.ts';
+import { BorrowReturns } from './borrow-returns.ts';
 import { type BorrowEnd, checkClock } from './clock-check.ts';
 import { type EarlyReturn, earlyReturnOf } from './early-return.ts';
-import { type Borrowed, believedWallMs, describe, stopUsing, tokenIn } from './open-borrow.ts';
-import {
-  type BorrowStore,
-  claimedEndMs,
-  damagedError,
-  loadBorrow,
-  removeBorrow,
-  restoreBorrow,
-  type StoredBorrow,
-  saveBorrow,
-} from './stored-borrow.ts';
+import { type Borrowed, describe } from './open-borrow.ts';
+import { type BorrowStore, claimedEndMs, damagedError, loadBorrow, removeBorrow, saveBorrow } from './stored-borrow.ts';
 import { type VerifiedBorrow, verifiedBorrow } from './verified-borrow.ts';
 
 export interface BorrowingParts {
@@ -31,6 +22,8 @@ export interface BorrowingParts {
   readonly ask: (wanted: Wanted, signal: AbortSignal | undefined) => Promise<string>;
   /** Sends a request without a session to the leader. */
   readonly send: (body: SessionlessRequest) => Promise<unknown>;
+  /** Whether a license that this client has verified names the server with this identity key. */
+  readonly isLicensed?: (serverKey: string) => boolean;
   /** Asks a server for the license time, as an ISO time. Null if it has none. */
   readonly licenseTime: (signal?: AbortSignal) => Promise<string | null>;
 }
@@ -62,23 +55,18 @@ type Emptying = (() => Promise<void>) | undefined;
 /** The borrowing of each client of servers, for the client that has several sources. */
 export const borrowings = new WeakMap<object, Borrowing>();
 
-/** Empties a store after `sendReturn`, unless it has got a new borrow since. */
-export function finishReturn(store: BorrowStore): Promise<void> {
-  return runSerially(store, async () => {
-    const stored = await loadBorrow(store);
-    if (stored !== undefined && 'returning' in stored) await removeBorrow(store);
-  });
-}
-
 /**
  * Borrows and returns seats so that a crash at any point costs no second seat: a request is saved in the store before
  * it is sent, and a borrow is disabled before its return is sent.
  */
 export class Borrowing {
+  /** A client with several sources replaces this, since another source may have lent a store's old borrow. */
+  returns: BorrowReturns;
   readonly #parts: BorrowingParts;
 
   constructor(parts: BorrowingParts) {
     this.#parts = parts;
+    this.returns = new BorrowReturns(parts);
   }
 
   borrow(wanted: BorrowRequest): Promise<NewBorrow> {
@@ -132,7 +120,7 @@ export class Borrowing {
   async #fetchUnanswered(request: BorrowRequest, refusal: LicError): Promise<NewBorrow> {
     const { feature, count, untilMs, atMs } = refusal.details;
     const stored = await loadBorrow(request.store);
-    if (stored !== undefined && 'token' in stored) throw this.#existsError(await this.#verify(stored.token));
+    if (stored !== undefined && 'token' in stored) throw this.#existsError(await this.returns.verify(stored.token));
     if (stored === undefined || !('pending' in stored)) throw refusal;
     const isSame = feature === request.wanted.feature && count === request.wanted.count;
     if (!isSame || typeof untilMs !== 'number' || typeof atMs !== 'number') throw refusal;
@@ -149,116 +137,19 @@ export class Borrowing {
     return { ...describe(verified), ...(earlyReturn && { earlyReturn }) };
   }
 
-  /**
-   * Gives the stored borrow back to the servers, whichever host it is for, and empties the store. Throws
-   * `BORROW_NOT_RETURNABLE`, in which case the borrow stays usable.
-   */
+  /** See {@link BorrowReturns.giveBack}. */
   giveBack(store: BorrowStore): Promise<void> {
-    return runSerially(store, () => this.#giveBack(store));
+    return this.returns.giveBack(store);
   }
 
-  /** Like `giveBack`, but leaves the disabled borrow in the store, since other servers may have lent it. */
-  sendReturn(store: BorrowStore): Promise<void> {
-    return runSerially(store, () => this.#sendReturn(store)).then(() => undefined);
+  present(store: BorrowStore): Promise<void> {
+    return this.returns.present(store);
   }
 
-  async #giveBack(store: BorrowStore): Promise<void> {
-    if (await this.#sendReturn(store)) await removeBorrow(store);
-  }
-
-  /** Returns whether the store had anything to return. */
-  async #sendReturn(store: BorrowStore): Promise<boolean> {
-    await this.#refuseIfForbidden(store);
-    // A client stops holding before it sends a return (guarantee L5 Ending grants).
-    await stopUsing(store);
-    const stored = await loadBorrow(store);
-    if (stored === undefined) return false;
-    const borrow = await this.#idOf(stored);
-    const before =
-      'token' in stored ? stored : 'disabled' in stored ? { token: stored.disabled, markMs: stored.markMs } : undefined;
-    const returning = { returning: borrow, ...(before && { disabled: before.token, markMs: before.markMs }) };
-    const mayBeRefused = 'token' in stored && earlyReturnOf(await this.#verify(stored.token)) !== undefined;
-    const backup = mayBeRefused ? await store.backUp?.().catch(() => undefined) : undefined;
-    let isRecordDue = false;
-    try {
-      isRecordDue = !(await this.#disable(store, returning));
-      await this.#return(borrow, { hasToken: before !== undefined });
-      isRecordDue = false;
-    } catch (error) {
-      if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
-      isRecordDue = false;
-      await restoreBorrow(store, before ?? { pending: borrow }, backup);
-      throw error;
-    } finally {
-      await backup?.discard().catch(() => undefined);
-      // The outcome is unknown, and the backup may have taken the room for the record.
-      if (isRecordDue) await saveBorrow(store, returning).catch(() => undefined);
-    }
-    return true;
-  }
-
-  /**
-   * Records a return before it is sent, and returns whether that succeeded. On a full disk, removing the borrow
-   * disables it, and usually makes room.
-   */
-  async #disable(store: BorrowStore, returning: StoredBorrow): Promise<boolean> {
-    const record = (): Promise<boolean> =>
-      saveBorrow(store, returning).then(
-        () => true,
-        () => false,
-      );
-    if (await record()) return true;
-    // The id may be lost with the file, so don't begin while no server is reachable.
-    await this.#serversMs();
-    await removeBorrow(store);
-    return record();
-  }
-
-  /**
-   * Refuses a forbidden return locally. Otherwise the attempt would disable the borrow while no server is reachable.
-   */
-  async #refuseIfForbidden(store: BorrowStore): Promise<void> {
-    // The return itself reports what is wrong with the store.
-    const stored = await tokenIn(store).catch(() => undefined);
-    const token = stored && (await this.#verify(stored.token).catch(() => undefined));
-    if (stored === undefined || token === undefined || earlyReturnOf(token) !== 'never') return;
-    const { feature, count, untilMs } = token;
-    if (Math.max(stored.markMs, believedWallMs(token, this.#parts.runtime)) >= untilMs) return;
-    throw new LicError(
-      'BORROW_NOT_RETURNABLE',
-      `The license allows no early return of this borrow of "${feature}". It stays valid until ${new Date(untilMs).toISOString()}.`,
-      { details: { feature, count, untilMs } },
-    );
-  }
-
-  async #return(borrow: string, { hasToken }: { readonly hasToken: boolean }): Promise<void> {
-    try {
-      await this.#parts.send({ t: 'return', borrow });
-    } catch (cause) {
-      if (!isLicError(cause, 'REFUSED')) throw cause;
-      const { reason, code: _code, ...details } = cause.details;
-      if (reason !== 'BORROW_NOT_RETURNABLE') throw cause;
-      const advice = hasToken ? '' : ' Its token never arrived: borrow the same feature and count again to get it.';
-      throw new LicError('BORROW_NOT_RETURNABLE', `${cause.message}${advice}`, { cause, details });
-    }
-  }
-
-  /** Presents the borrow token to the servers. */
-  async present(store: BorrowStore): Promise<void> {
-    const stored = await loadBorrow(store);
-    if (stored === undefined || !('token' in stored))
-      throw new LicError('BORROW_UNKNOWN', 'No borrow is stored here, so there is nothing to present to the servers.');
-    const { messageBytesMax: limit } = protocolLimits;
-    const message = { t: 'present', id: 1, token: stored.token } as const;
-    // A server can't read the id of a longer message, so it would never answer. The token contains all licenses of the
-    // triad.
-    if (isLongerThan(encodeClientMessage(message), limit))
-      throw new ClientError(
-        'REFUSED',
-        `The borrow can't be presented: with its licenses it is longer than ${limit} bytes. It remains valid until it expires.`,
-        { code: 'BAD_MESSAGE', limit },
-      );
-    await this.#parts.send({ t: 'present', token: stored.token });
+  /** Sends a request about a borrow to this client's servers. Resolves to whether their license names `server`. */
+  async sendAbout(body: SessionlessRequest, server: string | undefined): Promise<boolean> {
+    await this.#parts.send(body);
+    return server !== undefined && this.#parts.isLicensed?.(server) === true;
   }
 
   /**
@@ -270,9 +161,9 @@ export class Borrowing {
     const stored = await loadBorrow(store);
     if (stored === undefined) return undefined;
     // An unanswered earlier request may have been granted.
-    if (!('token' in stored)) return () => this.#giveBack(store);
+    if (!('token' in stored)) return () => this.returns.giveBackInTurn(store);
     const isOver = Math.max(stored.markMs, runtime.now()) >= claimedEndMs(stored.token);
-    const token = await this.#verify(stored.token).catch((error: unknown) => {
+    const token = await this.returns.verify(stored.token).catch((error: unknown) => {
       // An expired token may be of a vendor key that was retired since.
       if (!isOver) throw damagedError(error);
     });
@@ -285,7 +176,7 @@ export class Borrowing {
 
   /** Gives back a borrow that is unusable here. If its return is refused, its seats become free when it expires. */
   async #giveBackIfAllowed(store: BorrowStore): Promise<void> {
-    await this.#giveBack(store).catch((error: unknown) => {
+    await this.returns.giveBackInTurn(store).catch((error: unknown) => {
       if (!isLicError(error, 'BORROW_NOT_RETURNABLE')) throw error;
     });
   }
@@ -314,17 +205,6 @@ export class Borrowing {
       await this.#giveBackIfAllowed(store);
       throw error;
     }
-  }
-
-  /** Verifies a token without checking its host, because the servers take a borrow back from whoever knows its id. */
-  #verify(text: string): Promise<BorrowToken> {
-    return verifyBorrowToken(text, { vendorPublicKey: this.#parts.vendorKey ?? '' });
-  }
-
-  /** The client's id of the borrow. Throws if the token is invalid, in which case nothing can be returned. */
-  async #idOf(stored: StoredBorrow): Promise<string> {
-    if ('pending' in stored) return stored.pending;
-    return 'returning' in stored ? stored.returning : (await this.#verify(stored.token)).borrow;
   }
 
   #existsError(token: BorrowToken): LicError {

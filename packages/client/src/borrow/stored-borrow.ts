@@ -86,6 +86,12 @@ export function claimedEndMs(token: string): number {
   return typeof untilMs === 'number' ? untilMs : Infinity;
 }
 
+/** The identity key of the server that a token claims to be from, without verifying it; empty if it is unreadable. */
+export function claimedServer(token: string): string {
+  const { server } = parsed(token);
+  return typeof server === 'string' ? server : '';
+}
+
 /** Calls a store, and converts system errors such as `ENOSPC` to `STORE_FAILED`. Other errors pass through. */
 async function access<Value>(call: () => Promise<Value>): Promise<Value> {
   try {

@@ -14,7 +14,7 @@ import { base64url } from '../logic/entropy.ts';
 import { type FakeConnection, FakeTriad } from './fake-triad.ts';
 import type { TestFeature } from './licenses.ts';
 
-const names = ['primary', 'secondary', 'tertiary'] as const;
+const roles = ['primary', 'secondary', 'tertiary'] as const;
 
 /** A fake triad behind real frames, signatures and connections, on virtual time. */
 export interface ServedTriad {
@@ -37,11 +37,14 @@ export interface ServedTriad {
   run<Value>(promise: Promise<Value>): Promise<Value>;
 }
 
+/** With `beside`, the triad is a second one of the same vendor, in the same world and network. */
 export async function serveTriad(
   features: readonly TestFeature[] = [{ name: 'compare', count: 2 }],
+  beside?: ServedTriad,
 ): Promise<ServedTriad> {
-  const world = createVirtualWorld({ seed: 7 });
-  const network = createMemoryNetwork({ world, latency: { minMs: 1, maxMs: 2 } });
+  const names = roles.map((role) => (beside ? `other-${role}` : role));
+  const world = beside?.world ?? createVirtualWorld({ seed: 7 });
+  const network = beside?.network ?? createMemoryNetwork({ world, latency: { minMs: 1, maxMs: 2 } });
   const seed = (name: string) => world.random.fork(name).bytes(32);
   const vendor = await ed25519Scheme.generate(seed('vendor'));
   const identities = await Promise.all(names.map((name) => ed25519Scheme.generate(seed(name))));

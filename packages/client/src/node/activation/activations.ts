@@ -17,7 +17,7 @@ import { fieldsIn, haveSameFeatures, pathOf } from './record.ts';
 import { type CheckedRecord, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
 import { isSpent, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
 import { canRemove } from './removal.ts';
-import { unavailable, type VendorProxy } from './vendor-request.ts';
+import { unavailable, type VendorProxy, type VendorRequest } from './vendor-request.ts';
 
 const keyBytesMax = 200;
 
@@ -30,6 +30,8 @@ interface ActivationsParts extends RecordStoreParts {
   readonly proxy?: VendorProxy | undefined;
   readonly identity: Identity;
   readonly logger: Logger;
+  /** For how long a request that a user waits for is repeated. */
+  readonly controlWaitMs?: number | undefined;
   /** The only directory that `activate` tries. */
   readonly scope?: 'user' | 'machine' | undefined;
   /** Reads the license files again, so that held seats continue under the newest ones. */
@@ -59,7 +61,7 @@ export class Activations implements ActivationCalls {
       closed: this.#closing.signal,
       refresh: (record, atMs) => this.#refresh(record, atMs, false),
     });
-    const { url, vendor, vendorKey, directories, runtime, logger } = parts;
+    const { url, vendor, vendorKey, directories, runtime, logger, controlWaitMs } = parts;
     this.hosted = new HostedActivations({
       url,
       vendor,
@@ -69,9 +71,13 @@ export class Activations implements ActivationCalls {
       attempts: this.attempts,
       userDirectory: this.#store.userDirectory,
       closed: this.#closing.signal,
-      postToken: (token, keepAlive) => this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, keepAlive),
+      postToken: (token, keepAlive) =>
+        this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, { keepAlive }),
       // A call that waits for the answer keeps the process alive.
-      postKey: (key) => this.#post('/v1/activate', this.#request(key), false),
+      postKey: (key, purpose) => {
+        const repeats = purpose === 'first' ? { withinMs: controlWaitMs, afterRefusedConnection: true } : undefined;
+        return this.#post('/v1/activate', this.#request(key), { keepAlive: false, repeats });
+      },
     });
   }
 
@@ -117,7 +123,7 @@ export class Activations implements ActivationCalls {
     for (const record of records) await this.#checkRemovable(record);
     await forEach(records, async (record) => {
       if (isHosted(record)) return this.hosted.deactivate(record);
-      const { isReleased } = fieldsIn(await this.#post('/v1/deactivate', { token: record.token }));
+      const { isReleased } = fieldsIn(await this.#postForUser('/v1/deactivate', { token: record.token }));
       if (isReleased !== true) throw unavailable(this.#parts.url, 'the answer does not confirm the release');
       const causes = await runSerially(this, () => this.#store.remove(record));
       if (causes.length > 0)
@@ -154,8 +160,8 @@ export class Activations implements ActivationCalls {
     const request = this.#request(key);
     const facts = await thisMachine.hostFacts();
     const machine = orError(() => reported(facts));
-    if (!isLicError(machine)) return this.#post('/v1/activate', { ...request, ...machine });
-    return this.#post('/v1/activate', request).catch((error: unknown) => {
+    if (!isLicError(machine)) return this.#postForUser('/v1/activate', { ...request, ...machine });
+    return this.#postForUser('/v1/activate', request).catch((error: unknown) => {
       this.#closing.signal.throwIfAborted();
       if (isLicError(error, 'LICENSE_KEY_WRONG_KIND')) throw machine;
       // The key's kind is unknown, and no retry would help a desktop's key.
@@ -216,7 +222,7 @@ export class Activations implements ActivationCalls {
       const facts = await thisMachine.hostFacts();
       const machine = orError(() => reported(facts));
       const body = { token, vendorKeys: this.#vendorKeys, ...(!isLicError(machine) && machine) };
-      const answer = await this.#post('/v1/refresh', body, keepAlive);
+      const answer = await this.#post('/v1/refresh', body, { keepAlive });
       const record = await this.#accepted(answer, licenseId);
       const reason = await unlessRemoved(() => store.save(record, [directory, store.userDirectory]));
       if (reason !== undefined) logger.warn('a refreshed license is kept only in memory', { reason });
@@ -230,9 +236,14 @@ export class Activations implements ActivationCalls {
     await rescan?.();
   }
 
-  #post(path: string, body: object, keepAlive = true): Promise<string> {
+  /** Posts a request that nothing else can replace, and so repeats it. */
+  #postForUser(path: string, body: object): Promise<string> {
+    return this.#post(path, body, { repeats: { withinMs: this.#parts.controlWaitMs } });
+  }
+
+  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'repeats'>): Promise<string> {
     const { url, proxy, runtime } = this.#parts;
-    return postToVendor({ url, path, body, proxy, runtime, keepAlive, signal: this.#closing.signal });
+    return postToVendor({ url, path, body, proxy, runtime, ...how, signal: this.#closing.signal });
   }
 
   async #accepted(answer: string, licenseId?: string): Promise<CheckedRecord> {

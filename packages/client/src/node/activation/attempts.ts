@@ -97,11 +97,11 @@ export class Attempts {
     );
   }
 
-  /** Records how a request has ended. `changed` is a success that also ends the pause. */
+  /** Records how a request has ended. `changed` is a success that also ends the pause. An error may shorten it. */
   async end(
     record: Refreshed,
     atMs: number,
-    result: 'refreshed' | 'changed' | 'cutShort' | { error: unknown },
+    result: 'refreshed' | 'changed' | 'cutShort' | { error: unknown; pauseMsMax?: number | undefined },
   ): Promise<void> {
     await this.#update(record, ({ refusal, pauseMs }) => {
       if (result === 'changed') return { atMs };
@@ -109,7 +109,14 @@ export class Attempts {
       const unanswered = { atMs, pauseMs, issuedAtMs: record.issuedAtMs, refusal };
       if (result === 'cutShort') return unanswered;
       const [code, message] = [errorCode(result.error), errorMessage(result.error)];
-      return { ...unanswered, code, message, ...(isFinalRefusal(result.error) && { refusal: code }) };
+      const shortened = pauseMs && Math.min(pauseMs, result.pauseMsMax ?? Infinity);
+      return {
+        ...unanswered,
+        pauseMs: shortened,
+        code,
+        message,
+        ...(isFinalRefusal(result.error) && { refusal: code }),
+      };
     });
   }
 

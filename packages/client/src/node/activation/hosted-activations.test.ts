@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { ed25519Scheme, keyIdOf, signLicense } from '@lic/core';
-import { errorCode, silentLogger } from '@lic/interfaces';
+import { errorCode, type Runtime, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -39,11 +39,12 @@ const record = {
 async function desk() {
   const home = testDirectory();
   for (const name of ['HOME', 'XDG_CONFIG_HOME', 'XDG_STATE_HOME', 'APPDATA', 'LOCALAPPDATA']) vi.stubEnv(name, home);
-  const service = { answer: record as object, bodies: [] as unknown[] };
+  const service = { answer: record as object, bodies: [] as unknown[], outages: 0 };
   const server = createServer((request, response) => {
     void json(request).then((body) => {
       service.bodies.push(body);
-      response.writeHead('error' in service.answer ? 403 : 200).end(JSON.stringify(service.answer));
+      if (service.outages-- > 0) response.writeHead(502).end();
+      else response.writeHead('error' in service.answer ? 403 : 200).end(JSON.stringify(service.answer));
     });
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
@@ -120,6 +121,29 @@ test("a user's processes share one pause between the refreshes of an outdated re
     expect(pauseMs).toBeGreaterThanOrEqual(0.8 * fullMs);
   }
   expect(service.bodies).toHaveLength(1 + cases.length);
+
+  service.answer = { error: { code: 'NEEDS_CLERK', message: 'The seats are moving.' } };
+  expect(await pauseAfter(pauseMsMax, pauseMsMax)).toBeLessThanOrEqual(pauseMsMin);
+});
+
+test("an activation and a variable's first request outlast a bad gateway, and a refresh does not", async () => {
+  const { service, activation } = await desk();
+  const hasty: Runtime = { ...runtime, setTimer: (ms, ...rest) => runtime.setTimer(ms < 500 ? 0 : ms, ...rest) };
+  const options = { vendor, vendorKey, transports, activation, runtime: hasty };
+  await using client = createClient(options);
+  service.outages = 1;
+  await client.activate('KEY');
+  service.outages = 1;
+  await expect(client.refresh()).rejects.toThrow('status 502');
+  await client.deactivate();
+
+  vi.stubEnv('HOSTING_TEST_LICENSE_KEY', 'KEY');
+  await using job = createClient(options);
+  service.outages = 1;
+  await expect(job.checkout('compare')).rejects.toThrow('"tls://seats.example.com:443"');
+  await using impatient = createClient({ ...options, controlWaitMs: 0 });
+  service.outages = 1;
+  await expect(impatient.checkout('compare')).rejects.toThrow('status 502');
 });
 
 test('the key in the variable sends no host id, and stores nothing', async () => {

@@ -1,9 +1,11 @@
-import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { errorMessage, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { runSerially } from '../../run-serially.ts';
 import type { Activation } from './activation.ts';
 import type { Attempt, Attempts } from './attempts.ts';
 import {
   type HostedKey,
+  isMoving,
+  type KeyPurpose,
   keyVariable,
   nextPauseMs,
   type RefreshCause,
@@ -31,7 +33,7 @@ interface HostedParts {
   /** Posts to `/v1/refresh`. */
   readonly postToken: (token: string, keepAlive: boolean) => Promise<string>;
   /** Posts to `/v1/activate`, without a host id. */
-  readonly postKey: (key: string) => Promise<string>;
+  readonly postKey: (key: string, purpose: KeyPurpose) => Promise<string>;
 }
 
 interface ActivatedKey extends HostedKey {
@@ -50,7 +52,9 @@ export class HostedActivations {
     this.#parts = parts;
     const variable = vendor === undefined ? undefined : keyVariable(vendor);
     const key = variable && trustedEnvironment()[variable]?.trim();
-    this.#variable = key ? [new VariableKey(variable, runtime, async () => this.#accepted(await postKey(key)))] : [];
+    this.#variable = key
+      ? [new VariableKey(variable, runtime, async (purpose) => this.#accepted(await postKey(key, purpose)))]
+      : [];
   }
 
   /** The key in the variable, and then the activations with the records that their files have now. */
@@ -76,7 +80,7 @@ export class HostedActivations {
 
   /** Fetches and saves the present record, and notes the attempt. A failure removes nothing. */
   async refresh(old: StoredHostedRecord, atMs: number, keepAlive: boolean): Promise<void> {
-    const { store, attempts, userDirectory, logger, closed, postToken } = this.#parts;
+    const { store, attempts, userDirectory, logger, closed, postToken, runtime } = this.#parts;
     const { licenseId, token, directory } = old;
     // Meanwhile, the user may have removed the activation, or typed a new key.
     const unlessReplaced = (act: () => Promise<void>): Promise<void> =>
@@ -91,7 +95,8 @@ export class HostedActivations {
         await attempts.end(old, atMs, 'refreshed');
       });
     } catch (error) {
-      await unlessReplaced(() => attempts.end(old, atMs, closed.aborted ? 'cutShort' : { error }));
+      const pauseMsMax = isLicError(error) && isMoving(error) ? nextPauseMs(0, runtime) : undefined;
+      await unlessReplaced(() => attempts.end(old, atMs, closed.aborted ? 'cutShort' : { error, pauseMsMax }));
       closed.throwIfAborted();
       logger.warn('an activation could not be refreshed', { licenseId, reason: errorMessage(error) });
       throw error;
@@ -133,14 +138,16 @@ export class HostedActivations {
   /** Refreshes, unless one of this user's processes has done so too recently. */
   async #refreshFor(cause: RefreshCause, key: ActivatedKey): Promise<Verdict> {
     const { attempts, runtime, closed, url } = this.#parts;
-    await this.keys();
+    // A seat may outlive its activation.
+    if (!(await this.keys()).includes(key)) return { isNew: false, error: undefined };
     const { record } = key;
     const atMs = Math.floor(runtime.now());
     const isFree = (last: Attempt): boolean =>
       cause === 'outdated' ? !attempts.isPaused(last) : !attempts.isWithin(last, restMs[cause]);
     const pauseAfter = (last: Attempt): number | undefined => {
       if (cause !== 'outdated') return last.pauseMs;
-      return nextPauseMs(attempts.isWithin(last, refreshTiming.hourMs) ? (last.pauseMs ?? 0) : 0, runtime);
+      const doubles = attempts.isWithin(last, refreshTiming.hourMs) && !isMoving(last);
+      return nextPauseMs(doubles ? (last.pauseMs ?? 0) : 0, runtime);
     };
     const isNew = isFree(await attempts.read(record)) && (await attempts.claim(record, atMs, isFree, pauseAfter));
     // The attempt has the error.

@@ -1,15 +1,18 @@
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol';
+import { ClientError } from '../../errors.ts';
 import type { HostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
 
 /** The waits and pauses of docs/reference/activation.md, Refreshing hosted seats. */
 export const hostedTiming = {
   waitMs: 1000,
-  /** The wait for the first record of the key in a variable. The request itself ends sooner. */
-  firstWaitMs: 60_000,
+  /** The wait for the first record of the key in a variable. The request and its repeats end by themselves. */
+  firstWaitMs: Infinity,
   /** The wait of a call that has failed at every source. */
   outageWaitMs: 5000,
+  /** How often a client with a lost seat looks whether the pause has ended, or another process has a new record. */
+  lostPollMs: 1000,
   pauseMsMin: 10_000,
   pauseMsMax: 300_000,
 } as const;
@@ -30,6 +33,10 @@ export function nextPauseMs(lastMs: number, runtime: Runtime): number {
   const [byte = 0] = runtime.random(1);
   return fullMs - Math.floor((fullMs / 5) * (byte / 256));
 }
+
+/** Whether the service's answer says that the seats are being moved. The pause then does not double. */
+export const isMoving = (answer: { readonly code?: string | undefined } | undefined): boolean =>
+  answer?.code === 'NEEDS_CLERK';
 
 /** What the vendor's service has last said about a key. */
 export interface Verdict {
@@ -57,19 +64,22 @@ export function verdictError(code: string, message: string): LicError {
   return new LicError(code, message, { retryable: code === 'ACTIVATION_UNAVAILABLE' });
 }
 
+/** Whether the key in a variable is sent for its first record, or for a newer one. */
+export type KeyPurpose = 'first' | 'refresh';
+
 /** The key in a variable. Its record stays in memory. */
 export class VariableKey implements HostedKey {
   readonly name: string;
   record: HostedRecord | undefined;
   readonly #runtime: Runtime;
-  readonly #fetch: () => Promise<HostedRecord>;
+  readonly #fetch: (purpose: KeyPurpose) => Promise<HostedRecord>;
   /** When the last request began and ended, monotonic ms. */
   #beganMs = -Infinity;
   #endedMs = -Infinity;
   #pauseMs = 0;
   #error: LicError | undefined;
 
-  constructor(variable: string, runtime: Runtime, fetch: () => Promise<HostedRecord>) {
+  constructor(variable: string, runtime: Runtime, fetch: (purpose: KeyPurpose) => Promise<HostedRecord>) {
     this.name = `the key in ${variable}`;
     this.#runtime = runtime;
     this.#fetch = fetch;
@@ -77,19 +87,26 @@ export class VariableKey implements HostedKey {
 
   async refresh(cause: RefreshCause): Promise<Verdict> {
     const nowMs = this.#runtime.monotonic();
-    const freeAtMs = cause === 'outdated' ? this.#beganMs + this.#pauseMs : this.#endedMs + restMs[cause];
-    if (nowMs < freeAtMs) return { isNew: false, error: this.#error };
-    const lastPauseMs = nowMs < this.#beganMs + refreshTiming.hourMs ? this.#pauseMs : 0;
-    if (cause === 'outdated') this.#pauseMs = nextPauseMs(lastPauseMs, this.#runtime);
+    if (nowMs < this.#freeAtMs(cause)) return { isNew: false, error: this.#error };
+    const doubles = nowMs < this.#beganMs + refreshTiming.hourMs && !isMoving(this.#error);
+    if (cause === 'outdated') this.#pauseMs = nextPauseMs(doubles ? this.#pauseMs : 0, this.#runtime);
     this.#beganMs = nowMs;
     try {
-      this.record = await this.#fetch();
+      this.record = await this.#fetch(this.record === undefined ? 'first' : 'refresh');
       this.#error = undefined;
     } catch (error) {
       this.#error = verdictError(errorCode(error), errorMessage(error));
+      if (isMoving(this.#error)) this.#pauseMs = Math.min(this.#pauseMs, nextPauseMs(0, this.#runtime));
     }
     this.#endedMs = this.#runtime.monotonic();
     return { isNew: true, error: this.#error };
+  }
+
+  /** From when a request with this cause may be made, monotonic ms. */
+  #freeAtMs(cause: RefreshCause): number {
+    if (cause === 'outdated') return this.#beganMs + this.#pauseMs;
+    const mayPass = this.#error?.code === 'ACTIVATION_UNAVAILABLE' || isMoving(this.#error);
+    return this.record === undefined && mayPass ? -Infinity : this.#endedMs + restMs[cause];
   }
 }
 
@@ -104,8 +121,16 @@ export function refusalOf({ name }: HostedKey, { error }: Verdict): LicError | u
   return new LicError(error.code, `The hosted seats of ${name} have ended. ${error.message}`);
 }
 
+/** The error for seats that are being moved, which is an outage. Undefined for any other verdict. */
+export function pauseOf({ name }: HostedKey, { error }: Verdict): LicError | undefined {
+  if (error === undefined || !isMoving(error)) return undefined;
+  return new ClientError('NO_SERVER', `The hosted seats of ${name} are paused. ${error.message}`);
+}
+
 /** The error for a key that has never had a record. */
-export function missingRecord({ name }: HostedKey, { error }: Verdict): LicError {
+export function missingRecord(key: HostedKey, verdict: Verdict): LicError {
+  const { name } = key;
+  const { error } = verdict;
   const message = `No hosted seats were found for ${name}. ${error?.message ?? 'It has been removed.'}`;
-  return verdictError(error?.code ?? 'NOT_ACTIVATED', message);
+  return pauseOf(key, verdict) ?? verdictError(error?.code ?? 'NOT_ACTIVATED', message);
 }

@@ -7,9 +7,10 @@ import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { answerBytesMax, fieldsIn } from './record.ts';
+import { type Outcome, setbackOfAnswer, setbackOfError, withRepeats } from './repeats.ts';
 import { serviceDialers } from './service-dialers.ts';
 import { type SiteProxy, siteProxy } from './site-proxy.ts';
-import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
+import { checkedVendorUrl, signInAdvice, unavailable, type VendorRequest } from './vendor-request.ts';
 
 const defaultLimits = { requestMsMax: 30_000, answerBytesMax };
 /** How long the proxy of `HTTPS_PROXY` may take to lead to the service, so that there is time to try directly. */
@@ -33,11 +34,24 @@ interface Exchange extends VendorRequest {
   readonly site: SiteProxy['found'];
   readonly onAnswer: () => void;
   readonly onProxyFailure: (cause: string) => void;
+  /** Called after a redirect, or a certificate that can't be verified. A network's login page causes both. */
+  readonly onDiverted: () => void;
+}
+
+interface Answer {
+  readonly status: number;
+  readonly retryAfter: string | undefined;
+  readonly text: string;
 }
 
 /** Implements `postToVendor` (docs/reference/activation.md, Requests). */
-export async function post(request: VendorRequest): Promise<string> {
-  const { signal, keepAlive, codes = [], runtime = platformRuntime } = request;
+export function post(request: VendorRequest): Promise<string> {
+  const { runtime = platformRuntime } = request;
+  return withRepeats(request, runtime, () => postOnce(request, runtime));
+}
+
+async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outcome> {
+  const { signal, keepAlive, codes = [] } = request;
   const { requestMsMax } = request.limits ?? defaultLimits;
   const url = checkedVendorUrl(request.url);
   signal?.throwIfAborted();
@@ -50,26 +64,40 @@ export async function post(request: VendorRequest): Promise<string> {
     before = `through the proxy of HTTPS_PROXY, ${cause}; directly, `;
   };
   const site = request.proxy === undefined ? siteProxy(new URL(url), undefined, request.siteProxy) : undefined;
-  let advice = site?.advice;
+  const advice: { signIn?: string; proxy?: string | undefined } = { proxy: site?.advice };
   const onAnswer = (): void => {
-    advice = undefined;
+    advice.proxy = undefined;
   };
-  const options = { ...request, runtime, signal: end.signal, site: site?.found, onAnswer, onProxyFailure };
-  const { status, text } = await exchange(new URL(url + request.path), options)
-    .catch((error: unknown) => {
-      signal?.throwIfAborted();
-      throw unavailable(url, before + (end.signal.aborted ? silence(requestMsMax) : causeOf(error)), advice);
-    })
-    .finally(() => {
-      timer.cancel();
-      signal?.removeEventListener('abort', stop);
-      stop();
-    });
-  if (status === 200) return text;
-  throw refusalIn(text, codes) ?? unavailable(url, `the answer has the status ${status}`);
+  const onDiverted = (): void => {
+    advice.signIn = signInAdvice;
+  };
+  const options = { ...request, runtime, signal: end.signal, site: site?.found, onAnswer, onProxyFailure, onDiverted };
+  try {
+    const { status, retryAfter, text } = await exchange(new URL(url + request.path), options);
+    if (status === 200) return { text };
+    const refusal = refusalIn(text, codes);
+    if (refusal !== undefined) return { error: refusal, setback: { kind: 'lasting' } };
+    return {
+      error: unavailable(url, `the answer has the status ${status}`),
+      setback: setbackOfAnswer(status, retryAfter),
+    };
+  } catch (thrown) {
+    signal?.throwIfAborted();
+    const isTimeout = end.signal.aborted;
+    const cause = isTimeout ? silence(requestMsMax) : causeOf(thrown);
+    const error = unavailable(url, before + cause, [advice.signIn, advice.proxy]);
+    return { error, setback: isTimeout ? { kind: 'lasting' } : setbackOfError(thrown) };
+  } finally {
+    timer.cancel();
+    signal?.removeEventListener('abort', stop);
+    stop();
+  }
 }
 
 const silence = (ms: number): string => `it has not answered within ${ms / 1000} s`;
+
+const closedEarly = (): Error =>
+  Object.assign(new Error('the connection was closed without an answer'), { code: 'ECONNRESET' });
 
 function causeOf(error: unknown): string {
   // Node advises one of its flags, although the system's store is in use already.
@@ -88,7 +116,7 @@ function refusalIn(text: string, codes: readonly string[] | 'all'): LicError | u
   return new LicError(code, message, { details: { ...details } });
 }
 
-async function exchange(url: URL, options: Exchange): Promise<{ status: number; text: string }> {
+async function exchange(url: URL, options: Exchange): Promise<Answer> {
   const dial = serviceDialers.get(options.runtime);
   const socket = await (dial === undefined ? reach(url, options) : dial(options.signal));
   const { token, limits = defaultLimits } = options;
@@ -102,13 +130,15 @@ async function exchange(url: URL, options: Exchange): Promise<{ status: number; 
     // A request with a socket of its own has no agent, which could follow a proxy variable.
     httpRequest({ method: 'POST', path: url.pathname, headers, createConnection: () => socket }, resolve)
       .on('error', reject)
-      .on('close', () => reject(new Error('the connection was closed without an answer')))
+      .on('close', () => reject(closedEarly()))
       .end(JSON.stringify(options.body));
   });
   options.onAnswer();
   const { statusCode = 0, headers: answered } = response;
-  if (statusCode >= 300 && statusCode < 400 && answered.location !== undefined)
+  if (statusCode >= 300 && statusCode < 400 && answered.location !== undefined) {
+    options.onDiverted();
     throw new Error(`it redirects to ${shownTarget(answered.location)}`);
+  }
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -118,7 +148,7 @@ async function exchange(url: URL, options: Exchange): Promise<{ status: number; 
   }
   // An answer without a length ends with its socket.
   options.signal.throwIfAborted();
-  return { status: statusCode, text: Buffer.concat(chunks).toString() };
+  return { status: statusCode, retryAfter: answered['retry-after'], text: Buffer.concat(chunks).toString() };
 }
 
 /** Leaves out the credentials, query and control characters of a redirect's target. */
@@ -152,7 +182,7 @@ async function reach(url: URL, options: Exchange): Promise<Socket> {
 }
 
 /** Connects, and verifies the certificate. The signal closes the socket at any time. */
-async function open(url: URL, { proxy, runtime, signal, keepAlive }: Exchange): Promise<Socket> {
+async function open(url: URL, { proxy, runtime, signal, keepAlive, onDiverted }: Exchange): Promise<Socket> {
   const secureContext = url.protocol === 'https:' ? await trustStore() : undefined;
   const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
   const port = Number(url.port || (secureContext ? 443 : 80));
@@ -167,11 +197,15 @@ async function open(url: URL, { proxy, runtime, signal, keepAlive }: Exchange): 
   };
   const socket = await (proxy === undefined || isLoopbackUrl(url)
     ? // By default Node gives an address up after 250 ms, which is less than a round trip to another continent.
-      opened(connect({ host, port, autoSelectFamilyAttemptTimeout: 2000 }), 'connect')
+      opened(connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 2000 }), 'connect')
     : opened((await proxy({ address: { scheme: 'https', host, port }, runtime, signal })) as Socket));
   if (secureContext === undefined) return socket;
   const servername = isIP(host) === 0 ? host : undefined;
-  return opened(tls.connect({ socket, host, servername, secureContext, rejectUnauthorized: true }), 'secureConnect');
+  const secured = tls.connect({ socket, host, servername, secureContext, rejectUnauthorized: true });
+  return opened(secured, 'secureConnect').catch((error: unknown) => {
+    if (secured.authorizationError) onDiverted();
+    throw error;
+  });
 }
 
 let context: Promise<tls.SecureContext> | undefined;

@@ -34,6 +34,15 @@ export interface VendorRequest {
   readonly token?: string | undefined;
   /** The longest wait and the largest answer. Default: those of docs/reference/activation.md. */
   readonly limits?: { readonly requestMsMax: number; readonly answerBytesMax: number } | undefined;
+  /** If set, the request is repeated after the status 429, 502, 503 or 504, and after a broken connection. */
+  readonly repeats?:
+    | {
+        /** For how long after the first request a repeat may begin. Default 10 s. */
+        readonly withinMs?: number | undefined;
+        /** Whether a refused connection is a reason too. Default false. */
+        readonly afterRefusedConnection?: boolean | undefined;
+      }
+    | undefined;
   /** Whether the wait for the answer keeps the process alive. Default true. */
   readonly keepAlive?: boolean | undefined;
   /** The clocks and timers to use, for tests on virtual time. Default: the platform's. */
@@ -57,9 +66,10 @@ export function checkedVendorUrl(text: string): string {
   );
 }
 
-export const unavailable = (url: string, cause: string, advice?: string): LicError =>
-  new LicError(
-    'ACTIVATION_UNAVAILABLE',
-    `The vendor's service at ${url} is not available: ${cause}. Check the network and the proxy, or try again later.${advice === undefined ? '' : ` ${advice}`}`,
-    { retryable: true },
-  );
+export const signInAdvice = 'If this network wants a sign-in, as in a hotel, sign in with a browser.';
+
+export function unavailable(url: string, cause: string, advice: readonly (string | undefined)[] = []): LicError {
+  const message = `The vendor's service at ${url} is not available: ${cause}. Check the network and the proxy, or try again later.`;
+  const sentences = [message, ...advice.filter((one) => one !== undefined)];
+  return new LicError('ACTIVATION_UNAVAILABLE', sentences.join(' '), { retryable: true });
+}

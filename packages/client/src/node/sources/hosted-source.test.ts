@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type Access, accessProofOf } from '@lic/core/internal';
 import { errorCode, errorMessage, LicError, silentLogger, type TransportFactory } from '@lic/interfaces';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createClient } from '../../client.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import { connectTo } from '../../connection/direct.ts';
@@ -133,7 +133,8 @@ test('a proof for another certificate is refused, and no log or error has it', a
   const { checkout, proofs, logged } = await hosted({ shown: 'd'.repeat(64) });
   const error = await checkout().catch((cause: unknown) => cause);
   expect(errorMessage(error)).toContain("although the vendor's service has not refused it");
-  expect(errorMessage(error)).toContain('exempt primary from inspection');
+  expect(errorMessage(error)).toContain('if this network has one, ask your administrator to exempt primary from');
+  expect(errorMessage(error)).not.toContain('sign-in');
   expect(logged).not.toEqual([]);
   for (const secret of [first.secret, ...proofs]) expect(JSON.stringify([logged, error])).not.toContain(secret);
 });
@@ -149,6 +150,12 @@ test.each([
   ['LICENSE_KEY_UNKNOWN', 'LICENSE_KEY_UNKNOWN', 'has been replaced', true],
   ['SALE_ENDED', 'SALE_ENDED', 'have ended', true],
   ['ACTIVATION_UNAVAILABLE', 'NO_SERVER', 'could not say why', false],
+  [
+    'NEEDS_CLERK',
+    'NO_SERVER',
+    'The hosted seats of the key in ACME_LICENSE_KEY are paused. The service says so.',
+    true,
+  ],
 ])('after a refusal, the answer %s fails the call with %s', async (answer, code, text, isAtOnce) => {
   const { checkout, vendor, runtime } = await hosted();
   vendor.valid = second;
@@ -221,13 +228,97 @@ test('lasting refusals ask the service ever more rarely', async () => {
 });
 
 test('the key in a variable needs the service once', async () => {
-  const { checkout, vendor, key, record, served } = await hosted();
+  const { checkout, vendor, key, record } = await hosted();
   key.record = undefined;
   vendor.answer = failing('ACTIVATION_UNAVAILABLE');
   await expect(checkout()).rejects.toThrow('the key in ACME_LICENSE_KEY');
   vendor.answer = async () => record;
-  await served.world.run({ forMs: hostedTiming.pauseMsMin });
   await checkout();
   await checkout();
   expect(vendor.requests).toBe(2);
+});
+
+test.each([
+  ['NEEDS_CLERK', 'are paused. The service says so.', 2],
+  ['ACTIVATION_UNAVAILABLE', 'No hosted seats were found', 2],
+  ['LICENSE_KEY_UNKNOWN', 'No hosted seats were found', 1],
+])('if the key in a variable gets %s and no record, calls say "%s"', async (code, text, requests) => {
+  const { checkout, vendor, key, source, runtime } = await hosted();
+  key.record = undefined;
+  vendor.answer = failing(code);
+  await expect(checkout()).rejects.toThrow(text);
+  await expect(checkout()).rejects.toThrow(text);
+  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
+  await expect(source.run(vi.fn<() => Promise<void>>(), poll, () => {})).rejects.toThrow(text);
+  expect(vendor.requests).toBe(requests);
+});
+
+test('a call that reaches no address says that the seats are paused, if the service does', async () => {
+  const { checkout, vendor, key, record } = await hosted();
+  key.record = { ...record, addresses: ['mem://gone:1'] };
+  vendor.answer = failing('NEEDS_CLERK');
+  await expect(checkout()).rejects.toThrow('are paused.');
+});
+
+/** A program that holds a seat at the first server, which then stops serving. The second server has its session. */
+async function movingOut(oldServer: 'refuses' | 'is dead') {
+  const setUp = await hosted();
+  const { served, vendor, record, checkout } = setUp;
+  const grant = await checkout();
+  vendor.answer = failing('NEEDS_CLERK');
+  vendor.valid = second;
+  if (oldServer === 'is dead') served.kill(1);
+  else served.network.resetAll('laptop');
+  const finishMove = (): void => {
+    if (oldServer === 'refuses') served.kill(1);
+    served.refuse = ({ access }) => access && { t: 'error', code: 'BAD_MESSAGE', message: 'Proof.', retryable: false };
+    served.triad.setLeader(2);
+    vendor.answer = async () => ({ ...record, addresses: served.addresses.slice(1, 2), access: undefined });
+  };
+  return { ...setUp, grant, finishMove };
+}
+
+test.each(['refuses', 'is dead'] as const)('a held seat resumes at new servers if the old one %s', async (state) => {
+  const { served, grant, vendor, finishMove } = await movingOut(state);
+  served.triad.reclaim = () => {};
+  await served.world.run({ forMs: 9 * hostedTiming.pauseMsMin });
+  expect(grant.state).toBe('lost');
+  // The pause does not double.
+  expect(vendor.requests).toBeGreaterThan(6);
+  expect(vendor.requests).toBeLessThan(13);
+
+  finishMove();
+  await served.world.run({ until: () => grant.holds, forMs: 1.5 * hostedTiming.pauseMsMin });
+  expect(grant.holds).toBe(true);
+  const { requests } = vendor;
+  await served.world.run({ forMs: 3 * hostedTiming.pauseMsMin });
+  expect(vendor.requests).toBe(requests);
+});
+
+test("a held seat ends if the new servers don't know its session", async () => {
+  const { served, grant, vendor, record, checkout } = await movingOut('is dead');
+  const other = await serveTriad(undefined, served);
+  other.triad.setLeader(1);
+  other.certificateSha256 = certificateSha256;
+  vendor.answer = async () => ({ ...record, addresses: other.addresses, access: undefined });
+  await served.world.run({ until: () => grant.ended !== undefined, forMs: 60_000 });
+  expect(grant.state).toBe('ended');
+  expect((await checkout()).holds).toBe(true);
+});
+
+test('a running client whose new record has no usable address says which transport is missing', async () => {
+  const { served, checkout, key, record } = await hosted();
+  await checkout();
+  served.kill(1);
+  await served.world.run({ forMs: 100 });
+  key.record = { ...record, addresses: ['wss://other:1'] };
+  expect(await checkout().catch(errorCode)).toBe('ADDRESS_INVALID');
+});
+
+test('a closed source with a lost seat asks the service no more', async () => {
+  const { served, source, vendor } = await movingOut('is dead');
+  await served.world.run({ until: () => vendor.requests > 0, forMs: 60_000 });
+  await served.run(source.close());
+  await served.world.run({ forMs: 3 * hostedTiming.pauseMsMin });
+  expect(vendor.requests).toBe(1);
 });

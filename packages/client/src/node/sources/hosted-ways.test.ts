@@ -26,7 +26,7 @@ async function network(variable: string, named?: VendorProxy) {
   const dialOne = (_: string, { proxy, signal }: DialOptions = {}): Promise<Connection> => {
     const way = proxy ? 'proxy' : 'direct';
     tried.push(way);
-    signals.push(signal!);
+    if (signal) signals.push(signal);
     if (states[way] === 'closed') return Promise.reject(new Error(`the ${way} way is closed`));
     if (states[way] === 'silent') return new Promise(() => {});
     const listeners: (() => void)[] = [];
@@ -56,7 +56,9 @@ test('a silent proxy delays one connection by a second, and is given up', async 
 test('a connection without a message suggests inspection, and the other way goes first next', async () => {
   const { tried, ways, dial } = await network(gate);
   const inspected = await dial();
-  expect(ways.advice()).toContain('exempt seats.example.test from inspection.');
+  expect(ways.advice()).toBe(
+    "If this network wants a sign-in, as in a hotel, sign in with a browser. A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt seats.example.test from inspection.",
+  );
   inspected.abort();
   handshakeStages.set(await dial(), 'verified');
   expect(tried).toEqual(['proxy', 'direct']);
@@ -88,4 +90,13 @@ test.each([
   states.direct = 'closed';
   await expect(dial()).rejects.toThrow();
   expect(ways.advice()).toBe(advice);
+});
+
+test("the customer's own servers are dialled without the site's proxy, and get no advice on it", async () => {
+  const { tried, ways, dial } = await network(gate);
+  await dial();
+  ways.leadTo('ownServers');
+  await dial('tls://lic1.example.test:7411');
+  expect(tried).toEqual(['proxy', 'direct']);
+  expect(ways.advice()).toBeUndefined();
 });

@@ -9,13 +9,16 @@ import {
 } from '@lic/interfaces';
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { handshakeStages } from '../../connection/handshake-stages.ts';
-import type { VendorProxy } from '../activation/vendor-request.ts';
+import { signInAdvice, type VendorProxy } from '../activation/vendor-request.ts';
 
 /** How long the first way may take for its TLS handshake before the other is tried too, ms. */
 export const otherWayMs = 1000;
 
 /** A proxy, or null for a direct connection. */
 type Way = VendorProxy | null;
+
+/** Whose addresses are dialled. */
+type Destination = 'hostedSeats' | 'ownServers';
 
 interface Dialled {
   readonly connection: Connection;
@@ -37,6 +40,7 @@ export class HostedWays {
   readonly #seen = new Map<string, Seen>();
   readonly #open = new Set<Connection>();
   #isDirectFirst = false;
+  #destination: Destination = 'hostedSeats';
 
   /** `named` is the proxy that an option has named. */
   constructor(named: VendorProxy | undefined) {
@@ -50,19 +54,29 @@ export class HostedWays {
       return {
         schemes: transport.schemes,
         withTls: transport.withTls ?? {},
-        dial: (address, options = {}) => this.#dial(transport, address, options, context.runtime),
+        dial: (address, options = {}) =>
+          this.#destination === 'ownServers'
+            ? transport.dial(address, options)
+            : this.#dial(transport, address, options, context.runtime),
         prefetch: (address) => {
-          if (this.#named === undefined) transport.prefetch?.(address);
+          if (this.#named === undefined || this.#destination === 'ownServers') transport.prefetch?.(address);
         },
         listen: (address, options) => transport.listen(address, options),
       };
     });
   }
 
+  /** Forgets the earlier addresses. A customer's own servers are dialled like any license server. */
+  leadTo(destination: Destination): void {
+    this.#destination = destination;
+    this.#seen.clear();
+  }
+
   /** What could help a call that has reached no server, if the dials suggest anything. */
   advice(): string | undefined {
     for (const [address, { connection }] of this.#seen)
-      if (connection !== undefined && !handshakeStages.has(connection)) return inspectionAdvice(address);
+      if (connection !== undefined && !handshakeStages.has(connection))
+        return `${signInAdvice} ${inspectionAdvice(address)}`;
     const seen = [...this.#seen.values()];
     if (seen.some(({ hasProxy, wasAccepted }) => hasProxy || wasAccepted)) return undefined;
     return seen.find(({ proxyAdvice }) => proxyAdvice !== undefined)?.proxyAdvice;
@@ -134,7 +148,7 @@ function httpsUrlOf(address: string): URL | undefined {
 /** Names the domain of all hosted customers, which is the address's host without a customer's label. */
 export function inspectionAdvice(address: string): string {
   const domain = (httpsUrlOf(address)?.hostname ?? address).replace(/^[a-z\d]{20}\./, '');
-  return `A proxy that inspects TLS can't carry hosted seats: ask your administrator to exempt ${domain} from inspection.`;
+  return `A proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator to exempt ${domain} from inspection.`;
 }
 
 /** Dials each way once the one before has failed or is slow. Resolves to the first connection, and gives up the others. */

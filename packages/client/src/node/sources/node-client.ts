@@ -115,6 +115,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
       licenseStore,
       activation,
       identity: common.identity,
+      controlWaitMs: common.controlWaitMs,
       schemes: choice.schemes,
     };
     const proxy = options.proxy ?? (choice.transports.find((one) => one.proxy)?.proxy as VendorProxy | undefined);
@@ -147,10 +148,9 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   features: ProductClient['features'] = async () => (await this.#openSources()).features();
   book: ProductClient['book'] = (wanted, options) =>
     this.#atServers((client, stop) => client.book(wanted, withStop(options, stop)));
-  borrow: ProductClient['borrow'] = (feature, options) =>
-    this.#atServers((client, stop) => client.borrow(feature, withStop(options, stop)));
+  borrow: ProductClient['borrow'] = async (feature, options) => (await this.#openSources()).borrow(feature, options);
   returnBorrow: ProductClient['returnBorrow'] = async (store) => (await this.#openSources()).returnBorrow(store);
-  presentBorrow: ProductClient['presentBorrow'] = (store) => this.#atServers((client) => client.presentBorrow(store));
+  presentBorrow: ProductClient['presentBorrow'] = async (store) => (await this.#openSources()).presentBorrow(store);
   status: ProductClient['status'] = (options) => this.#atServers((client) => client.status(options));
   admin: ProductClient['admin'] = (...args) => this.#atServers((client) => client.admin(...args));
 

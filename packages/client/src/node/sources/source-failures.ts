@@ -24,7 +24,7 @@ function distrusted(error: LicError): readonly LinkFailure[] {
   return servers?.filter(({ code }) => code === 'SERVER_NOT_TRUSTED') ?? [];
 }
 
-function areForeignServers(error: LicError, vendor: string | undefined): boolean {
+export function areForeignServers(error: LicError, vendor: string | undefined): boolean {
   const answered = distrusted(error);
   return vendor !== undefined && answered.length > 0 && answered.every((one) => (one.vendor ?? vendor) !== vendor);
 }

@@ -9,6 +9,8 @@ import type { LocalLicensesParts } from './local-licenses.ts';
 export interface SourceListParts extends SourcePlan, LocalLicensesParts {
   /** The proxy that an option names for the vendor's service. */
   readonly proxy?: VendorProxy | undefined;
+  /** The client's option, which also limits the repeats of a request to that service. */
+  readonly controlWaitMs?: number | undefined;
   /** Creates a client of these servers. */
   readonly connect: (
     setting: Pick<FoundSetting, 'addresses' | 'origin'> &

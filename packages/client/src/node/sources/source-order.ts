@@ -1,7 +1,5 @@
 import { isLicError, type LicError } from '@lic/interfaces';
 import { BorrowedGrants } from '../../borrow/borrowed-grants.ts';
-import { borrowings, finishReturn } from '../../borrow/borrowing.ts';
-import type { BorrowStore } from '../../borrow/stored-borrow.ts';
 import type { ProductClient } from '../../client-interface.ts';
 import { ClientError, isDenialError } from '../../errors.ts';
 import type { Grant } from '../../grant.ts';
@@ -15,6 +13,7 @@ import { explained, lackingRecords, spentDenials } from '../activation/spent-den
 import { waitAtMost } from '../activation/wait-at-most.ts';
 import { locationsOf, notConfigured } from '../setting-locations.ts';
 import { keyAdvice, reworded } from './key-advice.ts';
+import { Lenders } from './lenders.ts';
 import { type AllSources, isHosted, type SecondTry, type Source, type SourceCalls, withStop } from './source.ts';
 import {
   combinedError,
@@ -44,6 +43,8 @@ interface Round<Result> {
   /** Whether an error must not lead to the next source. */
   readonly isFinal?: (error: LicError, source: Source) => boolean;
   readonly needsServers?: boolean;
+  /** The only source to ask. */
+  readonly only?: Source;
   /** Whether a waiting checkout repeats the call, which no refresh may then hold up. */
   readonly isPoll?: boolean;
   /** Whether a borrow serves the call if no server decides it, so that it need not wait for the vendor's service. */
@@ -56,10 +57,17 @@ const hasFailedEverywhere = (error: unknown): error is LicError => isLicError(er
 
 /** Other servers know nothing of a borrow that these may have lent. */
 function isFinalAtServers(error: LicError, source: Source): boolean {
-  if (source.servers === undefined || error.details['reason'] === 'BORROW_OTHER_TRIAD') return false;
+  if (source.servers === undefined) return false;
   // The next hosted key, or the customer's own servers, may have the feature.
   if (isHosted(source) && isNotLicensed(error)) return false;
   return source.servers.wasReached || !isOutage(error);
+}
+
+/** Adapts a call that needs a client of servers. */
+function withClient<Result>(
+  call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>,
+): Round<Result>['call'] {
+  return (_, { servers }, hosted) => (hosted ? call(hosted.client, hosted.stop) : call(servers!.client!));
 }
 
 /** Tries a client's sources one after the other (docs/reference/local-licenses.md, The order). */
@@ -68,6 +76,7 @@ export class SourceOrder implements AllSources {
   readonly #parts: SourceListParts;
   readonly #list: SourceList;
   readonly #borrowed: BorrowedGrants;
+  readonly #lenders: Lenders;
 
   constructor(parts: SourceListParts, openActivations?: (rescan: () => Promise<unknown>) => Activations) {
     const { runtime, logger, vendorKey, revoked, identity } = parts;
@@ -75,6 +84,11 @@ export class SourceOrder implements AllSources {
     this.activations = openActivations?.(() => this.#list.scan());
     this.#list = new SourceList(parts, this.activations);
     this.#borrowed = new BorrowedGrants({ runtime, logger, vendorKey, revoked, host: identity.host });
+    this.#lenders = new Lenders({
+      ...parts,
+      sources: () => this.#serverSources(),
+      at: (only, call) => this.#first({ call: withClient(call), only, needsServers: true }),
+    });
   }
 
   checkout: SourceCalls['checkout'] = async (feature, options = {}) => {
@@ -120,24 +134,19 @@ export class SourceOrder implements AllSources {
     });
 
   atServers<Result>(call: (client: ProductClient, stop?: AbortSignal) => Promise<Result>): Promise<Result> {
-    return this.#first({
-      call: (_, { servers }, hosted) => (hosted ? call(hosted.client, hosted.stop) : call(servers!.client!)),
-      isFinal: isFinalAtServers,
-      needsServers: true,
-    });
+    return this.#first({ call: withClient(call), isFinal: isFinalAtServers, needsServers: true });
   }
 
-  /** Hosted seats also confirm the return of a borrow that a later source has lent, so the return goes on. */
-  async returnBorrow(store: BorrowStore): Promise<void> {
-    checkStore(store);
-    const call: Round<Source>['call'] = async (_, source, hosted) => {
-      await (hosted ? borrowings.get(hosted.client)!.sendReturn(store) : source.servers!.client!.returnBorrow(store));
-      return source;
-    };
-    for await (const source of this.#results({ call, isFinal: isFinalAtServers, needsServers: true }, new Map()))
-      if (!isHosted(source)) return;
-    await finishReturn(store);
-  }
+  borrow: AllSources['borrow'] = async (feature, options) => {
+    const result = await this.atServers((client, stop) =>
+      this.#lenders.borrowAt(client, feature, withStop(options, stop)),
+    );
+    if (isLicError(result)) throw result;
+    return result;
+  };
+
+  returnBorrow: AllSources['returnBorrow'] = (store) => this.#lenders.giveBack(store);
+  presentBorrow: AllSources['presentBorrow'] = (store) => this.#lenders.present(store);
 
   features(): Promise<readonly LicensedFeature[]> {
     const failures = new Map<Source, LicError>();
@@ -154,6 +163,13 @@ export class SourceOrder implements AllSources {
 
   async close(): Promise<void> {
     await Promise.all([this.activations?.close(), this.#list.close(), this.#borrowed.close()]);
+  }
+
+  /** Throws `SERVERS_NOT_CONFIGURED` if there are none. */
+  async #serverSources(): Promise<readonly Source[]> {
+    const sources = (await this.#list.scan()).filter(({ name }) => name.kind === 'server');
+    if (sources.length === 0) throw this.#noSource({ needsServers: true });
+    return sources;
   }
 
   #first<Result>(round: Round<Result>, failures = new Map<Source, LicError>()): Promise<Result> {
@@ -277,8 +293,10 @@ export class SourceOrder implements AllSources {
   }
 
   /** Yields the sources to ask. The caller enters each failure before it takes the next source. */
-  async *#order({ needsServers }: Round<unknown>, failures: Map<Source, LicError>): AsyncGenerator<Source> {
-    const sources = (await this.#list.scan()).filter(({ name }) => !needsServers || name.kind === 'server');
+  async *#order({ needsServers, only }: Round<unknown>, failures: Map<Source, LicError>): AsyncGenerator<Source> {
+    const sources = (only ? [only] : await this.#list.scan()).filter(
+      ({ name }) => !needsServers || name.kind === 'server',
+    );
     const postponed: Source[] = [];
     for (const source of sources) {
       const outage = source.servers?.outage;
@@ -312,7 +330,7 @@ export class SourceOrder implements AllSources {
     return [source, needsKey ? reworded(error, `${error.message} ${keyAdvice(activation)}`) : error];
   }
 
-  #noSource({ needsServers }: Round<unknown>): LicError {
+  #noSource({ needsServers }: Pick<Round<unknown>, 'needsServers'>): LicError {
     const { vendor, directories, settings, activation } = this.#parts;
     if (vendor === undefined || settings.length > 0)
       return new ClientError('SERVERS_NOT_CONFIGURED', 'This needs license servers, and the setting names none.');

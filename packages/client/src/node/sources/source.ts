@@ -35,11 +35,11 @@ export interface SecondTry<Result> {
   run(): Promise<Result>;
 }
 
-/** The seats of a hosted key. Their client changes with the key's record. */
+/** The seats of a hosted key. Their client follows the key's record. */
 export interface HostedSeats {
   /**
-   * Makes a call with the present client. `stop` aborts once the vendor has confirmed a refusal, or has named
-   * other addresses. A call that reaches no server offers a second try, and fails without waiting for the service.
+   * Makes a call with the key's client. `stop` aborts once the vendor has confirmed a refusal. A call that reaches no
+   * server offers a second try, and fails without waiting for the service.
    */
   run<Result>(
     call: (client: ProductClient, stop: AbortSignal) => Promise<Result>,
@@ -74,7 +74,7 @@ export interface Trial extends Source {
 }
 
 /** All sources of a client together. */
-export interface AllSources extends SourceCalls, Pick<ProductClient, 'returnBorrow'> {
+export interface AllSources extends SourceCalls, Pick<ProductClient, 'borrow' | 'returnBorrow' | 'presentBorrow'> {
   /** The calls for license keys, if the product has the option `activation`. */
   readonly activations: (ActivationCalls & { awaitsRefresh(): Promise<boolean> }) | undefined;
   /** Makes a call at the first servers that are reachable and trusted. */

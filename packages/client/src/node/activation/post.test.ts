@@ -1,0 +1,129 @@
+import dns from 'node:dns';
+import { once } from 'node:events';
+import { createServer, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
+import { runtime as platformRuntime } from '@lic/runtime';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { post } from './post.ts';
+import type { VendorRequest } from './vendor-request.ts';
+
+type Answer = (response: ServerResponse) => void;
+
+const status =
+  (code: number, headers: Record<string, string> = {}, body = ''): Answer =>
+  (response) =>
+    response.writeHead(code, headers).end(body);
+
+const requestMsMax = 30_000;
+
+/** A service on loopback that gives these answers and then succeeds, and a client whose pauses take no time. */
+async function service(answers: Answer[]) {
+  const server = createServer((request, response) => {
+    request.resume().on('end', () => (answers.shift() ?? status(200, {}, 'record'))(response));
+  }).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  onTestFinished(() => void server.close());
+  const pauses: number[] = [];
+  const runtime: Runtime = {
+    ...platformRuntime,
+    monotonic: () => pauses.reduce((sum, ms) => sum + ms, 0),
+    random: (bytes) => new Uint8Array(bytes).fill(128),
+    setTimer(ms, run) {
+      if (ms === requestMsMax) return platformRuntime.setTimer(ms, run);
+      pauses.push(ms);
+      return platformRuntime.setTimer(0, run);
+    },
+  };
+  const { port } = server.address() as AddressInfo;
+  const request = { url: `http://127.0.0.1:${port}`, path: '/v1/activate', body: {}, runtime, repeats: {} };
+  const ask = (more: Partial<VendorRequest> = {}) => post({ ...request, ...more });
+  return { server, port, pauses, runtime, ask };
+}
+
+test.for<[string, Answer]>([
+  ['status 429', status(429)],
+  ['status 502', status(502)],
+  ['status 503', status(503, {}, '{"error":{"code":"ACTIVATION_UNAVAILABLE","message":"Later."}}')],
+  ['status 504', status(504, { 'Retry-After': 'Fri, 01 Jan 2100 00:00:00 GMT' })],
+  ['a reset', (response) => response.socket?.resetAndDestroy()],
+  ['a close without an answer', (response) => response.socket?.end()],
+  ['half an answer', (response) => response.socket?.end('HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\nrec')],
+])('a request is repeated after %s', async ([, answer]) => {
+  const { ask, pauses } = await service([answer]);
+  expect(await ask()).toBe('record');
+  expect(pauses).toHaveLength(1);
+});
+
+test.for<[string, Answer, string]>([
+  ['status 500', status(500), 'ACTIVATION_UNAVAILABLE'],
+  ['a redirect', status(302, { Location: '/login' }), 'ACTIVATION_UNAVAILABLE'],
+  ['a refusal', status(503, {}, '{"error":{"code":"NEEDS_CLERK","message":"No."}}'), 'NEEDS_CLERK'],
+  ['a Retry-After beyond its time', status(503, { 'Retry-After': '11' }), 'ACTIVATION_UNAVAILABLE'],
+])('a request fails at once after %s', async ([, answer, code]) => {
+  const { ask, pauses } = await service([answer]);
+  expect(await ask().catch(errorCode)).toBe(code);
+  expect(pauses).toEqual([]);
+});
+
+test('neither a timeout nor a request without the option is repeated', async () => {
+  const { ask } = await service([status(502), () => {}]);
+  await expect(ask({ repeats: undefined })).rejects.toThrow('status 502');
+  const limits = { requestMsMax: 1, answerBytesMax: 100 };
+  await expect(ask({ limits, runtime: platformRuntime })).rejects.toThrow('has not answered');
+});
+
+test('the pauses double up to a limit, and the last error is reported', async () => {
+  const { ask, pauses } = await service([...Array<Answer>(6).fill(status(502)), status(504)]);
+  await expect(ask()).rejects.toThrow('status 504');
+  expect(pauses).toEqual([250, 500, 1000, 2000, 2000, 2000].map((ms) => ms * 1.125));
+});
+
+test('Retry-After lengthens a pause', async () => {
+  const { ask, pauses } = await service([status(503, { 'Retry-After': '3' })]);
+  await ask();
+  expect(pauses).toEqual([3000]);
+});
+
+test('a refused connection is repeated only on request', async () => {
+  const { ask, pauses, server } = await service([]);
+  await once(server.close(), 'close');
+  await expect(ask()).rejects.toThrow('ECONNREFUSED');
+  expect(pauses).toEqual([]);
+  await expect(ask({ repeats: { withinMs: 1000, afterRefusedConnection: true } })).rejects.toThrow('ECONNREFUSED');
+  expect(pauses).toHaveLength(2);
+});
+
+test('the signal cuts a pause short', async () => {
+  const { ask, runtime } = await service([status(502)]);
+  const abort = new AbortController();
+  const setTimer: Runtime['setTimer'] = (ms, run) => {
+    if (ms !== requestMsMax) queueMicrotask(() => abort.abort(new Error('cancelled')));
+    return platformRuntime.setTimer(requestMsMax, run);
+  };
+  await expect(ask({ runtime: { ...runtime, setTimer }, signal: abort.signal })).rejects.toThrow('cancelled');
+});
+
+test('only an answer that a login page may have sent gets the advice to sign in', async () => {
+  const { ask } = await service([status(302, { Location: '/login' }), status(500)]);
+  expect(await ask().catch(errorMessage)).toContain(
+    'If this network wants a sign-in, as in a hotel, sign in with a browser.',
+  );
+  expect(await ask().catch(errorMessage)).not.toContain('sign-in');
+});
+
+// Other systems have only one loopback address.
+test.runIf(process.platform === 'linux')("every address of the service's name is tried", async () => {
+  const { ask, port } = await service([]);
+  const dead = createServer().listen(port, '127.0.0.2');
+  await once(dead, 'listening');
+  await once(dead.close(), 'close');
+  const addresses = ['127.0.0.2', '127.0.0.1'].map((address) => ({ address, family: 4 }));
+  const lookup = vi.spyOn(dns, 'lookup').mockImplementation((...args: unknown[]) => {
+    const found = args.at(-1) as (error: null, all: typeof addresses) => void;
+    process.nextTick(found, null, addresses);
+  });
+  onTestFinished(() => lookup.mockRestore());
+  expect(await ask({ url: `http://localhost:${port}`, repeats: undefined })).toBe('record');
+  expect(lookup).toHaveBeenCalled();
+});

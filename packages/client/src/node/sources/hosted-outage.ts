@@ -1,0 +1,39 @@
+import type { LicError } from '@lic/interfaces';
+import { ClientError } from '../../errors.ts';
+import type { LinkFailure } from '../../logic/inputs.ts';
+import { type HostedKey, refusalOf, type Verdict } from '../activation/hosted-key.ts';
+import { signInAdvice } from '../activation/vendor-request.ts';
+import { inspectionAdvice } from './hosted-ways.ts';
+
+interface Findings {
+  readonly key: HostedKey;
+  /** What the service has said. Undefined while it is being asked. */
+  readonly verdict: Verdict | undefined;
+  /** What the dials suggest. */
+  readonly advice: string | undefined;
+}
+
+/** Words the error of a call that has reached no server of a hosted key. */
+export function explainOutage({ message, details }: LicError, { key, verdict, advice }: Findings): LicError {
+  const refusal = verdict && refusalOf(key, verdict);
+  if (refusal !== undefined) return refusal;
+  const outage = (...sentences: readonly (string | undefined)[]): LicError =>
+    new ClientError('NO_SERVER', sentences.filter((one) => one !== undefined).join(' '), details);
+  const failures = (details['servers'] ?? []) as readonly (LinkFailure & { readonly address: string })[];
+  const refusing = failures.find(({ code }) => code === 'ACCESS_REFUSED');
+  if (refusing === undefined) {
+    // The client's own message may have the advice to sign in too.
+    const cause = advice?.includes(signInAdvice) ? message.replace(` ${signInAdvice}`, '') : message;
+    return outage('The hosted seats are out of reach.', advice ? cause.replace(/\.?$/, '.') : cause, advice);
+  }
+  const refused = `The hosted server has refused ${key.name},`;
+  if (verdict === undefined || verdict.error !== undefined)
+    return outage(
+      `${refused} and the vendor's service could not say why.`,
+      verdict?.error?.message ?? 'It has not answered yet.',
+    );
+  return outage(
+    `${refused} although the vendor's service has not refused it. Try again in a minute, and tell the vendor if this lasts.`,
+    key.record?.access && inspectionAdvice(refusing.address),
+  );
+}

@@ -1,0 +1,80 @@
+import { errorCode, hourMs, silentLogger } from '@lic/interfaces';
+import { expect, test } from 'vitest';
+import { createClient } from '../../client.ts';
+import { memoryStore } from '../../testing/borrow-stores.ts';
+import { type ServedTriad, serveTriad } from '../../testing/served-triad.ts';
+import { SourceOrder } from './source-order.ts';
+
+const features = [{ name: 'compare', count: 2, borrow: { longestSeconds: 7200, countMax: 2 } }];
+
+const seatsOf = ({ triad }: ServedTriad): number =>
+  [...triad.ledger.grants()].filter(({ state }) => state === 'borrowed').length;
+
+/** Two triads of one vendor, and a store with a borrow of the first. */
+async function borrowed() {
+  const lender = await serveTriad(features);
+  const other = await serveTriad(features, lender);
+  for (const { triad } of [lender, other]) triad.setLeader(1);
+  const { vendorKey, network, world } = lender;
+  const common = { vendorKey, runtime: world.runtime('laptop'), identity: { user: 'ann', host: 'laptop' } };
+  const connect = ({ addresses }: { readonly addresses: readonly string[] }) =>
+    createClient({ ...common, servers: addresses, transports: [network.transport('laptop')], controlWaitMs: 500 });
+  const store = memoryStore();
+  await lender.run(connect(lender).borrow('compare', { store, for: hourMs }));
+  const sourcesOf = (...triads: readonly ServedTriad[]) => {
+    const settings = triads.map(({ addresses }) => ({ addresses, paths: [] }));
+    return new SourceOrder({ ...common, revoked: {}, logger: silentLogger, settings, directories: [], connect });
+  };
+  const takeDown = (triad: ServedTriad): void => {
+    triad.refuse = () => ({ t: 'error', code: 'BUSY', message: 'Down.', retryable: true });
+  };
+  const bringUp = (triad: ServedTriad): void => {
+    triad.refuse = () => undefined;
+  };
+  return { lender, other, store, sourcesOf, takeDown, bringUp };
+}
+
+test('a return fails and keeps the file while its lender is down, although other servers answer', async () => {
+  const { lender, other, store, sourcesOf, takeDown, bringUp } = await borrowed();
+  takeDown(lender);
+  expect(await lender.run(sourcesOf(lender, other).returnBorrow(store)).catch(errorCode)).toBe('NO_SERVER');
+  expect(await store.load()).toContain('"disabled"');
+
+  bringUp(lender);
+  await lender.run(sourcesOf(other, lender).returnBorrow(store));
+  expect([seatsOf(lender), await store.load()]).toEqual([0, undefined]);
+});
+
+test('a return that its lender has confirmed needs no other servers', async () => {
+  const { lender, other, store, sourcesOf, takeDown } = await borrowed();
+  takeDown(other);
+  await lender.run(sourcesOf(other, lender).returnBorrow(store));
+  expect([seatsOf(lender), await store.load()]).toEqual([0, undefined]);
+});
+
+test('a return succeeds if all servers answer and none is the lender, as after a move', async () => {
+  const { other, store, sourcesOf } = await borrowed();
+  await other.run(sourcesOf(other).returnBorrow(store));
+  expect(await store.load()).toBeUndefined();
+});
+
+test('a file without a token needs only one answer', async () => {
+  const { lender, other, store, sourcesOf, takeDown } = await borrowed();
+  await store.save(JSON.stringify({ pending: 'a'.repeat(22) }));
+  takeDown(lender);
+  await lender.run(sourcesOf(lender, other).returnBorrow(store));
+  expect(await store.load()).toBeUndefined();
+});
+
+test("a new borrow at other servers does not replace a return that the lender hasn't confirmed", async () => {
+  const { lender, other, store, sourcesOf, takeDown, bringUp } = await borrowed();
+  takeDown(lender);
+  await lender.run(sourcesOf(lender).returnBorrow(store)).catch(() => {});
+  const borrow = () => lender.run(sourcesOf(other, lender).borrow('compare', { store, for: hourMs }));
+  await expect(borrow()).rejects.toThrow('mem://primary:1');
+  expect([seatsOf(lender), seatsOf(other)]).toEqual([1, 0]);
+
+  bringUp(lender);
+  await borrow();
+  expect([seatsOf(lender), seatsOf(other)]).toEqual([0, 1]);
+});

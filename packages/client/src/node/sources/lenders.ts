@@ -1,0 +1,98 @@
+import type { VendorKeys } from '@lic/core';
+import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
+import { BorrowReturns } from '../../borrow/borrow-returns.ts';
+import { borrowings, type NewBorrow } from '../../borrow/borrowing.ts';
+import type { BorrowStore } from '../../borrow/stored-borrow.ts';
+import type { ProductClient } from '../../client-interface.ts';
+import type { SessionlessRequest } from '../../logic/inputs.ts';
+import { checkStore } from '../../options/arguments.ts';
+import type { BorrowOptions } from '../../options/options.ts';
+import { checkedKeys } from '../../options/vendor-keys.ts';
+import { isFinalRefusal } from '../activation/attempts.ts';
+import { isHosted, type Source } from './source.ts';
+import { areForeignServers, type Failure } from './source-failures.ts';
+
+interface LendersParts {
+  readonly runtime: Runtime;
+  readonly vendor?: string | undefined;
+  readonly vendorKey: VendorKeys;
+  /** The sources of the kind `server`. Rejects if there are none. */
+  readonly sources: () => Promise<readonly Source[]>;
+  /** Makes a call at one of them. */
+  readonly at: (source: Source, call: (client: ProductClient) => Promise<boolean>) => Promise<boolean>;
+}
+
+const isOfOtherTriad = ({ details }: LicError): boolean => details['reason'] === 'BORROW_OTHER_TRIAD';
+
+/** Whether an error ends the search: the client is closed, or servers have decided about the borrow. */
+const isDecisive = (error: LicError): boolean =>
+  error.code === 'CLOSED' || (error.code === 'REFUSED' && !isOfOtherTriad(error));
+
+/** Takes each request about a stored borrow to the source that has lent it (docs/reference/activation.md, Borrows). */
+export class Lenders {
+  readonly #parts: LendersParts;
+  readonly #returns: BorrowReturns;
+  /** The errors of searches that have not reached the lender. */
+  readonly #misses = new WeakSet<LicError>();
+
+  constructor(parts: LendersParts) {
+    const { runtime, vendorKey } = parts;
+    this.#parts = parts;
+    this.#returns = new BorrowReturns({ runtime, vendorKey, send: (body, server) => this.#send(body, server) });
+  }
+
+  async giveBack(store: BorrowStore): Promise<void> {
+    checkStore(store);
+    // A client that can't return the borrow must not disable it.
+    await this.#parts.sources();
+    checkedKeys(this.#parts.vendorKey);
+    await this.#returns.giveBack(store);
+  }
+
+  async present(store: BorrowStore): Promise<void> {
+    checkStore(store);
+    await this.#returns.present(store);
+  }
+
+  /**
+   * Borrows from one client's servers. If the lender of the store's old borrow is out of reach, it resolves to that
+   * error, which is no failure of these servers.
+   */
+  async borrowAt(client: ProductClient, feature: string, options: BorrowOptions): Promise<NewBorrow | LicError> {
+    borrowings.get(client)!.returns = this.#returns;
+    try {
+      return await client.borrow(feature, options);
+    } catch (error) {
+      if (isLicError(error) && this.#misses.has(error)) return error;
+      throw error;
+    }
+  }
+
+  /** The first answer proves nothing, since servers also confirm the return of a borrow that they don't know. */
+  async #send(body: SessionlessRequest, server: string | undefined): Promise<void> {
+    const sources = await this.#parts.sources();
+    const failures: Failure[] = [];
+    for (const source of [...sources.filter(isHosted), ...sources.filter((one) => !isHosted(one))]) {
+      try {
+        const isLender = await this.#parts.at(source, (client) => borrowings.get(client)!.sendAbout(body, server));
+        if (isLender) return;
+      } catch (error) {
+        if (!isLicError(error) || isDecisive(error)) throw error;
+        failures.push([source, error]);
+      }
+    }
+    const missed = failures.find((failure) => this.#mayBeLender(failure));
+    const isAnswered = failures.length < sources.length;
+    // A request that got no token may have no lender, and must not block the store for good.
+    if (isAnswered && (missed === undefined || server === undefined)) return;
+    const [, error] = missed ?? failures[0]!;
+    this.#misses.add(error);
+    throw error;
+  }
+
+  /** Whether a source that has failed could take the borrow back on another day. */
+  #mayBeLender([{ servers }, error]: Failure): boolean {
+    if (servers === undefined || areForeignServers(error, this.#parts.vendor)) return false;
+    return !isFinalRefusal(error) && !isOfOtherTriad(error);
+  }
+}
