@@ -1,7 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { type HostedRecord, parseHostedRecord, postToVendor } from '@lic/client/internal';
+import { type HostedRecord, parseHostedRecord, pauseOf, postToVendor, type RecordLookup } from '@lic/client/internal';
 import type { VendorProxy } from '@lic/client/node';
 import { keyIdOf, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
@@ -62,7 +62,7 @@ export async function recordOfKey(
 ): Promise<HostedRecord> {
   const { url, vendor, vendorKeys } = service;
   const body = { licActivation: 1, vendor, key, name: hostname(), vendorKeys: vendorKeys.map(keyIdOf), hosted: true };
-  const record = parseHostedRecord(await postToVendor({ url, path: '/v1/activate', body, proxy }));
+  const record = parseHostedRecord(await postToVendor({ url, path: '/v1/activate', body, proxy, repeats: {} }));
   if (record === undefined) throw new LicError('LICENSE_KEY_WRONG_KIND', 'This license key is not for hosted seats.');
   return record;
 }
@@ -71,7 +71,7 @@ export async function recordOfKey(
 export async function presentRecordOf(
   profile: HostedProfile,
   proxy: VendorProxy | undefined,
-  waitMs = serviceWaitMs,
+  { waitMs = serviceWaitMs, onPause }: RecordLookup,
 ): Promise<HostedRecord> {
   const { url, vendorKeys, record: saved } = profile;
   const body = { token: saved.token, vendorKeys: vendorKeys.map(keyIdOf) };
@@ -79,7 +79,9 @@ export async function presentRecordOf(
   let answer: string;
   try {
     answer = await postToVendor({ url, path: '/v1/refresh', body, proxy, limits });
+    onPause?.(undefined);
   } catch (cause) {
+    if (isLicError(cause)) onPause?.(pauseOf({ name: 'your profile' }, { isNew: true, error: cause }));
     if (isLicError(cause, 'SALE_ENDED')) throw cause;
     if (!isLicError(cause, 'LICENSE_KEY_UNKNOWN')) return saved;
     const message = `The license key of your profile has been replaced. Run lic login --activation ${url} with the new one.`;
