@@ -3,6 +3,7 @@ import { mkdir, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ActivatingClient } from '@lic/client/node';
 import { sha256Hex } from '@lic/core';
+import type { TransportFactory } from '@lic/interfaces';
 import { vi } from 'vitest';
 import type { Version } from './releases.ts';
 
@@ -40,13 +41,23 @@ export function activationOf(key: string, name: string, vendorKeyId: string): ob
   return { licActivation: 1, vendor, key, hostId, cardsVary: false, name, vendorKeys: [vendorKeyId] };
 }
 
+/** Options of {@link openDesktop}. */
+interface Desktop {
+  readonly directory: string;
+  /** The URL of the office's service. */
+  readonly url: string;
+  readonly vendorKey: string;
+  readonly user?: string;
+  readonly transport?: TransportFactory;
+}
+
 /**
  * Starts a product on the machine `desk`, whose files are `desktop/` and `desktop.store` in `directory`. This process
  * has that machine's facts and home until its mocks are restored, so the real host id does not matter.
  */
 export async function openDesktop(
   { createNodeClient, thisMachine, tcp }: Version['library'],
-  { directory, url, vendorKey }: { readonly directory: string; readonly url: string; readonly vendorKey: string },
+  { directory, url, vendorKey, user = 'ann', transport = tcp() }: Desktop,
 ): Promise<ActivatingClient> {
   vi.spyOn(thisMachine, 'hostFacts').mockResolvedValue({ machineId: 'd35c'.repeat(8) });
   for (const name of ['XDG_CONFIG_HOME', 'APPDATA']) vi.stubEnv(name, join(directory, 'desktop'));
@@ -59,8 +70,8 @@ export async function openDesktop(
     vendor,
     vendorKey,
     activation: url,
-    transports: [tcp()],
-    identity: { user: 'ann', host: 'desk' },
+    transports: [transport],
+    identity: { user, host: 'desk' },
     licenseStore: join(directory, 'desktop.store'),
   });
 }

@@ -26,11 +26,14 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { serverNames } from '@lic/support/triad-under-test';
 import { linesOfPaths } from '@lic/usage/node';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { hostedSampleOf } from './hosted/hosted-sample.ts';
+import { writeHosted } from './hosted/write-hosted.ts';
 import { unpackLogs } from './packed-logs.ts';
 import { between, nameOf, releases, versionOf } from './releases.ts';
 import { copyOf, readSample, sampleOf } from './sample.ts';
-import { shopSampleOf, storeKinds } from './shop/shop-sample.ts';
+import { shopSampleOf } from './shop/shop-sample.ts';
 import { writeShop } from './shop/write-shop.ts';
+import { storeKinds } from './stores.ts';
 import { writeOffice } from './write-office.ts';
 import { writeSales } from './write-sales.ts';
 
@@ -52,6 +55,7 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
     // Version 0.5.0 has kept the ledger version.
     const isFrom050 = between('0.5.0').some(({ commit }) => commit === release.commit);
     const hasShop = between('0.6.0').some(({ commit }) => commit === release.commit);
+    const hasHostedSeats = between('0.7.0').some(({ commit }) => commit === release.commit);
     /** The last output of the release's own `lic status`. */
     let status: StatusReport;
     let vendorKey: string;
@@ -66,6 +70,10 @@ describe.each(releases.map((release) => ({ ...release, name: nameOf(release) }))
         for (const kind of hasShop ? storeKinds : []) {
           const shop = shopSampleOf(release, kind);
           if (!existsSync(shop)) await writeShop(await versionOf(release), kind, shop);
+        }
+        for (const kind of hasHostedSeats ? storeKinds : []) {
+          const hosted = hostedSampleOf(release, kind);
+          if (!existsSync(hosted)) await writeHosted(await versionOf(release), kind, hosted);
         }
       }
       ({ status, vendorKey } = await readSample(sample));

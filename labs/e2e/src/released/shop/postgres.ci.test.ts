@@ -1,23 +1,15 @@
-import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { PostgresCluster, whyNoPostgres } from '@lic/support/postgres';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { between } from '../releases.ts';
+import { restoreDump, stampInPlace } from '../stores.ts';
 import { ServedSample } from './served-sample.ts';
 import { testShopSample, withLaterNotes } from './shop-cases.ts';
 import { shopSampleOf, staffRoles } from './shop-sample.ts';
 
-/**
- * Writes the stamp by which 0.6.0 recognizes its own table. The restored database is then what a vendor has who
- * upgrades lic and leaves the database in place.
- */
-const stampInPlace = `update lic_office set stamp = concat_ws(' ', (select system_identifier from pg_control_system()),
-  (select oid from pg_database where datname = current_database()), 'lic_office'::regclass::oid)`;
-
 const refusal = (code: string) => ({ stdout: '', stderr: expect.stringContaining(code) });
 
 let cluster: PostgresCluster;
-let databases = 0;
 
 beforeAll(async () => {
   if (whyNoPostgres !== undefined) return undefined;
@@ -29,28 +21,18 @@ beforeEach(({ skip }) => {
   if (whyNoPostgres !== undefined) skip(whyNoPostgres);
 });
 
-/** Restores a sample's dump into a new database. */
-async function restore(sample: string): Promise<{ readonly name: string; readonly url: string }> {
-  const name = `restored${++databases}`;
-  const url = await cluster.createDatabase(name);
-  // psql may run as another user, who can't read the repository.
-  const dump = cluster.directory.at(`${name}.sql`);
-  await writeFile(dump, await readFile(join(sample, 'office.sql')));
-  await cluster.primary.run('psql', '-Xq', '-v', 'ON_ERROR_STOP=1', '-d', name, '-f', dump);
-  return { name, url };
-}
-
 describe.each(between('0.6.0'))('the office with a shop that $version has kept in PostgreSQL', (release) => {
   const stored = shopSampleOf(release, 'postgres');
+  const restore = () => restoreDump(cluster, join(stored, 'office.sql'));
 
   describe('restored from its dump', () => {
-    testShopSample(async () => ServedSample.start(stored, (await restore(stored)).url));
+    testShopSample(async () => ServedSample.start(stored, (await restore()).url));
   });
 
   describe('upgraded in place', () => {
     async function serveInPlace(): Promise<ServedSample> {
-      const { name, url } = await restore(stored);
-      await cluster.primary.sql(stampInPlace, name);
+      const { name, url } = await restore();
+      await cluster.primary.sql(stampInPlace('lic_office'), name);
       return ServedSample.start(stored, url);
     }
 

@@ -2,12 +2,7 @@
 import { join } from 'node:path';
 import { nameOf, type Release } from '../releases.ts';
 import { sampleOf } from '../sample.ts';
-
-/** Where an office is kept. A sample has the same history in each store. */
-export const storeKinds = ['directory', 'postgres'] as const;
-
-/** One of {@link storeKinds}. */
-export type StoreKind = (typeof storeKinds)[number];
+import type { StoreKind } from '../stores.ts';
 
 /** The directory with one store's office, its keys and its `answers.json`. */
 export const shopSampleOf = (release: Release, kind: StoreKind): string =>

@@ -10,7 +10,8 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import type { Version } from '../releases.ts';
 import { activationOf, vendor } from '../sales.ts';
 import { renameGitFiles } from '../sample.ts';
-import { plainOrders, type ShopAnswers, type StoreKind } from './shop-sample.ts';
+import { dumpDatabase, type StoreKind } from '../stores.ts';
+import { plainOrders, type ShopAnswers } from './shop-sample.ts';
 import { type PaidInvoice, StripeExample } from './stripe-example.ts';
 
 const desktops = { subscription: 'sub_desktops', price: 'price_studio_desktop' } as const;
@@ -43,7 +44,7 @@ export async function writeShop(version: Version, kind: StoreKind, directory: st
     await cp(office, join(directory, 'office'), { recursive: true });
     await renameGitFiles(directory);
   } else {
-    await writeFile(join(directory, 'office.sql'), `${await cluster.primary.run('pg_dump', 'office')}\n`);
+    await dumpDatabase(cluster, 'office', join(directory, 'office.sql'));
   }
 }
 

@@ -1,0 +1,187 @@
+import { cp, mkdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { keyIdOf } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
+import { freeBasePort } from '@lic/support/free-ports';
+import { askHttp } from '@lic/support/http-client';
+import { RunningProcess } from '@lic/support/lic-process';
+import { PostgresCluster } from '@lic/support/postgres';
+import { runLic } from '@lic/support/run-lic';
+import { TemporaryDirectory } from '@lic/support/temporary-directory';
+import { until } from '@lic/support/waiting';
+import type { Version } from '../releases.ts';
+import { activationOf, openDesktop, vendor } from '../sales.ts';
+import { renameGitFiles } from '../sample.ts';
+import { dumpDatabase, type StoreKind } from '../stores.ts';
+import { type HostedAnswers, type HostedSale, teamPolicy } from './hosted-sample.ts';
+
+const features = [
+  { name: 'compare', version: '12.0', count: 3, borrow: { longestSeconds: 31_622_400, countMax: 1 } },
+  { name: 'view', version: '1.0', count: 1 },
+  { name: 'render', version: '1.0', count: 100, metered: 'once' },
+];
+
+/** So many checkouts and checkins make a hosted server replace the beginning of its log by a snapshot. */
+const roundsUntilSnapshot = 32;
+
+/** The files of the vendor, the product and the administrators, which are the same for each store. */
+const files = [
+  ...['vendor.key', 'vendor.pub', 'office.secret', 'hosting.secret'],
+  ...['desktop', 'compare.borrow', 'state', 'olga.secret', 'rolf.secret'],
+];
+
+/** The paths or URLs of the office and of the hosted seats. */
+interface Places {
+  readonly office: string;
+  readonly seats: string;
+}
+
+/** A vendor with the release's office service, and the release's commands on one machine. */
+interface Site {
+  readonly version: Version;
+  readonly scratch: TemporaryDirectory;
+  readonly url: string;
+  readonly vendorKey: string;
+  readonly run: Run;
+}
+
+/** Runs a command that must succeed, and resolves to its output. */
+type Run = (args: readonly string[], variables?: Readonly<Record<string, string>>) => Promise<string>;
+
+/** Writes hosted customers and their office into `directory`, as `samples/README.md` lists them. */
+export async function writeHosted(version: Version, kind: StoreKind, directory: string): Promise<void> {
+  await using scratch = await TemporaryDirectory.make();
+  await using cluster = kind === 'postgres' ? await PostgresCluster.start() : undefined;
+  const answers = await runVendor(version, scratch, {
+    office: (await cluster?.createDatabase('office')) ?? scratch.at('office'),
+    seats: (await cluster?.createDatabase('seats')) ?? scratch.at('seats'),
+  });
+
+  await mkdir(directory, { recursive: true });
+  for (const name of files) await cp(scratch.at(name), join(directory, name), { recursive: true });
+  for (const name of ['office', 'seats']) {
+    if (cluster === undefined) await cp(scratch.at(name), join(directory, name), { recursive: true });
+    else await dumpDatabase(cluster, name, join(directory, `${name}.sql`));
+  }
+  await writeFile(join(directory, 'answers.json'), `${JSON.stringify(answers, null, 2)}\n`);
+  await renameGitFiles(directory);
+}
+
+/** Plays the history of all customers, and kills both services while `team` holds seats. */
+async function runVendor(version: Version, scratch: TemporaryDirectory, places: Places): Promise<HostedAnswers> {
+  const run = commandsOf(version, scratch, places);
+  const start = (...args: readonly string[]) => new RunningProcess(process.execPath, version.lic, ...args, '--json');
+  const port = await freeBasePort();
+  const listen = `127.0.0.1:${port}`;
+  const catalog = { vendor, hosting: { addresses: [`tls://${listen}`] }, products: { studio: { features } } };
+  await writeFile(scratch.at('catalog.yaml'), JSON.stringify(catalog));
+  await run(['office', 'init', '--vendor', vendor]);
+  await run(['keygen', '-o', scratch.path]);
+  await run(['office', 'catalog', '--replace', scratch.at('catalog.yaml')]);
+  await run(['office', 'hosting-secret', '-o', scratch.at('hosting.secret')]);
+
+  const secrets = ['--secret', scratch.at('office.secret'), '-k', scratch.at('vendor.key')];
+  await using office = start('office', 'serve', '--office', places.office, ...secrets, '--listen', '127.0.0.1:0');
+  const { url }: { url: string } = JSON.parse(await office.line('"ready"'));
+  const data = ['--secret', scratch.at('hosting.secret'), '--data', places.seats];
+  await using hosting = start('hosting', 'serve', '--office-url', url, ...data, '--listen', listen);
+  await hosting.line('"ready"');
+  const site = { version, scratch, url, run, vendorKey: (await readFile(scratch.at('vendor.pub'), 'utf8')).trim() };
+
+  const replaced = await sell(site, 'team');
+  const key = await run(['office', 'key', 'team', '--replace']);
+  const { adminSecret } = JSON.parse(await run(['office', 'admin-secret', 'team', '--replace', '--json']));
+  const team = { key, adminSecret, label: replaced.label, access: await accessOf(site, key) };
+  const sales = { team, moved: await sell(site, 'moved'), unused: await sell(site, 'unused') };
+  const ownHost = `127.0.0.1:${port + 10}`;
+  await moveOut(site, sales.moved, ownHost);
+
+  const desktop = { directory: scratch.path, url, vendorKey: site.vendorKey };
+  await using ann = await openDesktop(version.library, desktop);
+  await ann.activate(key);
+  await administer(site, team);
+  await using ben = await openDesktop(version.library, { ...desktop, user: 'ben' });
+  await ann.checkout('compare');
+  await ann.borrow('compare', {
+    store: version.library.fileBorrowStore(scratch.at('compare.borrow')),
+    for: 365 * dayMs,
+  });
+  await ann.consume('render', { count: 5 });
+  await ben.checkout('compare', { count: 2 }).catch(() => {});
+  for (let round = 0; round < roundsUntilSnapshot; round++) await (await ben.checkout('view')).checkin();
+  await ben.checkout('compare');
+  await ben.consume('render', { count: 2 });
+  await until("the office's figures", async () => {
+    // The process pulls before it denies a feature that the license lacks.
+    await ben.checkout('unheard-of').catch(() => {});
+    return JSON.parse(await run(['customers', 'team', '--json'])).seatUse;
+  });
+
+  // An export makes the server sign the usage record.
+  const usage = (await run(['report', 'export'])).split('\n');
+  const status = JSON.parse(await run(['status', '--json']));
+  await hosting.stop('SIGKILL');
+  await office.stop('SIGKILL');
+  const atMs = Date.now();
+  const customers: Record<string, object> = {};
+  for (const name of Object.keys(sales)) customers[name] = JSON.parse(await run(['customers', name, '--json']));
+  return {
+    atMs,
+    sales,
+    customers,
+    ownAddress: `tls://${ownHost}`,
+    replaced: { key: replaced.key, adminSecret: replaced.adminSecret },
+    status,
+    usage,
+  };
+}
+
+function commandsOf({ lic }: Version, scratch: TemporaryDirectory, { office }: Places): Run {
+  const machine = {
+    LIC_OFFICE: office,
+    LIC_OFFICE_SECRET: scratch.at('office.secret'),
+    XDG_STATE_HOME: scratch.at('state'),
+    XDG_CONFIG_HOME: scratch.at('config'),
+  };
+  return async (args, variables = {}) => {
+    const { code, stdout, stderr } = await runLic(args, { ...machine, ...variables }, '', lic);
+    if (code !== 0) throw new Error(`lic ${args.join(' ')}: ${stdout}${stderr}`);
+    return stdout.trim();
+  };
+}
+
+async function sell(site: Site, customer: string): Promise<HostedSale> {
+  const terms = ['--product', 'studio=1', '--for', '2098-12-31', '--hosted', '--json'];
+  const { key, adminSecret } = JSON.parse(await site.run(['sell', customer, ...terms]));
+  const { label } = JSON.parse(await site.run(['customers', customer, '--json']));
+  return { key, adminSecret, label, access: await accessOf(site, key) };
+}
+
+async function accessOf({ url, vendorKey }: Site, key: string): Promise<HostedSale['access']> {
+  const body = { ...activationOf(key, 'desk', keyIdOf(vendorKey)), hosted: true };
+  const answer = await askHttp(`${url}/v1/activate`, { body, headers: { connection: 'close' } });
+  if (answer.status !== 200) throw new Error(`The office has refused a key: ${JSON.stringify(answer.body)}`);
+  return answer.body.access;
+}
+
+/** Signs `admin` in, who applies a policy, adds an administrator, and adds and removes another. */
+async function administer({ run, scratch, url }: Site, { key, adminSecret }: HostedSale): Promise<void> {
+  await run(['login', '--activation', url], { SAMPLE_VENDOR_LICENSE_KEY: key, LIC_ADMIN_TOKEN: adminSecret });
+  await writeFile(scratch.at('policy.yaml'), teamPolicy);
+  await run(['policy', 'apply', scratch.at('policy.yaml')]);
+  await run(['admin', 'add', 'olga', '--role', 'admin', '-o', scratch.at('olga.secret')]);
+  await run(['admin', 'add', 'rolf', '--role', 'operator', '-o', scratch.at('rolf.secret')]);
+  await run(['admin', 'remove', 'rolf']);
+}
+
+/** Uses the hosted seats of `moved`, and moves them to a server of its own, which the sample leaves out. */
+async function moveOut({ version, scratch, url, run }: Site, sale: HostedSale, host: string): Promise<void> {
+  await run(['consume', 'render'], { LIC_ACTIVATION: url, SAMPLE_VENDOR_LICENSE_KEY: sale.key });
+  await writeFile(scratch.at('moved.secret'), sale.adminSecret);
+  const options = ['--dir', scratch.at('own'), '--as', host, '--token-file', scratch.at('moved.secret'), '--yes'];
+  await using setup = new RunningProcess(process.execPath, version.lic, 'setup', url, sale.key, ...options);
+  await setup.line('The request is with the vendor');
+  const [request] = JSON.parse(await run(['office', 'orders', '--json'])).serverRequests;
+  await run(['office', 'orders', 'moved', '--accept', request.reference, '-k', scratch.at('vendor.key')]);
+  await setup.line('after its start');
+}
