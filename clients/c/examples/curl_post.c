@@ -1,10 +1,22 @@
 #include "curl_post.h"
 
 #include <curl/curl.h>
+#include <errno.h>
+#include <stdbool.h>
 #include <stdio.h>
+#include <string.h>
 
-/** How soon a cancellation is noticed. curl_easy_perform() would take up to a second. */
-enum { POLL_MS = 20 };
+enum {
+  /** How soon a cancellation is noticed. curl_easy_perform() would take up to a second. */
+  POLL_MS = 20,
+  /** libcurl gives each address half of the time that is left for connecting, so a dead first one costs 2 s. */
+  QUICK_CONNECT_MS = 4000,
+  /** With less time left, a request is not begun again. */
+  REST_MS_MIN = 1000,
+  /** Winsock has its own numbers for these errors. */
+  WINSOCK_RESET = 10054,
+  WINSOCK_REFUSED = 10061,
+};
 
 static size_t receive(char *bytes, size_t size, size_t count, void *post) {
   return lic_post_receive(post, bytes, size * count) ? size * count : 0;
@@ -45,6 +57,62 @@ static CURLcode transfer(CURL *curl, const lic_post *post) {
   return code;
 }
 
+/** A slow network gets the rest of the time in a second attempt. Nothing was posted if the first could not connect. */
+static CURLcode transfer_from_any_address(CURL *curl, const lic_post *post) {
+  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, (long)QUICK_CONNECT_MS);
+  CURLcode code = transfer(curl, post);
+  curl_off_t spent_us = 0;
+  curl_easy_getinfo(curl, CURLINFO_TOTAL_TIME_T, &spent_us);
+  long rest_ms = post->timeout_ms - (long)(spent_us / 1000);
+  if (code != CURLE_OPERATION_TIMEDOUT || rest_ms < REST_MS_MIN) return code;
+  curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT_MS, rest_ms);
+  curl_easy_setopt(curl, CURLOPT_TIMEOUT_MS, rest_ms);
+  return transfer(curl, post);
+}
+
+static lic_post_fault fault_of(CURL *curl, CURLcode code, const char *cause) {
+  long number = 0;
+  long tunnel_status = 0;
+  curl_easy_getinfo(curl, CURLINFO_OS_ERRNO, &number);
+  curl_easy_getinfo(curl, CURLINFO_HTTP_CONNECTCODE, &tunnel_status);
+  // Some versions of libcurl report a proxy's refusal as a failure to receive.
+  if (tunnel_status >= 300) return LIC_POST_OTHER;
+  switch (code) {
+    case CURLE_COULDNT_CONNECT:
+      return number == ECONNREFUSED || number == WINSOCK_REFUSED ? LIC_POST_REFUSED : LIC_POST_OTHER;
+    case CURLE_PEER_FAILED_VERIFICATION:
+      return LIC_POST_CERTIFICATE;
+    case CURLE_SSL_CONNECT_ERROR: {
+      // Only OpenSSL's text tells a connection that was closed during the handshake from a wrong answer.
+      bool is_closed = strstr(cause, "SSL_ERROR_SYSCALL") != NULL || strstr(cause, "unexpected eof") != NULL;
+      return is_closed || number == ECONNRESET || number == WINSOCK_RESET ? LIC_POST_BROKEN : LIC_POST_OTHER;
+    }
+    case CURLE_GOT_NOTHING:
+    case CURLE_PARTIAL_FILE:
+    case CURLE_SEND_ERROR:
+    case CURLE_RECV_ERROR:
+    case CURLE_HTTP2:
+    case CURLE_HTTP2_STREAM:
+      return LIC_POST_BROKEN;
+    default:
+      return LIC_POST_OTHER;
+  }
+}
+
+static void report_retry_after(CURL *curl, lic_post *post) {
+#if CURL_AT_LEAST_VERSION(7, 84, 0)
+  struct curl_header *header = NULL;
+  if (curl_easy_header(curl, "Retry-After", 0, CURLH_HEADER, -1, &header) == CURLHE_OK)
+    lic_post_retry_after(post, header->value);
+#else
+  curl_off_t seconds = 0;
+  char value[32];
+  curl_easy_getinfo(curl, CURLINFO_RETRY_AFTER, &seconds);
+  snprintf(value, sizeof value, "%" CURL_FORMAT_CURL_OFF_T, seconds);
+  lic_post_retry_after(post, value);
+#endif
+}
+
 /** A target may have secrets in its credentials and its query. */
 static void report_redirect(CURL *curl, lic_post *post) {
   static const CURLUPart secrets[] = {CURLUPART_USER, CURLUPART_PASSWORD, CURLUPART_QUERY, CURLUPART_FRAGMENT};
@@ -71,10 +139,12 @@ int32_t post_with_curl(void *context, lic_post *post) {
   struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
   CURLcode code = curl == NULL || headers == NULL ? CURLE_OUT_OF_MEMORY : configure(curl, post, headers);
   if (code == CURLE_OK) code = curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, cause);
-  if (code == CURLE_OK) code = transfer(curl, post);
+  if (code == CURLE_OK) code = transfer_from_any_address(curl, post);
   if (code == CURLE_OK) code = curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
   if (code == CURLE_OK) report_redirect(curl, post);
-  if (code != CURLE_OK) lic_post_fail(post, cause[0] == '\0' ? curl_easy_strerror(code) : cause);
+  if (code == CURLE_OK) report_retry_after(curl, post);
+  if (code != CURLE_OK)
+    lic_post_fail_as(post, fault_of(curl, code, cause), cause[0] == '\0' ? curl_easy_strerror(code) : cause);
   curl_easy_cleanup(curl);
   curl_slist_free_all(headers);
   return (int32_t)status;

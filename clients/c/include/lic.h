@@ -104,12 +104,27 @@ typedef struct lic_post {
   int32_t timeout_ms;
 } lic_post;
 
+/** Why a request has no whole answer. The library decides by it whether to repeat the request, and what to advise. */
+typedef enum lic_post_fault {
+  /** Any other cause, such as a failed lookup or a timeout. */
+  LIC_POST_OTHER = 0,
+  /** The service or the proxy has refused the connection. */
+  LIC_POST_REFUSED = 1,
+  /** The connection was reset, or closed before the whole answer had arrived. */
+  LIC_POST_BROKEN = 2,
+  /** The server's certificate can't be verified. */
+  LIC_POST_CERTIFICATE = 3
+} lic_post_fault;
+
 /**
  * Posts a request with the product's HTTP library, as examples/curl_post.c does. It verifies the server's certificate,
  * sends a `User-Agent`, also to a proxy, and reads no proxy variable, since the library has done that. It passes the
  * answer's body to lic_post_receive(), whatever the HTTP status is, and returns that status. Without a whole answer, it
  * calls lic_post_fail() and returns 0. It follows no redirect, but passes "it redirects to TARGET" to lic_post_fail(),
  * without credentials or a query, and returns the status.
+ *
+ * It should also try each address of the host, name the kind of a failure with lic_post_fail_as(), and pass the header
+ * `Retry-After` to lic_post_retry_after(). It repeats no request: the library does.
  *
  * Each call runs in a new thread of the library, and several may run at once. It should return soon after
  * lic_post_is_cancelled(). If it does not, it may outlast lic_close(), so the shared object that has it stays loaded.
@@ -298,8 +313,8 @@ LIC_API lic_status lic_open(const lic_options *options, lic_client **client, lic
 
 /**
  * Gives all seats back, ends the pending calls of other threads with `CLOSED`, and frees the client. It waits at most
- * 2 s for the servers, the disk and a cancelled `post`. Seats end, but their handles stay valid until lic_checkin().
- * NULL is ignored.
+ * 2 s for the servers, the disk and a cancelled `post`, or 5 s if it has to replace a silent connection. Seats end, but
+ * their handles stay valid until lic_checkin(). NULL is ignored.
  *
  * @warning It then waits for a running `on_change`, so it deadlocks under a lock that `on_change` takes.
  */
@@ -322,8 +337,9 @@ LIC_API lic_status lic_checkout_all(lic_client *client, const lic_request *reque
                                     lic_error *error);
 
 /**
- * Gives the seats back and frees the handle, whatever its state is. It waits at most 2 s for the servers, and then
- * continues in the background. While the servers stay silent, further checkins and lic_close() share those 2 s.
+ * Gives the seats back and frees the handle, whatever its state is. It waits at most 2 s for the servers, or 5 s if it
+ * has to replace a silent connection, and then continues in the background. While the servers don't answer, further
+ * checkins and lic_close() share that time.
  * Afterwards `on_change` is not running for the seat, unless it is the caller. A borrow is not returned. NULL is
  * ignored.
  *
@@ -427,8 +443,8 @@ LIC_API lic_status lic_borrow(lic_client *client, const lic_request *request, li
 LIC_API lic_status lic_open_borrow(lic_client *client, const lic_request *request, lic_seat **seat, lic_error *error);
 
 /**
- * Returns a borrow before it expires, and removes its file. The borrow is disabled first, and stays so if no server
- * is reached: call the function again. After `BORROW_NOT_RETURNABLE` it can be opened again.
+ * Returns a borrow before it expires, and removes its file. The borrow is disabled first, and stays so if the servers
+ * that have lent it are not reached: call the function again. After `BORROW_NOT_RETURNABLE` it can be opened again.
  */
 LIC_API lic_status lic_return_borrow(lic_client *client, const char *borrow_file, lic_error *error);
 
@@ -454,7 +470,9 @@ LIC_API lic_status lic_install(lic_client *client, const void *text, size_t leng
 /**
  * @name License keys
  * These calls need the option `activation`. A refusal of the service, such as `NO_PLACES`, is LIC_DENIED, and any other
- * answer or none is `ACTIVATION_UNAVAILABLE`. Each request takes at most 30 s. `canceller` may be NULL.
+ * answer or none is `ACTIVATION_UNAVAILABLE`. Each request takes at most 30 s. lic_activate() and lic_deactivate()
+ * repeat theirs within `timeout_ms`, after a broken connection or the status 429, 502, 503 or 504. `canceller` may be
+ * NULL.
  * @{
  */
 /**
@@ -483,13 +501,17 @@ LIC_API lic_status lic_activation_request(lic_client *client, const char *key, c
 
 /**
  * @name For a lic_post_function
- * Only one thread at a time may call the first two for a request.
+ * Only one thread at a time may call these for a request, except for lic_post_is_cancelled().
  * @{
  */
 /** Adds bytes of the answer's body. Returns 0 if the function should give up, as after 4 MiB. */
 LIC_API int lic_post_receive(lic_post *post, const void *bytes, size_t length);
 /** Makes the request fail. The first cause, such as "connection refused", appears in the error's message. */
 LIC_API void lic_post_fail(lic_post *post, const char *cause);
+/** The same with the kind of the failure. lic_post_fail() reports LIC_POST_OTHER. */
+LIC_API void lic_post_fail_as(lic_post *post, lic_post_fault fault, const char *cause);
+/** Reports the value of the answer's header `Retry-After`. The library ignores NULL, and all but whole seconds. */
+LIC_API void lic_post_retry_after(lic_post *post, const char *value);
 /** Nonzero once nobody waits for the answer. It takes no lock, so ask many times a second. */
 LIC_API int lic_post_is_cancelled(const lic_post *post);
 /** @} */

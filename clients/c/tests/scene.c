@@ -23,6 +23,7 @@ struct scene *scene_new(void) {
   CHECK(entitlements_read(&license->entitlements, &license->files));
   scene->trust.licenses = license;
   engine_init(&scene->engine, &scene->clock, &scene->trust, &identity, &addresses);
+  scene->engine.timeout_ms = 10000;
   scene->clock.now = (struct instant){.monotonic_ms = 1000000, .wall_ms = 1800000000000};
   return scene;
 }

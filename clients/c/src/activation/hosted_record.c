@@ -62,8 +62,16 @@ void hosted_record_write(struct buffer *text, const struct record *record, const
   json_close(text, '}');
 }
 
+static int64_t with_jitter(int64_t pause_ms) { return pause_ms - crypto_random_up_to(pause_ms / 5); }
+
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms) {
   bool is_recent = last->at_ms <= wall_ms && wall_ms <= last->at_ms + PAUSE_IS_KEPT_MS;
-  int64_t pause_ms = lesser(greater(is_recent ? 2 * last->pause_ms : 0, PAUSE_MS_MIN), PAUSE_MS_MAX);
-  return pause_ms - crypto_random_up_to(pause_ms / 5);
+  if (!is_recent || hosted_record_is_moving(last)) return with_jitter(PAUSE_MS_MIN);
+  return with_jitter(lesser(greater(2 * last->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX));
+}
+
+bool hosted_record_is_moving(const struct last_attempt *last) { return text_equal(last->code, "NEEDS_CLERK"); }
+
+void hosted_record_note_failure(struct last_attempt *last) {
+  if (hosted_record_is_moving(last)) last->pause_ms = with_jitter(PAUSE_MS_MIN);
 }

@@ -25,4 +25,10 @@ void hosted_record_write(struct buffer *text, const struct record *record, const
 /** The pause that a request writes if it is made because the record may be outdated. */
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms);
 
+/** Whether the service has said that the sale is being moved to the customer's own servers. */
+bool hosted_record_is_moving(const struct last_attempt *last);
+
+/** For an attempt that has its error. During a move the pause stays short, so that programs soon find their servers. */
+void hosted_record_note_failure(struct last_attempt *last);
+
 #endif

@@ -67,7 +67,8 @@ static void show(lic_client *client, const struct record *record, const struct a
 
 static bool activate(lic_client *client, void *argument, lic_error *error) {
   const struct activation_call *call = argument;
-  struct exchange exchange = {.path = "/v1/activate", .canceller = call->canceller};
+  struct exchange exchange = {
+      .path = "/v1/activate", .canceller = call->canceller, .repeats = REPEATS_AFTER_INTERRUPTION};
   bool is_answered = post_key(client, call->key, &exchange, error);
   struct record *record = is_answered ? refresher_accept(client, &exchange.answer, NULL, error) : NULL;
   refresher_review(client);
@@ -146,7 +147,7 @@ lic_status lic_refresh(lic_client *client, lic_canceller *canceller, lic_error *
 static bool release(lic_client *client, const struct record *record, const lic_canceller *canceller, lic_error *error) {
   // The service records no machines for hosted seats.
   if (record->is_hosted) return activations_remove(&client->activations, record, error);
-  struct exchange exchange = {.path = "/v1/deactivate", .canceller = canceller};
+  struct exchange exchange = {.path = "/v1/deactivate", .canceller = canceller, .repeats = REPEATS_AFTER_INTERRUPTION};
   struct json answer;
   json_open(&exchange.body, NULL, '{');
   json_put_text(&exchange.body, "token", json_text(&record->fields, "token"));

@@ -1,6 +1,5 @@
 // The public functions for borrows.
 #include <stdlib.h>
-#include <string.h>
 
 #include "api/arguments.h"
 #include "api/borrow_file.h"
@@ -19,55 +18,13 @@ struct arguments {
   int64_t clock_ahead_ms;
 };
 
-struct operation {
-  const struct borrowing *borrowing;
-  bool (*run)(const struct borrowing *);
-  /** The last servers that have confirmed a return were hosted, so the file still has its record. */
-  bool has_record;
-};
-
-static bool is_of_other_triad(const lic_error *error) {
-  struct json details;
-  json_parse(&details, error->details, strlen(error->details), JSON_MESSAGE);
-  bool is_other = json_is(&details, "reason", "BORROW_OTHER_TRIAD");
-  json_free(&details);
-  return is_other;
-}
-
-/** The first servers that are reachable and trusted decide. */
-static bool run_at(void *context, struct attempt *attempt) {
-  struct operation *operation = context;
-  struct borrowing borrowing = *operation->borrowing;
-  borrowing.triad = attempt->triad;
-  borrowing.error = &attempt->error;
-  // Hosted seats also confirm the return of a borrow that a later source has lent.
-  borrowing.keeps_record = attempt->key != NULL && operation->run == borrowing_return;
-  if (operation->run(&borrowing)) {
-    failure_clear(&attempt->error);
-    operation->has_record = borrowing.keeps_record;
-    return !borrowing.keeps_record;
-  }
-  if (failure_is(&attempt->error, "REFUSED") && is_of_other_triad(&attempt->error)) return false;
-  // The next hosted key, or the customer's own servers, may have the feature.
-  if (attempt->key != NULL && attempt_is_not_licensed(attempt)) return false;
-  monitor_lock(&borrowing.client->monitor);
-  // Other servers know nothing of a borrow that these may have lent.
-  bool was_reached = attempt->triad->engine.issuer.link != NULL;
-  monitor_unlock(&borrowing.client->monitor);
-  return was_reached || attempt_is_answered(attempt);
-}
-
 /** Two operations at once could both find a file empty, and borrow twice. */
 static bool run_alone(struct borrowing *borrowing, const char *file, bool (*run)(const struct borrowing *)) {
   char *path = borrow_file_path(file, borrowing->error);
   if (path == NULL) return false;
   borrowing->path = path;
-  struct operation operation = {borrowing, run, false};
-  struct order order = {.client = borrowing->client, .ask = run_at, .context = &operation, .needs_servers = true};
-  order.canceller = borrowing->request.canceller;
   monitor_lock(&borrowing->client->borrowing);
-  bool is_done = order_run_once(order, borrowing->error);
-  if (is_done && operation.has_record) is_done = borrowing_finish_return(borrowing);
+  bool is_done = order_check_servers(borrowing->client, borrowing->error) && run(borrowing);
   monitor_unlock(&borrowing->client->borrowing);
   free(path);
   return is_done;

@@ -5,6 +5,7 @@
 
 #include "api/borrow_clock.h"
 #include "api/borrow_file.h"
+#include "api/lender.h"
 #include "api/seat.h"
 #include "api/waiting.h"
 #include "base/failure.h"
@@ -72,29 +73,44 @@ static bool disable(struct pending_return *pending, bool (*change_file)(struct p
   return is_disabled;
 }
 
-static bool ask_to_return(const struct borrowing *borrowing, const char *id) {
+static bool return_there(const struct borrowing *borrowing, const void *id) {
   struct call *call = waiting_new_call(borrowing->client, CALL_RETURN, 0, borrowing->error);
   if (call == NULL) return false;
   text_copy(call->id, sizeof call->id, id);
-  return run_call(borrowing, call, NULL);
+  if (run_call(borrowing, call, NULL)) return true;
+  if (borrowing->refuser != NULL && failure_is(borrowing->error, "BORROW_NOT_RETURNABLE"))
+    *borrowing->refuser = borrowing->triad;
+  return false;
 }
 
-bool borrowing_finish_return(const struct borrowing *borrowing) {
-  return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
+static bool ask_to_return(const struct borrowing *borrowing, const struct borrow_record *record) {
+  // The servers that have just lent a borrow need no search.
+  if (borrowing->triad != NULL) return return_there(borrowing, record->id);
+  return lender_ask(borrowing, record->token, return_there, record->id);
+}
+
+static bool reach_there(const struct borrowing *borrowing, const void *unused) {
+  (void)unused;
+  return borrow_clock_reach_server(borrowing);
+}
+
+static bool reach_lender(const struct borrowing *borrowing, const struct borrow_record *record) {
+  if (borrowing->triad != NULL) return borrow_clock_reach_server(borrowing);
+  return lender_ask(borrowing, record->token, reach_there, NULL);
 }
 
 static bool run_return(struct pending_return *pending) {
   const struct borrowing *borrowing = pending->borrowing;
   lic_error ignored;
-  // A full disk still allows moving the file aside. That may lose the id, so a server has to be within reach.
+  // A full disk still allows moving the file aside. That may lose the id, so the lender has to be within reach.
   bool is_disabled =
-      disable(pending, record_return) || (borrow_clock_reach_server(borrowing) && disable(pending, move_aside));
-  bool is_returned = is_disabled && ask_to_return(borrowing, pending->returning.id);
+      disable(pending, record_return) || (reach_lender(borrowing, &pending->returning) && disable(pending, move_aside));
+  bool is_returned = is_disabled && ask_to_return(borrowing, &pending->returning);
   bool is_refused = !is_returned && failure_is(borrowing->error, "BORROW_NOT_RETURNABLE");
   if (is_refused && pending->has_spare && borrow_file_move(pending->spare.bytes, borrowing->path, &ignored))
     return false;
   borrow_file_save(pending->spare.bytes, &no_borrow, &ignored);
-  if (is_returned) return (borrowing->keeps_record && pending->is_recorded) || borrowing_finish_return(borrowing);
+  if (is_returned) return borrow_file_save(borrowing->path, &no_borrow, borrowing->error);
   if (is_refused) {
     save_if_possible(borrowing, &pending->restored);
   } else if (is_disabled && !pending->is_recorded) {
@@ -148,6 +164,15 @@ bool borrowing_return(const struct borrowing *borrowing) {
   return is_returned;
 }
 
+static bool check_clock_there(const struct borrowing *borrowing, const void *unused) {
+  (void)unused;
+  return borrow_clock_check(borrowing);
+}
+
+static bool check_clock(const struct borrowing *borrowing) {
+  return lender_ask_first(borrowing, check_clock_there, NULL);
+}
+
 /** Makes room for a new borrow in a file that has a valid token. */
 static bool clear_token(const struct borrowing *borrowing, const struct borrow_record *record,
                         const struct token *token) {
@@ -156,7 +181,7 @@ static bool clear_token(const struct borrowing *borrowing, const struct borrow_r
                 "\"%s\" is already borrowed for host %s until %s. Return it first, or use another file.",
                 token->offer.feature, token->host, date_format_end(token->offer.until_ms).text);
   }
-  if (!borrow_clock_check(borrowing)) return false;
+  if (!check_clock(borrowing)) return false;
   // Only its own host can know whether the borrow is in use.
   if (!token_is_for_host(token, borrowing->client->identity.host)) return true;
   // The servers keep the seats for some time after the expiry.
@@ -169,7 +194,7 @@ static bool clear_unverified(const struct borrowing *borrowing, const char *text
   json_parse(&token, text, strlen(text), JSON_MESSAGE);
   bool is_over = system_now().wall_ms >= json_whole_or(&token, "untilMs", NEVER_MS);
   json_free(&token);
-  return is_over ? borrow_clock_check(borrowing) : borrow_file_fail_damaged(borrowing->path, borrowing->error);
+  return is_over ? check_clock(borrowing) : borrow_file_fail_damaged(borrowing->path, borrowing->error);
 }
 
 /**
@@ -177,7 +202,8 @@ static bool clear_unverified(const struct borrowing *borrowing, const char *text
  * that a wrong one destroys no valid borrow.
  */
 static bool clear_record(const struct borrowing *borrowing, const struct borrow_record *record) {
-  if (record->stage != BORROW_USABLE) return borrow_clock_check(borrowing) && return_record(borrowing, record);
+  if (record->stage == BORROW_NONE) return true;
+  if (record->stage != BORROW_USABLE) return check_clock(borrowing) && return_record(borrowing, record);
   struct token token;
   bool is_clear = token_verify(&token, record->token, &borrowing->client->trust, borrowing->error)
                       ? clear_token(borrowing, record, &token)
@@ -245,20 +271,27 @@ static bool fetch_unanswered(const struct borrowing *borrowing, const char *id) 
   json_free(&facts);
   if (!is_same) return false;
   struct borrowing again = *borrowing;
+  again.triad = *borrowing->refuser;
   again.request.borrow_ms = 0;
   again.request.borrow_until_ms = until_ms;
   return ask_for(&again, &pending);
 }
 
-static bool take_into(const struct borrowing *borrowing, const struct borrow_record *earlier) {
-  if (!clear_record(borrowing, earlier)) {
-    bool is_unanswered = failure_is(borrowing->error, "BORROW_NOT_RETURNABLE") && earlier->token == NULL;
-    return is_unanswered && fetch_unanswered(borrowing, earlier->id);
-  }
+static bool take_there(const struct borrowing *borrowing, const void *unused) {
+  (void)unused;
+  if (!borrow_clock_check(borrowing)) return false;
   char id[ID_SIZE];
   crypto_random_id(id, sizeof id);
   struct borrow_record pending = {BORROW_PENDING, id, NULL, 0};
   return borrow_file_save(borrowing->path, &pending, borrowing->error) && ask_for(borrowing, &pending);
+}
+
+static bool take_into(const struct borrowing *borrowing, const struct borrow_record *earlier) {
+  struct triad *refuser = NULL;
+  struct borrowing clearing = *borrowing;
+  clearing.refuser = &refuser;
+  if (clear_record(&clearing, earlier)) return lender_ask_first(borrowing, take_there, NULL);
+  return refuser != NULL && earlier->token == NULL && fetch_unanswered(&clearing, earlier->id);
 }
 
 bool borrowing_take(const struct borrowing *borrowing) {
@@ -277,8 +310,7 @@ static bool check_presentable(const char *token, lic_error *error) {
   return fits || fail(error, "REFUSED", "The borrow is too long to be presented. It remains valid until it expires.");
 }
 
-static bool present_token(const struct borrowing *borrowing, const char *token) {
-  if (!check_presentable(token, borrowing->error)) return false;
+static bool present_there(const struct borrowing *borrowing, const void *token) {
   struct call *call = waiting_new_call(borrowing->client, CALL_PRESENT, 0, borrowing->error);
   if (call == NULL) return false;
   call->token = text_duplicate(token);
@@ -289,8 +321,9 @@ static bool present_token(const struct borrowing *borrowing, const char *token) 
 
 bool borrowing_present(const struct borrowing *borrowing) {
   struct borrow_file file;
-  bool is_presented =
-      borrow_file_load_usable(&file, borrowing->path, borrowing->error) && present_token(borrowing, file.record.token);
+  bool is_presented = borrow_file_load_usable(&file, borrowing->path, borrowing->error) &&
+                      check_presentable(file.record.token, borrowing->error) &&
+                      lender_ask(borrowing, file.record.token, present_there, file.record.token);
   borrow_file_free(&file);
   return is_presented;
 }

@@ -10,6 +10,7 @@
 /** One operation on one file. The caller holds the client's lock for borrowing. */
 struct borrowing {
   lic_client *client;
+  /** NULL until lender.c has chosen the servers for a step. */
   struct triad *triad;
   const char *path;
   /** All zeros for a return. */
@@ -17,8 +18,8 @@ struct borrowing {
   struct wanted wanted;
   /** Of a new borrow: receives the difference to the servers' clock, if that is worth a report. */
   int64_t *clock_ahead_ms;
-  /** A return leaves the disabled borrow in the file, since other servers may have lent it. */
-  bool keeps_record;
+  /** Of a new borrow: receives the servers that refuse to take the file's earlier borrow back. */
+  struct triad **refuser;
   lic_error *error;
 };
 
@@ -26,9 +27,6 @@ bool borrowing_take(const struct borrowing *borrowing);
 
 /** Returns the borrow in the file, whichever host it is for, and removes the file. */
 bool borrowing_return(const struct borrowing *borrowing);
-
-/** Removes the file after a return that has kept its record. */
-bool borrowing_finish_return(const struct borrowing *borrowing);
 
 bool borrowing_present(const struct borrowing *borrowing);
 

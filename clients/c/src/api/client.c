@@ -73,12 +73,26 @@ void client_wake_waiters(const lic_client *client) {
   }
 }
 
-int64_t client_release_deadline_ms(const lic_client *client) {
-  int64_t since_ms = client->clock.now.monotonic_ms;
+struct release_wait {
+  client_condition *condition;
+  const void *subject;
+  int64_t since_ms;
+};
+
+static bool is_reconnect_over(const lic_client *client, const void *subject) {
+  const struct release_wait *wait = subject;
+  const struct triad *triad = client->triads;
+  while (triad != NULL && !engine_is_reconnecting(&triad->engine, wait->since_ms)) triad = triad->next;
+  return triad == NULL || wait->condition(client, wait->subject);
+}
+
+void client_await_release(lic_client *client, client_condition *condition, const void *subject) {
+  struct release_wait wait = {condition, subject, client->clock.now.monotonic_ms};
   for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
-    since_ms = lesser(since_ms, calls_releasing_since_ms(&triad->engine.calls));
+    wait.since_ms = lesser(wait.since_ms, calls_releasing_since_ms(&triad->engine.calls));
   }
-  return since_ms + RELEASE_WAIT_MS;
+  client_await(client, condition, subject, wait.since_ms + RELEASE_WAIT_MS);
+  client_await(client, is_reconnect_over, &wait, wait.since_ms + RECONNECTING_RELEASE_WAIT_MS);
 }
 
 int library_enter(void) { return thread_defer_cancellation(); }

@@ -15,8 +15,10 @@
 #include "system/system.h"
 
 enum {
-  /** How long checkins and the closing wait for silent servers, all together. */
+  /** How long checkins and the closing wait for the servers, all together. */
   RELEASE_WAIT_MS = 2000,
+  /** The same if they have to replace a silent connection. */
+  RECONNECTING_RELEASE_WAIT_MS = 5000,
 };
 
 struct waiter;
@@ -92,8 +94,8 @@ void client_await(lic_client *client, client_condition *condition, const void *s
 /** With the lock: wakes the threads whose conditions are true. Hundreds may wait, so the others sleep on. */
 void client_wake_waiters(const lic_client *client);
 
-/** With the lock: until when a checkin or the closing waits for the servers. */
-int64_t client_release_deadline_ms(const lic_client *client);
+/** Like client_await(), for as long as a checkin or the closing waits for the servers. */
+void client_await_release(lic_client *client, client_condition *condition, const void *subject);
 
 /** With the lock: ends all seats and calls, and has the goodbye sent. */
 void client_begin_closing(lic_client *client);

@@ -14,7 +14,7 @@ static struct hosted_key *add_key(lic_client *client, const char *id) {
   text_copy(key->id, sizeof key->id, id);
   text_format(key->name, sizeof key->name, "activation %s", id);
   key->canceller.client = client;
-  key->outage_until_ms = key->last.at_ms = LONG_AGO_MS;
+  key->outage_until_ms = key->next_look_ms = key->last.at_ms = LONG_AGO_MS;
   key->next = client->hosted.first;
   client->hosted.first = key;
   return key;
@@ -54,47 +54,14 @@ void hosted_keys_free(struct hosted_keys *keys) {
   buffer_free(&keys->variable);
 }
 
-void hosted_key_end_calls(lic_client *client, const struct hosted_key *key,
-                          bool (*explain)(const struct triad *triad, struct call *call)) {
-  for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
-    struct calls *calls = &triad->engine.calls;
-    for (struct call *call = calls->first; triad->key == key && call != NULL; call = call->next) {
-      if (call->has_caller && !call->has_result && !call_releases(call) && explain(triad, call))
-        calls_abandon(calls, call);
-    }
-  }
-  client_wake_waiters(client);
-}
-
-/** A server that was connected during the call may have carried it out. */
-static bool explain_move(const struct triad *triad, struct call *call) {
-  if (triad == triad->key->triad || triad_was_reached(triad, call->began_ms)) return false;
-  servers_explain(&triad->engine.servers, &call->error);
-  return true;
-}
-
-/** Returns whether the access is new to any of the key's servers. Held seats continue with it. */
-static bool spread_access(lic_client *client, const struct hosted_key *key, const struct access *access) {
-  bool is_new = false;
-  for (struct triad *triad = client->triads; triad != NULL && access_is_set(access); triad = triad->next) {
-    struct access *used = &triad->engine.access;
-    if (triad->key != key || !access_is_set(used)) continue;
-    if (text_equal(used->id, access->id) && text_equal(used->secret, access->secret)) continue;
-    *used = *access;
-    servers_end_pauses(&triad->engine.servers);
-    is_new = true;
-  }
-  return is_new;
-}
-
 bool hosted_key_adopt(lic_client *client, struct hosted_key *key, const struct record *record) {
   struct address_list addresses;
   struct access access = hosted_record_access(record);
   hosted_record_addresses(record, &addresses);
-  struct triad *triad = addresses.count == 0 ? NULL : triad_of_key(client, &addresses, key, &access);
+  struct triad *triad = addresses.count == 0 ? NULL : triad_of_key(client, &addresses, key);
   if (triad == NULL && addresses.count > 0) return false;
-  bool has_new_access = spread_access(client, key, &access);
-  bool is_changed = has_new_access || triad != key->triad;
+  bool has_followed = triad != NULL && triad_follow(client, triad, &addresses, &access);
+  bool is_changed = has_followed || triad != key->triad;
   // The service's refusal was that of an earlier record, as before the user has typed a new key.
   if (is_changed || key->issued_ms != record_issued_ms(record))
     key->last = (struct last_attempt){.at_ms = key->last.at_ms, .pause_ms = key->last.pause_ms};
@@ -105,7 +72,6 @@ bool hosted_key_adopt(lic_client *client, struct hosted_key *key, const struct r
   if (!is_changed) return true;
   key->edition++;
   key->outage_until_ms = LONG_AGO_MS;
-  hosted_key_end_calls(client, key, explain_move);
   waker_wake(client->waker);
   return true;
 }

@@ -23,7 +23,7 @@ struct hosted_key {
   /** By the wall clock, as in the record. */
   int64_t issued_ms;
   int64_t refresh_at_ms;
-  /** NULL without a record, or if that has no address for TLS. Earlier triads stay, since they may hold seats. */
+  /** NULL without a record, or if that has no address for TLS. Held seats then stay at the earlier addresses. */
   struct triad *triad;
   /** Counts the changes of the addresses and the access. */
   unsigned edition;
@@ -41,6 +41,8 @@ struct hosted_key {
   bool is_running;
   /** Until when calls wait for a refresh that is due. */
   int64_t awaited_until_ms;
+  /** When lost seats next cause a refresh, or a look at the record that another process may have saved. */
+  int64_t next_look_ms;
   /** What the service has last said: a copy of an activation's file, and the only one for the key in the variable. */
   struct last_attempt last;
 };
@@ -59,9 +61,5 @@ void hosted_keys_read(lic_client *client, struct attempts *attempts);
 
 /** With the lock: lets the key use this record. Returns false if there is no memory. */
 bool hosted_key_adopt(lic_client *client, struct hosted_key *key, const struct record *record);
-
-/** With the lock: ends the calls at the key's servers for which `explain` returns true. It writes their errors. */
-void hosted_key_end_calls(lic_client *client, const struct hosted_key *key,
-                          bool (*explain)(const struct triad *triad, struct call *call));
 
 #endif

@@ -7,9 +7,14 @@
 #include "json/write.h"
 
 enum {
-  /** How soon the key in the variable is posted again if the service has never sent its record. */
+  /** How soon the key in the variable is posted again if the service has refused it, and has never sent its record. */
   FIRST_RECORD_PAUSE_MS = 10000,
   LOOK_EVERY_MS = 100,
+  /** Seats that are lost for a shorter time, as after a sleep, cause no request. */
+  LOST_MS_MIN = 1000,
+  /** While seats are lost, the record is read this often, since another process may have refreshed it. */
+  LOST_LOOK_MS_MIN = 1000,
+  LOST_LOOK_MS_MAX = 10000,
 };
 
 bool hosted_refresh_is_busy(const struct hosted_key *key) { return key->is_due || key->is_outdated || key->is_running; }
@@ -29,7 +34,13 @@ void hosted_refresh_outdated(lic_client *client, struct hosted_key *key) {
   client_wake_waiters(client);
 }
 
-bool hosted_refresh_check_refusal(const struct hosted_key *key, lic_error *error) {
+bool hosted_refresh_fail_paused(const struct hosted_key *key, lic_error *error) {
+  return fail(error, "NO_SERVER", "The hosted seats of %s are paused. %s", key->name, key->last.message);
+}
+
+bool hosted_refresh_check_refusal(const lic_client *client, const struct hosted_key *key, lic_error *error) {
+  if (hosted_record_is_moving(&key->last) && last_attempt_is_paused(&key->last, client->clock.now.wall_ms))
+    return hosted_refresh_fail_paused(key, error);
   const char *code = key->last.code;
   if (text_equal(code, "LICENSE_KEY_UNKNOWN")) {
     fail(error, code,
@@ -46,8 +57,9 @@ bool hosted_refresh_check_refusal(const struct hosted_key *key, lic_error *error
 }
 
 /** Without the lock. NULL after a failure. */
-static struct record *post_variable(lic_client *client, const struct hosted_key *key, lic_error *error) {
-  struct exchange exchange = {.path = "/v1/activate", .canceller = &key->canceller};
+static struct record *post_variable(lic_client *client, const struct hosted_key *key, enum repeats repeats,
+                                    lic_error *error) {
+  struct exchange exchange = {.path = "/v1/activate", .canceller = &key->canceller, .repeats = repeats};
   if (!activations_begin_request(&client->activations, client->hosted.variable.bytes, client->identity.host,
                                  &exchange.body, error)) {
     return NULL;
@@ -64,6 +76,7 @@ static struct record *post_variable(lic_client *client, const struct hosted_key 
 
 static bool may_post_variable(const struct hosted_key *key, bool is_outdated, int64_t wall_ms) {
   const struct last_attempt *last = &key->last;
+  if (!key->has_record && text_is_among(last->code, "ACTIVATION_UNAVAILABLE NEEDS_CLERK")) return true;
   if (!key->has_record) return wall_ms < last->at_ms || wall_ms >= last->at_ms + FIRST_RECORD_PAUSE_MS;
   return is_outdated ? !last_attempt_is_paused(last, wall_ms) : !last_attempt_takes_hour(last, wall_ms);
 }
@@ -74,9 +87,10 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is
   if (!may_post_variable(key, is_outdated, wall_ms)) return false;
   int64_t pause_ms = is_outdated ? hosted_record_next_pause_ms(&key->last, wall_ms) : key->last.pause_ms;
   key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
+  enum repeats repeats = key->has_record ? REPEATS_NEVER : REPEATS_UNTIL_REACHED;
   lic_error error;
   monitor_unlock(&client->monitor);
-  struct record *record = post_variable(client, key, &error);
+  struct record *record = post_variable(client, key, repeats, &error);
   client_lock(client);
   bool is_done = record != NULL && (hosted_key_adopt(client, key, record) || fail_without_memory(&error));
   records_free(record);
@@ -88,6 +102,7 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is
   if (error.status == LIC_CANCELLED) return false;
   text_copy(key->last.code, sizeof key->last.code, error.code);
   text_copy(key->last.message, sizeof key->last.message, error.message);
+  hosted_record_note_failure(&key->last);
   return true;
 }
 
@@ -135,9 +150,19 @@ static bool refresh_activation(lic_client *client, struct hosted_key *key, bool 
 }
 
 /** Anybody on the way can forge a refusal of the proof, so only the service's confirmation ends a call. */
-static bool explain_refusal(const struct triad *triad, struct call *call) {
-  return triad->engine.session.link == NULL && triad->refused_ms >= call->began_ms &&
-         !hosted_refresh_check_refusal(triad->key, &call->error);
+static void end_refused_calls(const lic_client *client, struct triad *triad) {
+  if (triad == NULL || triad->engine.session.link != NULL) return;
+  struct calls *calls = &triad->engine.calls;
+  for (struct call *call = calls->first; call != NULL; call = call->next) {
+    bool is_waiting = call->has_caller && !call->has_result && !call_releases(call);
+    if (!is_waiting || triad->refused_ms < call->began_ms) continue;
+    if (!hosted_refresh_check_refusal(client, triad->key, &call->error)) calls_abandon(calls, call);
+  }
+}
+
+static int64_t next_look_ms(const struct last_attempt *last, struct instant now) {
+  int64_t pause_left_ms = last->at_ms + last->pause_ms - now.wall_ms;
+  return now.monotonic_ms + lesser(greater(pause_left_ms, LOST_LOOK_MS_MIN), LOST_LOOK_MS_MAX);
 }
 
 static struct hosted_key *first_queued(const lic_client *client) {
@@ -158,7 +183,9 @@ static void work(lic_client *client) {
   // The answer also serves those who have wanted one meanwhile.
   if (has_asked) key->is_due = key->is_outdated = false;
   key->is_running = false;
-  hosted_key_end_calls(client, key, explain_refusal);
+  key->next_look_ms = next_look_ms(&key->last, client->clock.now);
+  end_refused_calls(client, key->triad);
+  client_wake_waiters(client);
   waker_wake(client->waker);
 }
 
@@ -166,10 +193,17 @@ bool hosted_refresh_start(lic_client *client, struct hosted_key *key, lic_error 
   return worker_start(&key->worker, client, (struct job){has_work, work}, error);
 }
 
+static void refresh_if_lost(lic_client *client, const struct triad *triad) {
+  struct hosted_key *key = triad->key;
+  int64_t due_ms = greater(triad->engine.lost_since_ms + LOST_MS_MIN, key->next_look_ms);
+  if (!hosted_refresh_is_busy(key) && clock_reached(&client->clock, due_ms)) hosted_refresh_outdated(client, key);
+}
+
 void hosted_refresh_step(lic_client *client) {
   for (struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
     if (triad->key == NULL) continue;
     if (triad->engine.session.link != NULL) triad->reached_ms = client->clock.now.monotonic_ms;
+    refresh_if_lost(client, triad);
     int64_t refused_ms = servers_refused_access_ms(&triad->engine.servers);
     if (refused_ms <= triad->refused_ms) continue;
     triad->refused_ms = refused_ms;

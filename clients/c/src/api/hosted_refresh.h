@@ -19,10 +19,15 @@ void hosted_refresh_outdated(lic_client *client, struct hosted_key *key);
 
 bool hosted_refresh_is_busy(const struct hosted_key *key);
 
-/** Fails with the service's final refusal of the key, and with what the user can do. Returns true if there is none. */
-bool hosted_refresh_check_refusal(const struct hosted_key *key, lic_error *error);
+/** Fails with the service's reason why the key has no seats, and what the user can do. Returns true if there is none.
+ */
+bool hosted_refresh_check_refusal(const lic_client *client, const struct hosted_key *key, lic_error *error);
 
-/** After a step of the engines: notes their connections, and refreshes a record whose proof was refused. */
+/** Fails with the service's message on a sale that is being moved. */
+bool hosted_refresh_fail_paused(const struct hosted_key *key, lic_error *error);
+
+/** After the engines' step: notes their connections, and refreshes a record if a proof was refused or seats are lost.
+ */
 void hosted_refresh_step(lic_client *client);
 
 /** For a client that has no call and no seat. */

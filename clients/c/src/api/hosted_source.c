@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "activation/hosted_record.h"
 #include "api/hosted_refresh.h"
 #include "base/failure.h"
 
@@ -44,6 +45,7 @@ static bool fail_without_servers(const struct hosted_key *key, lic_error *error)
     return fail(error, "ADDRESS_INVALID",
                 "The hosted seats of %s have no tls:// address, and this product connects only with TLS.", key->name);
   }
+  if (hosted_record_is_moving(last)) return hosted_refresh_fail_paused(key, error);
   fail(error, last->code[0] == '\0' ? "ACTIVATION_UNAVAILABLE" : last->code, "No hosted seats were found for %s. %s",
        key->name, last->message);
   if (error->status == LIC_FAILED && !failure_is(error, "SYSTEM")) error->status = LIC_DENIED;
@@ -58,7 +60,8 @@ bool hosted_source_prepare(const struct order *order, struct attempt *attempt) {
   client_lock(client);
   struct key_wait wait = {key, order->canceller};
   if (!key->has_record) {
-    hosted_refresh_due(client, key);
+    // The polls of a waiting checkout make no request.
+    if (!order->is_repeated) hosted_refresh_due(client, key);
     client_await(client, is_wait_over, &wait, NEVER_MS);
   } else if (client->clock.now.wall_ms >= key->refresh_at_ms && !order->is_repeated) {
     hosted_refresh_due(client, key);
@@ -77,11 +80,11 @@ bool hosted_source_prepare(const struct order *order, struct attempt *attempt) {
   return attempt->triad != NULL;
 }
 
-bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt, bool counts_access) {
+bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt) {
   if (attempt->triad == NULL || !attempt_is_unreached(attempt)) return false;
   const struct hosted_key *key = attempt->key;
   monitor_lock(&client->monitor);
-  bool is_changed = counts_access ? key->edition != attempt->edition : key->triad != attempt->triad;
+  bool is_changed = key->edition != attempt->edition;
   bool may_repeat = !triad_was_reached(attempt->triad, attempt->asked_ms);
   monitor_unlock(&client->monitor);
   return is_changed && may_repeat;
@@ -101,11 +104,11 @@ static void explain_refused_proof(const struct hosted_key *key, const struct tri
 }
 
 /** With the lock: replaces NO_SERVER by what the servers and the service have said. */
-static void explain(struct attempt *attempt) {
+static void explain(const lic_client *client, struct attempt *attempt) {
   const struct hosted_key *key = attempt->key;
   const struct triad *triad = attempt->triad;
   // The refusal of an earlier call may be over, as after a renewal, so it counts once the refresh has confirmed it.
-  if (!hosted_refresh_is_busy(key) && !hosted_refresh_check_refusal(key, &attempt->error)) return;
+  if (!hosted_refresh_is_busy(key) && !hosted_refresh_check_refusal(client, key, &attempt->error)) return;
   if (triad->refused_ms >= attempt->asked_ms) {
     explain_refused_proof(key, triad, &attempt->error);
     return;
@@ -120,7 +123,7 @@ void hosted_source_conclude(lic_client *client, struct attempt *attempt) {
   attempt->awaits_refresh = failure_is(&attempt->error, "NO_SERVER");
   if (attempt->awaits_refresh) {
     hosted_refresh_outdated(client, attempt->key);
-    explain(attempt);
+    explain(client, attempt);
   }
   // The failure of an earlier record says nothing about the present one.
   if (attempt->edition == attempt->key->edition) remember(client, attempt);
@@ -131,7 +134,7 @@ void hosted_source_await(const struct order *order, struct attempt *attempt, int
   lic_client *client = order->client;
   client_lock(client);
   client_await(client, is_wait_over, &(struct key_wait){attempt->key, order->canceller}, until_ms);
-  if (waiting_may_continue(client, order->canceller, &attempt->error)) explain(attempt);
+  if (waiting_may_continue(client, order->canceller, &attempt->error)) explain(client, attempt);
   if (attempt->edition == attempt->key->edition) remember(client, attempt);
   monitor_unlock(&client->monitor);
 }

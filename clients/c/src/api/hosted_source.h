@@ -13,9 +13,9 @@ bool hosted_source_prepare(const struct order *order, struct attempt *attempt);
 
 /**
  * Whether the attempt has failed without any connection, so that it may be repeated, and the key has got other
- * addresses since, or with `counts_access`, another access.
+ * addresses or another access since.
  */
-bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt, bool counts_access);
+bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt);
 
 /** After the servers were asked: starts a refresh if they were of no use, and explains and remembers that. */
 void hosted_source_conclude(lic_client *client, struct attempt *attempt);

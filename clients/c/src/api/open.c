@@ -113,7 +113,7 @@ static bool end_session(lic_client *client) {
   bool was_open = !client->is_closed;
   if (was_open) {
     client_begin_closing(client);
-    client_await(client, is_all_answered, NULL, client_release_deadline_ms(client));
+    client_await_release(client, is_all_answered, NULL);
     client->is_stopping = true;
   }
   client_unlock(client);

@@ -11,6 +11,7 @@
 /** The states of many addresses are cut to this length, which leaves room for their origin. */
 enum { STATES_BYTES_MAX = 640 };
 
+/** With the lock. */
 static void name_origin(struct attempt *attempt) {
   const struct address_list *list = &attempt->triad->addresses;
   lic_error *error = &attempt->error;
@@ -34,21 +35,17 @@ static bool ask_usable(const struct order *order, struct attempt *attempt) {
   if (attempt->triad == NULL || attempt_has_succeeded(attempt)) return is_final;
   monitor_lock(&order->client->monitor);
   attempt->is_foreign = failure_is(&attempt->error, "SERVER_NOT_TRUSTED") && attempt->triad->is_foreign;
-  monitor_unlock(&order->client->monitor);
   name_origin(attempt);
+  monitor_unlock(&order->client->monitor);
   return is_final;
 }
 
-/** A call that has waited at the old addresses goes to the new ones at once, but only once. */
 static bool ask_hosted(const struct order *order, struct attempt *attempt) {
-  for (bool is_first = true;; is_first = false) {
-    attempt->awaits_refresh = false;
-    if (!hosted_source_prepare(order, attempt)) return attempt->error.status == LIC_CANCELLED;
-    bool is_final = ask_usable(order, attempt);
-    if (is_first && hosted_source_has_changed(order->client, attempt, false)) continue;
-    hosted_source_conclude(order->client, attempt);
-    return is_final;
-  }
+  attempt->awaits_refresh = false;
+  if (!hosted_source_prepare(order, attempt)) return attempt->error.status == LIC_CANCELLED;
+  bool is_final = ask_usable(order, attempt);
+  hosted_source_conclude(order->client, attempt);
+  return is_final;
 }
 
 /** Returns whether the result is that of the call. */
@@ -111,7 +108,7 @@ static const struct attempt *ask_failing_servers(const struct order *order) {
   bool has_asked = false;
   for (struct attempt *one = attempts->first; one != NULL; one = one->next) {
     // Hosted seats are another license than that of the servers that have answered.
-    if (!one->is_remembered || (is_answered && one->key == NULL)) continue;
+    if (!one->is_remembered || (is_answered && one->key == NULL && !order->needs_lender)) continue;
     if (ask(order, one)) return one;
     has_asked = true;
   }
@@ -132,7 +129,7 @@ static const struct attempt *ask_refreshed(const struct order *order, const stru
     if (!one->awaits_refresh || (last != NULL && one != last)) continue;
     hosted_source_await(order, one, until_ms);
     if (one->error.status == LIC_CANCELLED) return one;
-    if (!hosted_source_has_changed(order->client, one, true)) continue;
+    if (!hosted_source_has_changed(order->client, one)) continue;
     bool is_final = ask(order, one);
     if (one->awaits_refresh) hosted_source_await(order, one, until_ms);
     if (is_final || one->error.status == LIC_CANCELLED) return one;
@@ -177,6 +174,19 @@ bool order_run(struct order *order, lic_error *error) {
   if (refresher_await_denied(order->client, &call, &order->attempts, error) && run(order, error)) return true;
   return error->status != LIC_CANCELLED && refresher_await_lacking(order->client, &call, &order->attempts, error) &&
          run(order, error);
+}
+
+static bool has_servers(const struct attempt *attempt) { return attempt->triad != NULL || attempt->key != NULL; }
+
+bool order_check_servers(lic_client *client, lic_error *error) {
+  struct order order = {.client = client, .needs_servers = true};
+  bool is_listed = discovery_list_sources(client, &order.attempts, error);
+  const struct attempt *usable = order.attempts.first;
+  while (usable != NULL && !has_servers(usable)) usable = usable->next;
+  // Without such a source, the order asks nobody, and only explains that.
+  bool is_usable = is_listed && (usable != NULL || ask_all(&order, &order.attempts, error));
+  attempts_free(&order.attempts);
+  return is_usable;
 }
 
 bool order_run_once(struct order order, lic_error *error) {

@@ -13,6 +13,8 @@ struct order {
   void *context;
   /** Local licenses can't serve the call. */
   bool needs_servers;
+  /** Only one source can serve the call, so the answer of another spares no servers that have failed lately. */
+  bool needs_lender;
   /** The next run refreshes activations, and waits for that unless the canceller, which may be NULL, ends it. */
   bool refreshes;
   const lic_canceller *canceller;
@@ -28,6 +30,9 @@ struct order {
  * for a local seat, spares the servers that have answered or are failing.
  */
 bool order_run(struct order *order, lic_error *error);
+
+/** Without the client's lock: fails as a call that needs servers does if there are none to ask. */
+bool order_check_servers(lic_client *client, lic_error *error);
 
 /** One run, after which the attempts are freed. */
 bool order_run_once(struct order order, lic_error *error);

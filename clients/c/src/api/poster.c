@@ -15,7 +15,7 @@ struct leg {
   /** NULL for the direct way. */
   const struct proxy *proxy;
   int64_t until_ms;
-  int32_t status;
+  struct post_outcome outcome;
   /** Empty if there is a whole answer. Two causes fit into one message, with the advice before them. */
   char cause[320];
 };
@@ -34,7 +34,7 @@ struct posting {
   // Only the function writes these, until it has returned.
   struct buffer answer;
   char cause[SENTENCE_SIZE];
-  int32_t status;
+  struct post_outcome outcome;
 
   // Guarded by the client's lock.
   struct posting *next;
@@ -47,11 +47,19 @@ int lic_post_is_cancelled(const lic_post *post) {
   return post == NULL || atomic_get(&((const struct posting *)(const void *)post)->is_abandoned) != 0;
 }
 
-void lic_post_fail(lic_post *post, const char *cause) {
+void lic_post_fail_as(lic_post *post, lic_post_fault fault, const char *cause) {
   struct posting *posting = (void *)post;
   if (posting == NULL || posting->cause[0] != '\0') return;
   if (cause == NULL || cause[0] == '\0') cause = "there is no answer";
   proxy_hide_credentials(posting->cause, sizeof posting->cause, cause, &posting->proxy);
+  posting->outcome.fault = fault;
+}
+
+void lic_post_fail(lic_post *post, const char *cause) { lic_post_fail_as(post, LIC_POST_OTHER, cause); }
+
+void lic_post_retry_after(lic_post *post, const char *value) {
+  struct posting *posting = (void *)post;
+  if (posting != NULL) posting->outcome.retry_after_ms = repeats_read_retry_after_ms(value);
 }
 
 int lic_post_receive(lic_post *post, const void *bytes, size_t length) {
@@ -111,9 +119,9 @@ static void run(void *argument) {
   thread_accept_runtime_signals();
   // The function looks a name up, and its HTTP library has locks too.
   forks_begin_lookup();
-  posting->status = poster->post(poster->context, &posting->post);
+  posting->outcome.status = poster->post(poster->context, &posting->post);
   forks_end_lookup();
-  if (posting->status <= 0) lic_post_fail(&posting->post, NULL);
+  if (posting->outcome.status <= 0) lic_post_fail(&posting->post, NULL);
   client_lock(client);
   posting->has_returned = true;
   bool is_last = --poster->running_count == 0 && poster->is_stopped;
@@ -189,8 +197,8 @@ static bool travel(lic_client *client, struct exchange *exchange, struct leg *le
                 (posting->post.timeout_ms + 500) / 1000);
     return waiting_may_continue(client, exchange->canceller, error);
   }
-  leg->status = posting->status;
-  if (leg->status == HTTP_PROXY_REFUSAL) lic_post_fail(&posting->post, "the answer has the HTTP status 407");
+  leg->outcome = posting->outcome;
+  if (leg->outcome.status == HTTP_PROXY_REFUSAL) lic_post_fail(&posting->post, "the answer has the HTTP status 407");
   text_copy(leg->cause, sizeof leg->cause, posting->cause);
   buffer_free(&exchange->answer);
   exchange->answer = posting->answer;
@@ -198,11 +206,20 @@ static bool travel(lic_client *client, struct exchange *exchange, struct leg *le
   return !exchange->answer.has_failed || fail_without_memory(error);
 }
 
+static void add_advice(lic_error *error, const char *advice) {
+  size_t used = strlen(error->message);
+  if (advice[0] != '\0') text_format(error->message + used, sizeof error->message - used, " %s", advice);
+}
+
+/** A network's login page can't show the service's certificate, or redirects to itself. */
+static bool suggests_login_page(const struct post_outcome *outcome) {
+  return outcome->fault == LIC_POST_CERTIFICATE || outcome->status / 100 == 3;
+}
+
 static bool fail_with_advice(const char *url, const struct leg *leg, const struct route *route, lic_error *error) {
   service_fail(url, leg->cause, error);
-  size_t used = strlen(error->message);
-  if (leg->status <= 0 && route->advice[0] != '\0')
-    text_format(error->message + used, sizeof error->message - used, " %s", route->advice);
+  if (suggests_login_page(&leg->outcome)) add_advice(error, SIGN_IN_ADVICE);
+  if (leg->outcome.status <= 0) add_advice(error, route->advice);
   return false;
 }
 
@@ -215,18 +232,23 @@ static bool await_answer(lic_client *client, struct exchange *exchange, const st
   leg->proxy = route->proxy;
   if (route->has_fallback) leg->until_ms -= REQUEST_MS / 2;
   if (!travel(client, exchange, leg, error)) return false;
-  if (!route->has_fallback || (leg->status > 0 && leg->status != HTTP_PROXY_REFUSAL))
+  if (!route->has_fallback || (leg->outcome.status > 0 && leg->outcome.status != HTTP_PROXY_REFUSAL))
     return leg->cause[0] == '\0' || fail_with_advice(url, leg, route, error);
   const struct leg first = *leg;
   *leg = (struct leg){.until_ms = until_ms};
   if (!travel(client, exchange, leg, error)) return false;
+  if (leg->cause[0] == '\0') return true;
+  // A network that allows only its proxy leaves nothing to learn from the direct way.
+  if (leg->outcome.status <= 0 && leg->outcome.fault == LIC_POST_OTHER) leg->outcome.fault = first.outcome.fault;
   char causes[sizeof error->message];
   text_format(causes, sizeof causes, "through the proxy of %s, %s; directly, %s", route->origin, first.cause,
               leg->cause);
-  return leg->cause[0] == '\0' || service_fail(url, causes, error);
+  service_fail(url, causes, error);
+  if (suggests_login_page(&leg->outcome)) add_advice(error, SIGN_IN_ADVICE);
+  return false;
 }
 
-bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error) {
+static bool post_once(lic_client *client, struct exchange *exchange, struct post_outcome *outcome, lic_error *error) {
   const struct poster *poster = &client->poster;
   struct leg leg = {.until_ms = system_now().monotonic_ms + REQUEST_MS};
   struct proxy of_system = {0};
@@ -236,9 +258,28 @@ bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *e
   client_lock(client);
   bool is_answered = await_answer(client, exchange, &route, &leg, error);
   poster_reap_and_unlock(client, false);
+  *outcome = leg.outcome;
+  return is_answered && (outcome->status == HTTP_OK || service_read_refusal(client->activations.url.bytes,
+                                                                            outcome->status, &exchange->answer, error));
+}
+
+static bool post_with_repeats(lic_client *client, struct exchange *exchange, lic_error *error) {
+  int64_t until_ms = system_now().monotonic_ms + client->timeout_ms;
+  for (int repeat_count = 0;; repeat_count++) {
+    struct post_outcome outcome;
+    if (post_once(client, exchange, &outcome, error)) return true;
+    if (!failure_is(error, "ACTIVATION_UNAVAILABLE") || !repeats_allow(exchange->repeats, &outcome)) return false;
+    int64_t next_ms = system_now().monotonic_ms + repeats_pause_ms(repeat_count, &outcome);
+    if (next_ms > until_ms) return false;
+    // If the pause is cut short, the next round reports why, and posts nothing.
+    waiting_pause(client, exchange->canceller, next_ms);
+  }
+}
+
+bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error) {
+  bool is_done = post_with_repeats(client, exchange, error);
   buffer_free(&exchange->body);
-  return is_answered && (leg.status == HTTP_OK ||
-                         service_read_refusal(client->activations.url.bytes, leg.status, &exchange->answer, error));
+  return is_done;
 }
 
 void poster_stop(lic_client *client) {

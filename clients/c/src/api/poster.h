@@ -3,6 +3,7 @@
 #ifndef LIC_API_POSTER_H
 #define LIC_API_POSTER_H
 
+#include "activation/repeats.h"
 #include "activation/route.h"
 
 struct posting;
@@ -31,6 +32,7 @@ struct exchange {
   const char *path;
   /** May be NULL. */
   const lic_canceller *canceller;
+  enum repeats repeats;
   struct buffer body;
   /** The body of an answer with the status 200. The caller frees it. */
   struct buffer answer;
@@ -40,7 +42,7 @@ struct exchange {
 bool poster_init(struct poster *poster, const lic_options *options, lic_error *error);
 void poster_free(struct poster *poster);
 
-/** Without the lock: posts and frees the body, and waits for the answer. */
+/** Without the lock: posts and frees the body, and waits for the answer. Repeats begin within the client's timeout. */
 bool poster_exchange(lic_client *client, struct exchange *exchange, lic_error *error);
 
 /** With the lock, which it releases: frees what nobody uses. Joining lets a thread's destructors end before an exit. */

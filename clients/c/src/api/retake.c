@@ -1,8 +1,9 @@
 #include "api/retake.h"
+#include "api/hosted_refresh.h"
 #include "api/waiting.h"
 #include "base/failure.h"
 
-enum { RETRY_AFTER_MS = 15000 };
+enum { RETRY_AFTER_MS = 10000 };
 
 bool retake_is_wanted(const lic_seat *seat) {
   if (!seat->retakes) return false;
@@ -33,6 +34,8 @@ static void take_result(lic_seat *seat) {
     seat_replace_holding(seat, call->items[0].holding);
   } else {
     retake_note_failure(seat, &call->error);
+    if (seat->triad->key != NULL && failure_is(&call->error, "NO_SERVER"))
+      hosted_refresh_outdated(seat->client, seat->triad->key);
   }
 }
 

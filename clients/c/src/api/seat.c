@@ -156,7 +156,7 @@ static void give_back(lic_client *client, struct calls *calls, struct holding *h
   struct call *call = waits ? calls_releasing(calls, holding->id) : NULL;
   if (call == NULL || call->has_caller) return;
   call->has_caller = true;
-  client_await(client, is_answered, call, client_release_deadline_ms(client));
+  client_await_release(client, is_answered, call);
   call->has_caller = false;
 }
 

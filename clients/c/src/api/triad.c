@@ -9,30 +9,59 @@ static bool includes(const struct address_list *list, const struct address_list 
   return count == part->count;
 }
 
-struct triad *triad_of(lic_client *client, const struct address_list *addresses) {
-  static const struct access no_access;
-  return triad_of_key(client, addresses, NULL, &no_access);
+static bool has_addresses(const struct triad *triad, const struct address_list *addresses) {
+  return includes(&triad->addresses, addresses) && includes(addresses, &triad->addresses);
 }
 
-struct triad *triad_of_key(lic_client *client, const struct address_list *addresses, struct hosted_key *key,
-                           const struct access *access) {
-  struct triad **at = &client->triads;
-  for (; *at != NULL; at = &(*at)->next) {
-    if ((*at)->key != key || access_is_set(&(*at)->engine.access) != access_is_set(access)) continue;
-    if (includes(&(*at)->addresses, addresses) && includes(addresses, &(*at)->addresses)) return *at;
+static void log_addresses(lic_client *client, const struct address_list *addresses) {
+  for (size_t i = 0; i < addresses->count; i++) {
+    log_add(&client->log, "source %s", address_format(&addresses->addresses[i]).text);
   }
-  struct triad *triad = *at = calloc(1, sizeof *triad);
+}
+
+static struct triad *new_triad(lic_client *client, const struct address_list *addresses, struct hosted_key *key) {
+  struct triad *triad = calloc(1, sizeof *triad);
   if (triad == NULL) return NULL;
   triad->addresses = *addresses;
   triad->key = key;
   triad->failing_until_ms = triad->reached_ms = triad->refused_ms = LONG_AGO_MS;
   engine_init(&triad->engine, &client->clock, &client->trust, &client->identity, addresses);
-  triad->engine.access = *access;
+  triad->engine.timeout_ms = client->timeout_ms;
   network_init(&triad->network, &triad->engine, client->waker, &client->ways, &triad->addresses, &client->log);
-  for (size_t i = 0; i < addresses->count; i++) {
-    log_add(&client->log, "source %s", address_format(&addresses->addresses[i]).text);
-  }
+  log_addresses(client, addresses);
   return triad;
+}
+
+struct triad *triad_of(lic_client *client, const struct address_list *addresses) {
+  struct triad **at = &client->triads;
+  while (*at != NULL && ((*at)->key != NULL || !has_addresses(*at, addresses))) at = &(*at)->next;
+  if (*at == NULL) *at = new_triad(client, addresses, NULL);
+  return *at;
+}
+
+struct triad *triad_of_key(lic_client *client, const struct address_list *addresses, struct hosted_key *key) {
+  struct triad **at = &client->triads;
+  while (*at != NULL && (*at)->key != key) at = &(*at)->next;
+  if (*at == NULL) *at = new_triad(client, addresses, key);
+  return *at;
+}
+
+bool triad_follow(lic_client *client, struct triad *triad, const struct address_list *addresses,
+                  const struct access *access) {
+  struct engine *engine = &triad->engine;
+  bool has_same_access = text_equal(engine->access.id, access->id) && text_equal(engine->access.secret, access->secret);
+  bool has_same_addresses = has_addresses(triad, addresses);
+  if (has_same_access && has_same_addresses) return false;
+  if (!has_same_addresses) log_addresses(client, addresses);
+  if (!has_same_addresses || access_is_set(&engine->access) != access_is_set(access)) {
+    triad->addresses = *addresses;
+    triad->refused_ms = triad->network.ways.silent_ms = LONG_AGO_MS;
+    triad->network.ways.has_moved = true;
+    engine_move(engine, addresses);
+  }
+  engine->access = *access;
+  servers_end_pauses(&engine->servers);
+  return true;
 }
 
 bool triad_was_reached(const struct triad *triad, int64_t since_ms) {

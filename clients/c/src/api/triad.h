@@ -1,4 +1,5 @@
-// The servers of one setting, with a session and connections of their own. All functions need the client's lock.
+// The servers of one setting or hosted key, with a session and connections of their own. All functions need the
+// client's lock.
 #ifndef LIC_API_TRIAD_H
 #define LIC_API_TRIAD_H
 
@@ -12,7 +13,7 @@ struct hosted_key;
 /** It stays as long as its client, so that its seats outlast the file that named it. */
 struct triad {
   struct triad *next;
-  /** As configured. They never change. */
+  /** Those of the setting, or of the key's newest record. */
   struct address_list addresses;
   struct engine engine;
   struct network network;
@@ -30,9 +31,12 @@ struct triad {
 /** The client's triad with these addresses in any order, which is made if there is none. NULL if there is no memory. */
 struct triad *triad_of(lic_client *client, const struct address_list *addresses);
 
-/** The same for the record of a hosted key. The access is that of a new triad. */
-struct triad *triad_of_key(lic_client *client, const struct address_list *addresses, struct hosted_key *key,
-                           const struct access *access);
+/** The one triad of a hosted key, which is made with these addresses if there is none. NULL if there is no memory. */
+struct triad *triad_of_key(lic_client *client, const struct address_list *addresses, struct hosted_key *key);
+
+/** Lets the session and its seats continue under a record. Returns whether the addresses or the access are new. */
+bool triad_follow(lic_client *client, struct triad *triad, const struct address_list *addresses,
+                  const struct access *access);
 
 /** Whether the triad of a key has had a connection since a monotonic time. */
 bool triad_was_reached(const struct triad *triad, int64_t since_ms);

@@ -86,8 +86,9 @@ static bool has_news(const lic_client *client, const void *subject) {
 static void find_proxies(lic_client *client, struct triad *triad) {
   struct ways *ways = &triad->network.ways;
   if (!access_is_set(&triad->engine.access) || !ways_need_system(ways)) return;
+  struct address_list addresses = triad->addresses;
   monitor_unlock(&client->monitor);
-  struct proxy *proxies = ways_ask_system(ways);
+  struct proxy *proxies = ways_ask_system(client->ways.for_hosted, &addresses);
   client_lock(client);
   ways_adopt_system(ways, proxies);
 }

@@ -3,6 +3,8 @@
 #include "base/failure.h"
 #include "logic/handover.h"
 #include "logic/messages.h"
+#include "logic/outage.h"
+#include "logic/patience.h"
 
 enum {
   /** A silent connection is replaced after this time. The time doubles, since the server may just be slow. */
@@ -15,6 +17,8 @@ enum {
   LEASE_MS_MIN = 10000,
   /** Multiplies the timeout while a server is slow to welcome, a sign of load (guarantee F4 Finding control). */
   BUSY_WAIT_FACTOR = 3,
+  /** The monotonic clock continues during a sleep, which therefore shows as a step that is this late. */
+  SLEEP_MS_MIN = 5000,
 };
 
 void engine_init(struct engine *engine, struct clock *clock, struct trust *trust, const struct identity *identity,
@@ -26,8 +30,9 @@ void engine_init(struct engine *engine, struct clock *clock, struct trust *trust
   holdings_init(&engine->holdings, &engine->issuer, engine->clock);
   engine->calls = (struct calls){.clock = engine->clock, .holdings = &engine->holdings};
   session_init(&engine->session, identity, &engine->calls);
-  engine->search_from_ms = NEVER_MS;
+  engine->timeout_ms = engine->search_from_ms = engine->lost_since_ms = engine->due_ms = NEVER_MS;
   engine->silence_ms = SILENCE_MS_MIN;
+  engine->gave_up_ms = LONG_AGO_MS;
 }
 
 void engine_free(struct engine *engine) {
@@ -49,24 +54,40 @@ void engine_begin(struct engine *engine, struct call *call) {
   calls_add(&engine->calls, call);
 }
 
+void engine_move(struct engine *engine, const struct address_list *addresses) {
+  servers_replace(&engine->servers, addresses);
+  calls_note_progress(&engine->calls);
+}
+
+bool engine_is_reconnecting(const struct engine *engine, int64_t since_ms) {
+  const struct session *session = &engine->session;
+  if (!calls_are_pending(&engine->calls)) return false;
+  if (engine->gave_up_ms >= since_ms) return !servers_have_failed(&engine->servers, engine->gave_up_ms, false);
+  return session->link != NULL && engine->clock->now.monotonic_ms >= session->waiting_since_ms + PATIENCE_MS_MIN;
+}
+
 void engine_link_opened(struct engine *engine, struct link *link, const char *certificate_hash) {
   link_greet(link, certificate_hash, engine->trust, engine->session.receipt, &engine->access);
 }
 
 /** Only the record has the present addresses of hosted seats, and no other server may get their proof. */
-static void learn(struct engine *engine, const struct json *message) {
-  if (!access_is_set(&engine->access)) servers_learn(&engine->servers, message);
+static void learn(struct engine *engine, const struct link *link, const struct json *message) {
+  if (!access_is_set(&engine->access) && link->role != LINK_RETIRED) servers_learn(&engine->servers, message);
 }
 
 static void receive(struct engine *engine, struct link *link, const struct json *message) {
   bool is_fetch = link == &engine->issuer.fetch_link;
   if (link->stage == LINK_GREETING) {
-    if (link_check_welcome(link, message, engine->trust) && !is_fetch) learn(engine, message);
+    if (!link_check_welcome(link, message, engine->trust) || is_fetch) return;
+    servers_keep(&engine->servers, link);
+    learn(engine, link, message);
   } else if (message_is(message, "control") && !is_fetch) {
     link_update_view(link, message);
-    learn(engine, message);
+    learn(engine, link, message);
   } else if (link == engine->session.link && link->dials == engine->link_dials) {
+    int64_t waiting_since_ms = engine->session.waiting_since_ms;
     session_receive(&engine->session, message);
+    if (engine->session.waiting_since_ms != waiting_since_ms) servers_keep(&engine->servers, link);
     if (engine->session.waiting_since_ms == NEVER_MS) engine->silence_ms = SILENCE_MS_MIN;
   }
 }
@@ -94,11 +115,24 @@ static int64_t overdue_at_ms(const struct session *session) {
   return session->waiting_since_ms + greater(session->link->view.repeat_after_ms, 2 * session->answer_ms);
 }
 
+/** The silent connection stays open until drop_silent_link(), since its server may just be slow. */
+static void give_up_silent_link(struct engine *engine) {
+  struct session *session = &engine->session;
+  if (session->link == NULL || session->link->role == LINK_GIVEN_UP || !link_is_open(session->link)) return;
+  if (!clock_reached(engine->clock, session->waiting_since_ms + patience_ms(session, engine->timeout_ms))) return;
+  engine->gave_up_ms = engine->clock->now.monotonic_ms;
+  servers_give_up(&engine->servers, session->link);
+}
+
+static bool is_lost(const struct engine *engine) { return engine->lost_since_ms != NEVER_MS; }
+
 static void drop_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
   int64_t silence_ms = greater(engine->silence_ms, storm_ms(engine));
+  if (is_lost(engine) && session->resume.number == 0) silence_ms = SILENCE_MS_MIN;
   if (session->link == NULL || !clock_reached(engine->clock, overdue_at_ms(session) + silence_ms)) return;
   engine->silence_ms = lesser(2 * engine->silence_ms, SILENCE_MS_MAX);
+  engine->gave_up_ms = engine->clock->now.monotonic_ms;
   link_fail(session->link, "NO_SERVER", "no answer");
 }
 
@@ -126,7 +160,7 @@ static void give_up(struct engine *engine, struct call *call) {
   } else if (engine->session.is_busy) {
     fail(&call->error, "BUSY", "The license server is overloaded. Try again later.");
   } else {
-    servers_explain(&engine->servers, &call->error);
+    outage_explain(&engine->servers, &engine->access, &call->error);
   }
   calls_abandon(&engine->calls, call);
 }
@@ -167,18 +201,50 @@ static void review(struct engine *engine) {
   calls_sweep(&engine->calls);
 }
 
+/** The machine may wake on another network, where the earlier connections and failures mean nothing. */
+static void notice_sleep(struct engine *engine) {
+  struct session *session = &engine->session;
+  struct instant now = engine->clock->now;
+  bool has_woken = instant_is_skewed(now, engine->clock_offset_ms) || now.monotonic_ms > engine->due_ms + SLEEP_MS_MIN;
+  engine->clock_offset_ms = instant_offset_ms(now);
+  if (session_lease_ms(session) == NEVER_MS) {
+    session->has_slept = false;
+  } else if (has_woken) {
+    session->has_slept = true;
+    session->woke_at = now;
+    engine->silence_ms = SILENCE_MS_MIN;
+    servers_close_all_but(&engine->servers, session->link);
+    servers_end_pauses(&engine->servers);
+  }
+}
+
+static void notice_loss(struct engine *engine) {
+  if (!holdings_are_lost(&engine->holdings)) {
+    engine->lost_since_ms = NEVER_MS;
+  } else if (!is_lost(engine)) {
+    engine->lost_since_ms = engine->clock->now.monotonic_ms;
+    servers_end_pauses(&engine->servers);
+  }
+}
+
 /** A random delay spreads out the clients that lose their server together. */
 static int64_t search_delay_ms(const struct engine *engine) {
   int64_t spread_ms = lesser(engine->session.return_over_ms / 2, lease_ms(engine) / 4);
   return spread_ms > 0 ? crypto_random_up_to(spread_ms) : 0;
 }
 
+static int64_t handshake_wait_ms(const struct engine *engine, bool is_urgent) {
+  if (is_urgent) return URGENT_HANDSHAKE_WAIT_MS;
+  int64_t wait_ms = lesser(IDLE_HANDSHAKE_WAIT_MS, lease_ms(engine) / 6);
+  return is_lost(engine) || engine->session.has_slept ? wait_ms : greater(wait_ms, storm_ms(engine));
+}
+
 static struct search search_for(const struct engine *engine, bool is_urgent) {
-  int64_t wait_ms = is_urgent ? URGENT_HANDSHAKE_WAIT_MS : lesser(IDLE_HANDSHAKE_WAIT_MS, lease_ms(engine) / 6);
   return (struct search){
       .is_urgent = is_urgent,
       .is_patient = !is_urgent || engine->session.link != NULL,
-      .handshake_wait_ms = is_urgent ? wait_ms : greater(wait_ms, storm_ms(engine)),
+      .handshake_wait_ms = handshake_wait_ms(engine, is_urgent),
+      .lost_since_ms = engine->lost_since_ms,
   };
 }
 
@@ -186,7 +252,8 @@ static struct search search_for(const struct engine *engine, bool is_urgent) {
 static void search(struct engine *engine) {
   struct session *session = &engine->session;
   struct link *link = session->link;
-  bool is_served = link != NULL && link_is_in_control(link) && !clock_reached(engine->clock, overdue_at_ms(session));
+  bool is_leader = link != NULL && link->role != LINK_GIVEN_UP && link_is_in_control(link);
+  bool is_served = is_leader && !clock_reached(engine->clock, overdue_at_ms(session));
   if (is_served || !session_needs_server(session)) {
     if (is_served || link == NULL) engine->search_from_ms = NEVER_MS;
     servers_close_all_but(&engine->servers, link);
@@ -198,21 +265,27 @@ static void search(struct engine *engine) {
     engine->search_from_ms = now_ms + search_delay_ms(engine);
     clock_step_again(engine->clock);
   }
-  if (is_urgent) engine->search_from_ms = lesser(engine->search_from_ms, now_ms);
+  bool skips_delay = is_urgent || is_lost(engine) || session->has_slept;
+  if (skips_delay) engine->search_from_ms = lesser(engine->search_from_ms, now_ms);
   if (!clock_reached(engine->clock, engine->search_from_ms)) return;
   struct search how = search_for(engine, is_urgent);
   servers_search(&engine->servers, &how);
 }
 
 void engine_step(struct engine *engine) {
+  notice_sleep(engine);
   second_dial_review(&engine->servers.second, engine->servers.links, engine->servers.count);
   choose_link(engine);
+  servers_close_unlisted(&engine->servers, engine->session.link);
   review(engine);
+  notice_loss(engine);
   session_send(&engine->session);
   drop_silent_link(engine);
+  give_up_silent_link(engine);
   issuer_step(&engine->issuer);
   search(engine);
   for (size_t i = 0; i < engine_link_count(engine); i++) link_check_timeout(engine_link(engine, i));
+  engine->due_ms = engine->clock->wake_at_ms;
 }
 
 void engine_say_goodbye(struct engine *engine) {
@@ -229,7 +302,9 @@ void engine_say_goodbye(struct engine *engine) {
     holding->is_live = false;
   }
   struct call *goodbye = needs_goodbye ? call_new(CALL_GOODBYE, 0) : NULL;
-  if (goodbye != NULL) engine_begin(engine, goodbye);
+  if (goodbye == NULL) return;
+  servers_end_pauses(&engine->servers);
+  calls_add(&engine->calls, goodbye);
 }
 
 void engine_stop(struct engine *engine) {

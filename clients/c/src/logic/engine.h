@@ -15,8 +15,10 @@ struct engine {
   /** Several engines may share it. */
   struct clock *clock;
   struct trust *trust;
-  /** For hosted seats, the owner sets it before the first step, and may replace it later, but never clears it. */
+  /** For hosted seats. The owner may replace it, and clears it only together with engine_move(). */
   struct access access;
+  /** That of the product's calls. The owner sets it. */
+  int64_t timeout_ms;
   struct servers servers;
   struct issuer issuer;
   struct holdings holdings;
@@ -29,6 +31,13 @@ struct engine {
   int64_t search_from_ms;
   /** How long the session's connection may be silent before it is replaced. */
   int64_t silence_ms;
+  /** When a silent connection of the session was last given up, monotonic. */
+  int64_t gave_up_ms;
+  /** Since when a lease has run out, monotonic; NEVER_MS while none has. */
+  int64_t lost_since_ms;
+  /** The offset between the clocks at the last step, and the alarm after it. */
+  int64_t clock_offset_ms;
+  int64_t due_ms;
 };
 
 /** The clock and the trust must outlive the engine. */
@@ -42,6 +51,12 @@ struct link *engine_link(struct engine *engine, size_t index);
 
 /** Takes a call of the product. */
 void engine_begin(struct engine *engine, struct call *call);
+
+/** The session and its calls go to these addresses, once they have no working connection. */
+void engine_move(struct engine *engine, const struct address_list *addresses);
+
+/** Whether calls wait for the successor of a connection that was silent at some time from `since_ms` on. */
+bool engine_is_reconnecting(const struct engine *engine, int64_t since_ms);
 
 /** TLS is established. */
 void engine_link_opened(struct engine *engine, struct link *link, const char *certificate_hash);

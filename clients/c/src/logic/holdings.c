@@ -103,6 +103,13 @@ static bool is_held(const struct holding *holding) {
   return holding->cover.license != NULL && !holding_has_ended(holding);
 }
 
+bool holdings_are_lost(const struct holdings *holdings) {
+  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (is_held(holding) && clock_reached(holdings->clock, holding_term(holding).until_monotonic_ms)) return true;
+  }
+  return false;
+}
+
 /** Whether the issuer has passed the check for the grant, or is sure to. */
 static bool continues_here(const struct holdings *holdings, const struct holding *holding) {
   return holding->binding == holdings->binding || license_names_server(holding->cover.license, holdings->issuer->key);

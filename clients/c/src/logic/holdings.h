@@ -86,6 +86,9 @@ struct holding *holdings_find(const struct holdings *holdings, const char *id);
 /** The shortest lease of the live holdings; NEVER_MS if there are none. */
 int64_t holdings_shortest_lease_ms(const struct holdings *holdings);
 
+/** Whether the lease of a grant that the product uses has run out. If not, a step is due when one does. */
+bool holdings_are_lost(const struct holdings *holdings);
+
 /** From here on, answers extend no grant until it has been checked for their server. */
 void holdings_begin_binding(struct holdings *holdings);
 

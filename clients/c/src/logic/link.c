@@ -34,7 +34,7 @@ static void send_frame(struct link *link, enum frame_kind kind, const char *payl
 }
 
 void link_init(struct link *link, struct clock *clock) {
-  *link = (struct link){.clock = clock, .resolved_ms = LONG_AGO_MS};
+  *link = (struct link){.clock = clock, .resolved_ms = LONG_AGO_MS, .dialled_ms = LONG_AGO_MS};
   link_forgive(link);
 }
 
@@ -55,6 +55,7 @@ bool link_is_in_control(const struct link *link) {
 
 void link_dial(struct link *link) {
   link->dials++;
+  link->dialled_ms = link->clock->now.monotonic_ms;
   enter(link, LINK_DIALING, LOOKUP_MS_MAX);
 }
 
@@ -108,7 +109,7 @@ void link_fail(struct link *link, const char *code, const char *message) {
   link_close(link);
   text_copy(link->failure.code, sizeof link->failure.code, code);
   text_copy(link->failure.message, sizeof link->failure.message, message);
-  link->failure.is_foreign = false;
+  link->failure.is_foreign = link->failure.is_other_protocol = false;
   link->failure.at_ms = link->clock->now.monotonic_ms;
   link->pause_ms = lesser(greater(2 * link->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX);
   link->pause_ms -= crypto_random_up_to(link->pause_ms / 4);
@@ -119,7 +120,13 @@ void link_forgive(struct link *link) {
   link->pause_ms = 0;
 }
 
-static void fail_for_protocol(struct link *link) { link_fail(link, "NO_SERVER", "it does not use the lic protocol"); }
+void link_fail_for_protocol(struct link *link, const char *message) {
+  if (!link_is_open(link)) return;
+  link_fail(link, "NO_SERVER", message);
+  link->failure.is_other_protocol = true;
+}
+
+static void fail_for_protocol(struct link *link) { link_fail_for_protocol(link, "it does not use the lic protocol"); }
 
 /** Whether the inbox begins with a whole, valid frame. */
 static bool has_frame(struct link *link, int *kind, size_t *length) {

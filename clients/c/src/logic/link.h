@@ -34,6 +34,15 @@ enum link_stage {
   LINK_CLOSING,
 };
 
+enum link_role {
+  /** It stands for its address, and is dialled when that is due. */
+  LINK_LISTED,
+  /** Its connection is silent, so another link stands for its address. It takes that place back if it answers first. */
+  LINK_GIVEN_UP,
+  /** It is not dialled again. Once it is closed, it is free for another address. */
+  LINK_RETIRED,
+};
+
 /** What a trusted server has said in its welcome, and in `control` messages since. */
 struct server_view {
   char key[IDENTITY_KEY_SIZE];
@@ -55,12 +64,15 @@ struct link_failure {
   int64_t at_ms;
   /** The welcome named another vendor. */
   bool is_foreign;
+  /** The peer has answered with something other than this protocol, as a hotel's login page does. */
+  bool is_other_protocol;
 };
 
 /** Times are monotonic. */
 struct link {
   struct address address;
   struct clock *clock;
+  enum link_role role;
   enum link_stage stage;
   int64_t stage_since_ms;
   /** When the stage fails for want of an answer. */
@@ -71,6 +83,7 @@ struct link {
   int64_t resolved_ms;
   /** Counts the connections. */
   unsigned dials;
+  int64_t dialled_ms;
   struct buffer inbox;
   struct buffer outbox;
   /** Then the connection is reset, since an orderly end would release seats (guarantee L6 Release on disconnect). */
@@ -114,6 +127,9 @@ void link_close(struct link *link);
 
 /** Closes the link, and makes the next dial wait. */
 void link_fail(struct link *link, const char *code, const char *message);
+
+/** The same for a peer that has answered with something other than this protocol. */
+void link_fail_for_protocol(struct link *link, const char *message);
 
 /** Forgets the failure, so that the next dial need not wait. */
 void link_forgive(struct link *link);

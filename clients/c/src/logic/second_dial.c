@@ -7,7 +7,7 @@ enum {
 };
 
 static bool is_silent(const struct second_dial *second, const struct link *link) {
-  return link != second->link && link_awaits_welcome(link);
+  return link != second->link && link->role == LINK_LISTED && link_awaits_welcome(link);
 }
 
 /** None counts while a server is connected, because that server will name the leader or relay to it. */
@@ -55,6 +55,7 @@ void second_dial_if_due(struct second_dial *second, struct link *links, size_t c
 }
 
 void second_dial_review(struct second_dial *second, const struct link *links, size_t count) {
+  if (second->first != NULL && second->first->role != LINK_LISTED) second->first = NULL;
   struct link *first = second->first;
   if (first != NULL && first->stage != LINK_TRUSTED && second->link->stage == LINK_TRUSTED) {
     second->link->is_leaders = first->is_leaders;

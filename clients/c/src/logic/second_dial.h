@@ -8,7 +8,7 @@
 #include "logic/link.h"
 
 struct second_dial {
-  /** The one link that stands for no address. Once it is trusted, it swaps roles with `first`. */
+  /** The one listed link that stands for no address. Once it is trusted, it swaps roles with `first`. */
   struct link *link;
   /** The silent link to the same address, or NULL. */
   struct link *first;

@@ -1,30 +1,44 @@
 #include "logic/servers.h"
 
-#include "base/failure.h"
-
 enum {
   /** The delay before the next server is dialled, while a dial is not accepted yet. */
   STAGGER_MS = 50,
   URGENT_PAUSE_MS_MAX = 1000,
+  /** Keeps the dials of a lost client within 10 s of each other, with a margin for its thread. */
+  LOST_REDIAL_MS = 9500,
 };
 
+/** NULL if there is no room. */
 static struct link *add_link(struct servers *servers) {
-  struct link *link = &servers->links[servers->count++];
+  struct link *end = servers->links + servers->count;
+  struct link *link = servers->links;
+  while (link < end && (link->role == LINK_LISTED || link->stage != LINK_CLOSED)) link++;
+  if (link == servers->links + SERVERS_MAX) return NULL;
+  // The engine and the issuer tell the connections of one link apart by their count.
+  unsigned dials = link == end ? 0 : link->dials;
+  if (link == end) servers->count++;
   link_init(link, servers->clock);
+  link->dials = dials;
   return link;
 }
 
-/** Whether the link stands for an address, unlike that of the second dial. */
-static bool is_listed(const struct servers *servers, const struct link *link) { return link != servers->second.link; }
+bool servers_list(const struct servers *servers, const struct link *link) {
+  return link->role == LINK_LISTED && link != servers->second.link;
+}
+
+static struct link *find_listed(struct servers *servers, const struct address *address) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (servers_list(servers, link) && address_equal(&link->address, address)) return link;
+  }
+  return NULL;
+}
 
 /** NULL if the address is new and there is no room for it. */
 static struct link *link_to(struct servers *servers, const struct address *address) {
-  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (is_listed(servers, link) && address_equal(&link->address, address)) return link;
-  }
-  if (servers->count == SERVERS_MAX) return NULL;
-  struct link *link = add_link(servers);
-  link->address = *address;
+  struct link *link = find_listed(servers, address);
+  if (link != NULL) return link;
+  link = add_link(servers);
+  if (link != NULL) link->address = *address;
   return link;
 }
 
@@ -38,6 +52,49 @@ void servers_init(struct servers *servers, const struct address_list *list, stru
 
 void servers_free(struct servers *servers) {
   for (size_t i = 0; i < servers->count; i++) link_free(&servers->links[i]);
+}
+
+void servers_replace(struct servers *servers, const struct address_list *list) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    // A handshake that has begun follows the rules of the earlier addresses.
+    if (link->stage != LINK_TRUSTED || link == servers->second.link) link_close(link);
+    link_forgive(link);
+    link->is_leaders = false;
+    if (link != servers->second.link && !address_list_has(list, &link->address)) link->role = LINK_RETIRED;
+  }
+  for (size_t i = 0; i < list->count; i++) link_to(servers, &list->addresses[i]);
+  clock_step_again(servers->clock);
+}
+
+void servers_give_up(struct servers *servers, struct link *silent) {
+  struct link *fresh = servers_list(servers, silent) ? add_link(servers) : NULL;
+  if (fresh == NULL) {
+    link_fail(silent, "NO_SERVER", "no answer");
+    return;
+  }
+  silent->role = LINK_GIVEN_UP;
+  fresh->address = silent->address;
+  fresh->is_leaders = silent->is_leaders;
+  // The count of dials selects one of the host's IP addresses, and must not go back.
+  if (fresh->dials < silent->dials) fresh->dials = silent->dials;
+  link_dial(fresh);
+  clock_step_again(servers->clock);
+}
+
+void servers_keep(struct servers *servers, struct link *link) {
+  if (link->role != LINK_GIVEN_UP) return;
+  struct link *fresh = find_listed(servers, &link->address);
+  if (fresh == NULL || fresh->stage == LINK_TRUSTED) return;
+  link_close(fresh);
+  fresh->role = LINK_RETIRED;
+  link->role = LINK_LISTED;
+  link->is_leaders = fresh->is_leaders;
+}
+
+void servers_close_unlisted(struct servers *servers, const struct link *current) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->role != LINK_LISTED && link->stage == LINK_TRUSTED && link != current) link_close(link);
+  }
 }
 
 /** Sets `is_named` for the link of each address of a server. */
@@ -73,6 +130,7 @@ void servers_learn(struct servers *servers, const struct json *message) {
 }
 
 static bool is_better(const struct link *one, const struct link *other, const struct link *current) {
+  if ((one->role == LINK_GIVEN_UP) != (other->role == LINK_GIVEN_UP)) return other->role == LINK_GIVEN_UP;
   if (one->view.term != other->view.term) return one->view.term > other->view.term;
   if (link_is_in_control(one) != link_is_in_control(other)) return link_is_in_control(one);
   if (one->view.is_avoided != other->view.is_avoided) return other->view.is_avoided;
@@ -104,14 +162,18 @@ static int64_t delays_others_until_ms(const struct link *link, const struct sear
   return is_greeting || will_name_leader ? link->stage_since_ms + search->handshake_wait_ms : LONG_AGO_MS;
 }
 
+static int64_t redial_at_ms(const struct link *link, const struct search *search) {
+  return greater(link->dialled_ms, search->lost_since_ms) + LOST_REDIAL_MS;
+}
+
 static int64_t due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
   int64_t at_ms = link->failure.at_ms + lesser(link->pause_ms, search->is_urgent ? URGENT_PAUSE_MS_MAX : NEVER_MS);
   for (const struct link *other = servers->links; other < servers->links + servers->count; other++) {
-    if (!is_listed(servers, other)) continue;
+    if (!servers_list(servers, other)) continue;
     // The leader is worth a connection as soon as it is known.
     if (!link->is_leaders || other->is_leaders) at_ms = greater(at_ms, delays_others_until_ms(other, search));
   }
-  return at_ms;
+  return lesser(at_ms, redial_at_ms(link, search));
 }
 
 static bool comes_before(const struct link *one, const struct link *other) {
@@ -119,10 +181,31 @@ static bool comes_before(const struct link *one, const struct link *other) {
   return one->is_leaders && !other->is_leaders;
 }
 
+static bool has_given_up(const struct servers *servers, const struct address *address) {
+  for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->role == LINK_GIVEN_UP && link_is_open(link) && address_equal(&link->address, address)) return true;
+  }
+  return false;
+}
+
+/** The oldest silent handshake at each address stays open, since it may be in the queue of a busy server. */
+static void replace_silent_dials(struct servers *servers, const struct search *search) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (!servers_list(servers, link) || !link_awaits_welcome(link)) continue;
+    if (!clock_reached(servers->clock, redial_at_ms(link, search))) continue;
+    if (has_given_up(servers, &link->address)) {
+      link_fail(link, "NO_SERVER", "no answer");
+    } else {
+      servers_give_up(servers, link);
+    }
+  }
+}
+
 void servers_search(struct servers *servers, const struct search *search) {
+  replace_silent_dials(servers, search);
   struct link *next = NULL;
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (link->stage != LINK_CLOSED || !is_listed(servers, link)) continue;
+    if (link->stage != LINK_CLOSED || !servers_list(servers, link)) continue;
     if (!clock_reached(servers->clock, due_ms(servers, link, search))) continue;
     if (next == NULL || comes_before(link, next)) next = link;
   }
@@ -151,7 +234,7 @@ static bool has_failed_for_good(const struct link *link) {
 bool servers_have_failed(const struct servers *servers, int64_t since_ms, bool is_for_good) {
   for (size_t i = 0; i < servers->count; i++) {
     const struct link *link = &servers->links[i];
-    if (!is_listed(servers, link)) continue;
+    if (!servers_list(servers, link)) continue;
     if (link->failure.at_ms < since_ms || (is_for_good && !has_failed_for_good(link))) return false;
   }
   return true;
@@ -168,7 +251,7 @@ int64_t servers_refused_access_ms(const struct servers *servers) {
 bool servers_are_foreign(const struct servers *servers) {
   bool has_answer = false;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (!is_listed(servers, link) || (link->stage != LINK_TRUSTED && !has_failed_for_good(link))) continue;
+    if (!servers_list(servers, link) || (link->stage != LINK_TRUSTED && !has_failed_for_good(link))) continue;
     if (!link->failure.is_foreign) return false;
     has_answer = true;
   }
@@ -177,6 +260,7 @@ bool servers_are_foreign(const struct servers *servers) {
 
 bool servers_are_welcoming(const struct servers *servers, int64_t within_ms) {
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->role == LINK_GIVEN_UP) continue;
     if (link_awaits_welcome(link)) return true;
     if (link_is_in_control(link) && !clock_reached(servers->clock, link->stage_since_ms + within_ms)) return true;
   }
@@ -191,39 +275,12 @@ bool servers_are_resolving(const struct servers *servers, int64_t within_ms) {
   return false;
 }
 
-static void describe_all(const struct servers *servers, struct buffer *out) {
-  for (size_t i = 0; i < servers->count; i++) {
-    const struct link *link = &servers->links[i];
-    if (!is_listed(servers, link)) continue;
-    const char *failure = link->failure.code[0] == '\0' ? link_silence(link) : link->failure.message;
-    buffer_add_text(out, out->length == 0 ? " " : "; ");
-    buffer_add_text(out, address_format(&link->address).text);
-    buffer_add_text(out, ": ");
-    buffer_add_text(out, link->stage == LINK_TRUSTED ? link->view.state : failure);
-  }
-}
-
-void servers_explain(const struct servers *servers, lic_error *error) {
-  static const struct {
-    const char *code;
-    const char *sentence;
-  } causes[] = {
-      {"TIMEOUT", "The license server did not answer in time."},
-      {"NO_QUORUM", "No license server is in control."},
-      {"SERVER_NOT_TRUSTED", "No license server is trusted."},
-      {"PROTOCOL_UNSUPPORTED", "No license server speaks this product's protocol."},
-      {"NO_SERVER", "No license server could be reached."},
-  };
-  size_t first = sizeof causes / sizeof *causes - 1;
+bool servers_use_other_protocol(const struct servers *servers) {
+  bool has_answer = false;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (!is_listed(servers, link)) continue;
-    const char *code = link->stage == LINK_TRUSTED ? "NO_QUORUM" : link->failure.code;
-    for (size_t i = 0; i < first; i++) {
-      if (text_equal(causes[i].code, link_is_in_control(link) ? "TIMEOUT" : code)) first = i;
-    }
+    if (!servers_list(servers, link)) continue;
+    if (!link->failure.is_other_protocol) return false;
+    has_answer = true;
   }
-  struct buffer states = {0};
-  describe_all(servers, &states);
-  fail(error, causes[first].code, "%s%s", causes[first].sentence, buffer_text(&states));
-  buffer_free(&states);
+  return has_answer;
 }

@@ -22,6 +22,21 @@ struct servers {
 void servers_init(struct servers *servers, const struct address_list *list, struct clock *clock);
 void servers_free(struct servers *servers);
 
+/** Whether the link stands for an address. */
+bool servers_list(const struct servers *servers, const struct link *link);
+
+/** Forgets all addresses but these. A trusted connection stays open while the session uses it. */
+void servers_replace(struct servers *servers, const struct address_list *list);
+
+/** Dials the address of a silent link again, beside it. Without room for that, the link fails. */
+void servers_give_up(struct servers *servers, struct link *silent);
+
+/** The link has answered. If it was given up, it stands for its address again. */
+void servers_keep(struct servers *servers, struct link *link);
+
+/** Closes the trusted links that stand for no address, except the session's, which may be NULL. */
+void servers_close_unlisted(struct servers *servers, const struct link *current);
+
 /** Learns addresses, and which of them are the leader's, from a welcome or a `control` message. */
 void servers_learn(struct servers *servers, const struct json *message);
 
@@ -35,6 +50,8 @@ struct search {
   bool is_patient;
   /** How long a server that has accepted the connection gets before another is tried. */
   int64_t handshake_wait_ms;
+  /** Since when a seat is lost; NEVER_MS if none is. From then on, each address is dialled at least every 10 s. */
+  int64_t lost_since_ms;
 };
 
 /** Dials the next address, if that is due. */
@@ -61,7 +78,7 @@ bool servers_are_welcoming(const struct servers *servers, int64_t within_ms);
 /** Whether an address that has not failed waits for the resolver, or a slow lookup has ended within this time. */
 bool servers_are_resolving(const struct servers *servers, int64_t within_ms);
 
-/** Explains why a call has no answer, with the state of each address. */
-void servers_explain(const struct servers *servers, lic_error *error);
+/** Whether every address has last answered with something other than this protocol. */
+bool servers_use_other_protocol(const struct servers *servers);
 
 #endif

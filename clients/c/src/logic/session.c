@@ -131,6 +131,7 @@ static void send_resume(struct session *session) {
 static bool is_heartbeat_due(const struct session *session) {
   int64_t lease_ms = session_lease_ms(session);
   if (lease_ms == NEVER_MS) return false;
+  if (session->has_slept) return true;
   int64_t interval_ms = greater(lease_ms / 4, HEARTBEAT_MS_MIN);
   return instant_is_skewed(session->clock->now, session->calls->holdings->lease.clock_offset_ms) ||
          clock_reached(session->clock, session->heartbeats_from_ms + interval_ms);

@@ -58,6 +58,9 @@ struct session {
   int64_t answer_ms;
   /** When the newest confirmed message was sent, less the time by which the next heartbeat is sent early. */
   int64_t heartbeats_from_ms;
+  /** The machine has slept or its clock was set, and no message since `woke_at` is confirmed. */
+  bool has_slept;
+  struct instant woke_at;
   /** The lease of the queue entries; 0 until a heartbeat has asked for it. */
   int64_t queue_lease_ms;
   /** The backoff after a refusal. */

@@ -47,6 +47,9 @@ static void note_answer(struct session *session, const struct json *answer, stru
 static void confirm(struct session *session, const struct json *answer, struct instant sent) {
   holdings_confirm(session->calls->holdings, sent, json_whole(answer, "leaseExtensionMs"));
   session->heartbeats_from_ms = greater(session->heartbeats_from_ms, sent.monotonic_ms);
+  struct instant woke_at = session->woke_at;
+  if (sent.monotonic_ms >= woke_at.monotonic_ms && !instant_is_skewed(sent, instant_offset_ms(woke_at)))
+    session->has_slept = false;
 }
 
 static void back_off(struct session *session) {

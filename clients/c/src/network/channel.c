@@ -81,8 +81,10 @@ void channel_receive(struct channel *channel, struct tls_context **context, cons
   size_t length = sizeof bytes;
   int error = socket_receive(channel->socket, bytes, &length);
   if (error == 0 && tls_receive(channel->tls, bytes, length, plain)) return;
-  if (!channel->is_secure)
+  if (!channel->is_secure) {
     channel_fail(channel, "the TLS handshake failed (does the server listen on tls:// at this port?)");
+    channel->is_other_protocol = error == 0;
+  }
   channel_fail(channel, error == 0 ? "the TLS connection ended" : "the connection was closed");
 }
 

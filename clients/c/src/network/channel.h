@@ -28,6 +28,8 @@ struct channel {
   /** Its entry in the last wait, or NULL. */
   const struct watch *watch;
   char failure[160];
+  /** The peer has answered the handshake with something other than TLS 1.3. */
+  bool is_other_protocol;
 };
 
 void channel_begin(struct channel *channel, const struct proxy *proxy, struct names *names, const struct link *link);

@@ -8,12 +8,23 @@ void names_free(struct names *names) {
   names->count = 0;
 }
 
+static struct name *evict_oldest(struct names *names) {
+  struct name *oldest = names->entries;
+  for (struct name *name = names->entries; name < names->entries + names->count; name++) {
+    if (name->asked_ms < oldest->asked_ms) oldest = name;
+  }
+  lookup_free(oldest->running);
+  lookup_free(oldest->answer);
+  return oldest;
+}
+
 static struct name *entry_of(struct names *names, const struct address *address) {
   for (size_t i = 0; i < names->count; i++) {
     if (address_equal(&names->entries[i].address, address)) return &names->entries[i];
   }
-  names->entries[names->count] = (struct name){.address = *address, .asked_ms = LONG_AGO_MS};
-  return &names->entries[names->count++];
+  struct name *name = names->count < NAMES_MAX ? &names->entries[names->count++] : evict_oldest(names);
+  *name = (struct name){.address = *address, .asked_ms = LONG_AGO_MS};
+  return name;
 }
 
 static void collect(struct name *name) {

@@ -6,6 +6,9 @@
 #include "logic/engine.h"
 #include "network/lookup.h"
 
+/** Enough for every address of a server, and those of the proxies. The addresses of earlier records make room. */
+enum { NAMES_MAX = LINKS_MAX + ADDRESSES_MAX };
+
 struct name {
   struct address address;
   /** Both may be NULL. */
@@ -19,8 +22,7 @@ struct name {
 
 struct names {
   struct waker waker;
-  /** Enough for every address of a server, and those of the proxies. */
-  struct name entries[LINKS_MAX + ADDRESSES_MAX];
+  struct name entries[NAMES_MAX];
   size_t count;
 };
 

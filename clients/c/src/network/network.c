@@ -90,10 +90,18 @@ static void prefetch(struct network *network) {
     if (link->stage == LINK_TRUSTED) welcomed_ms = greater(welcomed_ms, link->stage_since_ms);
   }
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (link->address.port == 0) continue;
+    if (!servers_list(servers, link)) continue;
     struct route route = route_to(network, link);
     if (route.proxy != NULL && !(route.has_fallback && network->ways.settings->prefers_direct)) continue;
     names_prefetch(&network->names, &link->address, welcomed_ms, link->clock->now.monotonic_ms);
+  }
+}
+
+static void fail_link(const struct connection *connection, struct link *link, const char *cause) {
+  if (connection->channels[0].is_other_protocol || connection->channels[1].is_other_protocol) {
+    link_fail_for_protocol(link, cause);
+  } else {
+    link_fail(link, "NO_SERVER", cause);
   }
 }
 
@@ -102,14 +110,14 @@ static void fail_both_ways(const struct connection *connection, struct link *lin
   char causes[sizeof link->failure.message];
   text_format(causes, sizeof causes, "through the proxy of %s, %s; directly, %s", connection->route.origin,
               connection->channels[1 - direct].failure, connection->channels[direct].failure);
-  link_fail(link, "NO_SERVER", causes);
+  fail_link(connection, link, causes);
 }
 
 /** Closes the channels that have failed, and fails the link if it has no way left. */
 static void review(struct connection *connection, struct link *link) {
   const struct channel *only = connection->route.has_fallback ? secure_channel(connection) : &connection->channels[0];
   if (only != NULL) {
-    if (channel_has_failed(only)) link_fail(link, "NO_SERVER", only->failure);
+    if (channel_has_failed(only)) fail_link(connection, link, only->failure);
     return;
   }
   for (struct channel *channel = connection->channels; channel < connection->channels + CHANNEL_COUNT; channel++) {
@@ -243,10 +251,13 @@ void network_report(struct network *network) {
 }
 
 void network_advise(struct network *network, int64_t since_ms, lic_error *error) {
-  if (!access_is_set(&network->engine->access) || !failure_is(error, "NO_SERVER")) return;
-  network->ways.has_failed = true;
-  for (size_t i = 0; i < engine_link_count(network->engine); i++) {
-    note_state(network, &network->connections[i], engine_link(network->engine, i));
+  if (!failure_is(error, "NO_SERVER")) return;
+  if (access_is_set(&network->engine->access)) {
+    network->ways.has_failed = true;
+    for (size_t i = 0; i < engine_link_count(network->engine); i++) {
+      note_state(network, &network->connections[i], engine_link(network->engine, i));
+    }
+    ways_advise(&network->ways, since_ms, error);
   }
-  ways_advise(&network->ways, since_ms, error);
+  if (servers_use_other_protocol(&network->engine->servers)) ways_advise_on_sign_in(error);
 }

@@ -45,7 +45,7 @@ size_t network_watch_dials(const struct network *network, struct watch *watches,
 /** Reports what the wait has found. */
 void network_report(struct network *network);
 
-/** Any thread, with the lock: if the error is a NO_SERVER of hosted seats, adds what could help since that time. */
+/** Any thread, with the lock: if the error is NO_SERVER, adds what could help since that time. */
 void network_advise(struct network *network, int64_t since_ms, lic_error *error);
 
 #endif

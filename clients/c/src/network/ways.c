@@ -3,15 +3,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "activation/service.h"
+
 /** The first label of a hosted address names the customer. A message is cut so that later additions leave it whole. */
 enum { CUSTOMER_LABEL_CHARS = 20, ADVISED_BYTES_MAX = 620 };
 
 static const struct proxy *system_proxy_for(const struct ways *ways, const struct address *address) {
   if (ways->of_system == NULL) return NULL;
-  for (size_t i = 0; i < ways->addresses->count; i++) {
+  for (size_t i = 0; !ways->has_moved && i < ways->addresses->count; i++) {
     if (address_equal(&ways->addresses->addresses[i], address)) return &ways->of_system[i];
   }
-  // A server has named this address, and the client's thread can't ask the product.
+  // A server or a new record has named this address, and the client's thread can't ask the product.
   return &ways->of_system[0];
 }
 
@@ -23,7 +25,7 @@ struct route ways_choose(const struct ways *ways, const struct address *address,
 
 bool ways_need_system(const struct ways *ways) {
   if (ways->settings->for_hosted->find_proxy == NULL) return false;
-  if (ways->of_system == NULL) return true;
+  if (ways->of_system == NULL || ways->has_moved) return true;
   // The system may have been too slow to name its proxy, or the machine has moved to a network that has one.
   for (size_t i = 0; ways->has_failed && i < ways->addresses->count; i++) {
     if (!proxy_is_set(&ways->of_system[i])) return true;
@@ -33,24 +35,24 @@ bool ways_need_system(const struct ways *ways) {
 
 void ways_adopt_system(struct ways *ways, struct proxy *proxies) {
   if (proxies == NULL) return;
-  ways->has_failed = false;
+  bool has_moved = ways->has_moved;
+  ways->has_failed = ways->has_moved = false;
   if (ways->of_system == NULL) {
     ways->of_system = proxies;
     return;
   }
-  // A proxy that was named stays, because connections refer to it.
+  // The array stays in its place, because connections refer to it.
   for (size_t i = 0; i < ways->addresses->count; i++) {
-    if (!proxy_is_set(&ways->of_system[i])) ways->of_system[i] = proxies[i];
+    if (has_moved || !proxy_is_set(&ways->of_system[i])) ways->of_system[i] = proxies[i];
   }
   free(proxies);
 }
 
-struct proxy *ways_ask_system(const struct ways *ways) {
-  const struct proxy_settings *settings = ways->settings->for_hosted;
-  // A list may be empty.
-  struct proxy *proxies = calloc(ways->addresses->count + 1, sizeof *proxies);
-  for (size_t i = 0; proxies != NULL && i < ways->addresses->count; i++) {
-    const struct address *address = &ways->addresses->addresses[i];
+struct proxy *ways_ask_system(const struct proxy_settings *settings, const struct address_list *addresses) {
+  // A later record may have more addresses.
+  struct proxy *proxies = calloc(ADDRESSES_MAX, sizeof *proxies);
+  for (size_t i = 0; proxies != NULL && i < addresses->count; i++) {
+    const struct address *address = &addresses->addresses[i];
     char url[SENTENCE_SIZE];
     text_format(url, sizeof url, "https://%s/", address_format(address).text + strlen("tls://"));
     if (route_needs_system(settings, address)) route_ask_system(settings, url, &proxies[i]);
@@ -66,21 +68,26 @@ static void add_sentence(lic_error *error, const char *sentence) {
   text_format(error->message, sizeof error->message, "%s%s %s", before, has_stop ? "" : ".", sentence);
 }
 
-void ways_advise_on_inspection(const struct address *address, lic_error *error) {
+/** `lead` comes before the sentence. */
+static void add_inspection(const char *lead, const struct address *address, lic_error *error) {
   const char *domain = address->host;
   if (strspn(domain, LETTERS DIGITS) == CUSTOMER_LABEL_CHARS && domain[CUSTOMER_LABEL_CHARS] == '.')
     domain += CUSTOMER_LABEL_CHARS + 1;
   char sentence[SENTENCE_SIZE];
-  text_format(
-      sentence, sizeof sentence,
-      "A proxy that inspects TLS can't carry hosted seats: ask your administrator to exempt %s from inspection.",
-      domain);
+  text_format(sentence, sizeof sentence,
+              "%sA proxy that inspects TLS can't carry hosted seats: if this network has one, ask your administrator "
+              "to exempt %s from inspection.",
+              lead, domain);
   add_sentence(error, sentence);
 }
 
+void ways_advise_on_inspection(const struct address *address, lic_error *error) { add_inspection("", address, error); }
+
+void ways_advise_on_sign_in(lic_error *error) { add_sentence(error, SIGN_IN_ADVICE); }
+
 void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error) {
   if (ways->silent_ms >= since_ms) {
-    ways_advise_on_inspection(&ways->silent, error);
+    add_inspection(SIGN_IN_ADVICE " ", &ways->silent, error);
     return;
   }
   for (size_t i = 0; ways->got_out_ms < since_ms && i < ways->addresses->count; i++) {

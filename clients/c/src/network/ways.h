@@ -16,10 +16,12 @@ struct way_settings {
 
 struct ways {
   struct way_settings *settings;
-  /** As configured. */
+  /** Those of the setting, or of the newest record. */
   const struct address_list *addresses;
   /** The system's proxy for each of those, or NULL if it was not asked. */
   struct proxy *of_system;
+  /** The addresses have changed since the system was last asked. */
+  bool has_moved;
   /** A call has reached no address since the system was last asked. */
   bool has_failed;
   /** When a connection was last known to have a proxy, or to be at its address; monotonic. */
@@ -32,9 +34,9 @@ struct ways {
 struct route ways_choose(const struct ways *ways, const struct address *address, bool is_hosted);
 
 /** Without the client's lock: the value for `of_system`. NULL if there is no memory. */
-struct proxy *ways_ask_system(const struct ways *ways);
+struct proxy *ways_ask_system(const struct proxy_settings *settings, const struct address_list *addresses);
 
-/** Whether the system was never asked, or has named no proxy for an address and a call has failed since. */
+/** Whether the system was not asked for these addresses, or has named no proxy for one and a call has failed since. */
 bool ways_need_system(const struct ways *ways);
 
 /** Takes over the result of ways_ask_system(). */
@@ -45,5 +47,8 @@ void ways_advise(const struct ways *ways, int64_t since_ms, lic_error *error);
 
 /** Adds the sentence on proxies that inspect TLS, unless the message has it. */
 void ways_advise_on_inspection(const struct address *address, lic_error *error);
+
+/** The same for networks that want a sign-in. */
+void ways_advise_on_sign_in(lic_error *error);
 
 #endif

@@ -116,6 +116,10 @@ static void follows_a_move_and_explains_refusals(void) {
   text_format(address, sizeof address, "tls://127.0.0.1:%d", port);
   write_hosted_record(service.record, port, 2);
   expect_failure(client, "NO_SERVER", address);
+  service.refusal = "NEEDS_CLERK";
+  let_pass(client, 300000);
+  expect_failure(client, "NO_SERVER", "The hosted seats of activation H1 are paused. No.");
+  CHECK(let_pass(client, 0) <= 10000);
   service.refusal = "SALE_ENDED";
   let_pass(client, 300000);
   CHECK(expect_failure(client, "SALE_ENDED", "The hosted seats of activation H1 have ended. No.").status == LIC_DENIED);
@@ -146,7 +150,42 @@ static void takes_the_key_in_the_variable(void) {
   lic_close(client);
 }
 
+static void asks_again_for_a_sale_that_is_being_moved(void) {
+  struct service service = {.refusal = "NEEDS_CLERK"};
+  set_key_variable("KEY");
+  lic_client *client = open_with(&service);
+  set_key_variable("");
+  for (int call = 1; call <= 2; call++) {
+    expect_failure(client, "NO_SERVER", "The hosted seats of the key in ACME_LICENSE_KEY are paused. No.");
+    CHECK(atomic_get(&service.requests) == call);
+  }
+  lic_close(client);
+}
+
+static int32_t cancel_and_ask_for_patience(void *canceller, lic_post *post) {
+  lic_post_retry_after(post, "3000");
+  lic_cancel(*(lic_canceller **)canceller);
+  return 503;
+}
+
+static void a_cancellation_cuts_the_pause_before_a_repeat_short(void) {
+  lic_canceller *canceller = NULL;
+  lic_client *client = open_local((lic_options){
+      .activation = "https://vendor.example",
+      .timeout_ms = 3600000,
+      .post = cancel_and_ask_for_patience,
+      .post_context = &canceller,
+      .free_post_context = keep_service,
+  });
+  canceller = lic_canceller_new(client);
+  CHECK(lic_activate(client, "KEY", canceller, NULL, NULL, NULL) == LIC_CANCELLED);
+  lic_close(client);
+  lic_canceller_free(canceller);
+}
+
 void test_hosted(void) {
+  asks_again_for_a_sale_that_is_being_moved();
+  a_cancellation_cuts_the_pause_before_a_repeat_short();
   saves_the_known_fields();
   threads_share_a_refresh_whose_pause_doubles();
   follows_a_move_and_explains_refusals();

@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "activation/hosted_record.h"
+#include "activation/repeats.h"
 #include "base/failure.h"
 #include "check.h"
 #include "network/network.h"
@@ -60,6 +61,37 @@ static void doubles_the_pause(void) {
   expect_pause(290000, 3600001, 10000);
 }
 
+static void keeps_the_first_pause_during_a_move(void) {
+  struct last_attempt last = {.pause_ms = 160000, .code = "NEEDS_CLERK"};
+  CHECK(hosted_record_next_pause_ms(&last, 1) <= 10000);
+  hosted_record_note_failure(&last);
+  CHECK(last.pause_ms >= 8000 && last.pause_ms <= 10000);
+}
+
+static void repeats_only_after_short_faults(void) {
+  for (int32_t status = 0; status < 600; status++) {
+    bool is_short = status == 429 || status == 502 || status == 503 || status == 504;
+    CHECK(repeats_allow(REPEATS_AFTER_INTERRUPTION, &(struct post_outcome){.status = status}) == is_short);
+  }
+  const struct post_outcome broken = {.fault = LIC_POST_BROKEN};
+  const struct post_outcome refused = {.fault = LIC_POST_REFUSED};
+  CHECK(repeats_allow(REPEATS_AFTER_INTERRUPTION, &broken) && !repeats_allow(REPEATS_NEVER, &broken));
+  CHECK(repeats_allow(REPEATS_UNTIL_REACHED, &refused) && !repeats_allow(REPEATS_AFTER_INTERRUPTION, &refused));
+  CHECK(!repeats_allow(REPEATS_UNTIL_REACHED, &(struct post_outcome){.fault = LIC_POST_CERTIFICATE}));
+}
+
+static void pauses_between_repeats(void) {
+  static const int64_t least_ms[] = {250, 500, 1000, 2000, 2000};
+  for (int i = 0; i < 5; i++) {
+    int64_t pause_ms = repeats_pause_ms(i, &(struct post_outcome){0});
+    CHECK(pause_ms >= least_ms[i] && pause_ms <= least_ms[i] * 5 / 4);
+  }
+  CHECK(repeats_pause_ms(0, &(struct post_outcome){.retry_after_ms = repeats_read_retry_after_ms(" 3 ")}) == 3000);
+  CHECK(repeats_read_retry_after_ms("99999999999999999999999") == INT32_MAX * INT64_C(1000));
+  static const char *const ignored[] = {NULL, "", "-1", "1.5", "Fri, 01 Jan 2027 00:00:00 GMT"};
+  for (size_t i = 0; i < sizeof ignored / sizeof *ignored; i++) CHECK(repeats_read_retry_after_ms(ignored[i]) == 0);
+}
+
 static void learns_addresses_only_without_access(bool has_access) {
   struct scene *scene = scene_new();
   if (has_access) scene->engine.access = (struct access){"id", "secret"};
@@ -95,13 +127,13 @@ static void asks_the_system_again_after_a_failure(void) {
   scene->engine.access = (struct access){"id", "secret"};
   network_init(&network, &scene->engine, (struct waker){NO_SOCKET, NO_SOCKET}, &settings, &list, NULL);
   CHECK(ways_need_system(ways));
-  ways_adopt_system(ways, ways_ask_system(ways));
+  ways_adopt_system(ways, ways_ask_system(&proxies, &list));
   CHECK(!ways_need_system(ways) && ways_choose(ways, &list.addresses[0], true).proxy == NULL);
   fail(&error, "NO_SERVER", "No address has answered.");
   network_advise(&network, 0, &error);
   CHECK(ways_need_system(ways));
   proxies.find_proxy = find_a_proxy;
-  ways_adopt_system(ways, ways_ask_system(ways));
+  ways_adopt_system(ways, ways_ask_system(&proxies, &list));
   CHECK(ways_choose(ways, &list.addresses[0], true).proxy != NULL);
   network_advise(&network, 0, &error);
   CHECK(!ways_need_system(ways));
@@ -113,6 +145,9 @@ void test_hosted(void) {
   asks_the_system_again_after_a_failure();
   checks_records();
   doubles_the_pause();
+  keeps_the_first_pause_during_a_move();
+  repeats_only_after_short_faults();
+  pauses_between_repeats();
   learns_addresses_only_without_access(false);
   learns_addresses_only_without_access(true);
 }

@@ -30,6 +30,7 @@ int main(int argc, char **argv) {
       {"text", test_text, NULL},
       {"arguments", test_arguments, NULL},
       {"engine", test_engine, NULL},
+      {"silence", test_silence, NULL},
       {"proxy", test_proxy, NULL},
       {"holders", test_holders, NULL},
       {"hosted", test_hosted, NULL},

@@ -98,6 +98,8 @@ void test_proxy(void) {
   names_the_domain_to_exempt();
   check_answer("HTTP/1.1 407 Who?\r\nVia: a\r\n\r\n", 407);
   check_answer("HTTP/1.0 200 OK\n\n", 200);
+  check_answer("HTTP/1.1 200 OK\r\nVia: a\r\n\n", 200);
+  check_answer("HTTP/1.1 200\nVia: a\n\r\n", 200);
   check_answer("HTTP/1.1 2000\r\n\r\n", PROXY_MALFORMED);
   check_answer("HTTPS", PROXY_MALFORMED);
   bounds_the_header();

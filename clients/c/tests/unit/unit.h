@@ -8,6 +8,7 @@ void test_json(void);
 void test_text(void);
 void test_arguments(void);
 void test_engine(void);
+void test_silence(void);
 void test_proxy(void);
 void test_holders(void);
 void test_hosted(void);

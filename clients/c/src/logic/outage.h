@@ -1,0 +1,11 @@
+// Puts into words why no server has answered a call.
+#ifndef LIC_LOGIC_OUTAGE_H
+#define LIC_LOGIC_OUTAGE_H
+
+#include "logic/access.h"
+#include "logic/servers.h"
+
+/** Names the state of each address. The users of hosted seats run no servers, so they learn nothing of quorums. */
+void outage_explain(const struct servers *servers, const struct access *access, lic_error *error);
+
+#endif

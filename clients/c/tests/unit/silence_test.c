@@ -1,0 +1,119 @@
+// Connections that fall silent, and addresses that change. The shared scenarios have the rules that all clients follow.
+#include <string.h>
+
+#include "base/failure.h"
+#include "check.h"
+#include "scene.h"
+#include "unit.h"
+
+#define GRANT "{'id':'g1','feature':'solve','version':'1','count':1,'leaseMs':60000,'state':'active','checkoutSeq':1}"
+
+static struct holding *take_seat(struct scene *scene, int64_t answer_ms) {
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  scene_pass(scene, answer_ms);
+  scene_say(scene, "{'t':'granted','id':1,'seq':1,'epoch':1,'grant':" GRANT "}");
+  CHECK(call->has_result && call->error.status == LIC_OK);
+  scene->ignores_dials = true;
+  return call->items[0].holding;
+}
+
+/** NULL if no link is being dialled. */
+static struct link *dialling(struct scene *scene) {
+  for (size_t i = 0; i < engine_link_count(&scene->engine); i++) {
+    if (engine_link(&scene->engine, i)->stage == LINK_DIALING) return engine_link(&scene->engine, i);
+  }
+  return NULL;
+}
+
+/** Lets the time pass alarm by alarm, as a thread that is awake does. */
+static void stay_awake(struct scene *scene, int64_t ms) {
+  int64_t until_ms = scene->clock.now.monotonic_ms + ms;
+  while (scene->clock.now.monotonic_ms < until_ms)
+    scene_pass(scene, lesser(scene->clock.wake_at_ms, until_ms) - scene->clock.now.monotonic_ms);
+}
+
+static void a_slow_server_gets_four_response_times_and_keeps_its_connection(struct scene *scene) {
+  calls_release(&scene->engine.calls, take_seat(scene, 500));
+  scene_step(scene);
+  stay_awake(scene, 1999);
+  CHECK(dialling(scene) == NULL);
+  stay_awake(scene, 1);
+  CHECK(dialling(scene) != NULL);
+  scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
+  CHECK(!calls_are_pending(&scene->engine.calls) && dialling(scene) == NULL);
+  CHECK(scene_link(scene)->stage == LINK_TRUSTED && scene_link(scene)->dials == 1);
+}
+
+static void a_call_with_a_short_timeout_blames_no_quorum_for_silence(struct scene *scene) {
+  take_seat(scene, 0);
+  scene->engine.timeout_ms = 2000;
+  struct call *call = scene_call(scene, CALL_CHECKOUT, "mesh", 0);
+  call->timeout_ms = 2000;
+  call->deadline_ms = call->began_ms + 2000;
+  stay_awake(scene, 1000);
+  CHECK(dialling(scene) != NULL);
+  stay_awake(scene, 1000);
+  CHECK_FOR(call->error.message, failure_is(&call->error, "NO_SERVER"));
+}
+
+/** The monotonic clock continues during a sleep, so the clocks don't diverge. */
+static void a_step_that_is_late_counts_as_a_sleep(struct scene *scene) {
+  take_seat(scene, 0);
+  scene_pass(scene, 40000);
+  CHECK(strstr(buffer_text(&scene->sent), "\"heartbeat\"") != NULL);
+  stay_awake(scene, 1000);
+  CHECK(dialling(scene) != NULL);
+}
+
+static void hosted_seats_lack_no_quorum(struct scene *scene) {
+  scene->engine.access = (struct access){"id", "secret"};
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
+  scene_say(scene, "{'t':'control','state':'no-quorum','term':1}");
+  stay_awake(scene, 10000);
+  CHECK_FOR(call->error.message, failure_is(&call->error, "NO_SERVER") && !strstr(call->error.message, "quorum"));
+}
+
+static void a_closing_waits_longer_only_for_the_successor_of_a_silent_connection(struct scene *scene) {
+  take_seat(scene, 0);
+  int64_t since_ms = scene->clock.now.monotonic_ms;
+  engine_say_goodbye(&scene->engine);
+  scene_step(scene);
+  CHECK(!engine_is_reconnecting(&scene->engine, since_ms));
+  stay_awake(scene, 2000);
+  CHECK(engine_is_reconnecting(&scene->engine, since_ms));
+  link_fail(dialling(scene), "NO_SERVER", "refused");
+  CHECK(!engine_is_reconnecting(&scene->engine, since_ms));
+}
+
+static void a_session_moves_once_its_connection_ends(struct scene *scene) {
+  take_seat(scene, 0);
+  struct address_list list = {.count = 1};
+  // More addresses than there are links, which are used again.
+  for (int port = 1; port <= 2 * SERVERS_MAX; port++) {
+    list.addresses[0] = (struct address){"own.example.com", port};
+    engine_move(&scene->engine, &list);
+    scene_step(scene);
+  }
+  CHECK(scene->engine.session.link == scene_link(scene) && dialling(scene) == NULL);
+  link_fail(scene_link(scene), "NO_SERVER", "reset");
+  scene_step(scene);
+  CHECK(dialling(scene) != NULL && address_equal(&dialling(scene)->address, &list.addresses[0]));
+  stay_awake(scene, 30000);
+  CHECK(scene_link(scene)->dials == 1);
+}
+
+void test_silence(void) {
+  static void (*const tests[])(struct scene *) = {
+      a_slow_server_gets_four_response_times_and_keeps_its_connection,
+      a_call_with_a_short_timeout_blames_no_quorum_for_silence,
+      a_step_that_is_late_counts_as_a_sleep,
+      hosted_seats_lack_no_quorum,
+      a_closing_waits_longer_only_for_the_successor_of_a_silent_connection,
+      a_session_moves_once_its_connection_ends,
+  };
+  for (size_t i = 0; i < sizeof tests / sizeof *tests; i++) {
+    struct scene *scene = scene_new();
+    tests[i](scene);
+    scene_free(scene);
+  }
+}
