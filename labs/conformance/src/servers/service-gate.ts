@@ -61,8 +61,8 @@ export class ServiceGate implements Target, AsyncDisposable {
     const fault = this.faults.shift();
     this.#trace.note(`the service's reverse proxy ${fault === undefined ? 'forwards' : 'fails'} ${request.url}`);
     if (fault !== undefined) return fault(response);
-    const { status = 502, body } = await askHttp(`${this.#url}${request.url}`, { body: sent });
-    response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+    const answer = await askHttp(`${this.#url}${request.url}`, { body: sent });
+    response.writeHead(answer.status ?? 502, { 'content-type': 'application/json' }).end(JSON.stringify(answer.body));
   }
 }
 

@@ -46,6 +46,10 @@ export const shortWaitMs = 1_000;
 /** A call that takes this long has waited for the request's own limit of 30 s. */
 export const tooLongMs = 25_000;
 
+/** The values of `controlWaitMs`. The first ends before the first pause, so that a failed request is not repeated. */
+export const withoutRepeats = { controlWaitMs: 100 };
+export const patient = { controlWaitMs: 20_000 };
+
 /** A user who has bought a key, with the machine and the vendor's service. */
 export class Customer {
   readonly desk: Desk;
@@ -92,7 +96,10 @@ export class Customer {
   }
 
   open(options: Options = {}, process: number = as.ann): Promise<Product> {
-    return this.desk.open({ localLicenses: undefined, activation: this.site.url, ...options }, process);
+    return this.desk.open(
+      { localLicenses: undefined, activation: this.site.url, ...withoutRepeats, ...options },
+      process,
+    );
   }
 
   /** Runs a program that closes its client after `use`. */

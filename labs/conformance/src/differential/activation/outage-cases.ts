@@ -3,7 +3,8 @@
 import { dayMs } from '@lic/interfaces';
 import { until } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../../runner/expectations.ts';
-import { activationCases, as, expectBounded, expectMessage } from './customer.ts';
+import { signInAdvice } from '../../scenarios/hosted/advice.ts';
+import { activationCases, as, expectBounded, expectMessage, patient } from './customer.ts';
 import { down, type Fault } from './vendor-site.ts';
 
 const unavailable = 'ACTIVATION_UNAVAILABLE';
@@ -64,6 +65,26 @@ export const outageCases = activationCases({
     ann.expectRefreshes(1, 'with an attempt in the future');
   },
 
+  async 'activate and deactivate are repeated after a short fault, and a refresh is not'(ann) {
+    const product = await ann.open(patient);
+    const failOnce = (fault: Fault): void => {
+      ann.site.fault = (response) => {
+        ann.site.fault = undefined;
+        fault(response);
+      };
+    };
+    failOnce(answer(502, 'Bad Gateway'));
+    await product.activate(ann.key);
+    failOnce(answer(502, 'Bad Gateway'));
+    await expectError(product.refresh(), unavailable);
+    failOnce(answer(429, { error: { code: 'OF_A_LATER_VERSION', message: 'Wait.' } }));
+    await product.deactivate();
+    failOnce(answer(503, { error: { code: 'NEEDS_CLERK', message: 'Ask the vendor.' } }));
+    await expectError(product.activate(ann.key), 'NEEDS_CLERK', 'a refusal with a known code');
+    const paths = ann.site.requests.map(({ path }) => path.replace('/v1/', ''));
+    expectEqual('the requests', paths, ['activate', 'activate', 'refresh', 'deactivate', 'deactivate', 'activate']);
+  },
+
   async 'wrong answers change nothing'(ann) {
     const product = await ann.open();
     const { licenseId } = await product.activate(ann.key);
@@ -119,6 +140,7 @@ export const outageCases = activationCases({
     ann.site.fault = answer(308, '', { location: 'https://ann:secret@new.vendor.test/keys?session=secret' });
     const error = await expectError(ann.activate(), unavailable);
     expectMessage(error, 'it redirects to https://new.vendor.test/keys');
+    expectMessage(error, signInAdvice);
     expectThat(!error.message.includes('secret'), `The message has a secret. ${error.message}`);
   },
 

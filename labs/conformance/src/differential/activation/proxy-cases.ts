@@ -1,6 +1,6 @@
 // Sites whose way to the vendor leads through a proxy.
 import { expectEqual, expectError, expectThat } from '../../runner/expectations.ts';
-import { activationCases, as, expectMessage } from './customer.ts';
+import { activationCases, as, expectMessage, patient } from './customer.ts';
 import { hosts, Network, proxyAdvice, proxyUrl } from './network.ts';
 
 import { down } from './vendor-site.ts';
@@ -81,7 +81,7 @@ export const proxyCases = activationCases({
   async 'license servers do not use the proxy for the service'(ann) {
     await using network = await Network.open(ann.site);
     const servers = [(await ann.desk.serve()).address.replace('127.0.0.1', hosts.known)];
-    await ann.checkout({ servers, activationProxy: proxyUrl('option') }, as.behindProxy);
+    await ann.checkout({ servers, activationProxy: proxyUrl('option'), ...patient }, as.behindProxy);
     expectEqual('the connections', network.connections, []);
   },
 });

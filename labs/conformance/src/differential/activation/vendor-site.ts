@@ -3,10 +3,12 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
+import { adminKeyOf, ed25519Scheme } from '@lic/core';
 import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
 import { vendor as vendorKey } from '@lic/support/fake-server';
+import { askHttp } from '@lic/support/http-client';
 import { Office, type Order, Sales } from '@lic/vendor';
-import { runCall } from '@lic/vendor/internal';
+import { callOffBody, moveBody, moveCalls, runCall } from '@lic/vendor/internal';
 import { OfficeService } from '@lic/vendor/service';
 import { nextKey } from '../../servers/vendor-keys.ts';
 import { cad } from '../desk.ts';
@@ -32,8 +34,8 @@ function writeCatalog(path: string, vendor: string, hostedAt: string | undefined
 /** Takes a request in the service's place. */
 export type Fault = (response: ServerResponse) => void;
 
-/** The answer of a reverse proxy whose service is down. */
-export const down: Fault = (response) => response.writeHead(503).end('Service Unavailable');
+/** The answer of a reverse proxy whose service is down. Its `Retry-After` is beyond every call's wait, so no client repeats. */
+export const down: Fault = (response) => response.writeHead(503, { 'retry-after': '3600' }).end('Service Unavailable');
 
 /** A real office and its service with two vendor keys, behind a reverse proxy that can fail. */
 export class VendorSite implements AsyncDisposable {
@@ -88,10 +90,25 @@ export class VendorSite implements AsyncDisposable {
   }
 
   async hostingSecret(): Promise<HostingSecret> {
-    const office = this.#office;
-    const clerk = { name: 'test', role: 'admin' } as const;
-    const { secret } = await runCall('hostingSecret', {}, { office, clerk, order: (...args) => office.issue(...args) });
+    const { secret } = await runCall('hostingSecret', {}, this.#asClerk());
     return parseHostingSecret(secret)!;
+  }
+
+  /** A hosted customer asks to move to one server of its own, and the vendor accepts. Returns what calls the move off. */
+  async beginMove(customer: string, key: string): Promise<() => Promise<void>> {
+    const { adminSecret = '' } = await this.sales.adminSecret(customer);
+    const signers = { server: await ed25519Scheme.generate(), administrator: await adminKeyOf(adminSecret) };
+    const machine = { servers: ['tls://own.vendor.test:7411'], rank: 1, hostId: 'host:m0123456789abcdef' };
+    await this.#post(
+      moveCalls.move.path,
+      await moveBody({ licSetup: 1, key, run: 'r'.repeat(20), ...machine }, signers),
+    );
+    const { serverRequests = [] } = await runCall('orders', {}, this.#asClerk());
+    await runCall('acceptServers', { customer, reference: serverRequests[0]!.reference }, this.#asClerk());
+    return async () => {
+      const atMs = this.#office.directory.runtime.now();
+      await this.#post(moveCalls.callOff.path, await callOffBody({ key, atMs }, signers.administrator));
+    };
   }
 
   /** The service's URL under a name of network.ts. */
@@ -127,6 +144,16 @@ export class VendorSite implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#server.close().closeAllConnections();
     await this.#service.close();
+  }
+
+  #asClerk(): Parameters<typeof runCall>[2] {
+    const office = this.#office;
+    return { office, clerk: { name: 'test', role: 'admin' }, order: (...args) => office.issue(...args) };
+  }
+
+  async #post(path: string, body: object): Promise<void> {
+    const answer = await askHttp(`${this.innerUrl}${path}`, { body, headers: { 'content-type': 'application/json' } });
+    if (answer.status !== 200) throw new Error(`The office has refused ${path}: ${JSON.stringify(answer.body)}`);
   }
 
   async #take(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -5,9 +5,10 @@ import { hostedCase } from './hosted-case.ts';
 
 const checkout = (process: number): Step => ['checkout', process, 'cad', 'quick'];
 
-function played(steps: readonly Step[]): (vendor: string) => Case {
-  const history = { job: undefined, user: 0, hasDesktopKey: false, trial: 'none', steps } as const;
-  return (vendor) => hostedCase(vendor, history, hostedLogins(0, []).logins);
+/** If `job` is given, the process with this number has the key in its variable. */
+function played(steps: readonly Step[], job?: number): (vendor: string) => Case {
+  const history = { job, user: 0, hasDesktopKey: false, trial: 'none', steps } as const;
+  return (vendor) => hostedCase(vendor, history, hostedLogins(job ?? 0, job === undefined ? [] : [vendor]).logins);
 }
 
 export const fixedHostedCases = {
@@ -19,4 +20,19 @@ export const fixedHostedCases = {
     ['hosting', 'up'],
     checkout(0),
   ]),
+  'hosted: during a move the pause does not double, and the seats work as soon as it is called off': played([
+    ['activate', 0],
+    checkout(0),
+    ['begin a move', 'ann'],
+    ...[12, 12, 12].flatMap((seconds): Step[] => [checkout(0), checkout(1), ['pass', seconds]]),
+    ['activate', 1],
+    ['refresh', 1],
+    checkout(0),
+    ['call the move off', 'ann'],
+    checkout(1),
+  ]),
+  'hosted: a job learns of a move, and a replaced key only that it was replaced': played(
+    [['begin a move', 'job'], checkout(1), ['replace', 'job'], checkout(1), ['update the variable'], checkout(1)],
+    1,
+  ),
 };

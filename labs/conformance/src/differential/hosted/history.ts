@@ -23,7 +23,8 @@ export type Step =
   | readonly ['service' | 'hosting', state: 'up' | 'down']
   | readonly ['move', place: Place]
   | readonly ['replace' | 'cancel' | 'renew', buyer: Buyer]
-  | readonly ['update the variable' | 'the sales expire'];
+  | readonly ['update the variable' | 'the sales expire']
+  | readonly ['begin a move' | 'call the move off', buyer: Buyer];
 
 /** One user's programs. */
 export interface History {

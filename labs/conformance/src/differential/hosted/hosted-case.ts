@@ -66,11 +66,15 @@ function expectWithin(what: string, actual: number | undefined, [min, max]: Boun
 
 const codeOf = (result: unknown): string => (result instanceof Refusal ? result.code : 'ok');
 
+const newSale = () => ({ isReplaced: false, hasEnded: false, isMoving: false });
+
 class Performance {
   readonly #ann: Customer;
   readonly #hosting: HostedSite;
   readonly #history: History;
-  readonly #sales = { ann: { isReplaced: false, hasEnded: false }, job: { isReplaced: false, hasEnded: false } };
+  readonly #sales = { ann: newSale(), job: newSale() };
+  /** What calls off the move of each customer who is moving. */
+  readonly #callOffs = new Map<Buyer, () => Promise<void>>();
   /** The newest key of each customer. */
   readonly #keys: Record<Buyer, string>;
   /** What no message, log or attempt may contain. */
@@ -142,6 +146,10 @@ class Performance {
         return this.#updateVariable();
       case 'the sales expire':
         return this.#expire();
+      case 'begin a move':
+        return this.#beginMove(step[1]);
+      case 'call the move off':
+        return this.#callOffMove(step[1]);
       case 'replace':
       case 'cancel':
       case 'renew':
@@ -161,6 +169,18 @@ class Performance {
       await site.order(change === 'cancel' ? { customer, cancel: true } : { customer, renew: '1y' });
       state.hasEnded = change === 'cancel';
     }
+    await this.#hosting.restart();
+  }
+
+  async #beginMove(customer: Buyer): Promise<void> {
+    this.#callOffs.set(customer, await this.#ann.site.beginMove(customer, this.#keys[customer]));
+    this.#sales[customer].isMoving = true;
+    await this.#hosting.restart();
+  }
+
+  async #callOffMove(customer: Buyer): Promise<void> {
+    await this.#callOffs.get(customer)?.();
+    this.#sales[customer].isMoving = false;
     await this.#hosting.restart();
   }
 
@@ -264,8 +284,12 @@ class Performance {
     if (world.record?.place === 'own') expectEqual("the proxy's connections for own servers", this.#hosting.proxied, 0);
   }
 
-  #expectAdvice(error: Refusal, { isOutOfReach }: Plan, process: number): void {
+  #expectAdvice(error: Refusal, { isOutOfReach, isPaused }: Plan, process: number): void {
     if (error.code === 'LICENSE_KEY_UNKNOWN' && process !== this.#history.job) expectMessage(error, 'new key');
+    const saysPaused = /The hosted seats of .+ are paused\. The seats are being moved/.test(error.message);
+    expectEqual(`"the seats are called paused" in ${error.message}`, saysPaused, isPaused);
+    expectThat(!/quorum/i.test(error.message), `The message is meant for a triad. ${error.message}`);
+    if (isPaused) expectThat(!/proxy/i.test(error.message), `The message blames a proxy. ${error.message}`);
     if (!isOutOfReach) return;
     expectMessage(error, 'NO_SERVER: The hosted seats are out of reach.');
     expectEqual(

@@ -79,7 +79,7 @@ export class HostedSite implements AsyncDisposable {
     return this.#listen();
   }
 
-  /** Gives up the old address at once. No order moves a customer out yet, so the reverse proxy makes such records. */
+  /** Gives up the old address at once. A fake can't finish a real move, so the reverse proxy makes the records of `own`. */
   async moveTo(place: Place): Promise<void> {
     if (this.place === 'own') return;
     this.place = place;

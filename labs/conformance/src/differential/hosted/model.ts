@@ -8,6 +8,8 @@ import type { Place } from './hosted-site.ts';
 export interface Sale {
   readonly isReplaced: boolean;
   readonly hasEnded: boolean;
+  /** The vendor has accepted a move to the customer's own servers, which is neither signed nor called off. */
+  readonly isMoving: boolean;
 }
 
 /** All that decides a call. The record and the attempt are those on the disk. */
@@ -36,6 +38,8 @@ interface Try {
   readonly waitsOut: boolean;
   /** The last addresses that it tries don't answer. */
   readonly isOutOfReach: boolean;
+  /** The service has explained its failure with a move. */
+  readonly isPaused: boolean;
 }
 
 /** What a checkout has to do. */
@@ -44,6 +48,8 @@ export interface Plan {
   readonly result: string;
   /** The error is that of addresses that don't answer. */
   readonly isOutOfReach: boolean;
+  /** The error is that of a sale that is being moved. */
+  readonly isPaused: boolean;
   /** The requests for each hosted key. */
   readonly requests: Readonly<Record<Buyer, Bounds>>;
   /** The activation's record is due, so the call waits a second for the next. */
@@ -58,6 +64,8 @@ export interface Plan {
 const unavailable = 'ACTIVATION_UNAVAILABLE';
 const licensees = { ann: 'Änn', job: 'Job' } as const;
 const none: Bounds = [0, 0];
+const moving = 'NEEDS_CLERK';
+const firstPause: Bounds = [8_000, 10_000];
 const pauseMsMax = 5 * minuteMs;
 
 const failed = (result: string): Try => ({
@@ -66,15 +74,19 @@ const failed = (result: string): Try => ({
   needsAnswer: false,
   waitsOut: false,
   isOutOfReach: false,
+  isPaused: false,
 });
+
+const paused: Try = { ...failed('NO_SERVER'), isPaused: true };
 
 const isFinal = (code: string | undefined): code is string => code === 'LICENSE_KEY_UNKNOWN' || code === 'SALE_ENDED';
 
 /** The error with which the service answers a key or its token. Undefined if it sends a record. */
-export function verdictOn({ isReplaced, hasEnded }: Sale, isServiceUp: boolean): string | undefined {
+export function verdictOn({ isReplaced, hasEnded, isMoving }: Sale, isServiceUp: boolean): string | undefined {
   if (!isServiceUp) return unavailable;
   if (isReplaced) return 'LICENSE_KEY_UNKNOWN';
-  return hasEnded ? 'SALE_ENDED' : undefined;
+  if (hasEnded) return 'SALE_ENDED';
+  return isMoving ? moving : undefined;
 }
 
 /** When a failure of hosted seats may cause a request again. */
@@ -82,8 +94,8 @@ export const pauseEndOf = (attempt: AttemptFile | undefined): number =>
   attempt?.pauseMs === undefined ? -Infinity : attempt.atMs + attempt.pauseMs;
 
 /** The file has the last pause without the part by which it was shortened, and a client may double either. */
-function nextPause({ attempt, nowMs }: World): Bounds {
-  if (attempt?.pauseMs === undefined || nowMs > attempt.atMs + hourMs) return [8_000, 10_000];
+function nextPause({ attempt, nowMs }: World, answer: string | undefined): Bounds {
+  if (answer === moving || attempt?.pauseMs === undefined || nowMs > attempt.atMs + hourMs) return firstPause;
   const doubled = 2 * attempt.pauseMs;
   return [Math.floor(0.8 * Math.min(doubled, pauseMsMax)), Math.ceil(Math.min(doubled / 0.8, pauseMsMax))];
 }
@@ -99,15 +111,18 @@ function tryAt(world: World, { process, feature }: Call, buyer: Buyer, place: Pl
   if (place === 'own') return { ...answered, result: 'Own', isGranted: true };
   const { hosting, sales } = world;
   const isOutOfReach = !hosting.isUp || place !== hosting.place || (place === 'hidden' && !hasProxy(process));
-  if (!isOutOfReach && !sales[buyer].isReplaced && !sales[buyer].hasEnded)
+  const { isReplaced, hasEnded, isMoving } = sales[buyer];
+  if (!isOutOfReach && !isReplaced && !hasEnded && !isMoving)
     return feature === 'cad' ? { ...answered, result: licensees[buyer], isGranted: true } : answered;
   // Only a refusal that the service confirms ends a call early.
   if (isFinal(verdict)) return { ...failed(verdict), waitsOut: isOutOfReach };
+  if (verdict === moving) return { ...paused, waitsOut: isOutOfReach };
   return { ...failed('NO_SERVER'), waitsOut: true, isOutOfReach };
 }
 
 function tryVariable(world: World, call: Call): Try {
   const verdict = verdictOn(world.sales.job, world.isServiceUp);
+  if (verdict === moving) return paused;
   return verdict === undefined ? tryAt(world, call, 'job', world.hosting.place) : failed(verdict);
 }
 
@@ -129,17 +144,17 @@ function tryActivation(world: World, call: Call, record: NonNullable<World['reco
   if (world.hasTrialBegun) return { ...part, requests: [0, 1] as const };
   const hasMoved = answer === undefined && place !== hosting.place;
   const tries = hasMoved ? [first, tryAt(world, call, 'ann', hosting.place)] : [first];
-  return { tries, isDue, pauseMs: nextPause(world), requests: [1, 1] as const };
+  return { tries, isDue, pauseMs: nextPause(world, answer), requests: [1, 1] as const };
 }
 
 /** The result if no hosted source has granted. `failures` has the last try of each. */
-function withoutSeats({ history, hasTrialBegun }: World, failures: readonly Try[]) {
+function withoutSeats({ history, hasTrialBegun }: World, failures: readonly Try[]): Partial<Plan> & { result: string } {
   const outage = failures.find(({ result }) => result !== 'UNKNOWN_FEATURE');
-  if (history.trial !== 'none' && (hasTrialBegun || outage === undefined))
-    return { result: 'trial Ann', isOutOfReach: false };
-  if (outage !== undefined) return { result: outage.result, isOutOfReach: outage.isOutOfReach };
+  if (history.trial !== 'none' && (hasTrialBegun || outage === undefined)) return { result: 'trial Ann' };
+  if (outage !== undefined)
+    return { result: outage.result, isOutOfReach: outage.isOutOfReach, isPaused: outage.isPaused };
   const hasSource = failures.length > 0 || history.hasDesktopKey;
-  return { result: hasSource ? 'UNKNOWN_FEATURE' : 'SERVERS_NOT_CONFIGURED', isOutOfReach: false };
+  return { result: hasSource ? 'UNKNOWN_FEATURE' : 'SERVERS_NOT_CONFIGURED' };
 }
 
 export function planOf(world: World, call: Call): Plan {
@@ -158,10 +173,12 @@ export function planOf(world: World, call: Call): Plan {
     pauseMs: activation?.pauseMs,
     waitsOut: tries.filter(({ waitsOut }) => waitsOut).length,
     needsAnswer: tries.some(({ needsAnswer }) => needsAnswer),
+    isOutOfReach: false,
+    isPaused: false,
   };
-  if (isLocal) return { ...effort, result: 'file Desk', isOutOfReach: false };
+  if (isLocal) return { ...effort, result: 'file Desk' };
   const granted = tries.find(({ isGranted }) => isGranted);
-  if (granted !== undefined) return { ...effort, result: `server ${granted.result}`, isOutOfReach: false };
+  if (granted !== undefined) return { ...effort, result: `server ${granted.result}` };
   return { ...effort, ...withoutSeats(world, [variable ?? [], activation?.tries.at(-1) ?? []].flat()) };
 }
 

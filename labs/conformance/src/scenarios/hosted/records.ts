@@ -54,7 +54,7 @@ export const recordScenarios: readonly FakeScenario[] = [
       expectFields('the request', Object(hosting.requests[0]?.body), { key: hosting.key, hosted: true });
       expectEqual('the activations', await product.activations(), []);
       await expectError(product.refresh(), 'NOT_ACTIVATED');
-      const nextJob = await laptop.open(hosting);
+      const nextJob = await laptop.open(hosting, { controlWaitMs: 500 });
       await expectFailure(() => nextJob.checkout('compare'), 'ACTIVATION_UNAVAILABLE', 'ACME_LICENSE_KEY');
       expectEqual('the saved files', await laptop.files(/\.(json|attempt)$/), []);
     },
@@ -80,7 +80,7 @@ export const recordScenarios: readonly FakeScenario[] = [
     hosting.serveAt(standBy);
     hosting.served = [address.replace('tls:', 'tcp:'), 'later://127.0.0.1:1', standBy.address];
     const product = await customer.activated(impatient);
-    await expectError(product.checkout('compare'), ['NO_QUORUM', 'NO_SERVER']);
+    await expectError(product.checkout('compare'), 'NO_SERVER');
     await standBy.untilHeard('hello');
     expectEqual('the number of connections to other addresses', connections, 0);
   }),

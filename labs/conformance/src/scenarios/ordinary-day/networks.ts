@@ -16,6 +16,22 @@ function showLoginPage(socket: Socket): void {
 /** What stands between a client and license servers in other people's networks. */
 export const networkScenarios: readonly FakeScenario[] = [
   {
+    name: 'ordinary day: calls outlast a change of networks, even if the server asks for late repeats',
+    isSlow: true,
+    async play(player) {
+      // Hosted servers of 0.7.0 announce this time.
+      const server = await player.fake({ features, welcome: { settings: { repeatAfterMs: 2_500, leaseMs: 60_000 } } });
+      const gate = await player.gate(server.address);
+      const product = await player.open({ addresses: [gate.address], vendorKeys: server.vendorKeys }, usualWait);
+      await product.checkout('compare');
+      gate.roam();
+      await product.checkout('merge');
+      gate.roam();
+      await product.close();
+      await server.untilHeard('goodbye');
+    },
+  },
+  {
     name: "ordinary day: a hotel's page in place of the servers gets the advice to sign in",
     isSlow: true,
     async play(player) {

@@ -1,8 +1,10 @@
 import { dayMs } from '@lic/interfaces';
+import { until } from '@lic/support/waiting';
 import { expectError, expectThat } from '../../runner/expectations.ts';
 import type { Player } from '../../runner/player.ts';
 import type { Product } from '../../runner/product.ts';
 import type { TriadScenario } from '../../runner/scenario.ts';
+import { impatient } from '../hosted/advice.ts';
 import { usualWait } from './defaults.ts';
 
 /** A product on a laptop that can change networks, and a pool of two seats. */
@@ -90,8 +92,9 @@ export const roamingScenarios: readonly TriadScenario[] = [
     features: { solve },
     async play(player, { triad, feature }) {
       const gates = await Promise.all(triad.addresses.map((address) => player.gate(address)));
-      const product = await player.open(triad.behind(gates), usualWait);
-      await product.checkout(feature('solve'));
+      const product = await player.open(triad.behind(gates), impatient);
+      // On a busy machine, an impatient product may need several calls.
+      await until('a seat', () => product.checkout(feature('solve')));
       for (const gate of gates) Object.assign(gate, { isBlocked: true }).roam();
       const { message } = await expectError(product.checkout(feature('solve')), 'NO_SERVER');
       expectThat(!/quorum|two of three/i.test(message), `The message blames the servers: ${message}`);
