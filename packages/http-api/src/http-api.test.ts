@@ -119,6 +119,19 @@ it('streams what changes, and the whole state to a reader who has missed somethi
   expect(eventsIn(slow)).toEqual(['status f0=0 f1=0', 'status f0=3']);
 });
 
+it('streams the passing of license time once a minute, since each event makes a console read its lists', async () => {
+  const { world, server, ask } = setUp();
+  const reportAt = (time: string) => ({ ...reportWith(0), licenseTime: `2026-01-01T${time}.000Z` });
+  server.report = reportAt('08:00:57');
+  const stream = ask('/api/v1/events');
+  await world.run({ forMs: 500 });
+  for (const time of ['08:00:58', '08:00:59', '08:01:00', '08:01:01']) {
+    server.report = reportAt(time);
+    await world.run({ forMs: httpTiming.eventEveryMs });
+  }
+  expect(eventsIn(stream)).toEqual(['status f0=0', 'change ']);
+});
+
 it('gives codes to the notices of a server before 0.1.0', async () => {
   const { server, answer } = setUp();
   server.report = { ...reportWith(), quorum: false };

@@ -9,8 +9,8 @@ import { httpTiming } from './timing.ts';
 interface State {
   /** Counts the changes. */
   readonly number: number;
-  /** The report without pools and grants, and each pool, in JSON. */
-  readonly head: string;
+  /** What counts as a change: the report without pools and grants, and each pool, in JSON. */
+  readonly essence: string;
   readonly pools: ReadonlyMap<string, string>;
   /** The event for a stream that has the previous state, and the event for all other streams. */
   readonly change: Uint8Array;
@@ -79,13 +79,20 @@ export class StatusFeed {
 function stateOf(report: StatusReport, before: State | undefined): State {
   const { grants: _grants, grantsCut: _grantsCut, pools: rows, ...rest } = report;
   // The report of a server before 0.1.0 has only the texts of its notices.
-  const head = JSON.stringify({ ...rest, noticeDetails: noticesOf(report) });
+  const fields = { ...rest, noticeDetails: noticesOf(report) };
+  const head = JSON.stringify(fields);
+  // Each event makes a console read its lists again, so the mere passing of time causes one a minute.
+  const essence = JSON.stringify({ ...fields, licenseTime: minuteOf(report.licenseTime) });
   const pools = new Map(rows.map((pool) => [`${pool.feature} ${pool.version}`, JSON.stringify(pool)]));
   const changed = [...pools].filter(([key, text]) => before?.pools.get(key) !== text);
   const hasSamePools = before?.pools.size === pools.size && changed.every(([key]) => before.pools.has(key));
-  if (hasSamePools && changed.length === 0 && head === before.head) return before;
+  if (hasSamePools && changed.length === 0 && essence === before.essence) return before;
   const withPools = (texts: readonly string[]): string => `${head.slice(0, -1)},"pools":[${texts.join(',')}]}`;
   const whole = eventOf('status', withPools([...pools.values()]));
   const change = hasSamePools ? eventOf('change', withPools(changed.map(([, text]) => text))) : whole;
-  return { number: (before?.number ?? 0) + 1, head, pools, change, whole };
+  return { number: (before?.number ?? 0) + 1, essence, pools, change, whole };
+}
+
+function minuteOf(time: string | null): number | null {
+  return time === null ? null : Math.floor(Date.parse(time) / 60_000);
 }
