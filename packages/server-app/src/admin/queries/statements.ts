@@ -56,8 +56,13 @@ export class Statements {
    * report too little. Returns the license time up to which they are complete.
    */
   async #catchUp(): Promise<number> {
-    const { runtime, ledger } = this.#parts;
+    const { options, runtime, ledger } = this.#parts;
     const { records, nowMs } = await this.#confirm().catch((cause: unknown) => {
+      if (options.host !== undefined)
+        throw new LicError('NOT_READY', "The hosted server can't confirm the usage record. Try again.", {
+          cause,
+          retryable: true,
+        });
       const message = `A statement needs a server in control, of version 0.2.0 or later, that confirms the usage record: ${errorMessage(cause)}`;
       throw new LicError('NO_QUORUM', message, { cause, retryable: true });
     });

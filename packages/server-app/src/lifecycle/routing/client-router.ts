@@ -150,7 +150,12 @@ export class ClientRouter {
     const { id, token, proof } = message;
     const isFull = (token ?? proof) !== undefined;
     if (isFull && (await this.#senderOf(link, message)) === undefined) return;
-    await this.#reports.send(link, id, isFull);
+    try {
+      await this.#reports.send(link, id, isFull);
+    } catch (error) {
+      if (!isLicError(error, 'NOT_READY')) throw error;
+      link.send(errorReply('NOT_READY', error.message, { id }));
+    }
   }
 
   async #runAdmin(link: ClientLink, message: AdminMessage): Promise<void> {

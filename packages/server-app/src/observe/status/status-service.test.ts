@@ -77,6 +77,13 @@ it('is built locally and marked stale if the answer of the leader is unreadable'
   expect(await reports.report(true)).toMatchObject({ stale: true, quorum: false, inControl: null });
 });
 
+it('is refused by a hosted server that can not confirm it, which has no quorum to speak of', async () => {
+  const more = { isHosted: true, status: status('fenced', 'b') };
+  await expect(reportsBeside(null, more).report(true)).rejects.toMatchObject({ code: 'NOT_READY' });
+  await expect(reportsBeside(null, more).reportText(false)).rejects.toMatchObject({ code: 'NOT_READY' });
+  expect(await reportsBeside(null, more).brief()).toMatchObject({ stale: true });
+});
+
 it('is masked and serialized once for all callers', { tags: 'slow' }, async () => {
   let made = 0;
   const world = createVirtualWorld({ seed: 1 });

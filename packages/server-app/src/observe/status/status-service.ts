@@ -1,4 +1,4 @@
-import type { ConsensusTiming, PeerId } from '@lic/interfaces';
+import { type ConsensusTiming, LicError, type PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
 import {
   type ControlChange,
@@ -33,6 +33,8 @@ export interface StatusServiceParts
   readonly roster: Pick<PeerRoster, 'servers' | 'memberOf' | 'voters'>;
   /** Whether everybody sees who holds seats. */
   readonly areNamesPublic?: boolean | undefined;
+  /** Whether a hosting process runs this server. */
+  readonly isHosted?: boolean;
   /** If absent, the servers' addresses are not checked. */
   readonly addresses?: Pick<AddressCheck, 'check'> | undefined;
   /** Since when and why this server is the leader. */
@@ -103,21 +105,28 @@ export class StatusService {
     this.#isLeaderKnown = isKnown;
   }
 
-  /** `isFull`: users and hosts are not masked. Never throws. */
+  /** `isFull`: users and hosts are not masked. Throws only `NOT_READY`, and only on a hosted server. */
   async report(isFull: boolean): Promise<StatusReport> {
-    const report = await this.#reports.next();
+    const report = await this.#forCaller();
     return isFull ? report.full : report.masked;
   }
 
   /** The same report as JSON, which is encoded once for all who share the report. */
   async reportText(isFull: boolean): Promise<string> {
-    const report = await this.#reports.next();
+    const report = await this.#forCaller();
     return isFull ? report.fullText : report.maskedText;
   }
 
   /** A report for its notices. The leader leaves out pools and grants, which take long with many features. */
-  brief(): Promise<StatusReport> {
-    return this.#parts.status.view().state === 'in-control' ? this.#own(false) : this.report(true);
+  async brief(): Promise<StatusReport> {
+    return this.#parts.status.view().state === 'in-control' ? this.#own(false) : (await this.#reports.next()).full;
+  }
+
+  /** Readers take a stale report for a lost quorum, and advise to start the other servers. A hosted server has none. */
+  async #forCaller(): Promise<RenderedReport> {
+    const report = await this.#reports.next();
+    if (this.#parts.isHosted !== true || !report.full.stale) return report;
+    throw new LicError('NOT_READY', 'The server of your hosted seats is interrupted. Try again.', { retryable: true });
   }
 
   async #report(): Promise<StatusReport> {
