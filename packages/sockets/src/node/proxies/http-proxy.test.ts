@@ -23,6 +23,10 @@ it('names the server and the credentials, and keeps the bytes that follow the an
   );
 });
 
+it.each(['\n\n', '\r\n\n', '\n\r\n', '\nVia: fake\n\n'])('accepts an answer that ends with %j', async (end) => {
+  expect(await text(await dialThrough((proxy) => proxy.end(`HTTP/1.1 200 OK${end}\nhello`)))).toBe('\nhello');
+});
+
 it.each([
   ['HTTP/1.1 502 \x1b[2J\r\n\r\n', /^the proxy http:\/\/127.0.0.1:\d+ answered with status 502$/],
   ['HTTP/1.1 200 OK\r\n', /closed the connection without an answer/],
