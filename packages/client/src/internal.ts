@@ -1,8 +1,14 @@
 // Code for Node that only the `lic` command uses. It may change in any version.
 
-export { keyVariable } from './node/activation/hosted-key.ts';
-export { type HostedChoice, listHostedActivations, presentRecord } from './node/activation/hosted-lookup.ts';
+export { keyVariable, pauseOf } from './node/activation/hosted-key.ts';
+export {
+  type HostedChoice,
+  listHostedActivations,
+  presentRecord,
+  type RecordLookup,
+} from './node/activation/hosted-lookup.ts';
 export { type HostedRecord, parseHostedRecord } from './node/activation/hosted-record.ts';
 export { postToVendor } from './node/activation/post-to-vendor.ts';
 export { checkedVendorUrl } from './node/activation/vendor-request.ts';
 export { HostedWays } from './node/sources/hosted-ways.ts';
+export { redirects } from './redirects.ts';

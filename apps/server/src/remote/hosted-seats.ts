@@ -8,10 +8,11 @@ import {
   presentRecord,
 } from '@lic/client/internal';
 import type { VendorProxy } from '@lic/client/node';
+import type { LicError } from '@lic/interfaces';
 import { readVendorKey } from '../keys/key-files.ts';
-import { printError } from '../output/print.ts';
+import { plain, printError } from '../output/print.ts';
 import { usageError } from '../system/usage-error.ts';
-import { refreshableAccess } from './follow-access.ts';
+import { FollowedRoute } from './followed-route.ts';
 import { type HostedProfile, listProfiles, presentRecordOf } from './hosted-profiles.ts';
 import { vendorAt } from './vendor-at.ts';
 
@@ -44,6 +45,8 @@ export interface HostedSeats {
   route(): Promise<Route>;
   /** Asks the vendor's service again, for a command that runs for long. A failure leaves the route as it is. */
   refreshRoute(): Promise<void>;
+  /** Why the seats are not served, if the service has last said that they are being moved. */
+  readonly pause: () => LicError | undefined;
 }
 
 type Route = Pick<ClientOptions, 'servers' | 'access'>;
@@ -68,20 +71,24 @@ export async function findHostedSeats(
   const { profile } = first;
   if (profile !== undefined && others.length > 0) throw ambiguous(found);
   const ways = new HostedWays(proxy);
+  let pause: LicError | undefined;
+  const onPause = (error: LicError | undefined): void => {
+    pause = error;
+  };
   const fetchRecord = (waitMs?: number) =>
-    profile === undefined ? presentRecord(first, proxy, waitMs) : presentRecordOf(profile, proxy, waitMs);
+    profile === undefined
+      ? presentRecord(first, proxy, { waitMs, onPause })
+      : presentRecordOf(profile, proxy, { waitMs, onPause });
   const fetchRoute = async (waitMs?: number): Promise<Route> => {
     if (others.length > 0) throw ambiguous(found);
-    const { addresses, access } = await fetchRecord(waitMs);
-    const fetchAccess = async () => (await fetchRecord(refreshWaitMs)).access;
-    return { servers: addresses, access: access && refreshableAccess(access, fetchAccess) };
+    return new FollowedRoute(await fetchRecord(waitMs), ways, () => fetchRecord(refreshWaitMs)).present;
   };
   const firstRoute = async (): Promise<Route> => {
     const fetched = await fetchRoute();
     // Each command reports unreachable servers in its own way, so the advice follows whatever it has printed.
     process.once('exit', (code) => {
-      const advice = code === 0 ? undefined : ways.advice();
-      if (advice !== undefined) printError(advice);
+      const advice = pause?.message ?? ways.advice();
+      if (code !== 0 && advice !== undefined) printError(plain(advice));
     });
     return fetched;
   };
@@ -100,6 +107,7 @@ export async function findHostedSeats(
     async refreshRoute() {
       route = Promise.resolve(await fetchRoute(refreshWaitMs));
     },
+    pause: () => pause,
   };
 }
 
@@ -137,7 +145,8 @@ async function choicesNamed(
   }
   const url = checkedVendorUrl(named);
   const atService = activated.filter((one) => one.url === url);
-  const { vendor, vendorKeys } = atService[0] ?? (await vendorAt(url, proxy));
+  // Without an activation, this is a job with the key in its variable, which waits for a service that restarts.
+  const { vendor, vendorKeys } = atService[0] ?? (await vendorAt(url, proxy, { afterRefusedConnection: true }));
   const variable = keyVariable(vendor);
   if (process.env[variable]?.trim()) return [{ url, vendor, vendorKeys, licenseId: undefined }];
   if (atService.length > 0) return atService;

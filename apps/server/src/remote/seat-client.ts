@@ -3,7 +3,7 @@ import { createClient, type NodeClientOptions } from '@lic/client/node';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readAnyText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
-import { followAccess } from './follow-access.ts';
+import { followRoute } from './followed-route.ts';
 import {
   accessAs,
   type ConnectOptions,
@@ -78,5 +78,5 @@ async function readTrial({ trial }: SeatClientOptions, hasOtherSource: boolean):
 
 export async function seatClient(options: SeatClientOptions): Promise<ProductClient> {
   const toServers = await seatClientOptions(options);
-  return followAccess(createClient(toServers), toServers);
+  return followRoute(createClient(toServers), toServers);
 }

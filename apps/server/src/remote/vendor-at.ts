@@ -9,7 +9,11 @@ const vendorSchema = z.object({ vendor: z.string(), vendorKeys: z.array(z.string
  * Asks a service for its vendor's name and public keys. The command may believe it, because each product verifies
  * licenses with its own keys.
  */
-export async function vendorAt(url: string, proxy: VendorProxy | undefined, repeats: { readonly afterRefusedConnection?: boolean } = {}): Promise<z.infer<typeof vendorSchema>> {
+export async function vendorAt(
+  url: string,
+  proxy: VendorProxy | undefined,
+  repeats: { readonly afterRefusedConnection?: boolean } = {},
+): Promise<z.infer<typeof vendorSchema>> {
   const answer = await postToVendor({ url, path: '/v1/vendor', body: {}, proxy, repeats });
   try {
     return vendorSchema.parse(JSON.parse(answer));

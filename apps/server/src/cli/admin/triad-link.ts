@@ -13,8 +13,13 @@ const idleMs = 5_000;
 /** The least time between two questions to the vendor's service. */
 const relocatePauseMs = 10_000;
 
-/** Finds out where hosted seats are served now. */
-type Relocate = () => Promise<{ readonly servers: readonly KnownServer[]; readonly access: Access }>;
+/** What the vendor's service says about hosted seats. */
+interface HostedSeats {
+  /** Finds out where they are served now. */
+  relocate(): Promise<{ readonly servers: readonly KnownServer[]; readonly access: Access }>;
+  /** Why they are not served, while they are being moved. */
+  pause(): LicError | undefined;
+}
 
 type Ask<Result> = (connection: ServerConnection, token: string | undefined) => Promise<Result>;
 
@@ -29,13 +34,13 @@ export class TriadLink implements Disposable {
   /** A connection carries one request at a time, since signed requests must not overtake each other. */
   readonly #idle = new Map<KnownServer, ServerConnection>();
   #idleTimer: Timer | undefined;
-  readonly #relocate: Relocate | undefined;
+  readonly #hosted: HostedSeats | undefined;
   #relocateAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(servers: readonly KnownServer[], access: Access, relocate?: Relocate) {
+  constructor(servers: readonly KnownServer[], access: Access, hosted?: HostedSeats) {
     this.#servers = servers;
     this.#access = access;
-    this.#relocate = relocate;
+    this.#hosted = hosted;
   }
 
   async status(): Promise<StatusReport> {
@@ -79,16 +84,19 @@ export class TriadLink implements Disposable {
         errors.push(error);
       }
     }
-    if (mayRelocate && !errors.some(isAnswerOfServer) && (await this.#hasRelocated()))
-      return this.#read(timeoutMs, ask, false);
+    if (!errors.some(isAnswerOfServer)) {
+      if (mayRelocate && (await this.#hasRelocated())) return this.#read(timeoutMs, ask, false);
+      const pause = this.#hosted?.pause();
+      if (pause !== undefined) throw forHttp(pause);
+    }
     // A refusal is more helpful than a failed connection.
     throw forHttp(unwrapped(errors.find((error) => isLicError(error, 'REFUSED')) ?? errors[0]));
   }
 
   async #hasRelocated(): Promise<boolean> {
-    if (this.#relocate === undefined || runtime.monotonic() < this.#relocateAtMs) return false;
+    if (this.#hosted === undefined || runtime.monotonic() < this.#relocateAtMs) return false;
     this.#relocateAtMs = runtime.monotonic() + relocatePauseMs;
-    const { servers, access } = await this.#relocate();
+    const { servers, access } = await this.#hosted.relocate();
     this.#closeIdle();
     this.#servers = servers;
     this.#access = access;

@@ -20,7 +20,11 @@ export async function openConsole(options: ConsoleOptions): Promise<number> {
   const locate = async () => ({ servers: await resolveServers(options), access: await resolveAccess(options) });
   const hosted = await hostedSeatsOf(options);
   const { servers, access } = await locate();
-  using triad = new TriadLink(servers, access, hosted && (() => hosted.refreshRoute().then(locate)));
+  using triad = new TriadLink(
+    servers,
+    access,
+    hosted && { relocate: () => hosted.refreshRoute().then(locate), pause: hosted.pause },
+  );
   await using local = await serveLocally(
     httpApi({ version: productVersion, assets: consoleFiles }),
     triad,

@@ -13,7 +13,7 @@ import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
 import { withPriority } from '../../output/journal.ts';
 import { print, printError, printInBackground, printTable, style } from '../../output/print.ts';
-import { followAccess } from '../../remote/follow-access.ts';
+import { followRoute } from '../../remote/followed-route.ts';
 import { seatClientOptions, type VendorOption } from '../../remote/seat-client.ts';
 import type { ConnectOptions } from '../../remote/server-list.ts';
 import { untilInterrupted } from '../../system/interrupted.ts';
@@ -66,7 +66,7 @@ async function start(
     runtime,
     keepMs: options.keep * 1_000,
     clientFor: (purpose) =>
-      followAccess(createClient({ ...toServers, identity: { ...toServers.identity, ...purpose } }), toServers),
+      followRoute(createClient({ ...toServers, identity: { ...toServers.identity, ...purpose } }), toServers),
   });
   return { seatAgent, server: await listenForJobs(seatAgent, path) };
 }

@@ -88,7 +88,7 @@ function untilEnded(seats: HeldSeats, options: CheckoutCliOptions): Promise<numb
 function eventText(event: SeatEvent): string {
   switch (event.event) {
     case 'reconnecting':
-      return 'the connection was lost; looking for the server in control (the seats are still held)';
+      return 'the connection was lost; looking for a server (the seats are still held)';
     case 'resumed':
       return 'resumed: the same seats, on a new connection';
     case 'moving':

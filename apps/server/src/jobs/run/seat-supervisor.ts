@@ -62,7 +62,7 @@ export class SeatSupervisor {
   #onEvent(event: SeatEvent, grant: GrantFacts): void {
     switch (event.event) {
       case 'reconnecting':
-        this.#parts.note('looking for the server in control; the seat is still held');
+        this.#parts.note('looking for a server; the seat is still held');
         break;
       case 'moving':
         this.#parts.note(`moving to another server: ${event.reason}`);

@@ -1,6 +1,6 @@
 import { type ClientOptions, createClient } from '@lic/client';
 import { runtime } from '@lic/runtime';
-import { followAccess } from '../../remote/follow-access.ts';
+import { followRoute } from '../../remote/followed-route.ts';
 import { heldOrRefused, requestsOf } from './client-seats.ts';
 import type { SeatSource } from './seat-source.ts';
 
@@ -20,7 +20,7 @@ export interface BookingOptions {
 
 /** A source that books seats under a key instead of checking them out. Disposing of it releases them. */
 export function bookingSource(options: ClientOptions, { key, takeOver = false, terms }: BookingOptions): SeatSource {
-  const client = followAccess(createClient(options), options);
+  const client = followRoute(createClient(options), options);
   let isFirst = true;
   return {
     async take(wanted, { signal, onQueued }) {

@@ -42,7 +42,9 @@ export function callVendor<Call extends ServerCall>(
 ): Promise<ServerAnswer<Call>> {
   // A service up to 0.5.0 lacks that path.
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', ...(call === 'replace' ? ['NOT_FOUND'] : [])];
-  return post(route, { path: serverCalls[call].path, body, codes }, (text) => answerIn(call, text));
+  // Every call may be repeated, but pulls have pauses of their own.
+  const repeats = call === 'pull' ? undefined : {};
+  return post(route, { path: serverCalls[call].path, body, codes, repeats }, (text) => answerIn(call, text));
 }
 
 /** As {@link callVendor}, for a move out of hosted seats. A service without moves answers `NOT_FOUND`. */
@@ -53,12 +55,16 @@ export function callForMove<Call extends MoveCall>(
 ): Promise<MoveAnswer<Call>> {
   const { path, answer } = moveCalls[call];
   const codes = ['REQUEST_INVALID', 'REGISTRATION_REPLACED', 'NOT_FOUND', 'FORBIDDEN', 'MOVE_SIGNED'];
-  return post(route, { path, body, codes }, (text) => parsed(answer, text) as MoveAnswer<Call> | undefined);
+  return post(
+    route,
+    { path, body, codes, repeats: {} },
+    (text) => parsed(answer, text) as MoveAnswer<Call> | undefined,
+  );
 }
 
 async function post<Answer>(
   { url, proxy, isSiteProxy, onProxy }: VendorRoute,
-  request: { readonly path: string; readonly body: object; readonly codes: readonly string[] },
+  request: Pick<Parameters<typeof postToVendor>[0], 'path' | 'body' | 'codes' | 'repeats'>,
   read: (text: string) => Answer | undefined,
 ): Promise<Answer> {
   const way = isSiteProxy === true ? { siteProxy: proxy } : { proxy: httpProxy(proxy) };

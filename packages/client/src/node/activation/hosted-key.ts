@@ -122,7 +122,7 @@ export function refusalOf({ name }: HostedKey, { error }: Verdict): LicError | u
 }
 
 /** The error for seats that are being moved, which is an outage. Undefined for any other verdict. */
-export function pauseOf({ name }: HostedKey, { error }: Verdict): LicError | undefined {
+export function pauseOf({ name }: Pick<HostedKey, 'name'>, { error }: Verdict): LicError | undefined {
   if (error === undefined || !isMoving(error)) return undefined;
   return new ClientError('NO_SERVER', `The hosted seats of ${name} are paused. ${error.message}`);
 }

@@ -3,7 +3,7 @@ import { LicError, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { licenseDirectories } from '../setting-locations.ts';
 import { thisMachine } from '../this-machine.ts';
-import { hostedTiming, missingRecord, refusalOf, type Verdict } from './hosted-key.ts';
+import { hostedTiming, missingRecord, pauseOf, refusalOf, type Verdict } from './hosted-key.ts';
 import type { HostedRecord } from './hosted-record.ts';
 import { type HostedService, readHostedRecords } from './hosted-store.ts';
 import { namesIn } from './record-store.ts';
@@ -37,14 +37,22 @@ async function vendorsHere(): Promise<readonly string[]> {
   return [...new Set(names)].sort();
 }
 
+/** Options of {@link presentRecord}. */
+export interface RecordLookup {
+  /** How long an activation waits for the service, ms. */
+  readonly waitMs?: number | undefined;
+  /** Gets the error that explains an outage while the seats are being moved, and undefined otherwise. */
+  readonly onPause?: (error: LicError | undefined) => void;
+}
+
 /**
- * Returns the present addresses and access of hosted seats. An activation waits for the service at most `waitMs`.
+ * Returns the present addresses and access of hosted seats.
  * Rejects with the service's final refusal, and with any failure for the key in the variable.
  */
 export async function presentRecord(
   choice: HostedChoice,
   proxy: VendorProxy | undefined,
-  waitMs: number = hostedTiming.waitMs,
+  { waitMs = hostedTiming.waitMs, onPause }: RecordLookup = {},
 ): Promise<HostedRecord> {
   const { url, vendor, vendorKeys, licenseId } = choice;
   const product = { vendor, vendorKey: vendorKeys, revoked: {}, localLicenses: true, url, proxy };
@@ -59,6 +67,7 @@ export async function presentRecord(
       verdict = result;
     });
     await waitAtMost(runtime, flight, key.record === undefined ? hostedTiming.firstWaitMs : waitMs);
+    onPause?.(pauseOf(key, verdict));
     if (key.record === undefined) throw missingRecord(key, verdict);
     const refusal = refusalOf(key, verdict);
     if (refusal !== undefined) throw refusal;

@@ -12,6 +12,7 @@ import type { CheckoutOptions, ClientOptions } from '../../options/options.ts';
 import { checkedRevoked } from '../../options/revoked.ts';
 import { chooseTransports } from '../../options/transport-choice.ts';
 import { checkedKeys, checkedTrust } from '../../options/vendor-keys.ts';
+import { redirects } from '../../redirects.ts';
 import { RetakenGrants } from '../../retaken-grants.ts';
 import type { ActivationCalls } from '../activation/activation.ts';
 import type { VendorProxy } from '../activation/vendor-request.ts';
@@ -70,6 +71,7 @@ export function createClient(options: NodeClientOptions): ActivatingClient {
 class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
   readonly #logger: Logger;
   readonly #parts: SourceListParts;
+  readonly #hasOwnAccess: boolean;
   readonly #retaken: RetakenGrants | undefined;
   readonly #sources: Promise<ProductClient | AllSources>;
   #closed: Promise<void> | undefined;
@@ -79,6 +81,7 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
     const logger = withDiagnosticLog(checkedLogger(common.logger), runtime);
     super(logger, clientEventNames);
     this.#logger = logger;
+    this.#hasOwnAccess = common.access !== undefined;
     if (common.retake)
       this.#retaken = new RetakenGrants({
         runtime,
@@ -220,6 +223,8 @@ class SourcesClient extends Emitter<ClientEvents> implements ActivatingClient {
 
   #connect(options: ClientOptions): ProductClient {
     const client = createServerClient(options);
+    // A caller that passes an access has named the addresses of a hosted record itself, and may have to change them.
+    if (this.#hasOwnAccess) redirects.set(this, redirects.get(client)!);
     for (const type of ['connected', 'disconnected', 'moving', 'serverRefused'] as const)
       client.on(type, (event) => {
         this.#logger.debug(type, { ...event });
