@@ -53,7 +53,7 @@ it("a product sends its key only to a certificate that the system's or Node's st
   for (const { server } of [right, wrong]) server.on('request', heard);
   const at = ({ port }: typeof right) => ({ activation: `https://127.0.0.1:${port}`, key: desk.key });
   expect(await run(at(right), { NODE_TLS_REJECT_UNAUTHORIZED: '0' })).toMatch(
-    /^ACTIVATION_UNAVAILABLE.*self-signed(?!.*Node)/,
+    /^ACTIVATION_UNAVAILABLE.*self-signed(?!.*Node).*sign in with a browser/,
   );
   expect(await run(at(wrong), { SSL_CERT_FILE: wrong.authority })).toMatch(/^ACTIVATION_UNAVAILABLE.*does not match/);
   expect(heard).not.toHaveBeenCalled();

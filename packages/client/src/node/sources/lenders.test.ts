@@ -23,7 +23,8 @@ async function borrowed() {
   await lender.run(connect(lender).borrow('compare', { store, for: hourMs }));
   const sourcesOf = (...triads: readonly ServedTriad[]) => {
     const settings = triads.map(({ addresses }) => ({ addresses, paths: [] }));
-    return new SourceOrder({ ...common, revoked: {}, logger: silentLogger, settings, directories: [], connect });
+    const noFiles = { directories: [], trial: undefined, localLicenses: false, licenseStore: undefined };
+    return new SourceOrder({ ...common, ...noFiles, revoked: {}, logger: silentLogger, settings, connect });
   };
   const takeDown = (triad: ServedTriad): void => {
     triad.refuse = () => ({ t: 'error', code: 'BUSY', message: 'Down.', retryable: true });
