@@ -319,7 +319,8 @@ public final class LicenseClient implements AutoCloseable {
 
   /**
    * Gives all seats back, fails pending calls, and ends the client's threads. Borrows stay in their
-   * files. Waits about 2 s at most. Idempotent; never throws.
+   * files. Waits about 2 s at most, or 5 s if a silent connection has to be replaced. Idempotent;
+   * never throws.
    */
   @Override
   public void close() {

@@ -74,6 +74,7 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
         new ClientLogic(
             Address.parseList(String.join(",", setup.textsIfAny("servers")), "the scenario"),
             new Identity(opening, setup.text("booking")),
+            Call.TIMEOUT_MS_DEFAULT,
             new Dialer(network, new Trust(vendor), clocks, new Zeros(), Log.NONE),
             clocks,
             random);

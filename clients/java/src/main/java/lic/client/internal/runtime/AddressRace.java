@@ -17,8 +17,6 @@ import java.util.concurrent.TimeUnit;
  * 8305). Attempts have threads, since an interrupt would close the socket of a channel.
  */
 final class AddressRace {
-  private static final int CONNECT_MS_MAX = 5000;
-
   /** The next address is tried after so long without an answer. */
   private static final long NEXT_ADDRESS_MS = 100;
 
@@ -26,11 +24,14 @@ final class AddressRace {
   private record Outcome(Socket socket, IOException failure) {}
 
   private final Threads threads;
+  private final int connectMsMax;
   private final List<Socket> attempts = new ArrayList<>();
   private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
   private boolean isOver;
 
-  AddressRace(Threads threads) {
+  /** Each attempt gets {@code connectMsMax}, where 0 is no limit. */
+  AddressRace(Threads threads, int connectMsMax) {
+    this.connectMsMax = connectMsMax;
     this.threads = threads;
   }
 
@@ -93,7 +94,7 @@ final class AddressRace {
   private void attempt(Socket socket, InetSocketAddress target) {
     try {
       socket.setTcpNoDelay(true);
-      socket.connect(target, CONNECT_MS_MAX);
+      socket.connect(target, connectMsMax);
       outcomes.add(new Outcome(socket, null));
     } catch (Throwable cause) {
       var failure = cause instanceof IOException known ? known : new IOException(cause);

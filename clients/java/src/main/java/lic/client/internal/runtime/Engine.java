@@ -28,7 +28,7 @@ import lic.client.internal.time.Clocks;
  * it.
  */
 public final class Engine implements GrantedSeat.Owner {
-  /** How long a checkin and a goodbye are waited for. */
+  /** How long a checkin and a goodbye are waited for, unless the goodbye needs a new link. */
   public static final long RELEASE_WAIT_MS = 2000;
 
   private final BlockingQueue<Runnable> mailbox = new LinkedBlockingQueue<>();
@@ -58,13 +58,29 @@ public final class Engine implements GrantedSeat.Owner {
     return new Engine(
         threads,
         events -> {
-          var tls = new TlsNetwork(options.proxy(), new Names(), events, threads);
-          Connection.Network network = ways == null ? tls : ways.over(tls);
+          Connection.Network network = networkOf(ways, options, events, threads);
           var dialer =
               new Dialer(
                   network, new Trust(options.vendor()), Clocks.SYSTEM, random, options.log());
-          return new ClientLogic(addresses, options.identity(), dialer, Clocks.SYSTEM, random);
+          return new ClientLogic(
+              addresses,
+              options.identity(),
+              options.controlWaitMs(),
+              dialer,
+              Clocks.SYSTEM,
+              random);
         });
+  }
+
+  /** Takes the session with its calls and seats to other addresses. */
+  public void moveTo(List<Address> addresses, HostedWays ways, Options options) {
+    post(() -> logic.moveTo(addresses, networkOf(ways, options, this::post, threads)));
+  }
+
+  private static Connection.Network networkOf(
+      HostedWays ways, Options options, Executor events, Threads threads) {
+    var tls = new TlsNetwork(options.proxy(), new Names(), events, threads);
+    return ways == null ? tls : ways.over(tls);
   }
 
   /** Whether an error has ended the engine with all its seats. */
@@ -128,16 +144,6 @@ public final class Engine implements GrantedSeat.Owner {
   /** Makes {@link #ask} throw this error, if it still waits for the call. */
   public void fail(Call call, LicenseException error) {
     post(() -> logic.fail(call, error));
-  }
-
-  /** Like {@link #fail}, unless a server may have got the call. */
-  public void failUnlessSent(Call call, LicenseException error) {
-    post(
-        () -> {
-          if (!call.wasSent()) {
-            logic.fail(call, error);
-          }
-        });
   }
 
   /** The seat of a grant that a checkout has obtained. */

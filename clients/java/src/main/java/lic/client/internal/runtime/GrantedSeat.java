@@ -6,6 +6,7 @@ import lic.client.internal.license.Claim;
 import lic.client.internal.license.Verdict;
 import lic.client.internal.session.Holding;
 import lic.client.internal.time.Clocks;
+import lic.client.internal.time.Moment;
 
 /** Seats that a server has granted. */
 public final class GrantedSeat extends LicensedSeat {
@@ -22,12 +23,16 @@ public final class GrantedSeat extends LicensedSeat {
   private final Owner owner;
   private final Clocks clocks;
 
+  /** When a reading of the state has last woken the logic. */
+  private volatile Moment woken;
+
   /** The product's view of this grant. */
   public GrantedSeat(Holding holding, Owner owner, Clocks clocks, Threads threads) {
     super(threads);
     this.holding = holding;
     this.owner = owner;
     this.clocks = clocks;
+    woken = clocks.now();
   }
 
   @Override
@@ -42,10 +47,12 @@ public final class GrantedSeat extends LicensedSeat {
 
   @Override
   public State state() {
-    State state = holding.state(clocks.now());
+    Moment now = clocks.now();
+    State state = holding.state(now);
     // After a sleep of the machine, the logic would notice only at its next heartbeat.
-    if (state == State.LOST && holding.reported() == State.HOLDING) {
-      holding.seenLost(clocks.now());
+    if (state == State.LOST && (holding.reported() == State.HOLDING || now.isSkewedFrom(woken))) {
+      woken = now;
+      holding.seenLost(now);
       owner.wake();
     }
     return state;

@@ -32,6 +32,7 @@ final class HostedConnection implements Connection {
   private Way winner;
   private boolean isAccepted;
   private boolean hasMessage;
+  private boolean isForeign;
 
   private HostedConnection(
       Address address, Listener listener, TlsNetwork network, HostedWays ways) {
@@ -130,6 +131,14 @@ final class HostedConnection implements Connection {
     }
   }
 
+  private void report(String failure) {
+    if (isForeign) {
+      listener.foreign(failure);
+    } else {
+      listener.failed(failure);
+    }
+  }
+
   private void endRace() {
     decided.countDown();
     dialling.forEach(way -> way.connection.abort());
@@ -186,10 +195,16 @@ final class HostedConnection implements Connection {
     }
 
     @Override
+    public void foreign(String why) {
+      isForeign = true;
+      failed(why);
+    }
+
+    @Override
     public void failed(String why) {
       if (this == winner) {
         ways.note(address, hasMessage ? Outcome.REACHED : Outcome.SILENT);
-        listener.failed(why);
+        report(why);
         return;
       }
       connection.abort();
@@ -198,7 +213,7 @@ final class HostedConnection implements Connection {
       dialNext();
       if (dialling.isEmpty()) {
         ways.note(address, isAccepted ? Outcome.REACHED : Outcome.UNREACHED);
-        listener.failed(causes.toString());
+        report(causes.toString());
       }
     }
   }

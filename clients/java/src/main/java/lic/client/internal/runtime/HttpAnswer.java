@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An answer in HTTP/1.1 (RFC 9112). A missing {@code location} is empty. */
-record HttpAnswer(int status, String location, String text) {
+/** An answer in HTTP/1.1 (RFC 9112). A missing field is empty. */
+record HttpAnswer(int status, String location, String retryAfter, String text) {
   private static final int HEAD_BYTES_MAX = 65_536;
   private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})\\b");
 
@@ -24,7 +24,7 @@ record HttpAnswer(int status, String location, String text) {
     if (field(head, "Transfer-Encoding").equalsIgnoreCase("chunked")) {
       for (long size = chunkSize(input); size > 0; size = chunkSize(input)) {
         copy(input, size, body);
-        readThrough("\n", input);
+        readLine(input, HEAD_BYTES_MAX);
       }
     } else if (length.isEmpty()) {
       copy(input, -1, body);
@@ -32,12 +32,24 @@ record HttpAnswer(int status, String location, String text) {
       copy(input, sizeOf(length, 10), body);
     }
     return new HttpAnswer(
-        statusOf(head), field(head, "Location"), body.toString(StandardCharsets.UTF_8));
+        statusOf(head),
+        field(head, "Location"),
+        field(head, "Retry-After"),
+        body.toString(StandardCharsets.UTF_8));
   }
 
-  /** Reads single bytes, since whatever follows a proxy's head belongs to TLS. */
+  /**
+   * Reads single bytes, since whatever follows a proxy's head belongs to TLS. A line may end with a
+   * bare line feed.
+   */
   static String readHead(InputStream input) throws IOException {
-    return readThrough("\r\n\r\n", input);
+    var head = new StringBuilder();
+    String line;
+    do {
+      line = readLine(input, HEAD_BYTES_MAX - head.length());
+      head.append(line);
+    } while (!line.equals("\n") && !line.equals("\r\n"));
+    return head.toString();
   }
 
   static int statusOf(String head) throws IOException {
@@ -48,13 +60,18 @@ record HttpAnswer(int status, String location, String text) {
     return Integer.parseInt(status.group(1));
   }
 
+  /** The pause that {@code Retry-After} asks for in whole seconds, or 0. */
+  double retryAfterMs() {
+    return retryAfter.matches("\\d+") ? 1000 * Double.parseDouble(retryAfter) : 0;
+  }
+
   private static String field(String head, String name) {
     Matcher field = Pattern.compile("(?i)\n" + name + ":([^\n]*)").matcher(head);
     return field.find() ? field.group(1).strip() : "";
   }
 
   private static long chunkSize(InputStream input) throws IOException {
-    return sizeOf(readThrough("\n", input).split(";", 2)[0].strip(), 16);
+    return sizeOf(readLine(input, HEAD_BYTES_MAX).split(";", 2)[0].strip(), 16);
   }
 
   private static long sizeOf(String digits, int radix) throws IOException {
@@ -78,13 +95,13 @@ record HttpAnswer(int status, String location, String text) {
     body.write(bytes);
   }
 
-  private static String readThrough(String end, InputStream input) throws IOException {
+  private static String readLine(InputStream input, int bytesMax) throws IOException {
     var text = new StringBuilder();
-    while (text.indexOf(end, text.length() - end.length()) < 0) {
+    while (text.isEmpty() || text.charAt(text.length() - 1) != '\n') {
       int next = input.read();
       if (next < 0) {
         throw new EOFException();
-      } else if (text.length() == HEAD_BYTES_MAX) {
+      } else if (text.length() == bytesMax) {
         throw new IOException("the answer is too long");
       }
       text.append((char) next);

@@ -2,11 +2,11 @@ package lic.client.internal.runtime;
 
 import java.io.BufferedInputStream;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.Proxy;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,11 +28,17 @@ final class HttpPost {
   private final Address service;
   private final HttpProxy proxy;
   private final byte[] request;
-  private final Socket socket = new Socket(Proxy.NO_PROXY);
   private final Threads threads = new Threads();
+  private final AddressRace race = new AddressRace(threads, 0);
   private final CompletableFuture<Void> connected = new CompletableFuture<>();
   private final CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
   private boolean hasConnected;
+  private Breakdown breakdown = Breakdown.OTHER;
+
+  /** Null until an address has accepted the connection. */
+  private volatile Socket socket;
+
+  private volatile boolean isOver;
 
   /** {@code proxy} is null for a direct connection, and {@code request} has the head and body. */
   HttpPost(Address service, HttpProxy proxy, String request) {
@@ -44,7 +50,7 @@ final class HttpPost {
   /** Blocks, and closes the connection in any case. Both limits count from now. */
   HttpAnswer send(long connectMsMax, long answerMsMax) throws IOException {
     long sinceNanos = System.nanoTime();
-    try (socket) {
+    try {
       if (Thread.interrupted()) {
         throw Engine.cancelled();
       }
@@ -58,8 +64,12 @@ final class HttpPost {
       long seconds = Math.round((hasConnected ? answerMsMax : connectMsMax) / 1000.0);
       throw new IOException("it did not answer within " + seconds + " s", cause);
     } catch (ExecutionException failure) {
+      breakdown = Breakdown.of(failure.getCause(), socket != null);
       throw new IOException(failure.getCause().toString(), failure);
     } finally {
+      isOver = true;
+      race.end();
+      closeSocket();
       threads.join(JOIN_MAX);
     }
   }
@@ -67,6 +77,11 @@ final class HttpPost {
   /** Whether {@link #send} has got as far as the service, and has verified its certificate. */
   boolean hasConnected() {
     return hasConnected;
+  }
+
+  /** How {@link #send} has failed. */
+  Breakdown breakdown() {
+    return breakdown;
   }
 
   /** Makes {@link #send} throw a {@code CancellationException}. Any thread may call it. */
@@ -82,7 +97,10 @@ final class HttpPost {
   private void run() {
     try {
       Address next = proxy == null ? service : proxy.address;
-      socket.connect(new InetSocketAddress(next.host(), next.port()));
+      socket = race.connect(List.of(InetAddress.getAllByName(next.host())), next.port());
+      if (isOver) {
+        closeSocket();
+      }
       if (proxy != null) {
         proxy.tunnel(socket, service, 0);
       }
@@ -93,6 +111,16 @@ final class HttpPost {
     } catch (Throwable cause) {
       connected.completeExceptionally(cause);
       answer.completeExceptionally(cause);
+    }
+  }
+
+  private void closeSocket() {
+    try {
+      if (socket != null) {
+        socket.close();
+      }
+    } catch (IOException alreadyClosed) {
+      return;
     }
   }
 

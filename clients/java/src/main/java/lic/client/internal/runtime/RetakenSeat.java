@@ -25,7 +25,7 @@ public final class RetakenSeat extends LicensedSeat {
   }
 
   /** The pause after a checkout that has failed. */
-  public static final long RETRY_MS = 15_000;
+  public static final long RETRY_MS = 10_000;
 
   /** The ends that nobody has decided on. */
   private static final Set<String> ACCIDENTS =

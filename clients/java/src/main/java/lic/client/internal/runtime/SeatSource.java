@@ -24,7 +24,7 @@ public interface SeatSource {
 
   /**
    * Begins to give all seats back, so that all sources do that at once. Returns the waits for it,
-   * which end within 2 s from now. Idempotent; never throws.
+   * which end within 2 s from now, or 5 s after a silent connection. Idempotent; never throws.
    */
   default List<Runnable> beginClose() {
     return List.of();

@@ -36,6 +36,7 @@ import lic.client.internal.wire.Frame;
  * the logic.
  */
 final class TlsConnection implements Connection {
+  private static final int CONNECT_MS_MAX = 5000;
   private static final int TUNNEL_MS_MAX = 10_000;
 
   /** The reader waits while so many messages are on their way to the logic. */
@@ -72,7 +73,7 @@ final class TlsConnection implements Connection {
     names = network.names();
     logic = network.logic();
     threads = network.threads();
-    race = new AddressRace(threads);
+    race = new AddressRace(threads, CONNECT_MS_MAX);
   }
 
   /**
@@ -162,7 +163,11 @@ final class TlsConnection implements Connection {
     try {
       String why =
           describe(cause) + (proxy == null ? "" : " (through the proxy " + proxy.address + ")");
-      tell(() -> listener.failed(why));
+      if (Breakdown.of(cause, socket != null) == Breakdown.FOREIGN) {
+        tell(() -> listener.foreign(why));
+      } else {
+        tell(() -> listener.failed(why));
+      }
     } catch (OutOfMemoryError noticedAsSilence) {
       return;
     }

@@ -8,14 +8,19 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Unavailable;
 import lic.client.internal.site.Site;
 
 /** Posts requests to the vendor's service (docs/reference/activation.md). Any thread may post. */
@@ -40,6 +45,23 @@ public final class VendorService {
           "NEEDS_CLERK",
           "NO_COMMON_VENDOR_KEY");
 
+  private static final Set<Integer> TEMPORARY_STATUSES = Set.of(429, 502, 503, 504);
+
+  /** A request that has brought no decision of the service. */
+  private static final class Setback extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private final LicenseException error;
+    private final Breakdown breakdown;
+    private final double retryAfterMs;
+
+    Setback(LicenseException error, Breakdown breakdown, double retryAfterMs) {
+      this.error = error;
+      this.breakdown = breakdown;
+      this.retryAfterMs = retryAfterMs;
+    }
+  }
+
   private final URI url;
   private final Address address;
 
@@ -49,7 +71,7 @@ public final class VendorService {
   private final Site site;
   private final int requestMsMax;
   private final Set<HttpPost> pending = ConcurrentHashMap.newKeySet();
-  private volatile boolean isClosed;
+  private final CountDownLatch closed = new CountDownLatch(1);
 
   /** {@code url} is a result of {@link #parse}, and the product's {@code proxy} may be null. */
   public VendorService(URI url, HttpProxy proxy, Site site) {
@@ -95,12 +117,33 @@ public final class VendorService {
     }
   }
 
+  /** Like the other {@code post}, without repeats. */
+  public String post(String path, JsonObject body) {
+    return post(path, body, Repeats.NONE);
+  }
+
   /**
    * Returns an answer with status 200. Throws the service's refusal, {@code
    * ACTIVATION_UNAVAILABLE}, {@code CANCELLED} or {@code CLOSED}.
    */
-  public String post(String path, JsonObject body) {
-    HttpAnswer answer = exchange(requestOf(path, body.toString()));
+  public String post(String path, JsonObject body, Repeats repeats) {
+    long sinceNanos = System.nanoTime();
+    String request = requestOf(path, body.toString());
+    for (int failures = 0; ; failures++) {
+      try {
+        return textOf(exchange(request));
+      } catch (Setback setback) {
+        double jitter = ThreadLocalRandom.current().nextDouble();
+        double pauseMs = Math.max(Repeats.pauseMs(failures, jitter), setback.retryAfterMs);
+        if (!repeats.allows(setback.breakdown, HttpPost.msSince(sinceNanos) + pauseMs)) {
+          throw setback.error;
+        }
+        pause(pauseMs);
+      }
+    }
+  }
+
+  private String textOf(HttpAnswer answer) throws Setback {
     if (answer.status() == 200) {
       return answer.text();
     } else if (objectIn(answer.text()).value("error") instanceof JsonObject error
@@ -112,9 +155,23 @@ public final class VendorService {
       String target =
           answer.location().replaceAll("\\p{Cc}", "").replaceAll("(?<=//)[^/?#]*@|[?#].*", "");
       throw unavailable(
-          "it redirects to " + target.substring(0, Math.min(target.length(), TARGET_CHARS_MAX)));
+          "it redirects to " + target.substring(0, Math.min(target.length(), TARGET_CHARS_MAX)),
+          Unavailable.SIGN_IN);
     }
-    throw unavailable("it answered with status " + answer.status());
+    throw new Setback(
+        unavailable("it answered with status " + answer.status()),
+        TEMPORARY_STATUSES.contains(answer.status()) ? Breakdown.OVERLOADED : Breakdown.OTHER,
+        answer.retryAfterMs());
+  }
+
+  private void pause(double ms) {
+    try {
+      if (closed.await((long) Math.ceil(ms), TimeUnit.MILLISECONDS)) {
+        throw Engine.closed();
+      }
+    } catch (InterruptedException cause) {
+      throw Engine.cancelled();
+    }
   }
 
   /** Returns the error for a missing or wrong answer. */
@@ -130,7 +187,7 @@ public final class VendorService {
 
   /** Ends all requests, and refuses later ones. */
   public void close() {
-    isClosed = true;
+    closed.countDown();
     pending.forEach(HttpPost::cancel);
   }
 
@@ -149,7 +206,7 @@ public final class VendorService {
   }
 
   /** The site's proxy gets half of the time to lead to the service. */
-  private HttpAnswer exchange(String request) {
+  private HttpAnswer exchange(String request) throws Setback {
     long sinceNanos = System.nanoTime();
     ProxyChoice choice = chooseProxy();
     HttpProxy proxy = choice.proxy();
@@ -159,29 +216,33 @@ public final class VendorService {
     } catch (IOException cause) {
       String why = cause.getMessage();
       if (!choice.hasFallback() || first.hasConnected()) {
-        throw unavailable(
-            why + (proxy == null ? "" : " (through the proxy " + proxy.address + ")"),
-            choice.advice());
+        String way = proxy == null ? "" : " (through the proxy " + proxy.address + ")";
+        String advice = adviceOnSignIn(first) + choice.advice();
+        throw new Setback(unavailable(why + way, advice), first.breakdown(), 0);
       }
       long leftMs = requestMsMax - HttpPost.msSince(sinceNanos);
+      var second = new HttpPost(address, null, request);
       try {
-        return send(new HttpPost(address, null, request), leftMs, leftMs);
+        return send(second, leftMs, leftMs);
       } catch (IOException direct) {
-        throw unavailable(
-            "through the proxy of "
-                + choice.origin()
-                + ", "
-                + why
-                + "; directly, "
-                + direct.getMessage());
+        String both =
+            "through the proxy of %s, %s; directly, %s"
+                .formatted(choice.origin(), why, direct.getMessage());
+        throw new Setback(unavailable(both, adviceOnSignIn(first, second)), second.breakdown(), 0);
       }
     }
+  }
+
+  private static String adviceOnSignIn(HttpPost... failed) {
+    boolean isUnverified =
+        Stream.of(failed).anyMatch(one -> one.breakdown() == Breakdown.UNVERIFIED);
+    return isUnverified ? Unavailable.SIGN_IN : "";
   }
 
   private HttpAnswer send(HttpPost post, long connectMsMax, long answerMsMax) throws IOException {
     pending.add(post);
     try {
-      if (isClosed) {
+      if (closed.getCount() == 0) {
         throw Engine.closed();
       }
       return post.send(connectMsMax, answerMsMax);

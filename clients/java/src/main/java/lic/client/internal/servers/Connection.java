@@ -43,6 +43,9 @@ public interface Connection {
 
     /** The connection has failed or ended. */
     void failed(String why);
+
+    /** The connection has failed, because the other side has answered in another protocol. */
+    void foreign(String why);
   }
 
   /** Sends a text frame. */

@@ -17,10 +17,10 @@ public final class Dialer {
 
   final Log log;
 
-  private final Connection.Network network;
   private final Trust trust;
   private final Clocks clocks;
   private final Random random;
+  private Connection.Network network;
   private String receipt;
 
   /** {@code random} makes the nonces, so outside tests it must be secure. */
@@ -53,12 +53,17 @@ public final class Dialer {
     receipt = message.receipt() == null ? receipt : message.receipt();
   }
 
+  /** Later dials use this network, and prove its access. */
+  public void use(Connection.Network next) {
+    network = next;
+  }
+
   void prefetch(List<Address> addresses) {
     network.prefetch(addresses);
   }
 
-  /** Only the record of hosted seats has their present addresses. */
-  boolean isHosted() {
+  /** Whether the servers are hosted. Only their record has their present addresses. */
+  public boolean isHosted() {
     return network.access() != null;
   }
 

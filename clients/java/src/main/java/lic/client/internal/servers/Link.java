@@ -46,6 +46,8 @@ public final class Link implements Connection.Listener {
   private double controlSinceMs;
   private boolean hasCarriedSession;
   private boolean wasUsed;
+  private boolean isGivenUp;
+  private boolean isForeign;
   private LicenseException failure;
 
   Link(Address address, Dialer dialer, Clocks clocks) {
@@ -103,6 +105,7 @@ public final class Link implements Connection.Listener {
         failed("it sends too many messages");
       }
     } catch (MalformedException cause) {
+      isForeign = welcome == null;
       failed("it sent a malformed message: " + cause.getMessage());
     } catch (LicenseException cause) {
       fail(cause);
@@ -112,6 +115,12 @@ public final class Link implements Connection.Listener {
   @Override
   public void failed(String why) {
     fail(new LicenseException("NO_SERVER", why));
+  }
+
+  @Override
+  public void foreign(String why) {
+    isForeign = welcome == null;
+    failed(why);
   }
 
   /** Ends the link for a reason that counts against its address. */
@@ -158,6 +167,16 @@ public final class Link implements Connection.Listener {
   /** Says whether a session depends on this connection. */
   public void carriesSession(boolean carries) {
     hasCarriedSession = carries;
+  }
+
+  /** Whether the server has been silent for so long that it is dialled again beside this link. */
+  public boolean isGivenUp() {
+    return isGivenUp;
+  }
+
+  /** Is told that the server has answered, perhaps after the link was given up. */
+  public void answered() {
+    isGivenUp = false;
   }
 
   /** Whether the server is verified and still connected. */
@@ -208,6 +227,16 @@ public final class Link implements Connection.Listener {
   /** The server's newest word on its state. */
   public Body.Control control() {
     return control;
+  }
+
+  void giveUp() {
+    isGivenUp = true;
+    dialer.log.write("connection silent", "address", address);
+  }
+
+  /** Whether the link has failed on an answer that was not from a license server. */
+  boolean isForeign() {
+    return isForeign;
   }
 
   double controlSinceMs() {

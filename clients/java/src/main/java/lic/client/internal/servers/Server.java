@@ -3,6 +3,7 @@ package lic.client.internal.servers;
 import java.util.Random;
 import java.util.Set;
 import lic.client.LicenseException;
+import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
 
 /** What is known of one address. Times are monotonic. */
@@ -15,6 +16,9 @@ final class Server {
   /** Null while the address is not dialled. */
   Link link;
 
+  /** When the address was last dialled. */
+  double dialledMs = Double.NEGATIVE_INFINITY;
+
   /** The word of this server on its state that the search has seen last. */
   Body.Control seen;
 
@@ -23,11 +27,17 @@ final class Server {
 
   double failedAtMs = Double.NEGATIVE_INFINITY;
 
+  /** Whether the {@link #failure} was an answer in another protocol. */
+  boolean isForeign;
+
   /** When this was last known as an address of a connected leader. */
   double ledAtMs = -Double.MAX_VALUE;
 
   /** The pause before the address is dialled again. */
   double pauseMs;
+
+  /** An accepted dial that a newer one has replaced. It keeps its place at a busy server. */
+  private Link earlier;
 
   Server(Address address) {
     this.address = address;
@@ -55,23 +65,49 @@ final class Server {
         hasWorked ? PAUSE_MS_MIN : Math.min(Math.max(2 * pauseMs, PAUSE_MS_MIN), PAUSE_MS_MAX);
     pauseMs = doubledMs * (1 - random.nextDouble() / 4);
     failure = link.failure();
+    isForeign = link.isForeign();
     failedAtMs = nowMs;
     link = null;
     seen = null;
   }
 
-  void drop() {
-    link.drop();
-    link = null;
-    seen = null;
+  /** Makes room for a new dial in place of one that has brought no welcome. */
+  void setDialAside() {
+    if (link.isAccepted() && earlier == null) {
+      earlier = link;
+      link = null;
+    } else {
+      drop();
+    }
   }
 
-  String state() {
-    if (isReady()) {
-      return link.control().state();
-    } else if (awaitsResolver()) {
-      return "the DNS resolver has not answered; check this machine's name servers";
+  /** Uses the earlier dial if it is welcomed first, and ends it if the newer one is. */
+  void pollEarlier(Step step) {
+    if (earlier == null) {
+      return;
     }
-    return failure == null ? "no answer" : failure.getMessage();
+    earlier.poll(step);
+    if (isReady() || earlier.failure() != null) {
+      dropEarlier();
+    } else if (earlier.isReady()) {
+      drop();
+      link = earlier;
+      earlier = null;
+    }
+  }
+
+  void dropEarlier() {
+    if (earlier != null) {
+      earlier.drop();
+    }
+    earlier = null;
+  }
+
+  void drop() {
+    if (link != null) {
+      link.drop();
+    }
+    link = null;
+    seen = null;
   }
 }

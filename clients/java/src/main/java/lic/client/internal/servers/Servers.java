@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Collectors;
 import lic.client.LicenseException;
 import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
@@ -25,7 +24,6 @@ public final class Servers {
   public record Pace(double staggerMs, double handshakeWaitMs, double pauseMsMax) {}
 
   private final Map<String, Server> servers = new LinkedHashMap<>();
-  private final int addressesMax;
   private final Dialer dialer;
   private final Random random;
   private final SecondDial second;
@@ -33,23 +31,63 @@ public final class Servers {
   /** The addresses of the leader, by the newest word of a stand-by. */
   private List<Server> leader = List.of();
 
+  /**
+   * The session's link, if it was given up or its address is no longer listed. It serves until
+   * another link is usable.
+   */
+  private Link detached;
+
+  private int addressesMax;
   private double leaderSinceMs;
   private double resolvedMs = Double.NEGATIVE_INFINITY;
 
   /** The preferred address comes first. */
   public Servers(List<Address> addresses, Dialer dialer, Random random) {
-    for (Address address : addresses) {
-      servers.put(address.toString(), new Server(address));
-    }
-    addressesMax = addresses.size() + LEARNED_MAX;
     this.dialer = dialer;
     this.random = random;
     second = new SecondDial(dialer, random);
+    moveTo(addresses, null);
+  }
+
+  /** Replaces all addresses, and ends all links but {@code current}, which may be null. */
+  public void moveTo(List<Address> addresses, Link current) {
+    keepOnly(current);
+    detached = current;
+    leader = List.of();
+    servers.clear();
+    addresses.forEach(address -> servers.put(address.toString(), new Server(address)));
+    addressesMax = addresses.size() + LEARNED_MAX;
+  }
+
+  /** Lets the search dial the address of the session's silent link again, beside that link. */
+  public void giveUp(Link current, double nowMs) {
+    pollDetached(current);
+    current.giveUp();
+    detached = current;
+    for (Server server : servers.values()) {
+      if (server.link == current) {
+        server.link = null;
+        server.pauseMs = 0;
+        server.ledAtMs = nowMs;
+      }
+    }
+  }
+
+  /** Ends all pauses, and replaces the dials that began by this time and are still pending. */
+  public void hurry(double dialledByMs) {
+    for (Server server : servers.values()) {
+      server.pauseMs = 0;
+      if (server.link != null && !server.isReady() && server.dialledMs <= dialledByMs) {
+        server.setDialAside();
+      }
+    }
   }
 
   /** Takes note of what has happened on the links. Only {@code current} keeps its messages. */
   public void poll(Step step, Link current) {
+    pollDetached(current);
     for (Server server : List.copyOf(servers.values())) {
+      server.pollEarlier(step);
       if (server.link == null) {
         continue;
       }
@@ -88,7 +126,11 @@ public final class Servers {
         best = link;
       }
     }
-    return best;
+    boolean canDetachedServe =
+        detached != null
+            && detached.isReady()
+            && (detached.control().isLeader() || detached.control().relays());
+    return best == null && canDetachedServe ? detached : best;
   }
 
   /** Whether another server agrees that this one is the leader. It will say so if that changes. */
@@ -142,16 +184,29 @@ public final class Servers {
       }
     }
     if (next != null && !isDelayed(next, step, pace)) {
-      next.link = dialer.dial(next.address);
-      step.again();
+      dial(next, step);
     }
     second.dialIfDue(silent(), pace.handshakeWaitMs, step);
   }
 
+  /** Dials each unconnected address at this interval, whatever has become of its earlier dials. */
+  public void redial(Step step, double intervalMs) {
+    for (Server server : servers.values()) {
+      if (!server.isReady() && step.reached(server.dialledMs + intervalMs)) {
+        if (server.link != null) {
+          server.setDialAside();
+        }
+        dial(server, step);
+      }
+    }
+  }
+
   /** Ends all links and dials but one, which may be null. */
   public void keepOnly(Link kept) {
+    pollDetached(kept);
     for (Server server : servers.values()) {
-      if (server.link != null && server.link != kept) {
+      server.dropEarlier();
+      if (server.link != kept) {
         server.drop();
       }
     }
@@ -182,43 +237,29 @@ public final class Servers {
 
   /** Why a call has no answer, with the state of each address. */
   public LicenseException failure() {
-    var states = new LinkedHashMap<String, Object>();
-    servers.forEach((address, server) -> states.put(address, server.state()));
-    String tried =
-        states.entrySet().stream()
-            .map(one -> one.getKey() + ": " + one.getValue())
-            .collect(Collectors.joining("; ", " Tried ", ""));
-    Map<String, Object> details = Map.of("servers", states);
-    if (ready().stream().anyMatch(link -> link.control().isLeader())) {
-      return new LicenseException(
-          "TIMEOUT", "The license server did not answer in time. Try again." + tried, details);
-    } else if (!ready().isEmpty()) {
-      return new LicenseException(
-          "NO_QUORUM",
-          "No license server is in control. New seats are granted once the servers have a quorum."
-              + tried,
-          details);
-    }
-    for (Server server : servers.values()) {
-      if (server.hasFailedPermanently()) {
-        return new LicenseException(
-            server.failure.code(),
-            server.address + ": " + server.state(),
-            Map.of("servers", states, "vendors", claimedVendors()));
-      }
-    }
-    return new LicenseException(
-        "NO_SERVER",
-        "No license server could be reached. Check the addresses and the network." + tried,
-        details);
+    return Unavailable.of(servers.values(), dialer.isHosted());
   }
 
-  /** The vendor that each refused server has named in its welcome, or an empty text. */
-  private List<Object> claimedVendors() {
-    return servers.values().stream()
-        .filter(Server::hasFailedPermanently)
-        .map(server -> server.failure.details().getOrDefault("vendor", ""))
-        .toList();
+  private void dial(Server server, Step step) {
+    server.link = dialer.dial(server.address);
+    server.dialledMs = step.nowMs();
+    step.again();
+  }
+
+  /** Ends the detached link once the session has left it, and lists it again if it has answered. */
+  private void pollDetached(Link current) {
+    if (detached == null) {
+      return;
+    }
+    Server server = servers.get(detached.address().toString());
+    if (detached != current) {
+      detached.drop();
+      detached = null;
+    } else if (server != null && !detached.isGivenUp()) {
+      server.drop();
+      server.link = detached;
+      detached = null;
+    }
   }
 
   private void heard(Server server, double nowMs) {

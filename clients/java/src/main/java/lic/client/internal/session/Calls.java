@@ -31,6 +31,7 @@ final class Calls {
   private static final double OPENING_PAUSE_MS_MIN = 1000;
 
   final Holdings holdings = new Holdings();
+  final ReleaseWait releaseWait = new ReleaseWait();
   final Deque<Call> unsent = new ArrayDeque<>();
 
   /** Entries in the servers' queues, by the sequence number of the checkout. */
@@ -45,14 +46,13 @@ final class Calls {
   /** When a server last decided a call. */
   private double answeredMs = Double.NEGATIVE_INFINITY;
 
-  /**
-   * A checkin has waited in vain, and no server has answered since. Further ones don't wait, or a
-   * program would take 2 s for each seat to quit.
-   */
-  private boolean isStalled;
-
   boolean isAwaited() {
     return awaited.size() > postponed.size();
+  }
+
+  /** Whether the product waits for a checkin or a goodbye, or has waited in vain. */
+  boolean isGivingBack() {
+    return releaseWait.isStalled() || awaited.stream().anyMatch(call -> call.type.givesBack());
   }
 
   boolean needsServer() {
@@ -163,15 +163,6 @@ final class Calls {
     }
   }
 
-  /**
-   * Signs that servers may yet answer, which give calls more time. Each is infinite while it is
-   * awaited.
-   *
-   * @param welcomedMs when a leader has last sent its welcome
-   * @param resolvedMs when the resolver has last answered a slow lookup
-   */
-  record Progress(double welcomedMs, double resolvedMs) {}
-
   /** Hands out the grants that have a confirmed lease, and ends the calls that are overdue. */
   void poll(Step step, boolean isBound, Progress progress, Supplier<LicenseException> unavailable) {
     for (Call call : List.copyOf(awaited)) {
@@ -189,7 +180,7 @@ final class Calls {
     answeredMs = now.monotonicMs();
     call.wasAnswered = true;
     call.license = issuer.license();
-    isStalled = false;
+    releaseWait.serverAnswered();
     Body body = answer.body();
     if (call.type == Call.Type.CANCEL) {
       Call checkout = queued.remove(call.fields.whole("checkoutSeq"));
@@ -231,7 +222,7 @@ final class Calls {
 
   /** The answer lists everything that still exists. */
   void resumed(Body.Resumed answer, Issuer issuer, Moment now) {
-    isStalled = false;
+    releaseWait.serverAnswered();
     holdings.keepListed(answer);
     recheck(issuer, now);
     for (Grant grant : answer.grants()) {
@@ -348,14 +339,14 @@ final class Calls {
 
   private boolean isOverdue(Call call, Progress progress, Step step) {
     if (call.type.givesBack()) {
-      return isStalled || step.reached(call.deadlineMs);
+      return releaseWait.isOverdue(call, progress, step);
     }
     return step.reached(call.deadlineMs)
         && (postponed.contains(call)
             || queued.containsValue(call)
-            || step.reached(Math.min(call.busyDeadlineMs(), progress.welcomedMs + call.timeoutMs))
+            || step.reached(Math.min(call.busyDeadlineMs(), progress.welcomedMs() + call.timeoutMs))
                 && step.reached(
-                    Math.min(call.lookupDeadlineMs(), progress.resolvedMs + call.timeoutMs)));
+                    Math.min(call.lookupDeadlineMs(), progress.resolvedMs() + call.timeoutMs)));
   }
 
   private void overdue(
@@ -365,7 +356,7 @@ final class Calls {
       ask(call, now);
     } else if (call.type.givesBack()) {
       // The request continues in the background.
-      isStalled = true;
+      releaseWait.waitedInVain(call);
       finish(call, new Body.Empty());
     } else if (isBound && queued.containsValue(call)) {
       String feature = call.wanted.get(0).feature();

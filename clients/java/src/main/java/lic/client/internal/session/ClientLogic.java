@@ -8,10 +8,13 @@ import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.MalformedException;
 import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
 import lic.client.internal.servers.Link;
 import lic.client.internal.servers.Servers;
+import lic.client.internal.servers.Unavailable;
 import lic.client.internal.time.Clocks;
+import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
 import lic.client.internal.wire.ServerMessage;
@@ -27,13 +30,9 @@ public final class ClientLogic {
   /** While a call waits, no address is paused for longer. */
   private static final double PAUSE_MS_MAX_URGENT = 1000;
 
-  /** A link is replaced if its server is silent for this many times its usual answer time. */
-  private static final int SILENCE_FACTOR = 4;
-
-  private static final double SILENCE_MS_MAX = 20_000;
-
   private final Session session;
   private final Calls calls;
+  private final Patience patience;
   private final Servers servers;
   private final Dialer dialer;
   private final Clocks clocks;
@@ -51,18 +50,36 @@ public final class ClientLogic {
 
   private double returnOverMs;
 
-  /** Grows with each link that was replaced for its silence, since the server may just be slow. */
-  private double silenceMsMin;
+  /** When a silent link was last given up, monotonic. */
+  private double givenUpMs = Double.NEGATIVE_INFINITY;
+
+  /** A reading of the clocks since the last sleep. */
+  private Moment awake;
 
   /** {@code random} makes secrets, so outside tests it must be secure. */
   public ClientLogic(
-      List<Address> addresses, Identity identity, Dialer dialer, Clocks clocks, Random random) {
+      List<Address> addresses,
+      Identity identity,
+      double controlWaitMs,
+      Dialer dialer,
+      Clocks clocks,
+      Random random) {
     session = new Session(identity, random);
     calls = session.calls;
+    patience = new Patience(session, controlWaitMs);
     servers = new Servers(addresses, dialer, random);
     this.dialer = dialer;
     this.clocks = clocks;
     this.random = random;
+    awake = clocks.now();
+  }
+
+  /** The session resumes at these addresses, as soon as it has no working connection. */
+  public void moveTo(List<Address> addresses, Connection.Network network) {
+    dialer.use(network);
+    servers.moveTo(addresses, link);
+    returnOverMs = 0;
+    searchFromMs = Double.POSITIVE_INFINITY;
   }
 
   /** Begins a call. */
@@ -95,6 +112,8 @@ public final class ClientLogic {
     boolean hasServer = session.isBound() || session.needsServer();
     calls.holdings.removeAll(Seat.End.CHECKED_IN);
     begin(goodbye);
+    calls.releaseWait.beginClose(goodbye.startedMs);
+    servers.hurry(goodbye.startedMs - Patience.URGENT_MS);
     if (!hasServer) {
       calls.unsent.clear();
       calls.finish(goodbye, new Body.Empty());
@@ -132,32 +151,32 @@ public final class ClientLogic {
   }
 
   private void pass(Step step) {
+    noticeSleep(step.now());
     if (link != null) {
       receive(step);
-      replaceIfSilent(step);
+      giveUpIfSilent(step);
     }
     servers.poll(step, link);
     if (servers.haveFailedPermanently(searchFromMs)) {
       calls.failAll(servers::failure);
-    } else if (link == null) {
+    } else if (!isConnected()) {
       calls.failFast(servers.allFailedSinceMs(), servers::failure);
     }
-    var progress = new Calls.Progress(servers.welcomedMs(), servers.resolvedMs());
-    calls.poll(step, session.isBound(), progress, this::unavailable);
+    calls.poll(step, isConnected() && session.isBound(), progress(), this::unavailable);
     use(servers.best(step, isRelayed ? link : null, searchFromMs), step);
-    if (link != null && session.restartIfStale(step.now()) && link.wasUsed()) {
+    if (isConnected() && session.restartIfStale(step.now()) && link.wasUsed()) {
       // A late result from the old session's queue would pass for one of the next session.
       link.failed("no answer within a lease");
       step.again();
-    } else if (link != null) {
+    } else if (isConnected()) {
       gate.watchExpiry(step);
       for (JsonObject message : session.outgoing(step)) {
         link.send(message);
         step.again();
       }
     }
-    search(step);
     calls.holdings.report(step);
+    search(step);
   }
 
   /**
@@ -171,6 +190,7 @@ public final class ClientLogic {
 
   private void receive(Step step) {
     for (ServerMessage message = gate.next(step); message != null; message = gate.next(step)) {
+      double silentSinceMs = session.silentSinceMs();
       try {
         session.receive(message, gate.issuer(), step.now());
       } catch (MalformedException cause) {
@@ -180,22 +200,44 @@ public final class ClientLogic {
       if (message.body() instanceof Body.HeartbeatAnswer) {
         returnOverMs = Math.max(0, message.returnOverMs());
       }
+      if (session.silentSinceMs() > silentSinceMs) {
+        link.answered();
+      }
       if (session.silentSinceMs() == Double.POSITIVE_INFINITY) {
-        silenceMsMin = 0;
+        patience.reset();
       }
     }
   }
 
-  private void replaceIfSilent(Step step) {
-    double silenceMs =
-        Math.max(
-            SILENCE_FACTOR * link.welcome().repeatAfterMs(),
-            Math.min(
-                Math.max(silenceMsMin, SILENCE_FACTOR * session.roundTripMs()), SILENCE_MS_MAX));
-    if (!gate.isWaiting() && step.reached(session.silentSinceMs() + silenceMs)) {
-      silenceMsMin = 2 * silenceMs;
-      link.failed("no answer");
+  private void giveUpIfSilent(Step step) {
+    double silenceMs = patience.giveUpAfterMs(link, step.now());
+    if (isConnected() && !gate.isWaiting() && step.reached(session.silentSinceMs() + silenceMs)) {
+      patience.gaveUpAfter(silenceMs);
+      givenUpMs = step.nowMs();
+      servers.giveUp(link, givenUpMs);
     }
+  }
+
+  /** The machine may have woken in another network, where what it had begun gets no answer. */
+  private void noticeSleep(Moment now) {
+    if (now.isSkewedFrom(awake)) {
+      awake = now;
+      session.heartbeats.forget();
+      servers.keepOnly(link);
+      servers.hurry(now.monotonicMs());
+    }
+  }
+
+  private boolean isConnected() {
+    return link != null && !link.isGivenUp();
+  }
+
+  private Progress progress() {
+    boolean mayConnect = servers.allFailedSinceMs() < givenUpMs;
+    return new Progress(
+        servers.welcomedMs(),
+        servers.resolvedMs(),
+        mayConnect ? givenUpMs : Double.NEGATIVE_INFINITY);
   }
 
   /** A binding ends with its link, and with the term of its server. */
@@ -216,6 +258,7 @@ public final class ClientLogic {
       term = best.control().term();
       isRelayed = !best.control().isLeader();
       returnOverMs = best.returnOverMs();
+      best.answered();
       best.carriesSession(true);
       best.inbox().clear();
       session.connect(best.welcome(), best.handshakeMs());
@@ -228,9 +271,10 @@ public final class ClientLogic {
    * there is one link.
    */
   private void search(Step step) {
-    boolean hasLeader = link != null && !isRelayed;
+    boolean hasLeader = isConnected() && !isRelayed;
     if (!session.needsServer()
-        || hasLeader && !step.reached(session.unservedSinceMs() + patienceMs())) {
+        || hasLeader
+            && !step.reached(session.unservedSinceMs() + patience.askOthersAfterMs(link))) {
       searchFromMs = Double.POSITIVE_INFINITY;
       servers.keepOnly(link);
       return;
@@ -242,47 +286,43 @@ public final class ClientLogic {
       searchFromMs = step.nowMs() + random.nextDouble() * Math.min(returnOverMs / 2, leaseMs / 4);
       step.again();
     }
-    if (calls.isAwaited()) {
+    boolean isLost = calls.holdings.isAnyLost();
+    boolean holdsNothing = isLost || calls.holdings.lease.isSkewed(step.now());
+    if (calls.isAwaited() || holdsNothing) {
       searchFromMs = Math.min(searchFromMs, step.nowMs());
     }
     if (step.reached(searchFromMs) && !(hasLeader && servers.isConfirmed(link))) {
-      servers.search(step, pace(leaseMs));
+      servers.search(step, pace(leaseMs, holdsNothing ? 0 : returnOverMs));
+      if (isLost) {
+        servers.redial(step, Patience.LOST_REDIAL_MS);
+      }
     }
-  }
-
-  /**
-   * After this time without an answer another server is asked. A slow server gets twice its last
-   * answer time.
-   */
-  private double patienceMs() {
-    return Math.max(
-        link.welcome().repeatAfterMs(), Math.min(2 * session.roundTripMs(), SILENCE_MS_MAX / 2));
   }
 
   /**
    * A client that only holds seats can do without a server for a while, and waits longer for a busy
    * one.
    */
-  private Servers.Pace pace(double leaseMs) {
+  private Servers.Pace pace(double leaseMs, double spreadMs) {
     if (calls.isAwaited()) {
       return new Servers.Pace(
-          Math.max(STAGGER_MS, returnOverMs / 100),
-          Math.max(HANDSHAKE_WAIT_MS_MIN, returnOverMs / 10),
+          Math.max(STAGGER_MS, spreadMs / 100),
+          Math.max(HANDSHAKE_WAIT_MS_MIN, spreadMs / 10),
           PAUSE_MS_MAX_URGENT);
     }
     double spareMs =
         Math.min(
-            Math.max(leaseMs / 6, Math.min(returnOverMs, leaseMs / 2)),
-            SILENCE_MS_MAX + returnOverMs);
+            Math.max(leaseMs / 6, Math.min(spreadMs, leaseMs / 2)),
+            Patience.SILENCE_MS_MAX + spreadMs);
     return new Servers.Pace(
-        Math.max(STAGGER_MS, returnOverMs / 10),
+        Math.max(STAGGER_MS, spreadMs / 10),
         Math.max(HANDSHAKE_WAIT_MS_MIN, spareMs),
         Math.max(PAUSE_MS_MAX_URGENT, leaseMs / 6));
   }
 
   private LicenseException unavailable() {
-    return session.isBusy()
-        ? new LicenseException("BUSY", "The server in control is overloaded. Try again later.")
+    return isConnected() && session.isBusy()
+        ? Unavailable.busy(dialer.isHosted())
         : servers.failure();
   }
 }

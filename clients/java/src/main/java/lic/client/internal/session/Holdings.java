@@ -45,6 +45,11 @@ final class Holdings {
     return byId.isEmpty();
   }
 
+  /** Whether the product has been told of a loss that still lasts. */
+  boolean isAnyLost() {
+    return byId.values().stream().anyMatch(holding -> holding.reported() == Seat.State.LOST);
+  }
+
   /** Takes the grants of one checkout, all or none. Throws {@code NOT_COVERED}. */
   List<Holding> add(List<Claim.Wanted> wanted, List<Grant> grants, Issuer issuer, Moment now) {
     var added = new LinkedHashMap<String, Holding>();

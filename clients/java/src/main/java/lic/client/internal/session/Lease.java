@@ -49,9 +49,15 @@ final class Lease {
         : read.sent.monotonicMs();
   }
 
+  /** Whether the machine has slept, or its clock was set, since the last confirmation. */
+  boolean isSkewed(Moment now) {
+    Start read = start;
+    return read != null && now.isSkewedFrom(read.sent);
+  }
+
   /** Only in the thread of the logic. Whether skewed clocks are too recent to report a loss. */
   boolean defersLoss(Step step, double leaseMs) {
-    if (start == null || !step.now().isSkewedFrom(start.sent)) {
+    if (!isSkewed(step.now())) {
       skewedSinceMs = Double.POSITIVE_INFINITY;
       return false;
     }

@@ -30,8 +30,8 @@ final class LicenseGate {
   private final Dialer dialer;
   private Issuer issuer;
 
-  /** When the link that has shown the license was dialled, by the wall clock. */
-  private double fetchedMs;
+  /** When the link that has shown the license was dialled. */
+  private Moment fetched;
 
   private Link fetch;
 
@@ -43,7 +43,7 @@ final class LicenseGate {
     this.session = session;
     this.dialer = dialer;
     issuer = link.issuer();
-    fetchedMs = link.dialled().wallMs();
+    fetched = link.dialled();
   }
 
   /** Whether a message waits for a license. Its server is not silent then. */
@@ -74,8 +74,11 @@ final class LicenseGate {
     if (fetch != null || !session.isBound()) {
       return;
     }
+    // A reading from before the clock was set says nothing about the license.
+    double fetchedMs =
+        step.now().isSkewedFrom(fetched) ? Double.NEGATIVE_INFINITY : fetched.wallMs();
     if (fetchedMs >= untilMs) {
-      endExpired();
+      endExpired(fetchedMs);
       step.again();
     } else if (step.reachedWall(
         fetchedMs < untilMs - RENEWAL_LEAD_MS ? untilMs - RENEWAL_LEAD_MS : untilMs)) {
@@ -132,12 +135,12 @@ final class LicenseGate {
     } else if (cause != null) {
       link.fail(fetch.failure());
     }
-    fetchedMs = fetch.dialled().wallMs();
+    fetched = fetch.dialled();
     fetch = null;
     step.again();
   }
 
-  private void endExpired() {
+  private void endExpired(double fetchedMs) {
     for (Holding holding : session.calls.holdings.all()) {
       if (holding.terms().validUntilMs() <= fetchedMs) {
         holding.end(new Seat.End("expired", "By this machine's clock the license has expired."));

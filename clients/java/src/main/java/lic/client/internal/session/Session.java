@@ -210,7 +210,7 @@ final class Session {
     return oldest == null || oldest.sent == null ? null : oldest;
   }
 
-  private boolean needsResume() {
+  boolean needsResume() {
     return epoch > 0 && !isBound;
   }
 

@@ -15,6 +15,7 @@ import lic.client.internal.license.Dates;
 import lic.client.internal.license.VerifyingKey;
 import lic.client.internal.local.Machine;
 import lic.client.internal.runtime.Options;
+import lic.client.internal.runtime.Repeats;
 import lic.client.internal.runtime.VendorService;
 import lic.client.internal.time.Clocks;
 
@@ -30,6 +31,7 @@ public final class Activations {
   private final Options options;
   private final RecordFiles files;
   private final Clocks clocks;
+  private final Repeats repeats;
 
   /** Lets held seats continue under a new record. */
   private final Runnable onSaved;
@@ -38,6 +40,7 @@ public final class Activations {
     this.options = options;
     this.clocks = clocks;
     this.onSaved = onSaved;
+    repeats = Repeats.forUser(options.controlWaitMs());
     files = new RecordFiles(options);
     records = new ActivationRecords(options, checks, files);
     hosted = new HostedRecords(options, files);
@@ -120,8 +123,8 @@ public final class Activations {
   }
 
   /** Returns the record for a hosted key, and saves nothing. */
-  HostedRecord redeem(String key) {
-    return hostedIn(service.post("/v1/activate", requestWithoutHostId(key)));
+  HostedRecord redeem(String key, Repeats repeats) {
+    return hostedIn(service.post("/v1/activate", requestWithoutHostId(key), repeats));
   }
 
   /**
@@ -156,7 +159,7 @@ public final class Activations {
       record = fetchNext(old);
     } catch (LicenseException cause) {
       if (!isCutShort(cause)) {
-        attempts.update(old, last -> last.next(old, atMs, Attempt.failure(cause)));
+        attempts.update(old, last -> last.failed(old, atMs, cause));
         options.log().write("refresh failed", "licenseId", old.id(), "reason", cause);
       }
       throw cause;
@@ -203,12 +206,12 @@ public final class Activations {
     } catch (LicenseException noHostId) {
       return postWithoutHostId(request, noHostId);
     }
-    return service.post("/v1/activate", request.with(host));
+    return service.post("/v1/activate", request.with(host), repeats);
   }
 
   private String postWithoutHostId(JsonObject request, LicenseException noHostId) {
     try {
-      return service.post("/v1/activate", request);
+      return service.post("/v1/activate", request, repeats);
     } catch (LicenseException cause) {
       if (isCutShort(cause)) {
         throw cause;
@@ -269,7 +272,7 @@ public final class Activations {
       hosted.remove(record.id());
       return;
     }
-    String answer = service.post("/v1/deactivate", tokenOf(record));
+    String answer = service.post("/v1/deactivate", tokenOf(record), repeats);
     if (!VendorService.objectIn(answer).has("isReleased", true)) {
       throw service.unavailable("its answer does not confirm the release");
     }

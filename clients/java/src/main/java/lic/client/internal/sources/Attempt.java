@@ -71,13 +71,28 @@ record Attempt(JsonObject fields) {
 
   /** Likewise for a failure of hosted seats. {@code random} is from 0 to 1. */
   Attempt pausedForOutage(double nowMs, double random) {
-    double lastMs = takesHour(nowMs) ? pauseMs(nowMs) : 0;
+    double lastMs = takesHour(nowMs) && !needsClerk() ? pauseMs(nowMs) : 0;
     // The last pause has its own jitter, which must not add up with this one.
     double fullMs = OUTAGE_PAUSE_MS_MIN;
     while (fullMs < 2 * lastMs && fullMs < OUTAGE_PAUSE_MS_MAX) {
       fullMs *= 2;
     }
     return paused(Math.min(fullMs, OUTAGE_PAUSE_MS_MAX) * (1 - JITTER * random));
+  }
+
+  /** Whether the service has said that the sale waits for the vendor, as during a move. */
+  boolean needsClerk() {
+    return fields.has("code", "NEEDS_CLERK");
+  }
+
+  /**
+   * Returns this failed attempt with the first pause of an outage if its hosted seats are being
+   * moved, so that their new servers are found soon.
+   */
+  Attempt pausedIfMoving() {
+    double pauseMs = fields.number("pauseMs", 0);
+    boolean isFirstPause = pauseMs > 0 && pauseMs <= OUTAGE_PAUSE_MS_MIN;
+    return needsClerk() && !isFirstPause ? paused(OUTAGE_PAUSE_MS_MIN) : this;
   }
 
   /** The error of the request, if it has failed. */
@@ -122,6 +137,12 @@ record Attempt(JsonObject fields) {
   Attempt next(Activated record, double atMs, JsonObject state) {
     JsonObject kept = succeeded(atMs).fields.with("refusal", fields.value("refusal"));
     return new Attempt(kept.with("issuedAtMs", (long) record.timeMs("issuedAtMs")).with(state));
+  }
+
+  /** Returns an attempt that has failed. */
+  Attempt failed(Activated record, double atMs, LicenseException error) {
+    Attempt failed = next(record, atMs, failure(error));
+    return record instanceof HostedRecord ? failed.pausedIfMoving() : failed;
   }
 
   static JsonObject running() {

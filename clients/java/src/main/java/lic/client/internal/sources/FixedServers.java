@@ -13,12 +13,12 @@ import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
 import lic.client.internal.time.Clocks;
 
-/** The servers of one setting, or of one hosted record. */
+/** The servers of one setting, or of one hosted key. */
 final class FixedServers extends ServerSource {
-  private final List<Address> addresses;
   private final String origin;
-  private final HostedWays ways;
   private final Threads threads;
+  private volatile List<Address> addresses;
+  private volatile HostedWays ways;
   private Engine engine;
   private boolean isClosed;
 
@@ -67,6 +67,20 @@ final class FixedServers extends ServerSource {
     }
     return new LicenseException(
         cause.code(), message.toString(), cause.details(), cause.getCause());
+  }
+
+  /** Null unless the servers are hosted. */
+  HostedWays ways() {
+    return ways;
+  }
+
+  /** Takes calls and seats to other servers. */
+  synchronized void moveTo(List<Address> next, HostedWays nextWays) {
+    addresses = next;
+    ways = nextWays;
+    if (engine != null) {
+      engine.moveTo(next, nextWays, options);
+    }
   }
 
   /** Starts an engine at the first call, and after a failure. */

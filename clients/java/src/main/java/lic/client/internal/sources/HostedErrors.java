@@ -4,6 +4,7 @@ import java.util.Optional;
 import lic.client.LicenseException;
 import lic.client.internal.runtime.HostedWays;
 import lic.client.internal.servers.Address;
+import lic.client.internal.servers.Unavailable;
 
 /**
  * Says why hosted seats can't be used. A {@code problem} is the error of the key's last request.
@@ -11,28 +12,34 @@ import lic.client.internal.servers.Address;
 final class HostedErrors {
   private HostedErrors() {}
 
-  /** The error for the service's final refusal of a key. It is empty for any other problem. */
-  static Optional<LicenseException> refusal(HostedKey key, LicenseException problem) {
-    String message =
+  /** The error for a refusal that explains why the server serves no seats. Empty for others. */
+  static Optional<LicenseException> verdict(HostedKey key, LicenseException problem) {
+    String seats = "The hosted seats of " + key.name();
+    return Optional.ofNullable(
         switch (problem.code()) {
           case "LICENSE_KEY_UNKNOWN" ->
-              "The vendor no longer knows %s: the license key has been replaced. Ask your administrator for the new key, and enter it."
-                  .formatted(key.name());
+              new LicenseException(
+                  problem.code(),
+                  "The vendor no longer knows %s: the license key has been replaced. Ask your administrator for the new key, and enter it."
+                      .formatted(key.name()));
           case "SALE_ENDED" ->
-              "The hosted seats of " + key.name() + " have ended. " + problem.getMessage();
+              new LicenseException(problem.code(), seats + " have ended. " + problem.getMessage());
+          case "NEEDS_CLERK" ->
+              new LicenseException("NO_SERVER", seats + " are paused. " + problem.getMessage());
           default -> null;
-        };
-    return Optional.ofNullable(message).map(text -> new LicenseException(problem.code(), text));
+        });
   }
 
   /** The error for a key that has never had a record. */
   static LicenseException missingRecord(HostedKey key, Optional<LicenseException> problem) {
+    LicenseException cause =
+        problem.orElseGet(
+            () -> new LicenseException("ACTIVATION_UNAVAILABLE", "No request could be made."));
+    if (cause.code().equals("NEEDS_CLERK")) {
+      return verdict(key, cause).orElseThrow();
+    }
     return new LicenseException(
-        problem.map(LicenseException::code).orElse("ACTIVATION_UNAVAILABLE"),
-        "No hosted seats were found for "
-            + key.name()
-            + ". "
-            + problem.map(LicenseException::getMessage).orElse("No request could be made."));
+        cause.code(), "No hosted seats were found for " + key.name() + ". " + cause.getMessage());
   }
 
   /**
@@ -47,16 +54,21 @@ final class HostedErrors {
     if (ways != null) {
       Optional<Address> refusing = ways.find(HostedWays.Outcome.REFUSED);
       if (refusing.isPresent()) {
-        message = "The hosted server has refused " + key.name() + ", " + verdict(silence);
+        message = "The hosted server has refused " + key.name() + ", " + onService(silence);
       }
-      Optional<Address> inspected =
-          ways.find(HostedWays.Outcome.SILENT).or(() -> refusing.filter(any -> silence.isEmpty()));
-      message += inspected.map(HostedErrors::onInspection).orElse("") + ways.adviceOnProxies();
+      Optional<Address> silent = ways.find(HostedWays.Outcome.SILENT);
+      if (silent.isPresent()) {
+        String advice = Unavailable.SIGN_IN + onInspection(silent.get());
+        message = message.replace(Unavailable.SIGN_IN, "") + advice;
+      } else if (refusing.isPresent() && silence.isEmpty()) {
+        message += onInspection(refusing.get());
+      }
+      message += ways.adviceOnProxies();
     }
     return new LicenseException(cause.code(), message, cause.details());
   }
 
-  private static String verdict(Optional<String> silence) {
+  private static String onService(Optional<String> silence) {
     return silence
         .map(why -> "and the vendor's service could not say why. " + why)
         .orElse(
@@ -65,7 +77,8 @@ final class HostedErrors {
   }
 
   private static String onInspection(Address address) {
-    return " A proxy that inspects TLS can't carry hosted seats: ask your administrator to exempt "
+    return " A proxy that inspects TLS can't carry hosted seats: if this network has one, ask"
+        + " your administrator to exempt "
         + address.host().replaceFirst("^[A-Za-z\\d]{20}\\.", "")
         + " from inspection.";
   }

@@ -55,7 +55,7 @@ record HostedRecord(JsonObject fields, Path directory) implements Activated {
         : null;
   }
 
-  /** Records with the same route share their connection. */
+  /** Seats move when a new record has another route. */
   String route() {
     return addresses() + (fields.has("access") ? " hosted" : " own");
   }

@@ -1,10 +1,9 @@
 package lic.client.internal.sources;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,11 +11,14 @@ import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
+import lic.client.Seat;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.HostedWays;
+import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Access;
 import lic.client.internal.servers.Address;
 import lic.client.internal.session.Call;
+import lic.client.internal.session.Holding;
 
 /**
  * The seats of one hosted key, at the addresses of its newest record (docs/reference/activation.md,
@@ -26,13 +28,8 @@ final class HostedSource {
   /** How long a call waits for all records that are due. */
   static final long DUE_WAIT_MS = 1000;
 
-  /** Ends a call that is to be repeated at other addresses. No product sees it. */
-  static final String MOVED = "MOVED";
-
-  /** The servers at one list of addresses. The customer's own servers have no {@code ways}. */
-  record Route(String id, FixedServers servers, HostedWays ways) {}
-
-  private record Running(Route route, Engine engine) {}
+  /** How often a client that is cut off from its seats looks whether it may ask the service. */
+  private static final long CUT_OFF_POLL_MS = 500;
 
   final HostedKey key;
   final ServerSource.Outage outage;
@@ -40,19 +37,24 @@ final class HostedSource {
   private final HostedSources all;
   private final Flights flights;
 
-  /** The routes of earlier records stay open, because they may have seats. */
-  private final Map<String, Route> routes = new HashMap<>();
+  private final Map<Call, Engine> calls = new ConcurrentHashMap<>();
+  private final Set<Holding> held = ConcurrentHashMap.newKeySet();
 
-  private final Map<Call, Running> calls = new ConcurrentHashMap<>();
+  /** Whether a thread runs {@link #keepAsking}. */
+  private final AtomicBoolean isAsking = new AtomicBoolean();
 
   /** Whether a server has refused the proof since the last refresh ended. */
   private final AtomicBoolean isRefused = new AtomicBoolean();
 
   private volatile HostedRecord record;
 
-  /** Held seats continue with the newest access, also at earlier addresses. */
+  /** Each hello proves the newest access. */
   private volatile Access access;
 
+  /** Null before the first call. They are at the addresses of this {@code route}. */
+  private volatile FixedServers servers;
+
+  private String route;
   private boolean isClosed;
 
   HostedSource(HostedKey key, HostedSources all) {
@@ -67,7 +69,7 @@ final class HostedSource {
     return record;
   }
 
-  /** Takes note of the newest record, and sends waiting calls to its addresses. */
+  /** Takes note of the newest record, and takes calls and seats to its addresses. */
   synchronized void update(HostedRecord newest) {
     if (record != null && !newest.leadsLike(record)) {
       outage.forget();
@@ -76,12 +78,14 @@ final class HostedSource {
     if (newest.access() != null) {
       access = newest.access();
     }
-    calls.forEach(
-        (call, at) -> {
-          if (!at.route.id.equals(newest.route())) {
-            at.engine.failUnlessSent(call, new LicenseException(MOVED, "The seats have moved."));
-          }
-        });
+    try {
+      if (servers != null) {
+        follow();
+      }
+    } catch (LicenseException noUsableAddress) {
+      // Held seats keep their addresses, and each call reports the error.
+      return;
+    }
   }
 
   /**
@@ -119,31 +123,32 @@ final class HostedSource {
     return key.attempt(record).error();
   }
 
+  /** The error for calls that have missed the server, if the service has given the reason. */
+  Optional<LicenseException> verdict() {
+    Attempt last = key.attempt(record);
+    // A move may be signed or called off at any time.
+    boolean isOutdated = last.needsClerk() && last.isFree(wallMs());
+    return last.error()
+        .filter(problem -> !isOutdated)
+        .flatMap(problem -> HostedErrors.verdict(key, problem));
+  }
+
   /** Throws {@code ADDRESS_INVALID} if the record has no address for this client. */
-  synchronized Route routeOf(HostedRecord wanted) {
+  synchronized FixedServers servers() {
     if (isClosed) {
       throw Engine.closed();
     }
-    return routes.computeIfAbsent(
-        wanted.route(),
-        id -> {
-          List<Address> addresses = Address.servedIn(wanted.addresses(), key.name());
-          HostedWays ways =
-              wanted.access() == null
-                  ? null
-                  : new HostedWays(all.options, all.isDirectFirst, () -> access, this::refused);
-          var servers =
-              new FixedServers(addresses, key.name(), ways, all.options, all.clocks, all.threads);
-          return new Route(id, servers, ways);
-        });
+    follow();
+    return servers;
   }
 
-  /** Makes a call that a refresh may end, with {@link #MOVED} or the vendor's refusal. */
-  ServerSource.Answer ask(Route route, Call call, IntConsumer onQueued) {
-    Engine engine = route.servers.engine();
-    calls.put(call, new Running(route, engine));
+  /** Makes a call that a refresh may end with the service's {@link #verdict}. */
+  ServerSource.Answer ask(Engine engine, Call call, IntConsumer onQueued) {
+    calls.put(call, engine);
     try {
-      return new ServerSource.Answer(engine, call, engine.ask(call, onQueued));
+      Call.Done done = engine.ask(call, onQueued);
+      done.holdings().forEach(this::watch);
+      return new ServerSource.Answer(engine, call, done);
     } finally {
       calls.remove(call);
     }
@@ -151,14 +156,69 @@ final class HostedSource {
 
   synchronized List<Runnable> beginClose() {
     isClosed = true;
-    var waits = new ArrayList<Runnable>();
-    routes.values().forEach(route -> waits.addAll(route.servers.beginClose()));
-    return waits;
+    return servers == null ? List.of() : servers.beginClose();
+  }
+
+  /** Points the servers at the addresses of the newest record. */
+  private void follow() {
+    if (record.route().equals(route)) {
+      return;
+    }
+    List<Address> addresses = Address.servedIn(record.addresses(), key.name());
+    HostedWays ways =
+        record.access() == null
+            ? null
+            : new HostedWays(all.options, all.isDirectFirst, () -> access, this::refused);
+    if (servers == null) {
+      servers = new FixedServers(addresses, key.name(), ways, all.options, all.clocks, all.threads);
+    } else {
+      servers.moveTo(addresses, ways);
+    }
+    route = record.route();
+  }
+
+  private void watch(Holding holding) {
+    held.add(holding);
+    holding.watch(
+        state -> {
+          if (state == Seat.State.ENDED) {
+            held.remove(holding);
+          } else if (state == Seat.State.LOST) {
+            beginAsking();
+          }
+        });
   }
 
   private void refused() {
     isRefused.set(true);
     refreshIfFree();
+    if (!held.isEmpty()) {
+      beginAsking();
+    }
+  }
+
+  private void beginAsking() {
+    if (isAsking.compareAndSet(false, true) && !flights.start(this::keepAsking)) {
+      isAsking.set(false);
+    }
+  }
+
+  /** The seats may have moved, and no call of the product may come to find that out. */
+  private void keepAsking() {
+    while (flights.isOpenAfter(CUT_OFF_POLL_MS)) {
+      // Cleared before the look, so that a loss after the look starts another thread.
+      isAsking.set(false);
+      if (!isCutOff() || !isAsking.compareAndSet(false, true)) {
+        return;
+      }
+      Threads.despiteFullHeap(this::refreshIfFree);
+    }
+  }
+
+  private boolean isCutOff() {
+    HostedWays ways = servers.ways();
+    boolean isShutOut = ways != null && ways.find(HostedWays.Outcome.REFUSED).isPresent();
+    return held.stream().anyMatch(one -> isShutOut || one.reported() == Seat.State.LOST);
   }
 
   private void refresh(Runnable request) {
@@ -170,11 +230,7 @@ final class HostedSource {
           key.read().ifPresent(this::update);
           // Anybody on the way can forge a refusal, so calls keep trying unless the service agrees.
           if (isRefused.getAndSet(false)) {
-            calls.forEach(
-                (call, at) ->
-                    problem()
-                        .flatMap(problem -> HostedErrors.refusal(key, problem))
-                        .ifPresent(refusal -> at.engine.fail(call, refusal)));
+            calls.forEach((call, engine) -> verdict().ifPresent(error -> engine.fail(call, error)));
           }
         });
   }

@@ -38,7 +38,12 @@ final class HostedSources {
         key.isEmpty()
             ? null
             : new HostedSource(
-                new VariableKey(variable, () -> activations.redeem(key), clocks), this);
+                new VariableKey(
+                    variable,
+                    repeats -> activations.redeem(key, repeats),
+                    options.controlWaitMs(),
+                    clocks),
+                this);
   }
 
   /**

@@ -4,13 +4,17 @@ import java.util.Optional;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import lic.client.LicenseException;
+import lic.client.internal.runtime.HostedWays;
 import lic.client.internal.session.Call;
 
 /** One call of the product at the seats of one hosted key. */
 final class HostedVisit extends ServerSource {
+  /** Also stands for a {@code NEEDS_CLERK} whose pause is over. */
+  private static final String UNANSWERED = "It has not answered yet.";
+
   /** An attempt that has ended with {@code NO_SERVER}. */
   private record Miss(
-      HostedRecord record, HostedSource.Route route, boolean wasSent, LicenseException cause) {}
+      HostedRecord record, HostedWays ways, boolean wasSent, LicenseException cause) {}
 
   private final HostedSource source;
   private final HostedKey key;
@@ -34,24 +38,24 @@ final class HostedVisit extends ServerSource {
   Answer ask(Supplier<Call> calls, IntConsumer onQueued) {
     miss = null;
     awaitRecord();
-    while (true) {
-      HostedRecord record = source.record();
-      HostedSource.Route route = source.routeOf(record);
-      Call call = calls.get();
-      try {
-        return source.ask(route, call, onQueued);
-      } catch (LicenseException cause) {
-        if (cause.code().equals(HostedSource.MOVED)) {
-          continue;
-        } else if (!cause.code().equals("NO_SERVER")) {
-          throw route.servers().explained(cause);
-        }
-        miss = new Miss(record, route, call.wasSent(), route.servers().explained(cause));
-        if (mayRefresh) {
-          source.refreshIfFree();
-        }
-        throw outageError();
+    HostedRecord record = source.record();
+    FixedServers servers = source.servers();
+    Call call = calls.get();
+    try {
+      return source.ask(servers.engine(), call, onQueued);
+    } catch (LicenseException cause) {
+      if (!cause.code().equals("NO_SERVER")) {
+        throw servers.explained(cause);
       }
+      miss = new Miss(record, servers.ways(), call.wasSent(), servers.explained(cause));
+      if (mayRefresh) {
+        source.refreshIfFree();
+      }
+      // A final refusal may be outdated, so it counts only once the refresh has ended.
+      throw source
+          .verdict()
+          .filter(verdict -> !Attempt.isFinalRefusal(verdict))
+          .orElseGet(this::outageError);
     }
   }
 
@@ -88,10 +92,7 @@ final class HostedVisit extends ServerSource {
     if (miss == null) {
       return Optional.empty();
     }
-    return source
-        .problem()
-        .flatMap(problem -> HostedErrors.refusal(key, problem))
-        .or(() -> Optional.of(outageError()));
+    return source.verdict().or(() -> Optional.of(outageError()));
   }
 
   private LicenseException outageError() {
@@ -99,14 +100,17 @@ final class HostedVisit extends ServerSource {
     Optional<String> silence =
         source
             .problem()
-            .map(LicenseException::getMessage)
-            .or(() -> Optional.of("It has not answered yet.").filter(text -> isAsking));
-    return HostedErrors.outage(key, miss.cause, miss.route.ways(), silence);
+            .map(
+                problem -> problem.code().equals("NEEDS_CLERK") ? UNANSWERED : problem.getMessage())
+            .or(() -> Optional.of(UNANSWERED).filter(text -> isAsking));
+    return HostedErrors.outage(key, miss.cause, miss.ways, silence);
   }
 
   private void awaitRecord() {
     if (source.record() == null) {
-      source.refreshIfFree();
+      if (mayRefresh) {
+        source.refreshIfFree();
+      }
       flights.await(key.name(), Double.POSITIVE_INFINITY);
     } else if (mayRefresh && source.refreshIfDue()) {
       flights.awaitBriefly(key.name(), beganMs + HostedSource.DUE_WAIT_MS);

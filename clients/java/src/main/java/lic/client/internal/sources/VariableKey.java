@@ -1,28 +1,36 @@
 package lic.client.internal.sources;
 
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
+import lic.client.internal.runtime.Repeats;
 import lic.client.internal.time.Clocks;
 
 /** The hosted key in the vendor's variable. Its record and its last attempt stay in memory. */
 final class VariableKey implements HostedKey {
-  /** For so long, calls repeat the error of a key that has no record. */
+  /** For so long, calls repeat the refusal of a key that has no record. */
   private static final long RETRY_MS = 10_000;
 
+  /** After these errors, the next call asks again for a key that has no record. */
+  private static final Set<String> TEMPORARY = Set.of("ACTIVATION_UNAVAILABLE", "NEEDS_CLERK");
+
   private final String variable;
-  private final Supplier<HostedRecord> post;
+  private final Function<Repeats, HostedRecord> post;
+  private final Repeats firstRepeats;
   private final Clocks clocks;
   private volatile HostedRecord newest;
   private volatile Attempt last = new Attempt(JsonObject.EMPTY);
 
   /** {@code post} sends the key to the service. */
-  VariableKey(String variable, Supplier<HostedRecord> post, Clocks clocks) {
+  VariableKey(
+      String variable, Function<Repeats, HostedRecord> post, double controlWaitMs, Clocks clocks) {
     this.variable = variable;
     this.post = post;
+    firstRepeats = Repeats.forJob(controlWaitMs);
     this.clocks = clocks;
   }
 
@@ -51,13 +59,18 @@ final class VariableKey implements HostedKey {
     Attempt kept = record == null ? Attempt.at(0) : pause.apply(last);
     last = kept.succeeded(clocks.now().wallMs());
     try {
-      newest = post.get();
+      newest = post.apply(record == null ? firstRepeats : Repeats.NONE);
     } catch (LicenseException cause) {
-      JsonObject failed =
+      last =
           record == null
-              ? Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", RETRY_MS)
-              : last.fields();
-      last = new Attempt(failed.with(Attempt.failure(cause)));
+              ? firstFailure(cause)
+              : new Attempt(last.fields().with(Attempt.failure(cause))).pausedIfMoving();
     }
+  }
+
+  private Attempt firstFailure(LicenseException cause) {
+    long pauseMs = TEMPORARY.contains(cause.code()) ? 0 : RETRY_MS;
+    JsonObject begun = Attempt.at(clocks.now().wallMs()).fields();
+    return new Attempt(begun.with("pauseMs", pauseMs).with(Attempt.failure(cause)));
   }
 }

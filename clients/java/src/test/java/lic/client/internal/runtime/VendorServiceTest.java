@@ -111,6 +111,36 @@ class VendorServiceTest {
   }
 
   @Test
+  void advisesASignInAfterACertificateThatCannotBeVerified() {
+    service.tls = vendor;
+    assertUnavailable("wants a sign-in", at(service.at("https://127.0.0.1"), null));
+  }
+
+  @Test
+  void triesEveryAddressOfTheServiceAndOfAProxy() throws IOException {
+    String hosts = System.getProperty("jdk.net.hosts.file");
+    assumeTrue(hosts != null, "needs jdk.net.hosts.file, to ask no DNS");
+    String lines = "127.0.0.2 several.test\n127.0.0.1 several.test\n";
+    Files.writeString(Path.of(hosts), lines, StandardOpenOption.APPEND);
+    service.tls = vendor;
+    SSLContext.setDefault(vendor);
+    assertUnavailable("matching several.test", at(service.at("https://several.test"), null));
+    service.proxyStatus = 200;
+    var proxy = new HttpProxy(service.at("http://several.test"));
+    assertEquals("{}", post(at("https://vendor.test", proxy)));
+  }
+
+  @Test
+  void readsAHeadWithAnyMixOfLineEndsAndNoByteMore() throws IOException {
+    for (String rest : List.of("\n\n", "\r\n\n", "\n\r\n", "\nVia: a\r\n\n", "\r\nVia: a\n\r\n")) {
+      String text = "HTTP/1.1 200 OK" + rest + "\nTLS";
+      var input = new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII));
+      assertEquals(200, HttpAnswer.statusOf(HttpAnswer.readHead(input)));
+      assertEquals(4, input.available());
+    }
+  }
+
+  @Test
   void reachesANameThatOnlyAProxyWithAPasswordKnows() throws Exception {
     assumeTrue(
         System.getProperty("jdk.net.hosts.file") != null,
@@ -250,7 +280,8 @@ class VendorServiceTest {
         client ->
             FakeService.write(client, "HTTP/1.1 308 Moved\r\nlocation: " + location + "\r\n\r\n");
     assertUnavailable(
-        ": it redirects to https://new.test/v1.", at(service.at("http://127.0.0.1"), null));
+        ": it redirects to https://new.test/v1. If this network wants a sign-in",
+        at(service.at("http://127.0.0.1"), null));
   }
 
   @Test

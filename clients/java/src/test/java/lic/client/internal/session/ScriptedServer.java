@@ -16,6 +16,7 @@ import lic.client.internal.json.JsonWriter;
 import lic.client.internal.license.Dates;
 import lic.client.internal.license.Encodings;
 import lic.client.internal.license.Trust;
+import lic.client.internal.servers.Access;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
@@ -42,12 +43,19 @@ public final class ScriptedServer implements Connection.Network {
   final Map<String, Deque<JsonObject>> script = new HashMap<>();
 
   final List<Double> dialsMs = new ArrayList<>();
+  final List<String> dialledHosts = new ArrayList<>();
   JsonObject license = Signer.license("\"count\":5");
 
   /** Is added to every answer, also to the welcome. */
   JsonObject extras = JsonObject.EMPTY;
 
   boolean isDown;
+
+  /** Null unless the server is hosted. */
+  Access access;
+
+  /** What each welcome announces. */
+  double repeatAfterMs = 250;
 
   /** Dials wait for the resolver until {@link #resolve}. */
   boolean isResolverSilent;
@@ -74,12 +82,18 @@ public final class ScriptedServer implements Connection.Network {
     var dialer = new Dialer(this, new Trust(Signer.vendor()), clocks, random, Log.NONE);
     client =
         new ClientLogic(
-            List.of(new Address("tls", "lic1", 7411)), identity, dialer, clocks, random);
+            List.of(new Address("tls", "lic1", 7411)),
+            identity,
+            Call.TIMEOUT_MS_DEFAULT,
+            dialer,
+            clocks,
+            random);
   }
 
   @Override
   public Connection dial(Address address, Connection.Listener listener) {
     dialsMs.add(clocks.now().monotonicMs());
+    dialledHosts.add(address.host());
     connected.add(listener);
     tell(listener, isResolverSilent ? listener::lookingUp : () -> reach(listener));
     return new Connection() {
@@ -89,6 +103,9 @@ public final class ScriptedServer implements Connection.Network {
         if (thrown != null) {
           fault = null;
           throw thrown;
+        }
+        if (!connected.contains(listener)) {
+          return;
         }
         JsonObject answer = answer(JsonParser.object(text));
         if (answer.has("t")) {
@@ -108,6 +125,11 @@ public final class ScriptedServer implements Connection.Network {
     };
   }
 
+  @Override
+  public Access access() {
+    return access;
+  }
+
   /** Ends the pending lookups. Their connections stay silent. */
   void resolve() {
     connected.forEach(listener -> tell(listener, listener::resolved));
@@ -117,6 +139,7 @@ public final class ScriptedServer implements Connection.Network {
     if (isDown) {
       listener.failed("refused");
     } else {
+      listener.accepted();
       listener.secured("certificate");
     }
   }
@@ -148,6 +171,11 @@ public final class ScriptedServer implements Connection.Network {
   void send(String json) {
     connected.forEach(listener -> tell(listener, () -> listener.received(json.replace('\'', '"'))));
     run(0);
+  }
+
+  /** Makes the open connections silent, as a change of networks does. */
+  void roam() {
+    connected.clear();
   }
 
   void disconnect() {
@@ -238,7 +266,9 @@ public final class ScriptedServer implements Connection.Network {
             .with("state", "in-control")
             .with("term", 1)
             .with("servers", List.of())
-            .with("settings", JsonObject.EMPTY.with("repeatAfterMs", 250).with("leaseMs", LEASE_MS))
+            .with(
+                "settings",
+                JsonObject.EMPTY.with("repeatAfterMs", repeatAfterMs).with("leaseMs", LEASE_MS))
             .with(extras);
     return welcome
         .with("signature", Signer.SERVER.sign("lic-welcome-1\n" + JsonWriter.canonical(welcome)))

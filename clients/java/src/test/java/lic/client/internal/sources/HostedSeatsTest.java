@@ -143,6 +143,39 @@ class HostedSeatsTest extends ActivatedDesktop {
   }
 
   @Test
+  void saysAtOnceThatTheSeatsArePausedAndDoesNotDoubleThePause() throws IOException {
+    activate(recordAt(hosting.at("tls://127.0.0.1")));
+    service.answer = refusing("NEEDS_CLERK");
+    for (int requests = 1; requests <= 3; requests++) {
+      for (int process = 0; process < 2; process++) {
+        restart();
+        hosting.visitors.clear();
+        String message = assertFails("NO_SERVER", this::checkout).getMessage();
+        assertEquals("The hosted seats of activation " + ID + " are paused. No.", message);
+        assertFalse(hosting.visitors.isEmpty());
+        sources.close();
+      }
+      assertEquals(requests, service.heads.size());
+      assertTrue(attempt().number("pauseMs") <= 10_000);
+      clocks.shiftWall(10_000);
+    }
+  }
+
+  @Test
+  void asksAgainForTheKeyInTheVariableUnlessItWasRefused() {
+    desktop.env.put("ACME_LICENSE_KEY", "KEY");
+    restart();
+    service.answer = FakeService.sending("<html>");
+    assertFails("ACTIVATION_UNAVAILABLE", this::checkout);
+    service.answer = refusing("NEEDS_CLERK");
+    assertDenied("NO_SERVER", "The hosted seats of the key in ACME_LICENSE_KEY are paused. No.");
+    service.answer = refusing("SALE_ENDED");
+    assertFails("SALE_ENDED", this::checkout);
+    assertFails("SALE_ENDED", this::checkout);
+    assertEquals(3, service.heads.size());
+  }
+
+  @Test
   void takesAWaitingCallToTheCustomersOwnServersWithoutAProof() throws Exception {
     try (var own = new RefusingHosting(tls)) {
       activate(recordAt(hosting.at("tls://127.0.0.1")));

@@ -1,0 +1,43 @@
+package lic.client.internal.runtime;
+
+import java.util.Set;
+
+/** When a request to the vendor's service is repeated (docs/reference/activation.md, Requests). */
+public final class Repeats {
+  /** For a refresh, which has its own pauses. */
+  public static final Repeats NONE = new Repeats(Set.of(), 0);
+
+  private static final double PAUSE_MS_MIN = 250;
+  private static final double PAUSE_MS_MAX = 2000;
+
+  /** The jitter makes a pause longer by up to this fraction. */
+  private static final double JITTER = 0.25;
+
+  private final Set<Breakdown> causes;
+  private final double withinMs;
+
+  private Repeats(Set<Breakdown> causes, double withinMs) {
+    this.causes = causes;
+    this.withinMs = withinMs;
+  }
+
+  /** For an activation or a deactivation, whose user is told at once that nothing listens. */
+  public static Repeats forUser(double withinMs) {
+    return new Repeats(Set.of(Breakdown.OVERLOADED, Breakdown.BROKEN), withinMs);
+  }
+
+  /** For the first record of the key in the variable, which a job needs like a license server. */
+  public static Repeats forJob(double withinMs) {
+    return new Repeats(Set.of(Breakdown.OVERLOADED, Breakdown.BROKEN, Breakdown.REFUSED), withinMs);
+  }
+
+  /** The pause after so many earlier repeats. {@code random} is from 0 to 1. */
+  static double pauseMs(int repeats, double random) {
+    return Math.min(Math.scalb(PAUSE_MS_MIN, repeats), PAUSE_MS_MAX) * (1 + JITTER * random);
+  }
+
+  /** Whether a repeat may begin so long after the first request. */
+  boolean allows(Breakdown cause, double afterMs) {
+    return causes.contains(cause) && afterMs <= withinMs;
+  }
+}

@@ -1,0 +1,79 @@
+package lic.client.internal.servers;
+
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import lic.client.LicenseException;
+
+/** Says why no server has decided a call. A user of hosted seats hears nothing of a triad. */
+public final class Unavailable {
+  /** The advice after an answer that a network's login page may have given. */
+  public static final String SIGN_IN =
+      " If this network wants a sign-in, as in a hotel, sign in with a browser.";
+
+  private Unavailable() {}
+
+  /** The error while the server answers that it is overloaded. */
+  public static LicenseException busy(boolean isHosted) {
+    String server = isHosted ? "The hosted server" : "The server in control";
+    return new LicenseException("BUSY", server + " is overloaded. Try again later.");
+  }
+
+  /** The error with the state of each address. */
+  static LicenseException of(Collection<Server> servers, boolean isHosted) {
+    var states = new LinkedHashMap<String, Object>();
+    servers.forEach(server -> states.put(server.address.toString(), stateOf(server, isHosted)));
+    String tried =
+        states.entrySet().stream()
+            .map(one -> one.getKey() + ": " + one.getValue())
+            .collect(Collectors.joining("; ", " Tried ", ""));
+    Map<String, Object> details = Map.of("servers", states);
+    List<Server> ready = servers.stream().filter(Server::isReady).toList();
+    if (ready.stream().anyMatch(server -> server.link.control().isLeader())) {
+      return new LicenseException(
+          "TIMEOUT", "The license server did not answer in time. Try again." + tried, details);
+    } else if (!ready.isEmpty() && isHosted) {
+      return new LicenseException(
+          "NO_SERVER", "Their server is not ready. Try again later." + tried, details);
+    } else if (!ready.isEmpty()) {
+      return new LicenseException(
+          "NO_QUORUM",
+          "No license server is in control. New seats are granted once the servers have a quorum."
+              + tried,
+          details);
+    }
+    List<Server> refused = servers.stream().filter(Server::hasFailedPermanently).toList();
+    if (!refused.isEmpty()) {
+      Server first = refused.get(0);
+      return new LicenseException(
+          first.failure.code(),
+          first.address + ": " + stateOf(first, isHosted),
+          Map.of("servers", states, "vendors", claimedVendors(refused)));
+    }
+    boolean areForeign = servers.stream().allMatch(one -> one.failure != null && one.isForeign);
+    return new LicenseException(
+        "NO_SERVER",
+        "No license server could be reached. Check the addresses and the network."
+            + (areForeign ? SIGN_IN : "")
+            + tried,
+        details);
+  }
+
+  /** The vendor that each refused server has named in its welcome, or an empty text. */
+  private static List<Object> claimedVendors(List<Server> refused) {
+    return refused.stream()
+        .map(server -> server.failure.details().getOrDefault("vendor", ""))
+        .toList();
+  }
+
+  private static String stateOf(Server server, boolean isHosted) {
+    if (server.isReady()) {
+      return isHosted ? "connected" : server.link.control().state();
+    } else if (server.awaitsResolver()) {
+      return "the DNS resolver has not answered; check this machine's name servers";
+    }
+    return server.failure == null ? "no answer" : server.failure.getMessage();
+  }
+}
