@@ -132,6 +132,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       ask: (wanted, signal) =>
         this.#call<string>((call) => this.#driver.input({ kind: 'checkout', call, wanted }), { signal }),
       send: (body) => this.#ask(body),
+      isLicensed: (serverKey) => this.#trust.licensesOf(serverKey).length > 0,
       licenseTime: async (signal) => {
         const message = await this.#ask({ t: 'status' }, { signal });
         return message.t === 'statusAnswer' ? message.report.licenseTime : null;

@@ -23,7 +23,7 @@ export interface BorrowingParts {
   /** Sends a request without a session to the leader. */
   readonly send: (body: SessionlessRequest) => Promise<unknown>;
   /** Whether a license that this client has verified names the server with this identity key. */
-  readonly isLicensed?: (serverKey: string) => boolean;
+  readonly isLicensed: (serverKey: string) => boolean;
   /** Asks a server for the license time, as an ISO time. Null if it has none. */
   readonly licenseTime: (signal?: AbortSignal) => Promise<string | null>;
 }
@@ -149,7 +149,7 @@ export class Borrowing {
   /** Sends a request about a borrow to this client's servers. Resolves to whether their license names `server`. */
   async sendAbout(body: SessionlessRequest, server: string | undefined): Promise<boolean> {
     await this.#parts.send(body);
-    return server !== undefined && this.#parts.isLicensed?.(server) === true;
+    return server !== undefined && this.#parts.isLicensed(server);
   }
 
   /**

@@ -4,7 +4,13 @@ import type { ClientLogic } from '../logic/client-logic.ts';
 import { entropyBytesMin } from '../logic/entropy.ts';
 import type { Clocks, Input, LinkId } from '../logic/inputs.ts';
 import type { CallOutput, Output } from '../logic/outputs.ts';
-import { type HandshakeParts, linkFailure, type OpenedConnection, openConnection } from './handshake.ts';
+import {
+  type HandshakeParts,
+  isForeignAnswer,
+  linkFailure,
+  type OpenedConnection,
+  openConnection,
+} from './handshake.ts';
 import type { Trust } from './trust.ts';
 
 /** How many random bytes the logic gets at a time. */
@@ -113,6 +119,7 @@ export class Driver {
     const abort = new AbortController();
     this.#links.set(link, abort);
     let isUnresolved = false;
+    let isAccepted = false;
     try {
       const opened = await openConnection(address, {
         ...this.#handshake(address, abort.signal, timeoutFactor),
@@ -120,7 +127,10 @@ export class Driver {
           isUnresolved = state !== 'resolved';
           if (state !== 'failed') this.input({ kind: 'lookup', link, address, state });
         },
-        onAccepted: () => this.input({ kind: 'linkAccepted', link }),
+        onAccepted: () => {
+          isAccepted = true;
+          this.input({ kind: 'linkAccepted', link });
+        },
       });
       const { connection, welcome, licenses, receive } = opened;
       if (this.#links.get(link) !== abort) {
@@ -145,7 +155,7 @@ export class Driver {
       if (!this.#links.delete(link)) return;
       const failure = linkFailure(error);
       logger.debug('a license server was not reached', { address, ...failure });
-      this.input({ kind: 'linkFailed', link, failure });
+      this.input({ kind: 'linkFailed', link, failure, isStranger: isAccepted && isForeignAnswer(error) });
     } finally {
       // The lookup's end is reported after the failure, because a call that now gives up must include that failure.
       if (isUnresolved)

@@ -242,6 +242,13 @@ function refusal({ code, message, details }: ErrorMessage, address: string): Lic
   return new ClientError(known, `${address} refused the connection: ${message}`, { ...details, code });
 }
 
+/** Whether an error of {@link openConnection}, after the dial was accepted, shows that no license server has answered. */
+export function isForeignAnswer(error: unknown): boolean {
+  if (isLicError(error, 'DIAL_FAILED')) return true;
+  // A server's refusal has its own code among the details.
+  return isLicError(error, 'HANDSHAKE_FAILED') && !('code' in error.details);
+}
+
 /** Converts an error of {@link openConnection} to an input for the logic. */
 export function linkFailure(error: unknown): LinkFailure {
   const vendor = isLicError(error) && error.details['vendor'];

@@ -165,7 +165,7 @@ export class ClientLogic {
         this.#links.accepted(input.link, nowMs);
         break;
       case 'linkFailed':
-        this.#links.failed(input.link, input.failure, nowMs);
+        this.#links.failed(input, nowMs);
         this.#deadlines.dialFailed(this.#session);
         break;
       case 'linkDown':

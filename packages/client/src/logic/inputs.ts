@@ -96,7 +96,8 @@ export type Input =
   /** The results of `fetchLicense`. */
   | { readonly kind: 'licenseFetched'; readonly link: LinkId; readonly licenses: KnownLicenses }
   | { readonly kind: 'fetchFailed'; readonly link: LinkId; readonly failure: LinkFailure }
-  | { readonly kind: 'linkFailed'; readonly link: LinkId; readonly failure: LinkFailure }
+  /** `isStranger` means that the dial was accepted, and then not answered in this protocol. */
+  | { readonly kind: 'linkFailed'; readonly link: LinkId; readonly failure: LinkFailure; readonly isStranger?: boolean }
   | { readonly kind: 'message'; readonly link: LinkId; readonly message: ServerMessage }
   | { readonly kind: 'linkDown'; readonly link: LinkId; readonly reason: CloseReason }
   | { readonly kind: 'checkout'; readonly call: CallId; readonly wanted: Wanted }

@@ -31,6 +31,8 @@ export interface Endpoint {
   timeouts: number;
   nextDialMs: number;
   failure: LinkFailure | null;
+  /** Whether something other than a license server has answered the last dial. */
+  isStranger: boolean;
   /** When a dial last failed in the network, monotonic ms; -Infinity if the server was reached since. */
   unreachableMs: number;
   /** When the address was last dialled, monotonic ms. */
@@ -92,6 +94,10 @@ export class AddressBook {
   /** Since when a dial to every address has failed, monotonic ms. */
   get unreachableSinceMs(): number {
     return Math.min(...this.#endpoints.map(({ unreachableMs }) => unreachableMs));
+  }
+
+  get areAllStrangers(): boolean {
+    return this.#endpoints.every(({ isStranger }) => isStranger);
   }
 
   /** Whether every address failed with `code`. */
@@ -227,6 +233,7 @@ const newEndpoint = (address: string, isConfigured: boolean): Endpoint => ({
   timeouts: 0,
   nextDialMs: -Infinity,
   failure: null,
+  isStranger: false,
   unreachableMs: -Infinity,
   dialledMs: -Infinity,
   acceptedMs: null,

@@ -1,3 +1,4 @@
+import { signInAdvice } from '../../sign-in-advice.ts';
 import type { ServersKind } from '../inputs.ts';
 import type { Failure } from '../outputs.ts';
 import type { ServerLinks } from './server-links.ts';
@@ -46,6 +47,7 @@ export function noServerFailure(links: ServerLinks, within = ''): Failure {
     code: 'NO_SERVER',
     message:
       `No license server could be reached${within}. Check the addresses and the network, then try again.` +
+      (links.areAllStrangers ? ` ${signInAdvice}` : '') +
       (tried.length === 0 ? '' : ` Tried ${tried.join('; ')}`),
     details: { servers },
   };

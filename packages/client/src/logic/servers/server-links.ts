@@ -1,7 +1,7 @@
 import { SmallMap } from '@lic/interfaces';
 import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@lic/protocol';
 import type { KnownLicenses } from '../grants/known-license.ts';
-import type { Clocks, LinkFailure, LinkId, Servers } from '../inputs.ts';
+import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';
 import { AddressBook, type AddressBookParts, byPreference, isNetworkFailure } from './address-book.ts';
 import { Dials, type DialTiming } from './dials.ts';
@@ -120,6 +120,11 @@ export class ServerLinks {
     return !this.hasOpen && this.#addresses.haveAllFailedWith(code);
   }
 
+  /** Whether something other than a license server has answered at every address. */
+  get areAllStrangers(): boolean {
+    return this.#addresses.areAllStrangers;
+  }
+
   /** Returns the best link to a leader: one that is not stale, then the highest term, then the newest connection. */
   best(): ServerLink | undefined {
     let best: ServerLink | undefined;
@@ -218,6 +223,7 @@ export class ServerLinks {
     const { server, state, term, control } = welcome;
     endpoint.key = server.key;
     endpoint.failure = null;
+    endpoint.isStranger = false;
     endpoint.unreachableMs = -Infinity;
     endpoint.timeouts = 0;
     endpoint.roundTripMs = nowMs - endpoint.dialledMs;
@@ -256,10 +262,11 @@ export class ServerLinks {
     return link;
   }
 
-  failed(id: LinkId, failure: LinkFailure, nowMs: number): void {
+  failed({ link: id, failure, isStranger = false }: Extract<Input, { kind: 'linkFailed' }>, nowMs: number): void {
     const endpoint = this.#dials.failed(id);
     if (endpoint === undefined) return;
     this.#addresses.backOff(endpoint, failure, nowMs);
+    endpoint.isStranger = isStranger;
     endpoint.unreachableMs = isNetworkFailure(failure) ? nowMs : -Infinity;
     if (!isNetworkFailure(failure))
       this.#emit({ kind: 'clientEvent', event: { type: 'serverRefused', address: endpoint.address, ...failure } });

@@ -6,11 +6,12 @@ import tls from 'node:tls';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { signInAdvice } from '../../sign-in-advice.ts';
 import { answerBytesMax, fieldsIn } from './record.ts';
 import { type Outcome, setbackOfAnswer, setbackOfError, withRepeats } from './repeats.ts';
 import { serviceDialers } from './service-dialers.ts';
 import { type SiteProxy, siteProxy } from './site-proxy.ts';
-import { checkedVendorUrl, signInAdvice, unavailable, type VendorRequest } from './vendor-request.ts';
+import { checkedVendorUrl, unavailable, type VendorRequest } from './vendor-request.ts';
 
 const defaultLimits = { requestMsMax: 30_000, answerBytesMax };
 /** How long the proxy of `HTTPS_PROXY` may take to lead to the service, so that there is time to try directly. */

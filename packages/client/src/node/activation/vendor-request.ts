@@ -66,8 +66,6 @@ export function checkedVendorUrl(text: string): string {
   );
 }
 
-export const signInAdvice = 'If this network wants a sign-in, as in a hotel, sign in with a browser.';
-
 export function unavailable(url: string, cause: string, advice: readonly (string | undefined)[] = []): LicError {
   const message = `The vendor's service at ${url} is not available: ${cause}. Check the network and the proxy, or try again later.`;
   const sentences = [message, ...advice.filter((one) => one !== undefined)];

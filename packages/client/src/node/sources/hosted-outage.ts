@@ -1,8 +1,8 @@
 import type { LicError } from '@lic/interfaces';
 import { ClientError } from '../../errors.ts';
 import type { LinkFailure } from '../../logic/inputs.ts';
+import { signInAdvice } from '../../sign-in-advice.ts';
 import { type HostedKey, refusalOf, type Verdict } from '../activation/hosted-key.ts';
-import { signInAdvice } from '../activation/vendor-request.ts';
 import { inspectionAdvice } from './hosted-ways.ts';
 
 interface Findings {
