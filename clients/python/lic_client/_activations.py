@@ -15,7 +15,8 @@ from ._host_ids import built_in
 from ._hosted_records import HostedRecord, HostedRecords, parse_hosted_record
 from ._lease import Clock
 from ._record_files import may_remove
-from ._refresh_attempts import MESSAGE_CHARACTERS_MAX, Attempt, request_for
+from ._refresh_attempts import MESSAGE_CHARACTERS_MAX, Attempt, first_pause_ms, request_for
+from ._repeats import NO_REPEATS, Patience
 from ._terms import utc_time
 from ._vendor_service import VendorService, object_in
 from .errors import Denied, LicenseError
@@ -64,25 +65,25 @@ class Activations:
     def request(self, key: str) -> str:
         return json.dumps({**self._request(key), **_machine()})
 
-    def activate(self, key: str) -> Activation:
+    def activate(self, key: str, patience: Patience = NO_REPEATS) -> Activation:
         request = self._request(key)
         try:
             request.update(_machine())
         except LicenseError as no_host_id:
             # Only hosted seats need no host id.
             try:
-                hosted = self.redeem(key)
+                hosted = self.redeem(key, patience)
             except LicenseError:
                 raise no_host_id from None
             return self._activate_hosted(hosted)
-        answer = self.service.post("/v1/activate", request)
+        answer = self.service.post("/v1/activate", request, patience)
         if record := parse_hosted_record(answer):
             return self._activate_hosted(record)
         return self._activate_desktop(self._accepted(answer))
 
-    def redeem(self, key: str) -> HostedRecord:
+    def redeem(self, key: str, patience: Patience) -> HostedRecord:
         """Exchanges a hosted key without a host id, and saves nothing."""
-        return self._accepted_hosted(self.service.post("/v1/activate", self._request(key)))
+        return self._accepted_hosted(self.service.post("/v1/activate", self._request(key), patience))
 
     def current(self) -> list[Activation]:
         return list(map(self._described, self._all()))
@@ -91,7 +92,7 @@ class Activations:
         _for_each(self._chosen(None), self._refresh_now, FINAL_REFUSALS)
         return self.current()
 
-    def deactivate(self, license_id: str | None) -> None:
+    def deactivate(self, license_id: str | None, patience: Patience = NO_REPEATS) -> None:
         records = self._chosen(checked.optional_name("license_id", license_id))
         # Otherwise the other users would lose the machine's place, and keep a record that hides it.
         for record in records:
@@ -100,7 +101,7 @@ class Activations:
                 if not may_remove(path):
                     why = f"This user can't remove {path}, so nothing was released."
                     raise LicenseError("STORE_FAILED", f"{why} Ask an administrator to deactivate.", {"file": path})
-        _for_each(records, self._release)
+        _for_each(records, lambda record: self._release(record, patience))
 
     def refresh_one(self, old: Record, request: Message) -> None:
         try:
@@ -167,7 +168,9 @@ class Activations:
             self.records.attempts.cut_short()
             return None
         self._log(f"the refresh of {old.id} failed: {error}")
-        failure = {**request, "code": error.code, "message": error.message[:MESSAGE_CHARACTERS_MAX]}
+        failure: Message = {**request, "code": error.code, "message": error.message[:MESSAGE_CHARACTERS_MAX]}
+        if isinstance(old, HostedRecord) and error.code == "NEEDS_CLERK":
+            failure["pauseMs"] = first_pause_ms()
         return {**failure, "refusal": error.code} if error.code in FINAL_REFUSALS else failure
 
     def _request(self, key: str) -> Message:
@@ -199,12 +202,12 @@ class Activations:
             raise self.service.unavailable("its answer is not the record of these hosted seats")
         return record
 
-    def _release(self, record: AnyRecord) -> None:
+    def _release(self, record: AnyRecord, patience: Patience) -> None:
         if isinstance(record, HostedRecord):
             # The service records no machines.
             self.hosted.remove(record.id)
             return
-        answer = self.service.post("/v1/deactivate", {"token": record.fields["token"]})
+        answer = self.service.post("/v1/deactivate", {"token": record.fields["token"]}, patience)
         if object_in(answer).get("isReleased") is not True:
             raise self.service.unavailable("its answer does not confirm the release")
         self.records.remove(record.id)

@@ -22,6 +22,7 @@ from .errors import LicenseError
 
 if TYPE_CHECKING:
     from ._activations import Activation, Activations
+    from ._repeats import Patience
 
 
 class AsyncClient:
@@ -96,8 +97,8 @@ class AsyncClient:
         return str((await self._ask(self._client._install_call(text), None))["path"])
 
     async def activate(self, key: str) -> Activation:
-        """See `Client.activate`. A cancelled task does not stop a request to the vendor's service."""
-        return await self._with_activations(lambda calls: calls.activate(key))
+        """See `Client.activate`. A cancelled task does not stop a request to the vendor's service, only its repeats."""
+        return await self._with_patience(lambda calls, patience: calls.activate(key, patience))
 
     async def activations(self) -> list[Activation]:
         """See `Client.activations`."""
@@ -109,7 +110,7 @@ class AsyncClient:
 
     async def deactivate(self, license_id: str | None = None) -> None:
         """See `Client.deactivate`."""
-        await self._with_activations(lambda calls: calls.deactivate(license_id))
+        await self._with_patience(lambda calls, patience: calls.deactivate(license_id, patience))
 
     async def activation_request(self, key: str) -> str:
         """See `Client.activation_request`."""
@@ -117,9 +118,10 @@ class AsyncClient:
 
     async def close(self) -> None:
         """Closes the `Client`, as the end of `async with` does."""
-        if goodbye := self._client._say_goodbye():
+        if waits := self._client._say_goodbye():
             try:
-                await self._wait_for(goodbye)
+                for wait in waits:
+                    await self._wait_for(wait.calls, wait.deadline)
             finally:
                 self._runner.stop()
 
@@ -140,9 +142,12 @@ class AsyncClient:
             yield self._runner.seats_of(call, in_loop)
         finally:
             # The checkins begin before the first suspension, so another cancellation ends only the wait.
-            await self._wait_for(self._runner.begin_release(call.seats))
+            await self._wait_for(self._runner.begin_release(call.seats), self._runner.release_deadline())
 
     async def _with_activations(self, job: Callable[[Activations], Result]) -> Result:
+        return await self._with_patience(lambda calls, _: job(calls))
+
+    async def _with_patience(self, job: Callable[[Activations, Patience], Result]) -> Result:
         return cast(Result, (await self._ask(self._client._activation_call(job), None))["value"])
 
     async def _ask(self, call: Call, on_queued: Callable[[int], object] | None) -> Message:
@@ -158,8 +163,7 @@ class AsyncClient:
             raise update
         return update
 
-    async def _wait_for(self, calls: Sequence[Call]) -> None:
-        deadline = self._runner.release_deadline()
+    async def _wait_for(self, calls: Sequence[Call], deadline: float) -> None:
         for call in calls:
             if (left_s := deadline - time.monotonic()) > 0:
                 await _updated(call, left_s)

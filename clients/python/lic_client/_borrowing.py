@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from contextlib import suppress
 from datetime import datetime
-from typing import Callable
+from typing import Protocol
 
 from ._arguments import invalid, seconds
 from ._borrow import Borrowed, stored_token
@@ -36,10 +36,13 @@ def ends_of(duration: float | None, until: datetime | None) -> Message:
     return {"atMs": round(1000 * until.timestamp())}
 
 
-class Borrowing:
-    """`ask` sends a request to the leader, and returns the answer."""
+class Ask(Protocol):
+    def __call__(self, body: Message, lender: str | None = None, /) -> Message:
+        """Sends a request to the leader, and returns the answer. See `Call.lender`."""
 
-    def __init__(self, file: BorrowFile, trust: Trust, host: str, ask: Callable[[Message], Message], clock: Clock):
+
+class Borrowing:
+    def __init__(self, file: BorrowFile, trust: Trust, host: str, ask: Ask, clock: Clock):
         self._file, self._trust, self._host, self._ask, self._clock = file, trust, host, ask, clock
 
     def borrow(self, request: Message, ends: Message) -> Borrowed:
@@ -70,7 +73,7 @@ class Borrowing:
             for stop in list(file.users):
                 stop()
             try:
-                self._ask({"t": "return", "borrow": borrow})
+                self._ask({"t": "return", "borrow": borrow}, _lender_of(before))
             except LicenseError as error:
                 if error.details.get("reason") != NOT_RETURNABLE:
                     raise
@@ -195,6 +198,13 @@ class Borrowing:
         except LicenseError as error:
             if error.code != NOT_RETURNABLE:
                 raise
+
+
+def _lender_of(stored: Message) -> str | None:
+    """The token need not verify, since the vendor may have retired the key of a borrow whose return is pending."""
+    with suppress(KeyError, RecursionError, TypeError, ValueError):
+        return str(json.loads(stored["token"])["server"])
+    return None
 
 
 def _damaged(path: str) -> LicenseError:

@@ -23,6 +23,8 @@ from .errors import Denied, LicenseError
 if TYPE_CHECKING:
     from ._borrow_source import BorrowSource
 
+# For how long a call looks for a server, unless the program says otherwise.
+TIMEOUT_S = 10
 # The client ends a wait later than the servers, since their denial says more.
 WAIT_GRACE_S = 1
 # The minimum pause before a waiting checkout asks again whether checkouts are open.
@@ -59,7 +61,9 @@ class Call:
         self.consumed: tuple[Origin, Message] | None = None
         self.units: Use | None = None
         self.repeats = 0
-        self.is_abandoned = False
+        self.is_abandoned = self.is_retake = False
+        # For a return: the key of the server that has signed the borrow, if the file has a token.
+        self.lender: str | None = None
 
     @property
     def was_sent(self) -> bool:
@@ -69,6 +73,10 @@ class Call:
     def takes(self) -> bool:
         """Whether it takes seats or units. Only such a request can begin a session."""
         return self.body["t"] in ("checkout", "consume", "borrow")
+
+    @property
+    def gives_back(self) -> bool:
+        return self.body["t"] in ("checkin", "acknowledge", "goodbye")
 
     @property
     def needs_session(self) -> bool:

@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Callable, Literal, Sequence, TypeVar
 from . import _arguments as checked
 from ._activation_calls import ActivationCalls
 from ._arguments import ShortTraceback
-from ._calls import Call
+from ._calls import TIMEOUT_S, Call
 from ._encoding import Message, given, random_id
 from ._exit_hook import ExitHook
 from ._features import Feature
@@ -23,7 +23,7 @@ from ._lease import system_clock
 from ._log import INFO, log
 from ._request import Request, fields_of
 from ._router import Routing
-from ._runner import Runner
+from ._runner import Runner, Wait
 from ._seat import Seat, Seats
 from ._session import Session
 from ._settings import no_entry, site_of
@@ -46,7 +46,6 @@ if TYPE_CHECKING:
     from ._proxy import Proxy
     from ._refresher import Refresher
 
-TIMEOUT_S = 10
 # A waiting call looks at its `cancel` event this often. On Windows Ctrl-C does not interrupt a wait either.
 WAKE_S = 0.25
 
@@ -65,7 +64,7 @@ class Client(ActivationCalls):
             result of `servers_from` implies it.
         project, product: For rules of the administrator's policy.
         timeout: For how many seconds a call looks for a server in control. It is tripled while a server has
-            accepted the connection and is slow to answer.
+            accepted the connection and is slow to answer. It also limits repeats at the vendor's service.
         tls_only: Refuses `tcp://` addresses. Without it, a user can grant themselves seats through a relay.
         revoked_licenses, revoked_server_keys: License ids and identity keys of servers that are no longer trusted.
         proxy: An HTTP proxy to connect through, as `http://[user:password@]host:port`.
@@ -131,7 +130,7 @@ class Client(ActivationCalls):
             service_proxy = _proxy(activation_proxy, "activation_proxy") or _proxy(proxy)
             self._refresher = None if activation is None else self._open_activation(activation, service_proxy)
             self._sources = self._open_sources(trial, store, service_proxy)
-            routing = Routing(self._sources, new_session, checked.flag("retake", retake))
+            routing = Routing(self._sources, new_session, checked.flag("retake", retake), timeout_s=self._timeout_s)
             checked.flag("close_at_exit", close_at_exit)
             try:
                 self._runner = Runner(self._trust, _proxy(proxy), routing)
@@ -267,7 +266,10 @@ class Client(ActivationCalls):
             self._borrowing(file).present()
 
     def close(self) -> None:
-        """Gives everything back, as the exit of the program does. Waits at most 2 s. Idempotent; never raises."""
+        """Gives everything back, as the exit of the program does. Idempotent; never raises.
+
+        It waits at most 2 s, or 5 s if it has to replace a silent connection.
+        """
         self._begin_close()()
 
     def __enter__(self) -> Client:
@@ -296,7 +298,9 @@ class Client(ActivationCalls):
         from ._hosted_keys import HostedKeys, KeyParts
         from ._hosted_servers import Ways
 
-        parts = KeyParts(refresher.activations, system_clock, refresher.in_thread, Ways(proxy), self._tls_only)
+        parts = KeyParts(
+            refresher.activations, system_clock, refresher.in_thread, Ways(proxy), self._tls_only, self._timeout_s
+        )
         return HostedKeys(self._site.vendor, parts)
 
     def _open_activation(self, url: str, proxy: Proxy | None) -> Refresher:
@@ -318,23 +322,24 @@ class Client(ActivationCalls):
 
         return LicenseChecks(self._trust, self._tls_only, self._accepts_local)
 
-    def _say_goodbye(self) -> list[Call]:
+    def _say_goodbye(self) -> list[Wait]:
         if self._exit_hook is not None:
             self._exit_hook.cancel()
         return self._runner.begin_close()
 
     def _begin_close(self) -> Callable[[], None]:
         """Returns a function that waits for the rest."""
-        goodbye, deadline = self._say_goodbye(), self._runner.release_deadline()
+        waits = self._say_goodbye()
 
         def finish() -> None:
             try:
-                self._runner.wait_for(goodbye, deadline)
+                for wait in waits:
+                    self._runner.wait_for(wait.calls, wait.deadline)
             finally:
                 self._runner.stop()
             self._runner.join()
 
-        return finish if goodbye else lambda: None
+        return finish if waits else lambda: None
 
     def _checkout_call(self, requests: Sequence[Request | str], wait: float = 0, or_borrowed: object = None) -> Call:
         wait_until = time.monotonic() + wait if checked.seconds("wait", wait) else None
@@ -365,8 +370,10 @@ class Client(ActivationCalls):
         from ._borrow_file import borrow_file
         from ._borrowing import Borrowing
 
-        def ask(body: Message) -> Message:
-            return self._ask(Call(body, self._timeout_s), lambda answer: answer)
+        def ask(body: Message, lender: str | None = None) -> Message:
+            call = Call(body, self._timeout_s)
+            call.lender = lender
+            return self._ask(call, lambda answer: answer)
 
         if refusal := self._runner.refusal():
             raise refusal

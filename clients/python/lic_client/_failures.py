@@ -28,6 +28,8 @@ OUTAGES = (
 )
 NOT_LICENSED = ("UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "RELEASE_NOT_COVERED")
 
+# The refusals of a hosted key that no later call changes.
+_KEY_REFUSALS = ("LICENSE_KEY_INVALID", "LICENSE_KEY_UNKNOWN", "LICENSE_KEY_WRONG_KIND", "SALE_ENDED")
 _PURCHASABLE = (*NOT_LICENSED, "NO_SEATS", "COUNT_TOO_HIGH")
 _RANKS = {"NO_SEATS": -1, "WAIT_OVER": -1, "UNKNOWN_FEATURE": 1, "LICENSE_SIGNATURE": 2}
 _FOREIGN_SERVERS_RANK = 3
@@ -70,8 +72,18 @@ class Failures(dict[Source, LicenseError]):
         is_full = any(one.local and why.code == "NO_SEATS" for one, why in self.items())
         return is_full and all(why.code != "WAIT_OVER" for why in self.values())
 
-    def most_telling(self) -> LicenseError:
-        source = min(self, key=self._rank_of)
+    @property
+    def possible_lenders(self) -> list[Source]:
+        """The servers that may have lent a borrow, and may answer a later call about it."""
+
+        def is_ruled_out(why: LicenseError) -> bool:
+            return why.code in (*_KEY_REFUSALS, "BORROW_REFUSED") or self._is_foreign(why)
+
+        return [one for one, why in self.items() if one.has_servers and not is_ruled_out(why)]
+
+    def most_telling(self, among: Sequence[Source] = ()) -> LicenseError:
+        """By default it chooses among all sources."""
+        source = min(among or self, key=self._rank_of)
         error = self._expiry(source) if self[source].code == "EXPIRED" else self[source]
         if source.name == SERVER and len(self) == 1:
             return type(error)(error.code, error.message, error.details)

@@ -41,6 +41,11 @@ class Holdings:
     def _held(self) -> dict[Holding, Cover]:
         return {one: one.cover for one in self.by_id.values() if one.ended is None and one.cover is not None}
 
+    @property
+    def lost(self) -> list[Holding]:
+        """The grants whose lease has run out, or can't be measured after a sleep."""
+        return [one for one in self._held if one.lease.age_s() >= one.lease_s]
+
     def uses(self) -> list[Use]:
         """What counts against the license. Seats that are not shared are summed, which keeps each check short."""
         sums, shared = dict(self._units), []

@@ -3,10 +3,12 @@
 from __future__ import annotations
 
 import math
+from functools import partial
 from typing import TYPE_CHECKING, Iterable
 
+from ._advice import SIGN_IN_ADVICE
 from ._failures import OUTAGES
-from ._triad import OUTAGE_S, Triad
+from ._triad import OUTAGE_S
 from .errors import LicenseError, Unavailable
 
 if TYPE_CHECKING:
@@ -16,7 +18,7 @@ if TYPE_CHECKING:
 
 # How long a call waits for all records that are due, and for all that may be outdated.
 DUE_WAIT_S, OUTDATED_WAIT_S = 1, 5
-# The wait for the first record of the key in a variable. The request itself ends sooner.
+# The wait for the first record of the key in a variable, beyond the time for repeats. A request ends sooner.
 FIRST_WAIT_S = 60
 
 
@@ -26,6 +28,8 @@ class HostedCall:
     def __init__(self, route: Route, parts: Parts) -> None:
         self._route, self._parts = route, parts
         self._due_until = self._outdated_until = math.inf
+        # Whether the service's word has ended the last attempt.
+        self._is_explained = False
         # For each key whose servers were not found: the record that was tried, the error, and whether it was sent.
         self._unreached: dict[HostedKey, tuple[HostedRecord, LicenseError, bool]] = {}
 
@@ -36,29 +40,28 @@ class HostedCall:
         (route, until, error), record = key.outage, key.record
         if self._now() >= until or route != (record and record.route):
             return None
-        return error if record is None or self._triad_of(key, record).outage else None
+        return error if record is None or self._parts.triad_of(key).outage else None
 
     def ask(self, key: HostedKey, is_poll: bool) -> Steps[Result]:
         """The poll of a waiting checkout neither waits for the service nor finds a record outdated."""
         self._unreached.pop(key, None)
-        if key.is_due:
+        if key.record is None and not is_poll:
+            yield from self._await_first_record(key)
+        elif key.record is not None and key.is_due:
             key.refresh(is_outdated=False)
             self._due_until = min(self._due_until, self._now() + DUE_WAIT_S)
-            until = min(self._due_until, key.refreshed_at + DUE_WAIT_S) if key.record else self._now() + FIRST_WAIT_S
+            until = min(self._due_until, key.refreshed_at + DUE_WAIT_S)
             yield from self._await([key], -math.inf if is_poll else until)
         if (record := key.record) is None:
-            return self._noted(key, None, _missing_record(key))
+            return self._noted(key, None, key.move_notice or _missing_record(key))
         result = yield from self._ask_at(key, record)
-        if isinstance(result, LicenseError) and result.code == "NO_SERVER" and self._has_moved(key, record):
-            record = key.record or record
-            result = yield from self._ask_at(key, record)
         if isinstance(result, dict):
             return result
-        if result.code == "NO_SERVER":
+        if result.code == "NO_SERVER" and not self._is_explained:
             self._unreached[key] = record, result, self._route.attempt.was_sent
             if not is_poll:
                 key.refresh(is_outdated=True)
-            result = self._explained(key, record, result)
+            result = self._explained(key, result)
         return self._noted(key, record, result)
 
     def await_refreshes(self) -> Steps[None]:
@@ -77,32 +80,35 @@ class HostedCall:
             if isinstance(result := (yield from self._ask_at(key, record)), dict):
                 return result
             error = result
-        return self._noted(key, record, self._explained(key, record, error) if error.code == "NO_SERVER" else error)
+            if self._is_explained:
+                return self._noted(key, record, error)
+        return self._noted(key, record, self._explained(key, error) if error.code == "NO_SERVER" else error)
+
+    def _await_first_record(self, key: HostedKey) -> Steps[None]:
+        key.waiting.add(self)
+        self._route.abandon = partial(key.waiting.discard, self)
+        key.refresh(is_outdated=False)
+        yield from self._await([key], self._now() + self._route.call.timeout_s + FIRST_WAIT_S)
+        key.waiting.discard(self)
 
     def _ask_at(self, key: HostedKey, record: HostedRecord) -> Steps[Result]:
+        self._is_explained = False
         if not key.addresses_in(record):
             return Unavailable("NO_SERVER", f"This product can dial none of {', '.join(record.fields['addresses'])}.")
-        servers = key.servers_of(record)
-        refusals = servers.refusals if servers else 0
+        refusals = key.refusals
 
         def early_failure() -> LicenseError | None:
-            if self._has_moved(key, record):
-                return Unavailable("NO_SERVER", "They have moved to other addresses.")
             # Anybody on the way can forge a refusal, so only the service's word ends the call.
-            return key.refusal if servers and servers.refusals > refusals else None
+            error = (key.refusal or key.move_notice) if key.refusals > refusals else None
+            self._is_explained = error is not None
+            return error
 
-        return (yield from self._route.ask_triad(self._triad_of(key, record), early_failure))
+        return (yield from self._route.ask_triad(self._parts.triad_of(key), early_failure))
 
-    def _has_moved(self, key: HostedKey, old: HostedRecord) -> bool:
-        """Whether the call may go to other servers. Those that it was sent to may have carried it out."""
-        if (new := key.record) is None or self._route.attempt.was_sent:
-            return False
-        return new.fields["addresses"] != old.fields["addresses"] or (new.access is None) != (old.access is None)
-
-    def _explained(self, key: HostedKey, record: HostedRecord, error: LicenseError) -> LicenseError:
-        if refusal := key.refusal:
-            return refusal
-        servers = key.servers_of(record)
+    def _explained(self, key: HostedKey, error: LicenseError) -> LicenseError:
+        if word_of_service := key.refusal or key.move_notice:
+            return word_of_service
+        servers = self._parts.triad_of(key).hosted
         has_fresh_record = key.error is None and not key.is_refreshing
         if servers is None or not servers.is_refused:
             message = f"The hosted seats are out of reach. {error.message.removesuffix('.')}."
@@ -115,15 +121,17 @@ class HostedCall:
             message = f"The hosted server has refused {key.name}, and the vendor's service could not say why. "
             message += _why_no_record(key)
         advice = servers.advice(has_fresh_record) if servers else ""
+        if SIGN_IN_ADVICE in advice:
+            message = message.replace(f" {SIGN_IN_ADVICE}", "")
         return Unavailable("NO_SERVER", f"{message} {advice}".rstrip(), error.details)
 
     def _noted(self, key: HostedKey, record: HostedRecord | None, error: LicenseError) -> LicenseError:
-        if error.code in OUTAGES:
+        if key.move_notice is not None:
+            # The move may be called off at any moment, so the next call tries this source in its turn.
+            key.outage = None
+        elif error.code in OUTAGES:
             key.outage = record and record.route, self._now() + OUTAGE_S, error
         return error
-
-    def _triad_of(self, key: HostedKey, record: HostedRecord) -> Triad:
-        return self._parts.triad_at(key.addresses_in(record), key.servers_of(record))
 
     def _await(self, keys: Iterable[HostedKey], until: float) -> Steps[None]:
         while any(key.is_refreshing for key in keys) and (now := self._now()) < until:

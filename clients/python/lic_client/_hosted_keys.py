@@ -11,23 +11,20 @@ from typing import Callable, NamedTuple
 
 from ._activations import Activations
 from ._addresses import Address, parse_address
-from ._encoding import Message, random_fraction
+from ._encoding import Message
 from ._hosted_records import HostedRecord
 from ._hosted_servers import HostedServers, Ways
 from ._lease import Clock
-from ._refresh_attempts import LOOK_S, Attempt, request_for
+from ._refresh_attempts import LOOK_S, PAUSE_MS_MIN, Attempt, first_pause_ms, next_pause_ms, request_for
+from ._repeats import NO_REPEATS, Fault, Patience
 from ._settings import key_variable
 from ._shared_file import process_id
 from ._threads import no_resources
 from ._user import is_setuid
 from .errors import Denied, InvalidArgument, LicenseError, Unavailable
 
-PAUSE_MS_MIN, PAUSE_MS_MAX, JITTER = 10_000, 300_000, 1 / 5
-
-
-def next_pause_ms(last: Attempt) -> int:
-    doubled_ms = 2 * last.pause_ms if last.has_hour else 0
-    return int(min(max(doubled_ms, PAUSE_MS_MIN), PAUSE_MS_MAX) * (1 - JITTER * random_fraction()))
+# After these failures, each call asks again for the first record of the key in a variable.
+PASSING_CODES = ("ACTIVATION_UNAVAILABLE", "NEEDS_CLERK")
 
 
 class KeyParts(NamedTuple):
@@ -39,6 +36,7 @@ class KeyParts(NamedTuple):
     in_thread: Callable[[Callable[[], object]], None]
     ways: Ways
     tls_only: bool
+    timeout_s: float
 
 
 class HostedKey(ABC):
@@ -55,10 +53,14 @@ class HostedKey(ABC):
         self.refreshed_at = -math.inf
         # The route at which a call has last found an outage, until when that counts, and the call's error.
         self.outage: tuple[object, float, LicenseError] | None = None
+        # How often a server has refused the proof.
+        self.refusals = 0
+        # The calls that wait for the first record.
+        self.waiting: set[object] = set()
+        # The end of the pause that follows `error`, monotonic.
+        self._error_until = -math.inf
         self._lock = threading.Lock()
         self._is_outdated = False
-        # The servers at earlier addresses stay, because they may hold seats.
-        self._servers: dict[tuple[Address, ...], HostedServers] = {}
 
     @property
     def is_due(self) -> bool:
@@ -77,6 +79,16 @@ class HostedKey(ABC):
             return Denied(error.code, f"The hosted seats of {self.name} have ended. {error.message}")
         return None
 
+    @property
+    def move_notice(self) -> LicenseError | None:
+        """The outage of a sale that is being moved, while the service's word on it is recent."""
+        error = self.error
+        if error is None or error.code != "NEEDS_CLERK" or self.is_refreshing:
+            return None
+        if self._parts.clock().monotonic >= self._error_until:
+            return None
+        return Unavailable("NO_SERVER", f"The hosted seats of {self.name} are paused. {error.message}")
+
     def addresses_in(self, record: HostedRecord) -> tuple[Address, ...]:
         """Those that this client can dial."""
         schemes, addresses = ("tls://",) if self._parts.tls_only else ("tls://", "tcp://"), []
@@ -86,13 +98,11 @@ class HostedKey(ABC):
                     addresses.append(parse_address(text))
         return tuple(addresses)
 
-    def servers_of(self, record: HostedRecord) -> HostedServers | None:
+    def new_servers(self, record: HostedRecord) -> HostedServers | None:
         """None for the customer's own servers."""
         if record.access is None:
             return None
-        if (addresses := self.addresses_in(record)) not in self._servers:
-            self._servers[addresses] = HostedServers(self, addresses, record.access, self._parts.ways)
-        return self._servers[addresses]
+        return HostedServers(self, self.addresses_in(record), record.access, self._parts.ways)
 
     def refresh(self, is_outdated: bool) -> None:
         """Begins a refresh of a record that is due or may be outdated, unless one is running."""
@@ -143,6 +153,8 @@ class ActivatedKey(HostedKey):
         if record is None or attempt:
             code = attempt.get("code", "ACTIVATION_UNAVAILABLE")
             self.error = LicenseError(code, attempt.get("message", "It has not answered."))
+        left_ms = PAUSE_MS_MIN if has_asked else attempt.pause_ms - attempt.age_ms
+        self._error_until = self._parts.clock().monotonic + left_ms / 1000
         return has_asked
 
     def _ask(self, is_outdated: bool) -> bool:
@@ -182,9 +194,10 @@ class VariableKey(HostedKey):
 
     def _refresh(self, is_outdated: bool) -> bool:
         now_ms = 1000 * self._parts.clock().monotonic
-        last = Attempt({"atMs": self._asked_ms, "pauseMs": self._pause_ms}, {}, now_ms)
+        code = self.error and self.error.code
+        last = Attempt({"atMs": self._asked_ms, "pauseMs": self._pause_ms, "code": code}, {}, now_ms)
         if self.record is None:
-            is_free = last.age_ms >= PAUSE_MS_MIN
+            is_free = code in PASSING_CODES or last.age_ms >= PAUSE_MS_MIN
         else:
             is_free = not (last.is_paused if is_outdated else last.has_hour)
         if not is_free:
@@ -193,14 +206,22 @@ class VariableKey(HostedKey):
         if is_outdated:
             self._pause_ms = next_pause_ms(last)
         try:
-            self.record, self.error = self._parts.activations.redeem(self._key), None
+            self.record, self.error = self._parts.activations.redeem(self._key, self._patience()), None
         except LicenseError as error:
             # A new error has no traceback, whose frames have the key.
             self.error = type(error)(error.code, error.message)
+            self._error_until = self._parts.clock().monotonic + PAUSE_MS_MIN / 1000
+            if error.code == "NEEDS_CLERK" and self.record is not None:
+                self._pause_ms = first_pause_ms()
         if self.record is None:
-            # Otherwise a silent service would hold up every call.
+            # The rest after a refusal begins with the answer.
             self._asked_ms = 1000 * self._parts.clock().monotonic
         return True
+
+    def _patience(self) -> Patience:
+        if self.record is not None:
+            return NO_REPEATS
+        return Patience(self._parts.timeout_s, lambda: bool(self.waiting), (Fault.PASSING, Fault.CONNECTION_REFUSED))
 
 
 class HostedKeys:

@@ -45,6 +45,11 @@ class HostedRecord(NamedTuple):
         """What decides whether a client reaches the seats."""
         return self.fields["addresses"], self.access
 
+    @property
+    def place(self) -> object:
+        """What decides where and how a client connects. A new secret does not change it."""
+        return self.fields["addresses"], self.access is None
+
     def __repr__(self) -> str:
         """Leaves the secret out, since crash reporters print variables."""
         return f"<HostedRecord {self.id}>"

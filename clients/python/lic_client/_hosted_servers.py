@@ -9,11 +9,12 @@ from functools import partial
 from typing import TYPE_CHECKING, Iterable, Sequence
 
 from ._addresses import Address
+from ._advice import SIGN_IN_ADVICE, inspection_advice
 from ._encoding import Message, to_base64url
 from ._link import Connection, Dialler, Link
 from ._proxy import Proxy, choose_proxy
 from ._servers import as_failure
-from .errors import LicenseError, Unavailable
+from .errors import LicenseError
 
 if TYPE_CHECKING:
     from ._hosted_keys import HostedKey
@@ -52,7 +53,6 @@ class HostedServers:
         self._key, self._access, self.ways = key, access, ways
         self.choices = {one: choose_proxy(one, ways.named) for one in addresses}
         self.outcomes = dict.fromkeys(addresses, Outcome.UNREACHED)
-        self.refusals = 0
         self.dials: set[_Dial] = set()
 
     def dialler(self, general: Dialler) -> Dialler:
@@ -67,7 +67,7 @@ class HostedServers:
 
     def note_refusal(self, address: Address) -> None:
         self.outcomes[address] = Outcome.REFUSED
-        self.refusals += 1
+        self._key.refusals += 1
         self._key.refresh(is_outdated=True)
 
     @property
@@ -81,10 +81,10 @@ class HostedServers:
         """What could help a call that has found no server, or an empty text."""
         refused = self._first_with(Outcome.REFUSED) if has_fresh_record else None
         silent = None if self.is_refused else next((one.address for one in self.dials if one.is_silent), None)
-        if address := self._first_with(Outcome.CUT) or silent or refused:
-            domain = re.sub(r"^[A-Za-z0-9]{20}\.", "", address.host)
-            cure = f"ask your administrator to exempt {domain} from inspection"
-            return f"A proxy that inspects TLS can't carry hosted seats: {cure}."
+        if address := self._first_with(Outcome.CUT) or silent:
+            return f"{SIGN_IN_ADVICE} {inspection_advice(_domain_of(address))}"
+        if refused:
+            return inspection_advice(_domain_of(refused))
         if any(one.proxy for one in self.choices.values()) or set(self.outcomes.values()) != {Outcome.UNREACHED}:
             return ""
         return next((one.advice for one in self.choices.values() if one.advice), "")
@@ -94,6 +94,11 @@ class HostedServers:
         if (record := self._key.record) is not None and record.access is not None:
             self._access = record.access
         return {"id": self._access["id"], "proof": access_proof(self._access, nonce, certificate_sha256)}
+
+
+def _domain_of(address: Address) -> str:
+    """The host without the customer's label."""
+    return re.sub(r"^[A-Za-z0-9]{20}\.", "", address.host)
 
 
 class _Dial:
@@ -180,9 +185,10 @@ class _Dial:
             outcomes[self.address] = Outcome.UNREACHED if self.link.accepted_at is None else Outcome.REACHED
 
     def _both_causes(self) -> LicenseError:
-        causes = {leg.proxy is None: as_failure(leg.failure).message for leg in self._legs if leg.failure}
-        variable = self._servers.choices[self.address].variable
-        return Unavailable("NO_SERVER", f"through the proxy of {variable}, {causes[False]}; directly, {causes[True]}")
+        failures = {leg.proxy is None: as_failure(leg.failure) for leg in self._legs if leg.failure}
+        direct, variable = failures[True], self._servers.choices[self.address].variable
+        causes = f"through the proxy of {variable}, {failures[False].message}; directly, {direct.message}"
+        return type(direct)("NO_SERVER", causes)
 
     def _try_next(self) -> None:
         self._legs.append(_Leg(self, self._dialler, self._untried.pop(0), self.address))

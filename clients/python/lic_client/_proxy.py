@@ -45,7 +45,7 @@ class Proxy:
         self._address, self._authorization = address, authorization
 
     def connect(self, to: Address, dial: Callable[[Address], Connected]) -> Connected:
-        """Raises an OSError whose `strerror` names the proxy."""
+        """Raises an OSError whose `strerror` names the proxy, and whose cause is the original error."""
         try:
             connected = dial(self._address)
             try:
@@ -54,7 +54,7 @@ class Proxy:
                 connected.close()
                 raise
         except OSError as error:
-            raise OSError(0, f"the proxy {self._address}: {error.strerror or error}") from None
+            raise OSError(0, f"the proxy {self._address}: {error.strerror or error}") from error
         return connected
 
     def _open_tunnel(self, connected: Stream, target: str) -> None:
@@ -64,7 +64,7 @@ class Proxy:
         # What follows the answer belongs to the server, so bytes are read one by one.
         while not answer.endswith((b"\n\r\n", b"\n\n")) and len(answer) < ANSWER_BYTES_MAX:
             if not (byte := connected.recv(1)):
-                raise OSError("it closed the connection without an answer")
+                raise ConnectionAbortedError("it closed the connection without an answer")
             answer += byte
         if not (match := re.match(rb"HTTP/1\.\d (\d{3})(?!\d)", answer)) or len(answer) == ANSWER_BYTES_MAX:
             raise OSError("it does not answer like an HTTP proxy")

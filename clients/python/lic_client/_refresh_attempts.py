@@ -9,7 +9,7 @@ import threading
 from contextlib import suppress
 from typing import Any
 
-from ._encoding import Message, given
+from ._encoding import Message, given, random_fraction
 from ._lease import Instant
 from ._permissions import make_own_directory
 from ._shared_file import SharedFile, has_ended
@@ -19,6 +19,8 @@ from .errors import LicenseError
 
 FILE_BYTES_MAX, MESSAGE_CHARACTERS_MAX = 65_536, 4096
 HOUR_MS, RUNNING_MS, WAIT_MS = 3_600_000, 40_000, 5_000
+# The pauses between the requests for a hosted record that may be outdated.
+PAUSE_MS_MIN, PAUSE_MS_MAX, JITTER = 10_000, 300_000, 1 / 5
 # How often the attempt of another process is looked at.
 LOOK_S = 0.1
 _TYPES = {
@@ -63,6 +65,21 @@ class Attempt(dict[str, Any]):
         is_unanswered = self and self.age_ms >= WAIT_MS
         problem: str | None = self.get("code", "ACTIVATION_UNAVAILABLE" if is_unanswered else self.get("refusal"))
         return problem
+
+
+def first_pause_ms() -> int:
+    return _shortened(PAUSE_MS_MIN)
+
+
+def next_pause_ms(last: Attempt) -> int:
+    """The pause does not double during a move, so that programs soon find the new servers."""
+    if not last.has_hour or last.whole.get("code") == "NEEDS_CLERK":
+        return first_pause_ms()
+    return _shortened(min(max(2 * last.pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX))
+
+
+def _shortened(pause_ms: int) -> int:
+    return int(pause_ms * (1 - JITTER * random_fraction()))
 
 
 class Attempts:

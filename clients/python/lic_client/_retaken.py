@@ -14,7 +14,7 @@ from .errors import LicenseError
 # The ends of a grant that nobody has decided on.
 ACCIDENTS = ("reclaimed", "disconnected", "sessionEnded", "recovered")
 FINAL_DENIALS = ("EXPIRED", "UNKNOWN_FEATURE", "VERSION_NOT_LICENSED", "EXCLUDED", "NOT_INCLUDED")
-RETRY_S = 15
+RETRY_S = 10
 
 
 class Retaken(Held):
@@ -57,6 +57,7 @@ class Retaken(Held):
 
     def begin_attempt(self) -> Call:
         attempt = self.attempt = Call(self._body, self._timeout_s)
+        attempt.is_retake = True
         attempt.fallback, attempt.on_update = self._fallback, lambda: self._answered(attempt)
         return attempt
 

@@ -14,6 +14,8 @@ from ._features import Feature
 from ._file_sources import FileSources, Post
 from ._held import SERVER
 from ._hosted_call import HostedCall
+from ._hosted_triad import HostedTriad
+from ._issuer import Issuer
 from ._lease import Clock
 from ._sources import Source, Sources
 from ._triad import Triad
@@ -21,7 +23,7 @@ from .errors import Denied, LicenseError
 
 if TYPE_CHECKING:
     from ._activation_records import Record
-    from ._hosted_servers import HostedServers
+    from ._hosted_keys import HostedKey
     from ._refresher import Flight
 
 # How often a checkout that waits for a local seat tries again.
@@ -44,7 +46,8 @@ class Parts(NamedTuple):
 
     sources: Sources
     files: FileSources
-    triad_at: Callable[[tuple[Address, ...], HostedServers | None], Triad]
+    triad_at: Callable[[tuple[Address, ...]], Triad]
+    triad_of: Callable[[HostedKey], HostedTriad]
     clock: Clock
     on_update: Callable[[Route], None]
 
@@ -62,6 +65,9 @@ class Route:
         self.early_failure: Callable[[], LicenseError | None] = lambda: None
         self._kind: str = call.body["t"]
         self._needs_servers = self._kind not in ("checkout", "features")
+        self._seeks_lender = self._kind in ("return", "present")
+        # The server that has answered the last attempt.
+        self._issuer: Issuer | None = None
         self._has_borrow = self._is_polling = False
         # Whether an error has ruled out all further attempts.
         self._is_over = False
@@ -147,6 +153,8 @@ class Route:
     def _try_sources(self) -> Steps[Result]:
         self._failures.clear()
         sources = [one for one in self._parts.sources.current if one.name == SERVER or not self._needs_servers]
+        if self._seeks_lender and sources:
+            return (yield from self._ask_lender(sources))
         outages = {one: why for one in sources if (why := self._outage_of(one))}
         result = yield from self._walk(sources, outages)
         if result is None and outages and not (self._answers or self._is_polling):
@@ -157,14 +165,30 @@ class Route:
         if result is not None:
             return result
         if self._answers:
-            return {"features": self._features()} if self._kind == "features" else {}
+            return {"features": self._features()}
         site = self._parts.sources.site
         return self._failures.most_telling() if self._failures else site.not_configured(not self._needs_servers)
+
+    def _ask_lender(self, sources: list[Source]) -> Steps[Result]:
+        """Servers confirm the return of a borrow that they don't know, so only the lender's answer ends the search."""
+        sources = sorted(sources, key=lambda one: one.hosted is None)
+        result = yield from self._walk(sources, {})
+        if result is None:
+            result = yield from self._review_hosted(sources)
+        if result is not None:
+            return result
+        unreached = self._failures.possible_lenders
+        # A request that has got no token must not block its file for good.
+        if self._answers and (self.call.lender is None or not unreached):
+            return {}
+        if self._failures:
+            return self._failures.most_telling(unreached)
+        return self._parts.sources.site.not_configured(False)
 
     def _outage_of(self, source: Source) -> LicenseError | None:
         if source.hosted is not None:
             return self._hosted.outage_of(source.hosted)
-        return self._parts.triad_at(source.addresses, None).outage if source.addresses else None
+        return self._parts.triad_at(source.addresses).outage if source.addresses else None
 
     def _review_hosted(self, sources: list[Source]) -> Steps[Result | None]:
         """All sources have failed, so the call waits for records that may be outdated, unless a borrow serves it."""
@@ -200,11 +224,14 @@ class Route:
             self._failures[source] = with_origin(source, result)
             self._is_over = was_asked and self._is_final(source, result)
             return self._is_over
-        # Hosted seats also confirm the return of a borrow that a later source has lent.
-        goes_on = self._kind == "features" or (self._kind == "return" and source.hosted is not None)
+        goes_on = self._kind == "features" or (self._kind == "return" and not self._has_lender_answered)
         if goes_on:
             self._answers[source] = result
         return not goes_on
+
+    @property
+    def _has_lender_answered(self) -> bool:
+        return self._issuer is not None and any(self.call.lender in one.server_keys for one in self._issuer.licenses)
 
     def _may_use(self, source: Source) -> Steps[bool]:
         if source in self._failures:
@@ -220,8 +247,8 @@ class Route:
         """Other servers would count the units again, and know nothing of a borrow that these may have lent."""
         if self._kind == "consume":
             return self.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
-        if error.details.get("reason") == "BORROW_OTHER_TRIAD":
-            return False
+        if self._seeks_lender:
+            return error.code == "BORROW_REFUSED" and error.details.get("reason") != "BORROW_OTHER_TRIAD"
         if source.hosted is not None and error.code in NOT_LICENSED:
             # The next hosted key, or the customer's own servers, may have the feature.
             return False
@@ -240,7 +267,7 @@ class Route:
             # A key without a record makes no attempt, and that of the last source must not count for it.
             self._begin_attempt({}, lambda _: None)
             return (yield from self._hosted.ask(source.hosted, self._is_polling))
-        return (yield from self.ask_triad(self._parts.triad_at(source.addresses, None)))
+        return (yield from self.ask_triad(self._parts.triad_at(source.addresses)))
 
     def ask_triad(self, triad: Triad, early_failure: Callable[[], LicenseError | None] = lambda: None) -> Steps[Result]:
         lists, began_at = self._kind == "features", self._parts.clock().monotonic
@@ -250,6 +277,7 @@ class Route:
         triad.calls.add(self._begin_attempt({"t": "status"} if lists else self.call.body, triad.calls.abandon))
         if isinstance(result := (yield), LicenseError) and result.code in OUTAGES:
             triad.note_outage(result)
+        self._issuer = triad.calls.issuer
         return {"features": triad.features()} if lists and isinstance(result, dict) else result
 
     def _with_files(self, job: Callable[[], object], post: Post | None = None) -> Steps[Result]:
@@ -258,5 +286,6 @@ class Route:
 
     def _begin_attempt(self, body: Message, abandon: Callable[[Call], None]) -> Call:
         self.attempt = Call(body, self.call.timeout_s, self.call.wait_until)
+        self.attempt.is_retake = self.call.is_retake
         self.attempt.on_update, self.abandon = partial(self._parts.on_update, self), partial(abandon, self.attempt)
         return self.attempt

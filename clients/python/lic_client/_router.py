@@ -8,9 +8,10 @@ from functools import partial
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 from ._addresses import Address
-from ._calls import Call
+from ._calls import TIMEOUT_S, Call
 from ._file_sources import FileSources
 from ._held import Held
+from ._hosted_triad import HostedTriad
 from ._link import Dialler
 from ._log import TRACE
 from ._retaken import Retaken
@@ -23,7 +24,7 @@ from ._watchers import Watchers
 from .errors import LicenseError
 
 if TYPE_CHECKING:
-    from ._hosted_servers import HostedServers
+    from ._hosted_keys import HostedKey
 
 # How often the clocks are read for local seats.
 MAINTAIN_S = 1
@@ -36,6 +37,7 @@ class Routing(NamedTuple):
     new_session: Callable[[], Session]
     retakes: bool = False
     wake: Callable[[], None] = lambda: None
+    timeout_s: float = TIMEOUT_S
 
 
 class Router:
@@ -44,25 +46,28 @@ class Router:
         self._clock, self._log = dialler.clock, partial(dialler.log, TRACE)
         self.files, self.watchers = FileSources(routing.wake), Watchers()
         # A triad outlasts the license file that named it, since its seats stay.
-        self._triads: dict[frozenset[Address] | HostedServers, Triad] = {}
+        self._triads: dict[frozenset[Address] | HostedKey, Triad] = {}
         self._routes: dict[Call, Route] = {}
         # The thread of the files appends too.
         self._updated: deque[Route] = deque()
-        self._parts = Parts(routing.sources, self.files, self._triad_at, self._clock, self._updated.append)
+        self._parts = Parts(
+            routing.sources, self.files, self._triad_at, self._triad_of, self._clock, self._updated.append
+        )
         self._retaken: set[Retaken] = set()
+        self._longer_close: Call | None = None
         self._maintain_at, self._checked_at = -math.inf, self._clock().monotonic
 
     def step(self) -> float:
         """Does what is due. Returns the seconds until the next step, unless a call or a connection needs one sooner."""
         now, triads = self._clock().monotonic, self._triads.values()
-        for servers, triad in self._triads.items():
-            if not isinstance(servers, frozenset):
-                servers.poll(now)
+        for triad in triads:
             triad.poll(now)
         self._poll(now)
         for triad in triads:
             triad.send(now)
         self.watchers.poll()
+        if self._longer_close is not None and not any(triad.needs_longer_to_close for triad in triads):
+            self._end_longer_close()
         now = self._clock().monotonic
         return min([max(TICK_S, self._due_at() - now), *(triad.pause_s(now) for triad in triads)])
 
@@ -113,12 +118,17 @@ class Router:
             goodbye.on_update = report_if_done
             triad.say_goodbye(goodbye)
 
+    def extend_close(self, done: Call) -> None:
+        """After `say_goodbye`: `done` gets its result once no silent connection is a reason to wait longer."""
+        self._longer_close = done
+
     def disconnect(self) -> None:
         for triad in self._triads.values():
             triad.disconnect()
 
     def stop(self, error: Callable[[], LicenseError]) -> None:
         """Ends the checkouts and grants that no goodbye has ended, and closes the connections in order."""
+        self._end_longer_close()
         self._end_all("failed", error)
         self.watchers.poll()
         for triad in self._triads.values():
@@ -130,12 +140,23 @@ class Router:
             for call in list(calls.awaited):
                 calls.finish(call, error())
 
-    def _triad_at(self, addresses: tuple[Address, ...], hosted: HostedServers | None) -> Triad:
-        # Customers may share the addresses of hosted seats, so each key has its own session there.
-        if (key := hosted or frozenset(addresses)) not in self._triads:
-            dialler = self._dialler if hosted is None else hosted.dialler(self._dialler)
-            self._triads[key] = Triad(self._routing.new_session(), list(addresses), dialler)
+    def _triad_at(self, addresses: tuple[Address, ...]) -> Triad:
+        if (key := frozenset(addresses)) not in self._triads:
+            session = self._routing.new_session()
+            self._triads[key] = Triad(session, list(addresses), self._dialler, self._routing.timeout_s)
         return self._triads[key]
+
+    def _triad_of(self, key: HostedKey) -> HostedTriad:
+        triad = self._triads.get(key)
+        if not isinstance(triad, HostedTriad):
+            session = self._routing.new_session()
+            triad = self._triads[key] = HostedTriad(key, session, self._dialler, self._routing.timeout_s)
+        return triad
+
+    def _end_longer_close(self) -> None:
+        if self._longer_close is not None:
+            self._longer_close.report({})
+        self._longer_close = None
 
     def _end_all(self, reason: str, error: Callable[[], LicenseError]) -> None:
         for call in list(self._routes):

@@ -8,7 +8,7 @@ import time
 from contextlib import suppress
 from functools import partial
 from queue import Empty
-from typing import TYPE_CHECKING, Callable, Iterable, Sequence
+from typing import TYPE_CHECKING, Callable, Iterable, NamedTuple, Sequence
 
 from ._callbacks import Callbacks
 from ._calls import Call
@@ -33,9 +33,18 @@ if TYPE_CHECKING:
     from ._worker import Worker
 
 RELEASE_WAIT_S = 2
+# The limit of a close that has given up a silent connection.
+LONGER_CLOSE_S = 5
 STOP_WAIT_S = 1
 # The pause after the process has run out of memory, threads or file descriptors.
 RETRY_S = 0.1
+
+
+class Wait(NamedTuple):
+    """Calls that are awaited until a monotonic time."""
+
+    calls: list[Call]
+    deadline: float
 
 
 class Runner:
@@ -134,19 +143,23 @@ class Runner:
             holding.end("checkedIn")
         return calls if is_posted else []
 
-    def begin_close(self) -> list[Call]:
-        """Returns the calls to wait for before `stop`, unless the client is closed already."""
+    def begin_close(self) -> list[Wait]:
+        """Returns what to wait for before `stop`, unless the client is closed already."""
         if self.refusal() is not None:
             return []
-        self._is_closed, goodbye = True, Call({})
-        self._closed_by = time.monotonic() + RELEASE_WAIT_S
+        self._is_closed, began_at = True, time.monotonic()
+        self._closed_by = began_at + RELEASE_WAIT_S
+        goodbye, longer, checkins = Call({}), Call({}), Call({})
         self.post(lambda: self._router.say_goodbye(goodbye))
-        checkins = Call({})
         self.post(lambda: self._router.files.maintain(checkins))
-        if self._refresher is None:
-            return [checkins, goodbye]
-        self.post(partial(self._router.files.run, self._refresher.cut_short, requests := Call({})))
-        return [checkins, goodbye, requests]
+        calls = [checkins, goodbye]
+        if self._refresher is not None:
+            self.post(partial(self._router.files.run, self._refresher.cut_short, requests := Call({})))
+            calls.append(requests)
+        waits = [Wait(calls, self.release_deadline())]
+        if not self._is_own_thread and self.post(lambda: self._router.extend_close(longer)):
+            waits.append(Wait([longer], began_at + LONGER_CLOSE_S))
+        return waits
 
     def release_deadline(self) -> float:
         """Until when a checkin or goodbye is awaited. Silent servers cost that time once, not once for each seat."""

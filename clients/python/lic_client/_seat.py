@@ -82,6 +82,7 @@ class Seat:
         self._last_state: State = "holding"
         # Then the program may wait for a callback with `holding`, even if it had none with `lost`.
         self._was_seen_lost = False
+        self._woke_client_at = holding.clock()
         grant, terms = holding.grant, holding.terms
         self.feature: str = grant["feature"]
         self.version: str = grant["version"]
@@ -112,8 +113,11 @@ class Seat:
         if self.ended is not None:
             return "ended"
         before, self._last_state = self._last_state, (state := self._holding.state)
-        if state == "lost" and (before != "lost" or not self._was_seen_lost):
-            self._was_seen_lost = True
+        if state != "lost":
+            return state
+        now = self._holding.clock()
+        if before != "lost" or not self._was_seen_lost or now.is_skewed_from(self._woke_client_at):
+            self._was_seen_lost, self._woke_client_at = True, now
             # After the machine has slept, the client's thread would notice that only at its next heartbeat.
             self._owner.wake()
         return state

@@ -5,9 +5,11 @@ from __future__ import annotations
 import math
 import ssl
 from contextlib import suppress
+from functools import partial
 from typing import Callable
 
 from ._addresses import Address, parse_address
+from ._advice import SIGN_IN_ADVICE
 from ._encoding import Message, random_fraction
 from ._fetch import Fetch
 from ._link import Dialler, Link
@@ -19,9 +21,15 @@ from .errors import InvalidArgument, LicenseError, NotTrusted, Unavailable
 STAGGER_S = 0.05
 # The pause before an address is dialled again doubles. It stays short while a call waits.
 REDIAL_S_MIN, REDIAL_S_URGENT, REDIAL_S_MAX = 0.1, 1, 5
+# A client that is lost dials each address this often, so that no 10 s pass without a new dial.
+LOST_REDIAL_S = 9
 # Further addresses that servers name are ignored.
 ADDRESSES_MAX = 256
 PERMANENT_FAILURES = ("SERVER_NOT_TRUSTED", "PROTOCOL_UNSUPPORTED")
+
+
+class OtherProtocol(Unavailable):
+    """The failure of an address that has answered with something that is not the lic protocol."""
 
 
 class _Server:
@@ -31,24 +39,51 @@ class _Server:
         self.address = address
         # A dial, or an open connection.
         self.link: Link | None = None
+        # A later dial beside `link`, which it replaces if its welcome comes first.
+        self.second: Link | None = None
         self.fetch: Fetch | None = None
         self.failure: LicenseError | None = None
-        self.failed_at = -math.inf
+        self.dialled_at = self.failed_at = -math.inf
         self.pause_s = 0.0
+        self.has_other_protocol = False
 
     @property
     def trusted(self) -> Link | None:
         return self.link if self.link is not None and self.link.welcome else None
 
     def close(self) -> None:
+        self.close_second()
+        self._close_first()
+
+    def close_second(self) -> None:
+        if self.second is not None:
+            self.second.close()
+        self.second = None
+
+    def _close_first(self) -> None:
         for part in (self.link, self.fetch):
             if part is not None:
                 part.close()
         self.link = self.fetch = None
 
-    def fail(self, error: Exception, now: float) -> None:
-        self.close()
+    def review_second(self) -> None:
+        """An old connection is not believed if a new one fails, but a dial keeps its place in the server's queue."""
+        second = self.second
+        if second is not None and (second.welcome or (second.failure and self.trusted)):
+            self._close_first()
+            self.link, self.second = second, None
+        elif second is not None and second.failure:
+            self.close_second()
+
+    def note_answer(self) -> None:
+        self.failure, self.pause_s, self.failed_at, self.has_other_protocol = None, 0, -math.inf, False
+
+    def fail(self, link: Link, error: Exception, now: float) -> None:
+        self._close_first()
+        self.link, self.second = self.second, None
         self.failure, self.failed_at = as_failure(error), now
+        is_first_answer = link.accepted_at is not None and not link.welcome
+        self.has_other_protocol = is_first_answer and isinstance(self.failure, OtherProtocol)
         self.pause_s = min(max(2 * self.pause_s, REDIAL_S_MIN), REDIAL_S_MAX) * (1 - random_fraction() / 4)
 
 
@@ -75,7 +110,7 @@ class Servers:
     def is_busy(self) -> bool:
         """Whether a dial or a fetch is pending, or `poll` has a failure to handle."""
         return any(
-            server.link is not None and (server.fetch or server.link.failure or not server.trusted)
+            server.link is not None and (server.fetch or server.second or server.link.failure or not server.trusted)
             for server in self._servers.values()
         )
 
@@ -102,14 +137,14 @@ class Servers:
     def poll(self, now: float) -> None:
         """Handles the links that have failed, and the fetches that have an answer."""
         for server in self._servers.values():
+            server.review_second()
             if server.link is None:
                 continue
-            server.link = self._second.replace(server.link)
             self._resolved_at = max(self._resolved_at, server.link.resolved_at)
             server.link.check_timeout(now)
             if server.link.failure is not None:
                 self._dialler.log(DEBUG, f"{server.address}: {server.link.failure!r}")
-                server.fail(server.link.failure, now)
+                server.fail(server.link, server.link.failure, now)
             elif server.fetch is not None and server.fetch.poll(now):
                 server.fetch = None
         self._second.review(self._silent)
@@ -132,7 +167,34 @@ class Servers:
     def search(self, now: float, is_urgent: bool, handshake_wait_s: float) -> None:
         """Dials the next address, if that is due. A server that has accepted a dial gets `handshake_wait_s`."""
         self._dial_next(now, is_urgent, handshake_wait_s)
-        self._second.dial_if_due(self._silent, now, handshake_wait_s, lambda link: self._dial(link.address))
+        if first := self._second.take_due(self._silent, now, handshake_wait_s):
+            for server in self._servers.values():
+                server.close_second()
+            self._dial(self._servers[first.address], now)
+
+    def redial(self, now: float, lost_since: float, in_use: Link | None) -> None:
+        """For a client that is lost. Its earlier dials may have gone into a network that it has left since."""
+        for server in self._servers.values():
+            is_in_use = server.link is not None and server.link is in_use
+            if now >= max(server.dialled_at, lost_since) + LOST_REDIAL_S and not is_in_use:
+                self._dial(server, now)
+
+    def reset_backoff(self) -> None:
+        for server in self._servers.values():
+            server.pause_s = 0
+
+    def detach(self, link: Link) -> None:
+        """Leaves an open link to the caller. Its address counts as not connected, and is dialled again."""
+        server = self._servers[link.address]
+        server.link = None
+        server.close()
+
+    def attach(self, link: Link) -> None:
+        """Takes back a detached link that has answered after all."""
+        server = self._servers[link.address]
+        server.close()
+        server.link = link
+        server.note_answer()
 
     def _dial_next(self, now: float, is_urgent: bool, handshake_wait_s: float) -> None:
         servers = self._servers.values()
@@ -142,11 +204,16 @@ class Servers:
         pause_s_max = REDIAL_S_URGENT if is_urgent else math.inf
         due = [one for one in servers if one.link is None and now >= one.failed_at + min(one.pause_s, pause_s_max)]
         if due:
-            server = min(due, key=lambda one: (one.failed_at, one.address not in self._leader_addresses))
-            server.link = self._dial(server.address)
+            self._dial(min(due, key=lambda one: (one.failed_at, one.address not in self._leader_addresses)), now)
 
-    def _dial(self, address: Address) -> Link:
-        return Link(self._dialler, address, lambda link, message: self._read(self._servers[address], link, message))
+    def _dial(self, server: _Server, now: float) -> None:
+        server.close_second()
+        server.dialled_at = now
+        link = Link(self._dialler, server.address, partial(self._read, server))
+        if server.link is None:
+            server.link = link
+        else:
+            server.second = link
 
     def fetch_licenses(self, now: float) -> None:
         """Begins the fetches that checks are waiting for."""
@@ -174,9 +241,13 @@ class Servers:
 
     def failure(self) -> LicenseError:
         """Why a call has no answer, with the state of each address."""
-        states = {str(server.address): _state_of(server) for server in self._servers.values()}
+        is_hosted = self._dialler.prove is not None
+        states = {str(server.address): _state_of(server, is_hosted) for server in self._servers.values()}
         tried = "; ".join(f"{address}: {state}" for address, state in states.items())
         details: Message = {"servers": states}
+        if self.links and is_hosted:
+            # The customer of hosted seats has no triad to repair.
+            return Unavailable("NO_SERVER", f"The license server did not answer in time. {tried}", details)
         if any(link.is_in_control for link in self.links):
             return Unavailable("TIMEOUT", f"The license server did not answer in time. {tried}", details)
         if self.links:
@@ -187,12 +258,16 @@ class Servers:
         for server in self._servers.values():
             if server.failure is not None and server.failure.code in PERMANENT_FAILURES:
                 return type(server.failure)(server.failure.code, f"{server.address}: {server.failure.message}", details)
+        if self._servers and all(server.has_other_protocol for server in self._servers.values()):
+            tried += f". {SIGN_IN_ADVICE}"
         return Unavailable("NO_SERVER", f"No license server could be reached. {tried}", details)
 
     def _read(self, server: _Server, link: Link, message: Message) -> None:
+        if link is server.link:
+            server.close_second()
         if message["t"] == "welcome":
             self._dialler.log(TRACE, f"connected to {server.address}")
-            server.failure, server.pause_s, server.failed_at = None, 0, -math.inf
+            server.note_answer()
             for hint in message["servers"]:
                 self._learn(hint)
             # The resolver may be down at a failover.
@@ -213,7 +288,9 @@ class Servers:
         return addresses
 
 
-def _state_of(server: _Server) -> str:
+def _state_of(server: _Server, is_hosted: bool) -> str:
+    if server.trusted is not None and is_hosted:
+        return "no answer" if server.trusted.is_in_control else "it is not ready"
     if server.trusted is not None:
         return str(server.trusted.view["state"])
     if server.failure is None and server.link is not None and server.link.is_looking_up:
@@ -226,10 +303,12 @@ def as_failure(error: Exception) -> LicenseError:
         return error
     if isinstance(error, (EOFError, ConnectionResetError, ssl.SSLEOFError, ssl.SSLZeroReturnError)):
         why = "the connection was closed (do tls:// and tcp:// match the server's address?)"
+    elif isinstance(error, ssl.SSLError):
+        return OtherProtocol("NO_SERVER", error.strerror or "it does not use TLS")
     elif isinstance(error, OSError):
         why = error.strerror or "no answer"
     elif isinstance(error, MemoryError):
         why = "this process is out of memory"
     else:
-        why = "it does not use the lic protocol"
+        return OtherProtocol("NO_SERVER", "it does not use the lic protocol")
     return Unavailable("NO_SERVER", why)

@@ -95,6 +95,10 @@ class Session:
         return bool(self._unanswered.requests or calls.awaited or calls.unsent or calls.queued or calls.holdings.by_id)
 
     @property
+    def is_resuming(self) -> bool:
+        return self._epoch > 0 and not self.is_bound
+
+    @property
     def heartbeat_s(self) -> float:
         """A quarter of the shortest lease; infinite without grants and queue entries."""
         leases = [holding.lease_s for holding in self.calls.holdings.by_id.values()]
@@ -115,7 +119,7 @@ class Session:
     def outgoing(self) -> list[Message]:
         """The messages that are due."""
         now = self._clock()
-        if not self.needs_server and self._heartbeat is None:
+        if not self.needs_server and self._heartbeat is None and not self._sent:
             self.waiting_since = math.inf
         if not self.needs_server:
             return []
@@ -145,7 +149,7 @@ class Session:
 
     def _due_requests(self, now: Instant) -> Iterator[Message]:
         """A resume, or else the repeats and then the new requests, in the order of their numbers."""
-        if self._epoch > 0 and not self.is_bound:
+        if self.is_resuming:
             if not self._sent:
                 yield self._next_resume(now)
             return

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+from typing import Callable, NamedTuple
 
 from ._addresses import Address
 from ._calls import Call
@@ -14,6 +15,7 @@ from ._link import Dialler, Link
 from ._log import INFO
 from ._servers import Servers
 from ._session import Session
+from ._silence import Silence
 from .errors import LicenseError
 
 # How often the clocks are read while the session is not served, and while it is served through a relay.
@@ -23,14 +25,22 @@ RELAY_AFTER_S = 1
 # How long a server that has accepted a connection may take for its welcome before the next is dialled: while a call
 # waits, and otherwise.
 HANDSHAKE_WAIT_S_URGENT, HANDSHAKE_WAIT_S = 3, 10
-# An unresponsive connection is replaced after this time. The time doubles, since the server may just be slow.
-SILENCE_S_MIN, SILENCE_S_MAX = 3, 20
+# A close waits this long for the connection that replaces a silent one.
+REPLACEMENT_WAIT_S = 4
 # For this long, servers that could not be used don't delay the sources after them again.
 OUTAGE_S = 60
 
 
+class _GivenUp(NamedTuple):
+    """A silent link. The session stays on it until a new one is ready, since the server may just be slow."""
+
+    link: Link
+    # That of the session. It advances if the link answers after all.
+    waiting_since: float
+
+
 class Triad:
-    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler) -> None:
+    def __init__(self, session: Session, addresses: list[Address], dialler: Dialler, timeout_s: float) -> None:
         self._session, self._clock, self._log = session, dialler.clock, dialler.log
         self.calls = session.calls
         self._servers = Servers(addresses, dialler, self._receive)
@@ -40,7 +50,26 @@ class Triad:
         self._term = 0
         self._search_from: float | None = None
         self._return_over_s = 0.0
-        self._silence_s = SILENCE_S_MIN
+        self._silence = Silence(session, timeout_s)
+        self._given_up: _GivenUp | None = None
+        self._given_up_at = -math.inf
+        self._polled_at = self._clock()
+        self._lost_since = math.inf
+        self._closes_with_seats = False
+
+    @property
+    def has_working_link(self) -> bool:
+        return self._link is not None and self._given_up is None
+
+    @property
+    def needs_longer_to_close(self) -> bool:
+        """Whether the goodbye is about to give up a silent connection, or waits for the one that replaces it."""
+        if not (self._closes_with_seats and self.calls.awaited):
+            return False
+        if self.has_working_link and self._silence.is_in_doubt:
+            return True
+        is_refused = self._servers.all_failed_at >= self._given_up_at
+        return self._clock().monotonic < self._given_up_at + REPLACEMENT_WAIT_S and not is_refused
 
     @property
     def outage(self) -> LicenseError | None:
@@ -62,9 +91,14 @@ class Triad:
 
     def poll(self, now: float) -> None:
         """Gives the calls their results."""
+        self._notice_sleep()
+        is_lost = self.calls.holdings.lost or any(call.is_retake for call in self.calls.awaited)
+        self._lost_since = min(self._lost_since, now) if is_lost else math.inf
         self._servers.poll(now)
         if self._servers.has_failed_permanently(now):
             self.calls.fail_all(self._servers.failure)
+        self._review_given_up()
+        self._give_up_if_silent(now)
         self._choose_link(now)
         servers = self._servers
         self.calls.poll(servers.failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
@@ -74,20 +108,30 @@ class Triad:
         if self._link is not None and (messages := self._session.outgoing()):
             self._link.send(*messages)
         if self._session.needs_new_link:
-            self._servers.drop(lambda link: link is self._link)
+            self._drop(lambda link: link is self._link)
         self._servers.fetch_licenses(now)
         self._search(now)
 
     def say_goodbye(self, goodbye: Call) -> None:
         """No server is dialled for a session that holds nothing."""
+        self._closes_with_seats = self._session.needs_server
         if self._session.is_bound or self._session.needs_server:
+            self._silence.note_close()
+            self._servers.reset_backoff()
             self.calls.add(goodbye)
         else:
             self.calls.finish(goodbye, {})
 
     def disconnect(self) -> None:
         """Resets the connections. The next step connects again."""
-        self._servers.drop(lambda _: True)
+        self._drop(lambda _: True)
+
+    def move_to(self, addresses: list[Address], dialler: Dialler) -> None:
+        """The session resumes at these addresses, and the others are forgotten."""
+        self.disconnect()
+        self._servers = Servers(addresses, dialler, self._receive)
+        self._outage = None
+        self._return_over_s, self._search_from = 0, None
 
     def stop(self) -> None:
         """Closes the connections in order."""
@@ -99,18 +143,56 @@ class Triad:
         self._outage = None
         if link is not self._link:
             return
+        self._silence.note_message(self._clock().monotonic)
         self._session.receive(message)
         if message["t"] == "heartbeatAnswer":
             self._return_over_s = message.get("returnOverMs", 0) / 1000
         if self._session.waiting_since == math.inf:
-            self._silence_s = SILENCE_S_MIN
+            self._silence.note_all_answered()
+
+    def _drop(self, is_dropped: Callable[[Link], bool]) -> None:
+        self._servers.drop(is_dropped)
+        if self._given_up is not None and is_dropped(self._given_up.link):
+            self._close_given_up()
+
+    def _close_given_up(self) -> None:
+        if self._given_up is not None:
+            self._given_up.link.close()
+        self._given_up = None
+
+    def _notice_sleep(self) -> None:
+        """The machine may have woken in another network, where earlier dials and their failures mean nothing."""
+        before, self._polled_at = self._polled_at, self._clock()
+        if self._polled_at.is_skewed_from(before):
+            self._silence.note_sleep()
+            self._servers.drop(lambda link: link is not self._link)
+            self._servers.reset_backoff()
+
+    def _review_given_up(self) -> None:
+        if (given_up := self._given_up) is None:
+            return
+        if given_up.link.failure is None and self._session.waiting_since > given_up.waiting_since:
+            self._servers.attach(given_up.link)
+            self._given_up = None
+        elif given_up.link.failure is not None or not self._session.needs_server:
+            self._close_given_up()
+
+    def _give_up_if_silent(self, now: float) -> None:
+        link = self._link
+        if link is not None and now >= self._give_up_at() and link in self._servers.links:
+            self._log(INFO, f"the connection to {link.address} is silent")
+            self._silence.note_given_up()
+            self._servers.detach(link)
+            self._servers.reset_backoff()
+            self._given_up, self._given_up_at = _GivenUp(link, self._session.waiting_since), now
 
     def _choose_link(self, now: float) -> None:
-        if self._link is not None and self._overdue_s(now) > self._silence_s:
-            self._silence_s = min(2 * self._silence_s, SILENCE_S_MAX)
-            self._servers.drop(lambda link: link is self._link)
         may_relay = self._search_from is not None and now > self._search_from + RELAY_AFTER_S
         link = self._servers.best(self._link, may_relay)
+        if link is None and self._given_up is not None:
+            link = self._given_up.link
+        else:
+            self._close_given_up()
         term = 0 if link is None else link.view["term"]
         if (link, term) == (self._link, self._term):
             return
@@ -121,23 +203,25 @@ class Triad:
         else:
             self._log(INFO, f"using the license server {link.welcome['server']['name']}")
             link.has_carried_session = True
+            self._silence.note_message(now)
             self._return_over_s = link.welcome["settings"].get("returnOverMs", 0) / 1000
             self._session.connected(link.welcome, link.issuer)
 
     def _search(self, now: float) -> None:
         """Dials other servers while the leader is unknown or its answer is overdue."""
-        leader = self._link if self._link is not None and self._link.is_in_control else None
-        is_served = leader is not None and self._overdue_s(now) < 0
+        link = self._link if self.has_working_link else None
+        leader = link if link is not None and link.is_in_control else None
+        is_served = leader is not None and now < self._answer_due_at()
         if is_served or not self._session.needs_server:
             if is_served or self._link is None:
                 self._search_from = None
-            self._servers.drop(lambda link: link is not self._link)
+            self._servers.drop(lambda other: other is not self._link)
             return
         is_urgent, quarter_s = bool(self.calls.awaited), self._session.heartbeat_s
         if self._search_from is None:
             # A random delay spreads out the clients that lose their server together.
             self._search_from = now + random_fraction() * min(self._return_over_s / 2, quarter_s)
-        if is_urgent:
+        if is_urgent or self._lost_since <= now:
             self._search_from = min(self._search_from, now)
         if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
             # No wait may use up more than half of the lease.
@@ -145,11 +229,15 @@ class Triad:
             is_crowded = self._return_over_s > 0
             calm_s = patience_s if is_crowded else min(patience_s, quarter_s / 2)
             self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
+            self._servers.redial(now, self._lost_since, link)
 
-    def _overdue_s(self, now: float) -> float:
-        """By how much an answer is late; negative if none is."""
+    def _answer_due_at(self) -> float:
+        """Infinite while the server owes no answer."""
         repeat_after_ms: float = 0 if self._link is None else self._link.welcome["settings"]["repeatAfterMs"]
-        return now - self._session.waiting_since - max(repeat_after_ms / 1000, 2 * self._session.round_trip_s)
+        return self._session.waiting_since + max(repeat_after_ms / 1000, 2 * self._session.round_trip_s)
+
+    def _give_up_at(self) -> float:
+        return self._silence.give_up_at(self._answer_due_at(), is_lost=self._lost_since < math.inf)
 
     def pause_s(self, now: float) -> float:
         """How long the thread sleeps if nothing arrives. An idle client sleeps until its next heartbeat."""
@@ -157,7 +245,8 @@ class Triad:
             return TICK_S
         if not self._session.needs_server:
             return math.inf
-        if self._link is None or not self._session.is_bound:
+        if self._link is None or self._given_up is not None or not self._session.is_bound:
             return TICK_S
         search_s = math.inf if self._link.is_in_control else RELAY_TICK_S
-        return max(TICK_S, min(search_s, -self._overdue_s(now), self._session.due_in_s()))
+        silence_s = min(self._answer_due_at(), self._give_up_at()) - now
+        return max(TICK_S, min(search_s, silence_s, self._session.due_in_s()))

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import http.client
 import io
+import itertools
 import json
 import re
 import selectors
@@ -16,12 +17,14 @@ from urllib.parse import quote, urljoin
 
 from ._address_race import connect_to_first
 from ._addresses import Address
+from ._advice import SIGN_IN_ADVICE
 from ._arguments import invalid
 from ._connection import WOULD_BLOCK
 from ._encoding import Message
 from ._fork_guard import ForkGuard
 from ._names import Names
 from ._proxy import LOOPBACK, USER_AGENT, Proxy, choose_proxy
+from ._repeats import NO_REPEATS, PASSING_STATUSES, Failure, Fault, Patience
 from .errors import Denied, Unavailable
 
 REQUEST_S_MAX, SITE_PROXY_S_MAX, ANSWER_BYTES_MAX, TARGET_CHARACTERS_MAX = 30, 15, 4 * 1024 * 1024, 200
@@ -65,27 +68,19 @@ class VendorService:
         self._names = Names(self._guard)
         self._way = choose_proxy(self._address, proxy)
 
-    def post(self, path: str, body: Message) -> bytes:
+    def post(self, path: str, body: Message, patience: Patience = NO_REPEATS) -> bytes:
         """Returns an answer with status 200. Raises the service's refusal, or `ACTIVATION_UNAVAILABLE`."""
-        stream, first_cause = _Stream(self._names, self._guard, self.closed), ""
-        way = self._way
-        try:
-            with closing(stream.sockets):
-                if way.variable is not None:
-                    try:
-                        stream.reach(self._address, way.proxy, SITE_PROXY_S_MAX)
-                    except (OSError, UnicodeError) as error:
-                        first_cause = f"through the proxy of {way.variable}, {_cause_of(error)}; directly, "
-                        stream.reach(self._address, None, REQUEST_S_MAX)
-                else:
-                    stream.reach(self._address, way.proxy, REQUEST_S_MAX)
-                return self._exchange(stream, path, json.dumps(body).encode())
-        except OSError as error:
-            cause = _cause_of(error)
-        except (http.client.HTTPException, ValueError) as error:
-            # The error's text may quote the answer, and so an echo of the key.
-            cause = f"the HTTP exchange failed ({type(error).__name__})"
-        raise self.unavailable(first_cause + cause, "" if stream.has_answer else way.advice)
+        began_at, repeats = time.monotonic(), itertools.count()
+        while True:
+            stream = _Stream(self._names, self._guard, self.closed)
+            if isinstance(result := self._request(stream, path, body), bytes):
+                return result
+            pause_s = patience.pause_s(result, next(repeats), time.monotonic() - began_at)
+            if pause_s is None or not self._pause(pause_s, patience):
+                advice = [SIGN_IN_ADVICE] if result.suggests_sign_in else []
+                if not stream.has_answer:
+                    advice.append(self._way.advice)
+                raise self.unavailable(result.cause, " ".join(advice))
 
     def unavailable(self, cause: str, advice: str = "") -> Unavailable:
         message = f"The vendor's service at {self._url} can't be used: {cause}. {advice}"
@@ -97,7 +92,41 @@ class VendorService:
         with self._guard.lock:
             self._guard.close()
 
-    def _exchange(self, stream: _Stream, path: str, body: bytes) -> bytes:
+    def _pause(self, pause_s: float, patience: Patience) -> bool:
+        """Returns False if the client was closed or the call was cancelled meanwhile."""
+        until = time.monotonic() + pause_s
+        while patience.is_wanted() and not self.closed.wait(POLL_S):
+            if time.monotonic() >= until:
+                return True
+        return False
+
+    def _request(self, stream: _Stream, path: str, body: Message) -> bytes | Failure:
+        way, at_proxy = self._way, None
+        try:
+            with closing(stream.sockets):
+                if way.variable is not None:
+                    try:
+                        stream.reach(self._address, way.proxy, SITE_PROXY_S_MAX)
+                    except (OSError, UnicodeError) as error:
+                        at_proxy = _failure_of(error)
+                        stream.reach(self._address, None, REQUEST_S_MAX)
+                else:
+                    stream.reach(self._address, way.proxy, REQUEST_S_MAX)
+                result = self._exchange(stream, path, json.dumps(body).encode())
+        except OSError as error:
+            result = _failure_of(error)
+        except (http.client.HTTPException, ValueError) as error:
+            # The error's text may quote the answer, and so an echo of the key.
+            fault = Fault.PASSING if stream.has_ended else Fault.LASTING
+            result = Failure(fault, f"the HTTP exchange failed ({type(error).__name__})")
+        if isinstance(result, bytes) or at_proxy is None:
+            return result
+        return result._replace(
+            cause=f"through the proxy of {way.variable}, {at_proxy.cause}; directly, {result.cause}",
+            suggests_sign_in=at_proxy.suggests_sign_in or result.suggests_sign_in,
+        )
+
+    def _exchange(self, stream: _Stream, path: str, body: bytes) -> bytes | Failure:
         connection = http.client.HTTPConnection(self._address.host, self._address.port)
         connection.sock = stream
         if self._address.scheme == "https":
@@ -105,9 +134,12 @@ class VendorService:
         headers = {"Content-Type": "application/json", "User-Agent": USER_AGENT, "Connection": "close"}
         connection.request("POST", self._prefix + path, body, headers)
         with connection.getresponse() as response:
-            stream.has_answer = True
+            stream.has_answer, has_whole_head = True, not stream.has_ended
             if len(answer := response.read(ANSWER_BYTES_MAX + 1)) > ANSWER_BYTES_MAX:
-                raise OSError(f"its answer has more than {ANSWER_BYTES_MAX} bytes")
+                return Failure(Fault.LASTING, f"its answer has more than {ANSWER_BYTES_MAX} bytes")
+        # `length` counts the announced bytes that have not arrived.
+        if response.length or not has_whole_head:
+            return Failure(Fault.PASSING, "the connection was closed before the end of its answer")
         if response.status == 200:
             return answer
         refusal = object_in(answer).get("error")
@@ -115,12 +147,21 @@ class VendorService:
             raise Denied(refusal["code"], refusal["message"])
         if response.status // 100 == 3 and (location := response.getheader("Location")):
             target = urljoin(self._url.rstrip("/") + path, "".join(filter(str.isprintable, location)))
-            raise OSError(f"it redirects to {re.sub('(?<=//)[^/?#]*@|[?#].*', '', target)[:TARGET_CHARACTERS_MAX]}")
-        raise OSError(f"it answered with status {response.status}")
+            shown = re.sub("(?<=//)[^/?#]*@|[?#].*", "", target)[:TARGET_CHARACTERS_MAX]
+            return Failure(Fault.LASTING, f"it redirects to {shown}", suggests_sign_in=True)
+        fault = Fault.PASSING if response.status in PASSING_STATUSES else Fault.LASTING
+        retry_after = response.getheader("Retry-After", "").strip()
+        return Failure(fault, f"it answered with status {response.status}", retry_after=retry_after)
 
 
-def _cause_of(error: Exception) -> str:
-    return getattr(error, "strerror", None) or str(error) or "it does not answer"
+def _failure_of(error: Exception) -> Failure:
+    cause = getattr(error, "strerror", None) or str(error) or "it does not answer"
+    original = error.__cause__ or error
+    if isinstance(original, ConnectionRefusedError):
+        return Failure(Fault.CONNECTION_REFUSED, cause)
+    if isinstance(original, (ConnectionError, ssl.SSLEOFError, ssl.SSLZeroReturnError)):
+        return Failure(Fault.PASSING, cause)
+    return Failure(Fault.LASTING, cause, suggests_sign_in=isinstance(original, ssl.SSLCertVerificationError))
 
 
 class _Stream(io.RawIOBase):
@@ -130,7 +171,7 @@ class _Stream(io.RawIOBase):
         self._names, self._guard, self._client_closed = names, guard, closed
         self._began_at, self._limit_s = time.monotonic(), REQUEST_S_MAX
         self.sockets = ExitStack()
-        self.has_answer = False
+        self.has_answer = self.has_ended = False
 
     def reach(self, address: Address, proxy: Proxy | None, limit_s: int) -> None:
         """Reaches the service within `limit_s` of the request's beginning, in place of an earlier connection."""
@@ -171,7 +212,9 @@ class _Stream(io.RawIOBase):
         return self._when_ready(self._socket.recv, size)
 
     def readinto(self, buffer: Any) -> int:
-        return self._when_ready(self._socket.recv_into, buffer)
+        size = self._when_ready(self._socket.recv_into, buffer)
+        self.has_ended = size == 0
+        return size
 
     def readable(self) -> bool:
         return True

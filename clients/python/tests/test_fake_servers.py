@@ -168,6 +168,15 @@ class Expiry(FakeServerCase):
         self.assertRaisesRegex(SeatLost, "expired", self.seat.check)
         self.assertEqual((self.seat.ended, self.server.next("checkin")["grant"]), ("expired", "g1"))
 
+    def test_a_wrong_date_leaves_no_trace_once_it_is_corrected(self) -> None:
+        self.seat.checkin()
+        self.set_clock("2037-01-01T00:00:00")
+        self.refused("EXPIRED", self.holder.seat, "compare")
+        self.set_clock("2021-01-01T00:00:00")
+        self.holder.seat("compare").checkin()
+        self.set_clock("2030-05-01T00:00:00")
+        self.assertTrue(self.holder.seat("compare").holds)
+
     def test_a_renewed_license_is_fetched_in_time(self) -> None:
         self.server.files = (license_file(id="L2", expiresAt="2031-06-01"),)
 

@@ -17,11 +17,10 @@ from unittest import mock
 
 from lic_client import Client, LicenseError
 from lic_client._encoding import Message
-from lic_client._hosted_keys import next_pause_ms
 from lic_client._hosted_records import parse_hosted_record
 from lic_client._hosted_servers import access_proof
 from lic_client._lease import Instant
-from lic_client._refresh_attempts import Attempt
+from lic_client._refresh_attempts import Attempt, next_pause_ms
 
 from .desktop import DAY_S, START_S, DesktopCase, local
 from .fake_server import BOUND_S, VENDOR, FakeServer, license_file
@@ -29,7 +28,11 @@ from .fake_service import FakeService, hanging, refusing, sending
 from .test_local_vectors import cases
 
 HOST = "k3v9x0c2m7q1w5e8r4t6.seats.test"
-INSPECTION = "A proxy that inspects TLS can't carry hosted seats: ask your administrator to exempt seats.test from"
+SIGN_IN = "If this network wants a sign-in, as in a hotel, sign in with a browser."
+INSPECTION = (
+    "A proxy that inspects TLS can't carry hosted seats: "
+    "if this network has one, ask your administrator to exempt seats.test from inspection."
+)
 # The timeout of a call that is meant to fail.
 SHORT_S = 0.3
 
@@ -148,11 +151,11 @@ class Records(HostedCase):
         with mock.patch("os.getuid", return_value=os.geteuid() + 1):
             self.fails("SERVERS_NOT_CONFIGURED", self.product())
 
-    def test_a_failed_key_in_a_variable_is_posted_again_after_ten_seconds(self) -> None:
-        os.environ["ACME_LICENSE_KEY"], self.service.answer = "KEY", sending(b"", 503)
-        self.assertIn("ACME_LICENSE_KEY", self.fails("ACTIVATION_UNAVAILABLE", client := self.product()))
+    def test_a_refused_key_in_a_variable_is_posted_again_after_ten_seconds(self) -> None:
+        os.environ["ACME_LICENSE_KEY"], self.service.answer = "KEY", refusing("SALE_ENDED")
+        self.assertIn("ACME_LICENSE_KEY", self.fails("SALE_ENDED", client := self.product()))
         self.serve_record()
-        self.fails("ACTIVATION_UNAVAILABLE", client)
+        self.fails("SALE_ENDED", client)
         self.ahead_s = 10
         self.assertTrue(client.seat("compare").holds)
 
@@ -198,7 +201,7 @@ class Refreshes(HostedCase):
         self.activated()
         self.replace_secret()
         with self.product(timeout=1) as client:
-            self.assertRegex(self.fails("NO_SERVER", client), f"has not refused it.*{INSPECTION}")
+            self.assertRegex(self.fails("NO_SERVER", client), f"has not refused it.*this lasts. {INSPECTION}")
         self.service.answer, self.ahead_s = sending(b"", 503), 10
         self.assertRegex(self.fails("NO_SERVER", self.product(timeout=1)), r"could not say why.*status 503\.$")
 
@@ -270,7 +273,7 @@ class Proxies(HostedCase):
     def test_an_inspecting_proxy_is_named_with_the_domain_to_exempt(self) -> None:
         self.inspect()
         del self.ports[HOST]
-        self.assertIn(INSPECTION, self.fails("NO_SERVER", self.activated(timeout=0.5)))
+        self.assertIn(f"{SIGN_IN} {INSPECTION}", self.fails("NO_SERVER", self.activated(timeout=0.5)))
 
     def test_an_inspecting_proxy_is_passed_by_if_the_network_allows(self) -> None:
         self.inspect()

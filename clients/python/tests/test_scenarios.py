@@ -14,8 +14,7 @@ from typing import Any, Callable
 from unittest import mock
 
 from lic_client import Borrow, LicenseError, Request, Seat, Seats, open_borrow
-from lic_client._calls import Call
-from lic_client._client import TIMEOUT_S
+from lic_client._calls import TIMEOUT_S, Call
 from lic_client._encoding import Message, given, random_id
 from lic_client._lease import Instant
 from lic_client._link import Dialler

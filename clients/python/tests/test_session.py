@@ -112,6 +112,16 @@ class Sessions(ScriptedCase):
         self.assertNotEqual(self.sent("checkout")["session"], old)
         self.assertEqual((self.last["seq"], self.last["epoch"], holding.ended), (1, 0, "reclaimed"))
 
+    def test_a_resume_stays_overdue_after_its_call_has_given_up(self) -> None:
+        self.release(self.take())
+        self.sent("checkin")
+        self.answer("done")
+        self.session.unbind()
+        call = self.checkout()
+        self.sent("resume")
+        self.calls.abandon(call)
+        self.assertEqual((self.session.outgoing(), self.session.waiting_since), ([], 0))
+
     def test_a_busy_server_is_asked_again_after_a_pause(self) -> None:
         self.checkout()
         self.sent("checkout")

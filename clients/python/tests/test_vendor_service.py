@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 import os
 import re
@@ -17,11 +18,12 @@ from typing import Any
 from unittest import mock
 
 from lic_client import InvalidArgument, Unavailable, host_id
-from lic_client._proxy import choose_proxy
+from lic_client._proxy import choose_proxy, parse_proxy
 from lic_client._vendor_service import ANSWER_BYTES_MAX, parse_url
 
 from .desktop import DesktopCase
 from .fake_service import FakeService, hanging, record, sending
+from .test_hosted import SIGN_IN
 from .test_local_vectors import cases
 
 
@@ -51,13 +53,13 @@ class Requests(DesktopCase):
 
     def failure(self, url: str, **options: Any) -> str:
         with self.assertRaises(Unavailable) as raised:
-            self.client(activation=url, **options).activate("KEY")
+            self.client(activation=url, timeout=0.1, **options).activate("KEY")
         self.assertEqual(raised.exception.code, "ACTIVATION_UNAVAILABLE")
         return raised.exception.message
 
     def test_only_a_trusted_certificate_of_the_host_gets_the_key(self) -> None:
         certificate = self.serve_tls()
-        self.assertRegex(self.failure("https://vendor.test"), "self.signed certificate")
+        self.assertRegex(self.failure("https://vendor.test"), f"self.signed certificate.*{SIGN_IN}")
         os.environ["SSL_CERT_FILE"] = certificate
         self.assertIn("Hostname mismatch", self.failure("https://other.test"))
         self.assertTrue(self.service.heads.empty())
@@ -143,11 +145,33 @@ class Requests(DesktopCase):
         self.assertRegex(message, "can't be used: the proxy http://proxy.test:1: [^;]* 403[^;]*$")
         self.assertRaisesRegex(InvalidArgument, "activation_proxy", self.client, activation_proxy="socks5://proxy.test")
 
+    def test_every_address_of_the_service_and_of_a_proxy_is_tried(self) -> None:
+        enter = self.cleanups.enter_context
+        refusing = enter(socket.socket())
+        refusing.bind(("127.0.0.1", 0))
+        # A listener whose queue is full drops packets.
+        dropping = enter(socket.create_server(("127.0.0.1", 0), backlog=0))
+        enter(socket.socket()).connect(dropping.getsockname())
+        self.lookups.return_value[:0] = [(socket.AF_INET, 0, 0, "", one.getsockname()) for one in (dropping, refusing)]
+        os.environ["SSL_CERT_FILE"] = self.serve_tls()
+        for self.service.proxy_status, proxy in ((None, None), (200, "proxy.test:1")):
+            client = self.client(activation="https://vendor.test", proxy=proxy)
+            self.assertEqual(client.activate("KEY").license_id, "L1")
+
+    def test_the_lines_of_a_proxy_may_end_in_either_way(self) -> None:
+        for ends in itertools.product((b"\r\n", b"\n"), repeat=3):
+            near, far = socket.socketpair()
+            with near, far:
+                far.sendall(b"HTTP/1.1 200 OK%bVia: proxy%b%bserver" % ends)
+                far.shutdown(socket.SHUT_WR)
+                tunnel = parse_proxy("proxy.test").connect(parse_url("https://vendor.test")[0], lambda _: near)
+                self.assertEqual(tunnel.recv(100), b"server")
+
     def test_a_redirect_names_its_target_without_secrets(self) -> None:
         targets = {"https://ann:pw@new.test/a\x1b?key=KEY": "https://new.test/a", "/b#KEY": f"{self.service.url}/b"}
         for location, target in targets.items():
             self.service.answer = lambda one: one.sendall(f"HTTP/1.1 308 OK\r\nLocation: {location}\r\n\r\n".encode())
-            self.assertEqual(self.failure(self.service.url).partition("it redirects to ")[2], f"{target}.")
+            self.assertEqual(self.failure(self.service.url).partition("it redirects to ")[2], f"{target}. {SIGN_IN}")
 
     def test_a_refresh_reports_the_host_id_if_there_is_one(self) -> None:
         def body() -> Any:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 import threading
+from unittest import mock
 
 from lic_client._callbacks import BACKLOG_MAX, Callbacks
 from lic_client._log import INFO
@@ -25,6 +26,13 @@ class Notifications(ScriptedCase):
         self.beat()
         watchers.poll()
         self.assertEqual(heard, ["holding"])
+
+    def test_a_reading_wakes_the_client_once_after_each_sleep(self) -> None:
+        seat = Seat(self.take(), owner := mock.Mock(is_forked=False))
+        for sleeps in (1, 2):
+            self.advance(0, asleep=120)
+            self.assertEqual((seat.holds, seat.holds, owner.wake.call_count), (False, False, sleeps))
+            self.beat()
 
     def test_an_exit_in_one_callback_does_not_end_the_others(self) -> None:
         callbacks, heard = Callbacks(), threading.Event()
