@@ -1,45 +1,56 @@
 import { existsSync } from 'node:fs';
 import { dayMs } from '@lic/interfaces';
 import { expectEqual, expectError, expectThat } from '../../runner/expectations.ts';
+import type { Player } from '../../runner/player.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
-import { type Customer, customerScenario } from '../hosted/customer.ts';
+import { FakeHosting } from '../../servers/fake-hosting.ts';
 import { features } from '../terms.ts';
 
 /** Borrows a hosted seat on a machine that also knows other servers. Then the lender goes down, and a return fails. */
-async function failedReturn({ player, hosting, server }: Customer) {
+async function failedReturn(player: Player) {
+  const hosting = player.own(await FakeHosting.listen(player.trace));
+  const lender = await player.fake({ features });
+  hosting.serveAt(lender);
   const other = await player.fake({ features, id: 'OTHER' });
   const variables = { ACME_LICENSE_KEY: hosting.key, ACME_LICENSE_SERVERS: other.address };
   const laptop = await Workstation.start(player, variables);
   const borrow = { file: await player.file('compare.borrow'), feature: 'compare', forMs: dayMs };
   const patient = await laptop.open(hosting);
   await patient.borrow(borrow);
-  const lent = await server.untilHeard('borrow');
-  server.goDown();
+  const lent = await lender.untilHeard('borrow');
+  lender.goDown();
   const impatient = await laptop.open(hosting, { controlWaitMs: 1_500 });
   await expectError(impatient.returnBorrow(borrow.file), 'NO_SERVER');
   expectThat(existsSync(borrow.file), 'The file of the borrow is gone, although its lender has not answered.');
   const expectReturned = (): void =>
-    expectEqual('the borrow that the lender got back', server.all('return')[0]?.borrow, lent.borrow);
-  return { other, borrow, patient, impatient, expectReturned };
+    expectEqual('the borrow that the lender got back', lender.all('return')[0]?.borrow, lent.borrow);
+  return { lender, other, borrow, patient, impatient, expectReturned };
 }
 
 /** Every server confirms the return of a borrow that it does not know, so only the lender's answer counts. */
 export const lenderScenarios: readonly FakeScenario[] = [
-  customerScenario('ordinary day: a return fails while the lender is down, and can be repeated', async (customer) => {
-    const { borrow, patient, expectReturned } = await failedReturn(customer);
-    customer.server.comeUp();
-    await patient.returnBorrow(borrow.file);
-    expectReturned();
-    expectThat(!existsSync(borrow.file), 'The file of the borrow remains.');
-  }),
-
-  customerScenario('ordinary day: a borrow clears an old one only once its lender has answered', async (customer) => {
-    const { other, borrow, patient, impatient, expectReturned } = await failedReturn(customer);
-    await expectError(impatient.borrow(borrow), 'NO_SERVER');
-    expectEqual('the borrows at the other servers', other.all('borrow'), []);
-    customer.server.comeUp();
-    await patient.borrow(borrow);
-    expectReturned();
-  }),
+  {
+    name: 'ordinary day: a return fails while the lender is down, and can be repeated',
+    isSlow: true,
+    async play(player) {
+      const { lender, borrow, patient, expectReturned } = await failedReturn(player);
+      lender.comeUp();
+      await patient.returnBorrow(borrow.file);
+      expectReturned();
+      expectThat(!existsSync(borrow.file), 'The file of the borrow remains.');
+    },
+  },
+  {
+    name: 'ordinary day: a borrow clears an old one only once its lender has answered',
+    isSlow: true,
+    async play(player) {
+      const { lender, other, borrow, patient, impatient, expectReturned } = await failedReturn(player);
+      await expectError(impatient.borrow(borrow), 'NO_SERVER');
+      expectEqual('the borrows at the other servers', other.all('borrow'), []);
+      lender.comeUp();
+      await patient.borrow(borrow);
+      expectReturned();
+    },
+  },
 ];
