@@ -27,7 +27,7 @@ internal static unsafe class HttpPost
         }
         catch (Exception exception)
         {
-            Fail(post, exception.GetBaseException().Message);
+            Fail(post, PostFaults.Of(exception), exception.GetBaseException().Message);
             return 0;
         }
         finally
@@ -36,11 +36,19 @@ internal static unsafe class HttpPost
         }
     }
 
-    private static void Fail(Native.Post* post, string cause)
+    private static void Fail(Native.Post* post, PostFault fault, string cause)
     {
         fixed (byte* text = Encoding.UTF8.GetBytes(cause + '\0'))
         {
-            Native.lic_post_fail(post, text);
+            Native.lic_post_fail_as(post, fault, text);
+        }
+    }
+
+    private static void ReportRetryAfter(Native.Post* post, HttpResponseMessage response)
+    {
+        fixed (byte* text = Encoding.UTF8.GetBytes($"{response.Headers.RetryAfter}\0"))
+        {
+            Native.lic_post_retry_after(post, text);
         }
     }
 
@@ -50,6 +58,7 @@ internal static unsafe class HttpPost
         AllowAutoRedirect = false,
         UseCookies = false,
         UseProxy = false,
+        ConnectCallback = Dialer.ConnectAsync,
         // .NET makes the request for a tunnel itself, and some proxies refuse one without this header.
         PlaintextStreamFilter = (context, _) =>
         {
@@ -91,9 +100,10 @@ internal static unsafe class HttpPost
         {
             var target = new Uri(new Uri(Native.TextAt(post->Url) ?? ""), location)
                 .GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped);
-            Fail(post, "it redirects to " + string.Concat(target.Take(TargetCharsMax)));
+            Fail(post, PostFault.Other, "it redirects to " + string.Concat(target.Take(TargetCharsMax)));
             return (int)response.StatusCode;
         }
+        ReportRetryAfter(post, response);
         var answer = response.Content.ReadAsByteArrayAsync().GetAwaiter().GetResult();
         fixed (byte* bytes = answer)
         {

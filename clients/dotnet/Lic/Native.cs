@@ -149,7 +149,10 @@ internal static unsafe class Native
     internal static extern int lic_post_receive(Post* post, byte* bytes, nint length);
 
     [DllImport(Library)]
-    internal static extern void lic_post_fail(Post* post, byte* cause);
+    internal static extern void lic_post_fail_as(Post* post, PostFault fault, byte* cause);
+
+    [DllImport(Library)]
+    internal static extern void lic_post_retry_after(Post* post, byte* value);
 
     [DllImport(Library)]
     internal static extern int lic_post_is_cancelled(Post* post);

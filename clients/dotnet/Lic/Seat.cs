@@ -118,8 +118,9 @@ public sealed class Seat : IDisposable
     public void ReportActivity() => Native.lic_seat_active(handle);
 
     /// <summary>
-    /// Gives the seats back, and waits at most 2 s for the servers. A borrow is not returned. It also waits for a
-    /// running <see cref="SeatRequest.OnChange"/>, so it deadlocks under a lock that the callback takes.
+    /// Gives the seats back, and waits at most 2 s for the servers, or 5 s if it has to replace a silent connection. A
+    /// borrow is not returned. It also waits for a running <see cref="SeatRequest.OnChange"/>, so it deadlocks under a
+    /// lock that the callback takes.
     /// </summary>
     public void Dispose()
     {

@@ -3,7 +3,7 @@
 
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { sha256Hex, signLicense } from '@lic/core';
 import { compileCpp, compileFortran, dotnetProgram, missingFor } from '@lic/support/bindings-build';
@@ -34,9 +34,22 @@ const trial = await signLicense({
   privateKeyPem: vendorKey.privateKeyPem,
 });
 
+/** How many requests each path below `/flaky` has got. */
+const flakyCounts = new Map<string, number>();
+
+/** Breaks the first connection, answers the second with 502, and then asks for a pause that no call waits for. */
+function answerFlakily(url: string, response: ServerResponse): void {
+  const count = (flakyCounts.get(url) ?? 0) + 1;
+  flakyCounts.set(url, count);
+  if (count === 1) response.destroy();
+  else if (count === 2) response.writeHead(502).end();
+  else response.writeHead(503, { 'retry-after': '3600' }).end();
+}
+
 /** The first part of the path selects what goes wrong. */
 const faulty = createServer(({ url = '', headers }, response) => {
-  if (url.startsWith('/agent')) response.writeHead(headers['user-agent']?.startsWith('lic-') ? 418 : 403).end();
+  if (url.startsWith('/flaky')) answerFlakily(url, response);
+  else if (url.startsWith('/agent')) response.writeHead(headers['user-agent']?.startsWith('lic-') ? 418 : 403).end();
   else if (url.startsWith('/redirect')) response.writeHead(307, { location: '/huge?secret' }).end();
   else if (url.startsWith('/huge')) response.writeHead(200).end(' '.repeat(4 * 2 ** 20 + 1));
   else {
@@ -98,7 +111,11 @@ async function setUp(): Promise<void> {
   // Only the proxy knows the name vendor.test.
   writeFileSync(at('hosts'), '127.0.0.1 vendor.test\n');
   writeFileSync(at('proxy.conf'), 'Port 3128\nListen 127.0.0.1\nBasicAuth ann secret\n');
-  const proxy = `mount --bind '${at('hosts')}' /etc/hosts; tinyproxy -d -c '${at('proxy.conf')}' &
+  // The second rule discards the answers of 127.0.0.4, which getaddrinfo() sorts first.
+  const drop = 'ip rule add pref 10 lookup local; ip rule add pref 5 from 127.0.0.4 blackhole; ip rule del pref 0';
+  writeFileSync(at('two-addresses'), '127.0.0.4 vendor.test\n127.0.0.1 vendor.test\n');
+  writeFileSync(at('gai.conf'), 'precedence ::ffff:127.0.0.4/128 100\nprecedence ::ffff:127.0.0.1/128 99\n');
+  const proxy = `${drop}; mount --bind '${at('hosts')}' /etc/hosts; tinyproxy -d -c '${at('proxy.conf')}' &
     until [ $(ss -Hltn | wc -l) = 4 ]; do sleep 0.05; done`;
   const ports = [Number(new URL(served.url).port), faultyPort(), hostingPort];
   network = await NetworkNamespace.start(served.folder, ports, proxy);
@@ -232,11 +249,25 @@ describe.skipIf(missing !== '')(titled('with a license key', missing), { timeout
 
     it("refuses another name's certificate, a redirect and a huge answer", async () => {
       const ask = (url: string) => runIn(language, 'activate', { machine: `${language}-faults`, key: 'KEY', url });
-      expect(await ask(serviceAt('127.0.0.1'))).toEqual([unavailable('certificate.*name')]);
+      expect(await ask(serviceAt('127.0.0.1'))).toEqual([unavailable('certificate.*name.*wants a sign-in')]);
       expect(await ask(`http://127.0.0.1:${faultyPort()}/redirect`)).toEqual([
-        unavailable('it redirects to http://[\\d.:]+/huge\\.$'),
+        unavailable('it redirects to http://[\\d.:]+/huge\\. If this network wants a sign-in'),
       ]);
       expect(await ask(`http://127.0.0.1:${faultyPort()}/huge`)).toEqual([unavailable('4 MiB|4194304')]);
+    });
+
+    it('repeats after a broken connection and a 502, and obeys Retry-After', async () => {
+      const url = `http://127.0.0.1:${faultyPort()}/flaky/${language}`;
+      const options = { machine: `${language}-flaky`, key: 'KEY', url };
+      expect(await runIn(language, 'activate', options)).toEqual([unavailable(' 503')]);
+      expect(flakyCounts.get(`/flaky/${language}/v1/activate`)).toBe(3);
+    });
+
+    it("goes on to the next address of the service's name if the first drops packets", async () => {
+      const machine = `${language}-addresses`;
+      const site = 'mount --bind ../two-addresses /etc/hosts; mount --bind ../gai.conf /etc/gai.conf';
+      const options = { machine, key: await served.sell(machine), url: serviceAt('vendor.test'), site };
+      expect(await runIn(language, 'activate', options)).toEqual([expect.stringContaining(' short ')]);
     });
 
     it('works on, and exits, while the answer to an urgent refresh drips', async () => {
