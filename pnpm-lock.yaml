@@ -1039,6 +1039,9 @@ importers:
       '@lic/testkit':
         specifier: workspace:*
         version: link:../testkit
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../vendor-office
       esbuild:
         specifier: 0.27.7
         version: 0.27.7

@@ -30,6 +30,8 @@ export interface ClusterServerParts {
   readonly syncMs: number | (() => number);
   /** The size of the log's files. Default: a few KiB, so that a run goes through many. */
   readonly segmentBytes?: number | undefined;
+  /** The time after which usage records are signed. Default: a second, so that a run has many signatures. */
+  readonly signAfterMs?: number;
   /** Default: servers need no CPU time. */
   readonly costs?: ServerCosts;
   /** Wraps a server's consensus, for example in a check. Default: nothing. */
@@ -175,7 +177,7 @@ export class ClusterServer {
       usage: {
         fileSystem: this.disk.fileSystem({ runtime, syncMs: this.#parts.syncMs }),
         folder: usageDirectory,
-        signAfterMs: 1_000,
+        signAfterMs: this.#parts.signAfterMs ?? 1_000,
       },
       listen: [this.address],
       isNew: options.isNew ?? this.#parts.isNew,

@@ -2,6 +2,7 @@ import { type Logger, silentLogger } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type VirtualWorld } from '@lic/testkit';
 import { MemoryDatabase } from '../../../hosting/src/storage/testing/memory-database.ts';
 import type { PlantedFault } from '../../../hosting/src/storage/testing/memory-store.ts';
+import { tracingLogger } from '../cluster/tracing-logger.ts';
 import { type BalancerName, Balancers } from './balancers.ts';
 import { Checker } from './checker.ts';
 import { Machine } from './machine.ts';
@@ -101,12 +102,4 @@ export class HostingCluster {
   usersOf(customer: Customer): User[] {
     return this.users.filter((user) => user.customer === customer && user.runtime.isAlive);
   }
-}
-
-function tracingLogger(trace: (line: string) => void, bound: object = {}): Logger {
-  const withMessages = (_key: string, value: unknown): unknown => (value instanceof Error ? value.message : value);
-  const log = (message: string, fields?: object): void =>
-    trace(`${message} ${JSON.stringify({ ...bound, ...fields }, withMessages)}`);
-  const child = (fields: object): Logger => tracingLogger(trace, { ...bound, ...fields });
-  return { debug: () => {}, info: log, warn: log, error: log, child };
 }

@@ -4,8 +4,8 @@ import type { SeededRandom } from '@lic/testkit';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';
 import { type CallContext, type CallResult, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
 import { catalogName } from '@lic/vendor/store';
+import { MemoryStore } from '../../../../../../../packages/vendor-office/src/testing/memory-store.ts';
 import type { ServerWish } from '../take-over.ts';
-import { MemoryStore } from './memory-store.ts';
 import type { Host } from './site.ts';
 
 const vendor = 'acme';

@@ -1,15 +1,8 @@
 import type { Runtime } from '@lic/interfaces';
-import {
-  type Journal,
-  type JournalEntry,
-  journalOf,
-  lineOf,
-  type OfficeChange,
-  OfficeStore,
-  parseLine,
-  type RestoreState,
-  type RestoreWatch,
-} from '@lic/vendor/store';
+import type { JournalEntry } from '../journal/entries.ts';
+import { type Journal, journalOf } from '../journal/journal.ts';
+import { lineOf, parseLine } from '../journal/lines.ts';
+import { type OfficeChange, OfficeStore, type RestoreState, type RestoreWatch } from '../store/office-store.ts';
 
 /** A store for one caller at a time, without the cost of a disk. It can't be copied. */
 export class MemoryStore extends OfficeStore {

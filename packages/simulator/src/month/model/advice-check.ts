@@ -1,0 +1,75 @@
+import { type FailedCall, hasHit, lapseCodes } from './call-check.ts';
+import { type Knowledge, promised, type Seat } from './knowledge.ts';
+
+/** A rule returns what is untrue about an error, if anything is. */
+type AdviceRule = (call: FailedCall, knowledge: Knowledge) => string | undefined;
+
+const blamesNoClock: AdviceRule = ({ error }) => (/clock/i.test(error.message) ? 'every clock is right' : undefined);
+
+/** A client that gets no answer from the vendor can't rule a proxy out, and may mention one as a possibility. */
+const blamesNoProxy: AdviceRule = (call, { serverDown, officeDown, moving }) => {
+  const { uplink, error, beganMs } = call;
+  const isAtHotel = uplink === 'loginPage' || uplink === 'silentGateway';
+  if (/inspect/.test(error.message) && !isAtHotel) return 'no proxy inspects TLS';
+  const isUnanswered = uplink !== 'working' || Math.max(serverDown.lastMs, officeDown.lastMs, moving.lastMs) >= beganMs;
+  return /proxy/i.test(error.message) && !isUnanswered ? 'there is no proxy' : undefined;
+};
+
+const mentionsSignIn: AdviceRule = ({ uplink, error }) => {
+  const needsHint = uplink === 'loginPage' || (uplink === 'silentGateway' && /inspect/.test(error.message));
+  return needsHint && !/sign in/.test(error.message) ? 'the network wants a sign-in' : undefined;
+};
+
+const blamesNoQuorum: AdviceRule = ({ error, beganMs, uplink }, knowledge) => {
+  if (error.code !== 'NO_QUORUM' && !/quorum|two of three|in control/.test(error.message)) return undefined;
+  if (knowledge.place === 'hosted') return 'hosted seats have no quorum';
+  return uplink !== 'working' || knowledge.unsteadyMs < beganMs ? 'the servers have a quorum' : undefined;
+};
+
+const namesMove: AdviceRule = ({ error, beganMs, uplink }, { pausedSinceMs }) => {
+  const isPaused = uplink === 'working' && pausedSinceMs <= beganMs && error.code !== 'NO_SEATS';
+  return isPaused && !/\bmov(e|ing)/.test(error.message) ? 'the seats are being moved' : undefined;
+};
+
+const tellsWhatIsPaid: AdviceRule = (call, knowledge) => {
+  const { error, beganMs, uplink } = call;
+  const { nowMs, hasLapsed, unsteadyMs, officeDown } = knowledge;
+  if (error.code === 'UNKNOWN_FEATURE' && !hasLapsed) return 'the feature is licensed';
+  if (lapseCodes.has(error.code)) {
+    const mayBeUnknown = knowledge.revivedAtMs >= beganMs || knowledge.mayLackOrder(beganMs) || uplink !== 'working';
+    return hasLapsed || mayBeUnknown ? undefined : 'the seats are paid';
+  }
+  const isAnswered = uplink === 'working' && unsteadyMs < beganMs && !hasHit(officeDown.lastMs, call, nowMs);
+  return hasLapsed && isAnswered ? 'the license has lapsed' : undefined;
+};
+
+const adviceRules = [blamesNoClock, blamesNoProxy, mentionsSignIn, blamesNoQuorum, namesMove, tellsWhatIsPaid];
+
+/** The facts that contradict an error's advice (guarantee D4 True advice). */
+export function untruthsIn(call: FailedCall, knowledge: Knowledge): string[] {
+  return adviceRules.flatMap((rule) => rule(call, knowledge) ?? []);
+}
+
+/** What is wrong with the time at which a denial expects a free seat (guarantee D5 Present status), if anything is. */
+export function wrongForecastIn({ error }: FailedCall, knowledge: Knowledge): string | undefined {
+  const { nowMs, holdMs } = knowledge;
+  const { slackMs } = promised;
+  const { earliestMs, leftMs } = error.details;
+  if (error.code === 'NOT_OPEN_YET')
+    return nowMs + Number(leftMs) <= knowledge.opensAtMs ? undefined : 'checkouts open sooner';
+  if (error.code !== 'NO_SEATS') return undefined;
+
+  // The hold has begun with the last heartbeat, which may be a quarter of a lease older than the crash.
+  const isSurelyHeld = ({ untilMs }: Seat): boolean => untilMs - nowMs > holdMs / 3 && untilMs - nowMs < holdMs;
+  const crashed = knowledge.heldSeats.filter((seat) => seat.isCrashSeen === true && isSurelyHeld(seat));
+  const freeByMs = Math.min(...(knowledge.place === 'hosted' ? crashed : []).map(({ untilMs }) => untilMs));
+  if (typeof earliestMs !== 'number') return freeByMs < Infinity ? "a crashed program's seat will be free" : undefined;
+  if (earliestMs > freeByMs) return "a crashed program's seat will be free sooner";
+  if (earliestMs < nowMs - slackMs) return 'that time has passed';
+
+  const [, seconds] = /free in about (\d+) s/.exec(error.message) ?? [];
+  if (seconds !== undefined && Math.abs(nowMs + Number(seconds) * 1_000 - earliestMs) > slackMs)
+    return 'the message and the details differ';
+  const endsThen = knowledge.seatsSince(nowMs).some(({ untilMs }) => Math.abs(untilMs - earliestMs) <= 2 * slackMs);
+  return endsThen || earliestMs <= nowMs + holdMs + slackMs ? undefined : 'no seat becomes free at that time';
+}

@@ -1,0 +1,50 @@
+import type { LicError } from '@lic/interfaces';
+import type { Uplink } from '../world/internet.ts';
+import type { ExceptionName } from './findings.ts';
+import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
+
+/** A call of a program that has failed. The computer's network has stayed the same during it. */
+export interface FailedCall {
+  readonly beganMs: number;
+  readonly uplink: Uplink;
+  /** Whether only the office can tell the program where the seats are. */
+  readonly needsOffice: boolean;
+  /** The seat that the call has asked for. */
+  readonly seat: Seat | undefined;
+  readonly error: LicError;
+}
+
+/** An outage that ends this early in a call must not make it fail. */
+const bridgedMs = 2_000;
+
+export const lapseCodes = new Set(['EXPIRED', 'SALE_ENDED']);
+
+/** Whether an outage has lasted into the call, for longer than the call has to bridge. */
+export function hasHit(outageLastMs: number, { beganMs }: FailedCall, nowMs: number): boolean {
+  return outageLastMs >= Math.min(beganMs + bridgedMs, nowMs);
+}
+
+/**
+ * Judges a failure by guarantee D1 First try. It is `justified` if the promise does not apply: the network does not
+ * work, nothing is paid, or all seats are in use. Undefined means that the promise is broken.
+ */
+export function excuseOf(call: FailedCall, knowledge: Knowledge): 'justified' | ExceptionName | undefined {
+  const { nowMs } = knowledge;
+  const { beganMs, error } = call;
+  if (call.uplink !== 'working' || knowledge.hasLapsed || knowledge.revivedAtMs >= beganMs) return 'justified';
+  if (error.code === 'NO_SEATS') return excuseOfFullPool(call, knowledge);
+  if (error.code === 'NOT_OPEN_YET') return beganMs <= knowledge.opensAtMs ? 'moving' : undefined;
+  if (knowledge.moving.lastMs >= beganMs) return 'moving';
+  if (hasHit(knowledge.serverDown.lastMs, call, nowMs)) return 'serverDown';
+  if (call.needsOffice && hasHit(knowledge.officeDown.lastMs, call, nowMs)) return 'officeDown';
+  const isRevivalNew = knowledge.revivedAtMs === knowledge.orderedAtMs && knowledge.mayLackOrder(beganMs);
+  return isRevivalNew ? 'newOrder' : undefined;
+}
+
+function excuseOfFullPool({ beganMs, seat }: FailedCall, knowledge: Knowledge): ReturnType<typeof excuseOf> {
+  const others = knowledge.seatsSince(beganMs).filter((other) => other !== seat);
+  const why = whyFull(others, knowledge.seatsBought);
+  if (why === 'used') return 'justified';
+  const isOrderInFlight = knowledge.orderedAtMs >= beganMs - promised.slackMs || knowledge.mayLackOrder(beganMs);
+  return why ?? (isOrderInFlight ? 'newOrder' : undefined);
+}

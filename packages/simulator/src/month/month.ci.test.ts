@@ -1,0 +1,25 @@
+import { describe, expect, it } from 'vitest';
+import { playMonth } from './month.ts';
+
+describe("the search of a team's month", () => {
+  it.for([
+    { seed: 8, kind: 'triad', has: 'restarts of a server' },
+    { seed: 2, kind: 'single', has: 'restarts of a server' },
+    { seed: 4, kind: 'hosted', has: 'renewals' },
+    { seed: 3, kind: 'hosted', has: 'moves' },
+  ])('finds no broken promise with $has on the kind $kind, seed $seed', async ({ seed, kind, has }) => {
+    const { violations, plan, counts } = await playMonth(seed);
+    expect(violations).toEqual([]);
+    expect(plan.kind).toBe(kind);
+    expect([...counts.keys()]).toContain(has);
+  });
+
+  it('plays a seed twice in the same way', async () => {
+    const play = async () => {
+      const trace: string[] = [];
+      return { ...(await playMonth(1, (line) => trace.push(line))), trace };
+    };
+    const first = await play();
+    expect(await play()).toEqual(first);
+  });
+});

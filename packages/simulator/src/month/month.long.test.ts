@@ -1,0 +1,24 @@
+import { randomInt } from 'node:crypto';
+import { generatedInput } from '@lic/testkit';
+import { afterAll, expect, it } from 'vitest';
+import { type MonthOutcome, playMonth } from './month.ts';
+import { summaryOf } from './summary.ts';
+
+const { seed: first, numRuns } = generatedInput(
+  { LIC_SEED: String(randomInt(2 ** 30)), LIC_RUNS: '300', ...process.env },
+  1,
+);
+// A single seed is run to be understood, so it shows all that happens.
+const trace = numRuns === 1 ? (line: string) => void process.stdout.write(`${line}\n`) : undefined;
+const months: MonthOutcome[] = [];
+
+afterAll(() => void process.stdout.write(`Seeds from ${first} on\n${summaryOf(months)}`));
+
+it.for(Array.from({ length: numRuns }, (_, at) => first + at))(
+  "a team's month breaks no promise, seed %i",
+  async (seed) => {
+    const month = await playMonth(seed, trace);
+    months.push(month);
+    expect(month.violations).toEqual([]);
+  },
+);

@@ -1,0 +1,54 @@
+import { dayMs } from '@lic/interfaces';
+import { type SeededRandom, virtualEpochMs } from '@lic/testkit';
+import { hourMs, minuteMs } from './world/timeline.ts';
+
+/** What a seed decides before its month begins. */
+export interface MonthPlan {
+  readonly kind: 'triad' | 'single' | 'hosted';
+  readonly seats: number;
+  readonly paidUntilMs: number;
+  /** Whether the hosting process has so many clients that they spread their reconnects. */
+  readonly isCrowded: boolean;
+  /** Whether people's computers also know the server of another department. */
+  readonly hasNeighbor: boolean;
+  /** The beginnings of the episodes, UTC ms. */
+  readonly episodesMs: readonly number[];
+  /** The time from which a hosted team wants to move to its own servers. */
+  readonly movesAtMs: number;
+}
+
+/** Any eight seeds in a row have each of these. */
+const kinds = ['triad', 'hosted', 'single', 'hosted', 'hosted', 'single', 'hosted', 'hosted'] as const;
+const days = 30;
+const episodes = 5;
+
+export function planMonth(seed: number, random: SeededRandom): MonthPlan {
+  const kind = kinds[seed % kinds.length] ?? 'hosted';
+  const isHosted = kind === 'hosted';
+  const paidDays = random.chance(0.5) ? random.between(8, 22) : 90;
+  const movesOut = isHosted && random.chance(0.25);
+  const episodesMs = planEpisodes(random);
+  return {
+    kind,
+    seats: random.between(3, 6),
+    paidUntilMs: virtualEpochMs + paidDays * dayMs,
+    isCrowded: isHosted && random.chance(0.4),
+    hasNeighbor: isHosted && random.chance(0.2),
+    episodesMs,
+    movesAtMs: (movesOut ? episodesMs.at(-2) : undefined) ?? Infinity,
+  };
+}
+
+/** Picks mornings and afternoons of working days. One week is a holiday in half of the months. */
+function planEpisodes(random: SeededRandom): number[] {
+  const holidayWeek = random.between(0, 7);
+  const workingDays = Array.from({ length: days }, (_, day) => day).filter((day) => {
+    const isWeekend = [0, 6].includes(new Date(virtualEpochMs + day * dayMs).getUTCDay());
+    return !isWeekend && Math.floor(day / 7) !== holidayWeek;
+  });
+  const hours = new Set<number>();
+  while (hours.size < episodes) hours.add(24 * random.pick(workingDays) + random.pick([8, 11, 15]));
+  return [...hours]
+    .sort((a, b) => a - b)
+    .map((hour) => virtualEpochMs + hour * hourMs + random.between(0, 60 * minuteMs));
+}

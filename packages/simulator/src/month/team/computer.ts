@@ -1,0 +1,90 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { borrowStore } from '../../cluster/borrow-store.ts';
+import type { Findings } from '../model/findings.ts';
+import type { Knowledge, Seat } from '../model/knowledge.ts';
+import { Period } from '../model/period.ts';
+import type { Surroundings } from '../world/hosting-process.ts';
+import type { Uplink } from '../world/internet.ts';
+import type { Program } from './program.ts';
+
+/** Everything that the team's people and programs deal with. */
+export interface Scene extends Surroundings {
+  readonly knowledge: Knowledge;
+  readonly findings: Findings;
+}
+
+interface ComputerOptions {
+  readonly name: string;
+  readonly kind: 'desktop' | 'laptop' | 'runner';
+  /** The directory for the homes of all computers. */
+  readonly directory: string;
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+/** A person's computer, or a runner of CI jobs. */
+export class Computer {
+  readonly name: string;
+  readonly kind: ComputerOptions['kind'];
+  readonly environment: Readonly<Record<string, string>>;
+  readonly programs = new Set<Program>();
+  readonly borrowStore = borrowStore();
+  /** The seat of the borrow that its user has not returned. */
+  borrowed: Seat | undefined;
+  /** The times in which it sleeps, or has no working network. */
+  readonly away: Period;
+  /** For how long its monotonic clock has stood still. */
+  stoppedMs = 0;
+  /** Counts its programs, to name them. */
+  starts = 0;
+  #uplink: Uplink = 'working';
+  #asleepSinceMs: number | undefined;
+  /** Whether its monotonic clock stops during a sleep, as on Linux and macOS. */
+  readonly #stopsClock: boolean;
+  readonly #scene: Scene;
+
+  constructor(scene: Scene, { name, kind, directory, variables }: ComputerOptions) {
+    this.#scene = scene;
+    this.name = name;
+    this.kind = kind;
+    this.away = new Period(scene.timeline);
+    this.#stopsClock = scene.timeline.world.random.chance(0.7);
+    const home = join(directory, name);
+    mkdirSync(home);
+    this.environment = { ...variables, HOME: home, USERPROFILE: home, APPDATA: home };
+  }
+
+  get uplink(): Uplink {
+    return this.#uplink;
+  }
+
+  get isAsleep(): boolean {
+    return this.#asleepSinceMs !== undefined;
+  }
+
+  /** Joins another network, or is forgotten by its NAT. Either way, its open connections go silent. */
+  changeNetwork(uplink: Uplink): void {
+    this.#scene.timeline.note(`${this.name} changes to a network that is ${uplink}`);
+    for (const program of this.programs) program.silence();
+    if (this.#uplink === 'working' && uplink !== 'working') this.away.begin();
+    if (this.#uplink !== 'working' && uplink === 'working') this.away.end();
+    this.#uplink = uplink;
+  }
+
+  sleep(): void {
+    this.#scene.timeline.note(`${this.name} sleeps`);
+    this.#asleepSinceMs = this.#scene.timeline.nowMs;
+    this.away.begin();
+    for (const program of this.programs) program.suspend();
+  }
+
+  wake(): void {
+    const { timeline } = this.#scene;
+    if (this.#asleepSinceMs === undefined) return;
+    timeline.note(`${this.name} wakes`);
+    if (this.#stopsClock) this.stoppedMs += timeline.nowMs - this.#asleepSinceMs;
+    this.#asleepSinceMs = undefined;
+    this.away.end();
+    for (const program of this.programs) program.process.resume();
+  }
+}

@@ -1,0 +1,225 @@
+import type { Grant } from '@lic/client';
+import { type ActivatingClient, createClient } from '@lic/client/node';
+import { isLicError } from '@lic/interfaces';
+import type { VirtualRuntime } from '@lic/testkit';
+import { vendor as vendorKey } from '../../cluster/cluster-license.ts';
+import { untruthsIn, wrongForecastIn } from '../model/advice-check.ts';
+import { excuseOf, type FailedCall } from '../model/call-check.ts';
+import { HolderWatch } from '../model/holder-watch.ts';
+import { promised, type Seat } from '../model/knowledge.ts';
+import { checkStatus } from '../model/status-check.ts';
+import { officeUrl, wireToOffice } from '../world/office-wire.ts';
+import { withStops } from '../world/timeline.ts';
+import { feature, vendorName } from '../world/vendor.ts';
+import type { Computer, Scene } from './computer.ts';
+
+interface Holding {
+  readonly grant: Grant;
+  readonly seat: Seat;
+  readonly watch: HolderWatch;
+}
+
+/** The errors after which a request may have been carried out. */
+const unansweredCodes = new Set(['NO_SERVER', 'NO_QUORUM']);
+
+/** One run of a product with the real client of `lic/node`. Each of its calls is judged by the model. */
+export class Program {
+  readonly name: string;
+  readonly process: VirtualRuntime;
+  readonly #scene: Scene;
+  readonly #computer: Computer;
+  readonly #client: ActivatingClient;
+  readonly #retakes: boolean;
+  readonly #readsHolds: boolean;
+  #holding: Holding | undefined;
+  /** Whether it has slept, or its connection has gone silent. */
+  #wasDisturbed = false;
+
+  private constructor(scene: Scene, computer: Computer) {
+    const { timeline, internet, vendor } = scene;
+    this.#scene = scene;
+    this.#computer = computer;
+    this.name = `${computer.name}-${++computer.starts}`;
+    this.process = timeline.world.runtime(this.name);
+    this.#retakes = timeline.world.random.chance(0.5);
+    this.#readsHolds = timeline.world.random.chance(0.5);
+    const stoppedBeforeMs = computer.stoppedMs;
+    const runtime = withStops(this.process, () => computer.stoppedMs - stoppedBeforeMs);
+    wireToOffice(runtime, () => computer.uplink, vendor.handle);
+    process.env = { ...computer.environment };
+    this.#client = createClient({
+      runtime,
+      vendor: vendorName,
+      vendorKey: vendorKey.publicKey,
+      activation: officeUrl,
+      transports: [internet.transport(this.name, () => computer.uplink)],
+      identity: { user: computer.name, host: computer.name },
+      retake: this.#retakes,
+      logger: timeline.logger.child({ program: this.name }),
+    });
+    computer.programs.add(this);
+    this.#note(`starts${this.#retakes ? ', with retake' : ''}${this.#readsHolds ? ', reading holds' : ''}`);
+  }
+
+  static async start(scene: Scene, computer: Computer): Promise<Program> {
+    // A client reads the environment in the event that creates it, so no two programs may start in the same one.
+    await scene.timeline.pass(1);
+    return new Program(scene, computer);
+  }
+
+  get hasSeat(): boolean {
+    return this.#holding !== undefined && this.#holding.grant.ended === undefined;
+  }
+
+  /** What the program does each second. */
+  update(): void {
+    this.#holding?.watch.update();
+  }
+
+  silence(): void {
+    this.#wasDisturbed = true;
+    this.#scene.internet.silence(this.name);
+  }
+
+  suspend(): void {
+    this.#wasDisturbed = true;
+    this.process.pause();
+    this.#holding?.watch.noteSleep();
+  }
+
+  async activate(key: string): Promise<void> {
+    await this.#call('activation', () => this.#client.activate(key));
+  }
+
+  async checkout(): Promise<void> {
+    const { knowledge, findings } = this.#scene;
+    const seat = knowledge.take(this.name);
+    const grant = await this.#call('checkout', () => this.#client.checkout(feature), seat);
+    if (grant === undefined) return;
+    for (const type of ['lost', 'resumed', 'ended'] as const)
+      grant.on(type, (event) => this.#note(`gets the event ${JSON.stringify(event)}`));
+    const holder = { grant, seat, away: this.#computer.away, retakes: this.#retakes, readsHolds: this.#readsHolds };
+    this.#holding = { grant, seat, watch: new HolderWatch(holder, knowledge, findings) };
+  }
+
+  /** Gives the seat back, and keeps running. */
+  checkin(): Promise<void> {
+    return this.#giveUpSeat(async () => {
+      const grant = this.#holding?.grant;
+      if (grant !== undefined) await this.#call('checkin', () => grant.checkin());
+    });
+  }
+
+  async quit(): Promise<void> {
+    this.#note('quits');
+    await this.#giveUpSeat(() => this.#client.close());
+    this.#exit();
+  }
+
+  crash(): void {
+    this.#note('crashes');
+    this.#scene.findings.count('crashes');
+    this.#exit();
+    if (this.#holding === undefined) return;
+    this.#scene.knowledge.abandon(this.#holding.seat, 'crashedProgram');
+    this.#holding.seat.isCrashSeen = !this.#wasDisturbed;
+  }
+
+  async borrow(forMs: number): Promise<void> {
+    const { knowledge, findings } = this.#scene;
+    const computer = this.#computer;
+    const seat = knowledge.take(this.name);
+    const store = computer.borrowStore;
+    const borrow = await this.#call('borrow', () => this.#client.borrow(feature, { store, for: forMs }), seat);
+    const untilMs = knowledge.nowMs + forMs + promised.borrowMarginMs + promised.slackMs;
+    if (borrow === undefined) {
+      // The seat may have been lent. The user sees the file, and has to return it.
+      if (seat.state !== 'unansweredCall' || store.text === undefined || computer.borrowed !== undefined) return;
+      computer.borrowed = Object.assign(seat, { state: 'borrowed', untilMs });
+      return;
+    }
+    if (borrow.clockAheadMs !== undefined) findings.report('trueAdvice', `${this.name} is told that its clock is off`);
+    // A borrow first returns the one that is in its store.
+    if (computer.borrowed !== undefined) knowledge.giveBack(computer.borrowed);
+    computer.borrowed = Object.assign(seat, { id: borrow.id, state: 'borrowed', untilMs });
+  }
+
+  async returnBorrow(): Promise<void> {
+    const computer = this.#computer;
+    const isReturned = await this.#call('return', () =>
+      this.#client.returnBorrow(computer.borrowStore).then(() => true),
+    );
+    if (isReturned === undefined || computer.borrowed === undefined) return;
+    this.#scene.knowledge.giveBack(computer.borrowed);
+    computer.borrowed = undefined;
+  }
+
+  async showStatus(): Promise<void> {
+    const { knowledge, findings } = this.#scene;
+    const beganMs = knowledge.nowMs;
+    const report = await this.#call('status', () => this.#client.status());
+    if (report !== undefined) checkStatus({ report, beganMs }, knowledge, findings);
+  }
+
+  async #giveUpSeat(giveUp: () => Promise<void>): Promise<void> {
+    const { knowledge, findings } = this.#scene;
+    const seat = this.#holding?.seat;
+    const beganMs = knowledge.nowMs;
+    const givingUp = giveUp();
+    this.#holding = undefined;
+    await givingUp;
+    if (seat === undefined) return;
+    if (this.#computer.away.isOn) return knowledge.abandon(seat, 'vanishedMachine');
+    const mayLackAddresses = knowledge.place === 'movedOut' && knowledge.officeDown.lastMs >= beganMs;
+    if (knowledge.unsteadyMs >= beganMs || mayLackAddresses) return knowledge.abandon(seat, 'unheardQuit');
+    findings.count('seats given back');
+    knowledge.giveBack(seat);
+  }
+
+  #exit(): void {
+    this.#computer.programs.delete(this);
+    this.process.kill();
+    this.#scene.internet.network.killHost(this.name, { seenAs: 'orderly' });
+  }
+
+  /** Makes a call, and judges its failure. The result is undefined after a failure. */
+  async #call<Result>(name: string, call: () => Promise<Result>, seat?: Seat): Promise<Result | undefined> {
+    const { knowledge, findings } = this.#scene;
+    const { uplink, kind } = this.#computer;
+    const beganMs = knowledge.nowMs;
+    findings.count(`calls: ${name}`);
+    this.#note(`asks for a ${name}`);
+    try {
+      const result = await call();
+      this.#note(`has its ${name}`);
+      return result;
+    } catch (error) {
+      if (!isLicError(error)) throw error;
+      const needsOffice = knowledge.place === 'movedOut' || (knowledge.place === 'hosted' && kind === 'runner');
+      this.#judge(name, { beganMs, uplink, needsOffice, seat, error });
+      return undefined;
+    }
+  }
+
+  #judge(name: string, call: FailedCall): void {
+    const { knowledge, findings } = this.#scene;
+    const { error, seat, uplink } = call;
+    const failure = `the ${name} of ${this.name} fails with ${error.code}: ${error.message}`;
+    this.#scene.timeline.note(failure);
+    const excuse = excuseOf(call, knowledge);
+    if (excuse === undefined) findings.report('firstTry', failure);
+    else if (excuse === 'justified') findings.count('justified failures');
+    else findings.excuse(excuse);
+    for (const fact of untruthsIn(call, knowledge)) findings.report('trueAdvice', `${fact}, but ${failure}`);
+    const wrongForecast = wrongForecastIn(call, knowledge);
+    if (wrongForecast !== undefined) findings.report('presentStatus', `${wrongForecast}, but ${failure}`);
+
+    if (seat === undefined) return;
+    if (uplink === 'working' && unansweredCodes.has(error.code)) knowledge.abandon(seat, 'unansweredCall');
+    else knowledge.free(seat);
+  }
+
+  #note(line: string): void {
+    this.#scene.timeline.note(`${this.name} ${line}`);
+  }
+}
