@@ -22,9 +22,11 @@ export const fixedHostedCases = {
   ]),
   'hosted: during a move the pause does not double, and the seats work as soon as it is called off': played([
     ['activate', 0],
-    checkout(0),
+    ['hosting', 'down'],
+    ...[12, 30].flatMap((seconds): Step[] => [checkout(0), ['pass', seconds]]),
+    ['hosting', 'up'],
     ['begin a move', 'ann'],
-    ...[12, 12, 12].flatMap((seconds): Step[] => [checkout(0), checkout(1), ['pass', seconds]]),
+    ...[12, 12].flatMap((seconds): Step[] => [checkout(0), checkout(1), ['pass', seconds]]),
     ['activate', 1],
     ['refresh', 1],
     checkout(0),

@@ -12,7 +12,17 @@ import { type Case, cad, orRefusal } from '../desk.ts';
 import type { Login } from '../machine/login.ts';
 import { type Buyer, type Feature, type History, hasProxy, keyInVariable, type Pace, type Step } from './history.ts';
 import { HostedSite, hostedAddresses, type Place } from './hosted-site.ts';
-import { type Bounds, type Plan, pauseEndOf, planOf, refreshResult, verdictOn, type World } from './model.ts';
+import {
+  type Bounds,
+  firstPause,
+  moving,
+  type Plan,
+  pauseEndOf,
+  planOf,
+  refreshResult,
+  verdictOn,
+  type World,
+} from './model.ts';
 
 const recordSchema = z.object({
   licenseId: z.string(),
@@ -219,7 +229,9 @@ class Performance {
     await product.close();
     expectEqual('the result', codeOf(result), refreshResult(world));
     expectEqual('the number of requests', this.#requestsWith(token), Number(token !== undefined));
-    expectEqual('the pause', this.#begin().attempt?.pauseMs, world.attempt?.pauseMs);
+    const pauseMs = this.#begin().attempt?.pauseMs;
+    if (codeOf(result) === moving) expectWithin('the pause', pauseMs, firstPause);
+    else expectEqual('the pause', pauseMs, world.attempt?.pauseMs);
   }
 
   async #deactivate(process: number): Promise<void> {

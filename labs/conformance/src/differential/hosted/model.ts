@@ -64,8 +64,9 @@ export interface Plan {
 const unavailable = 'ACTIVATION_UNAVAILABLE';
 const licensees = { ann: 'Änn', job: 'Job' } as const;
 const none: Bounds = [0, 0];
-const moving = 'NEEDS_CLERK';
-const firstPause: Bounds = [8_000, 10_000];
+/** The service's answer during a move. It leaves the first pause, whatever has caused the request. */
+export const moving = 'NEEDS_CLERK';
+export const firstPause: Bounds = [8_000, 10_000];
 const pauseMsMax = 5 * minuteMs;
 
 const failed = (result: string): Try => ({
