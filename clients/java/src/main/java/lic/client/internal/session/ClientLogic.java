@@ -82,8 +82,11 @@ public final class ClientLogic {
     searchFromMs = Double.POSITIVE_INFINITY;
   }
 
-  /** Begins a call. */
+  /** Begins a call. It waits for no pause after earlier dials. */
   public void begin(Call call) {
+    if (!isConnected()) {
+      servers.hurry(Double.NEGATIVE_INFINITY);
+    }
     calls.begin(call, clocks.now());
   }
 

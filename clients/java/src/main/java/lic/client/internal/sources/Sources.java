@@ -376,9 +376,9 @@ public final class Sources {
     /** Other servers know nothing of what these may have counted or lent. */
     @Override
     void failed(FailedSource failure) {
-      // The next hosted key, or the customer's own servers, may have what hosted seats lack.
+      // The next source may have what this license lacks.
       boolean mayGoOn =
-          passesDenials || failure.isOutage() || failure.trialUse() == TrialUse.MAY_START;
+          passesDenials || failure.isOutage() || FailedSource.isNotLicensed(failure.error());
       if (last != null && (last.isInDoubt() || !mayGoOn)) {
         throw failure.error();
       }
