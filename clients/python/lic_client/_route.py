@@ -249,8 +249,8 @@ class Route:
             return self.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
         if self._seeks_lender:
             return error.code == "BORROW_REFUSED" and error.details.get("reason") != "BORROW_OTHER_TRIAD"
-        if source.hosted is not None and error.code in NOT_LICENSED:
-            # The next hosted key, or the customer's own servers, may have the feature.
+        if error.code in NOT_LICENSED:
+            # The next hosted key, or other servers, may have the feature.
             return False
         return self._needs_servers and (self.attempt.was_sent or error.code not in OUTAGES)
 

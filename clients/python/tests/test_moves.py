@@ -133,6 +133,18 @@ class Lenders(MoveCase):
         self.own.handlers["present"] = lambda _: {"t": "error", "retryable": False, **refusal}
         self.assertRaisesRegex(LicenseError, "out of reach.*NO_SERVER", self.borrower().present_borrow, self.file)
 
+    def test_a_borrow_goes_on_to_hosted_seats_that_are_back_if_other_servers_lack_the_feature(self) -> None:
+        port, client = self.ports.pop(HOST), self.borrower()
+        error = {"t": "error", "code": "REFUSED", "message": "", "retryable": False}
+        for server, code in ((self.own, "UNKNOWN_FEATURE"), (self.server, "NO_SEATS")):
+            denied = {"t": "denied", "denial": {"code": code, "message": "No."}}
+            server.handlers.update(status=mock.Mock(return_value=error), borrow=mock.Mock(return_value=denied))
+        for code in ("NO_SERVER", "NO_SEATS"):
+            with self.assertRaises(LicenseError) as raised:
+                client.borrow("compare", self.root / code, duration=60)
+            self.assertEqual(raised.exception.code, code)
+            self.ports[HOST] = port
+
     def test_an_ended_sale_does_not_block_the_file(self) -> None:
         client = self.borrower(timeout=BOUND_S)
         self.replace_secret()

@@ -15,11 +15,12 @@ from lic_client._encoding import Message
 
 from .fake_server import BOUND_S, VENDOR, FakeServer, license_file
 from .fake_service import FakeService
+from .fixtures import SEAT
 from .test_fake_servers import FakeServerCase
 from .test_hosted import SIGN_IN
 from .test_scenarios import SCENARIOS, Player
 
-GRANT = {"id": "g1", "feature": "compare", "version": "12.0", "count": 1, "leaseMs": 60_000, "state": "active"}
+GRANT: Message = {**SEAT, "id": "g1", "leaseMs": 60_000, "state": "active"}
 
 
 class OnVirtualTime(unittest.TestCase):
