@@ -39,8 +39,8 @@ static struct order order_of(struct inquiry *inquiry, bool (*ask)(void *context,
 static bool ask_any(void *context, struct attempt *attempt) {
   const struct inquiry *inquiry = context;
   if (run_step(inquiry, attempt)) return true;
-  // The next hosted key, or the customer's own servers, may have the feature.
-  if (attempt->key != NULL && attempt_is_not_licensed(attempt)) return false;
+  // The next source may have the feature.
+  if (attempt_is_not_licensed(attempt)) return false;
   monitor_lock(&inquiry->borrowing->client->monitor);
   // Other servers know nothing of a borrow that these may have lent.
   bool was_reached = attempt->triad->engine.issuer.link != NULL;

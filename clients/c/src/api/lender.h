@@ -7,7 +7,7 @@
 /** Works at the borrowing's `triad`. */
 typedef bool lender_step(const struct borrowing *borrowing, const void *subject);
 
-/** Runs the step at the first servers that are reachable and trusted. */
+/** Runs the step at the first servers that are reachable and trusted, and have the feature. */
 bool lender_ask_first(const struct borrowing *borrowing, lender_step *step, const void *subject);
 
 /**
