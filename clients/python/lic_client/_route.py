@@ -274,7 +274,7 @@ class Route:
         self.early_failure = early_failure
         if self._has_borrow or self._is_polling:
             self.early_failure = lambda: early_failure() or triad.failure_since(began_at)
-        triad.calls.add(self._begin_attempt({"t": "status"} if lists else self.call.body, triad.calls.abandon))
+        triad.add(self._begin_attempt({"t": "status"} if lists else self.call.body, triad.calls.abandon))
         if isinstance(result := (yield), LicenseError) and result.code in OUTAGES:
             triad.note_outage(result)
         self._issuer = triad.calls.issuer

@@ -89,6 +89,11 @@ class Triad:
         license = issuer.license if isinstance(issuer.license, License) else issuer.licenses[0]
         return features_of(license.entitlements, SERVER)
 
+    def add(self, call: Call) -> None:
+        if self._given_up is not None:
+            self._servers.reset_backoff()
+        self.calls.add(call)
+
     def poll(self, now: float) -> None:
         """Gives the calls their results."""
         self._notice_sleep()
