@@ -106,7 +106,7 @@ export type ClientOptions = TrustOptions & {
   readonly booking?: string | false;
   /**
    * Whether the client checks a seat out again after the servers have reclaimed it, as after a laptop's sleep. The
-   * grant then emits `lost` and `resumed` instead of `ended`. The client tries at once, and 15 s after each failure.
+   * grant then emits `lost` and `resumed` instead of `ended`. The client tries at once, and 10 s after each failure.
    * Default: false.
    */
   readonly retake?: boolean;
