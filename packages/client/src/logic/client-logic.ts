@@ -190,7 +190,7 @@ export class ClientLogic {
         break;
       case 'ask':
         this.#sessionless.ask(input.call, input.body, nowMs);
-        if (!this.#links.hasOpen) this.#links.resetBackoff(nowMs);
+        if (!this.#links.hasAnswering) this.#links.resetBackoff(nowMs);
         break;
       case 'redirect':
         this.#serversKind = input.servers.kind ?? 'own';
@@ -244,7 +244,12 @@ export class ClientLogic {
   #checkout(checkout: CheckoutCall, nowMs: number): void {
     this.#leaveIdleSession();
     this.#checkouts.begin(checkout, this.#session, nowMs, this.#options.timing.controlWaitMs);
-    if (this.#session.bound === null) this.#links.resetBackoff(nowMs);
+    this.#resetBackoffIfUnserved();
+  }
+
+  /** A session stays bound to a silent connection until another one answers, while its dials back off. */
+  #resetBackoffIfUnserved(): void {
+    if (this.#session.bound === null || !this.#links.hasAnswering) this.#links.resetBackoff(this.#clocks.monotonicMs);
   }
 
   #checkin(call: CallId, grant: string): void {
@@ -259,14 +264,14 @@ export class ClientLogic {
     session.releasing.set(grant, true);
     session.requests.add({ t: 'checkin', grant }, call);
     this.#checkins.begin(call, this.#clocks.monotonicMs);
-    if (session.bound === null) this.#links.resetBackoff(this.#clocks.monotonicMs);
+    this.#resetBackoffIfUnserved();
   }
 
   #close(closing: Closing): void {
     const session = this.#session;
     if (this.#closing !== null) return;
     this.#closing = closing;
-    if (session.bound === null) this.#links.resetBackoff(this.#clocks.monotonicMs);
+    this.#resetBackoffIfUnserved();
     const isKnown =
       !session.requests.isUnused && (session.bound !== null || session.holdings.size > 0 || !session.requests.isEmpty);
     this.#deadlines.failAll(

@@ -47,7 +47,7 @@ const deadEnds = [
 const lostScenarios = deadEnds.map(
   ([what, mode]): Scenario => ({
     name: `a client that is lost dials every 10 s, on a network that ${what}`,
-    guarantees: ['L4'],
+    guarantees: ['L4', 'D3'],
     steps: [
       holding('busy1'),
       [1, 2, 3].map((server) => listen(server, mode)),
@@ -98,6 +98,31 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'a call is not delayed by the backoff beside a silent connection',
+    guarantees: ['D1'],
+    steps: [
+      holding('distant1'),
+      answer(1, 'heartbeat', null),
+      [1, 2, 3].map((server) => listen(server, 'refuse')),
+      allowAllBut(2 * leaseMs),
+      expect({ t: 'dial', server: 1 }, { withinMs: lostRedialMs }),
+      allowAllBut(300),
+      checkout('b'),
+      expect({ t: 'dial', server: 1 }, { withinMs: 500 }),
+    ],
+  },
+  {
+    name: 'a call whose only connection is silent blames no quorum',
+    guarantees: ['D4'],
+    steps: [
+      holding('distant1'),
+      answer(1, 'heartbeat', null),
+      [1, 2, 3].map((server) => listen(server, 'refuse')),
+      checkout('b'),
+      result('b', 'NO_SERVER', 2 * halfWaitMs),
+    ],
+  },
+  {
     name: 'a checkin is repeated on a new connection after a second of silence',
     guarantees: ['F4'],
     steps: [
@@ -110,7 +135,7 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
   },
   {
     name: 'a close says goodbye on a new connection after a second of silence',
-    guarantees: ['F4'],
+    guarantees: ['F4', 'D2'],
     steps: [
       holding('busy1'),
       roam(grant(1)),

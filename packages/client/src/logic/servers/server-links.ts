@@ -70,7 +70,7 @@ export class ServerLinks {
       lookups: this.lookups,
       entropy: parts.entropy,
       emit: parts.emit,
-      hasAnsweringServer: () => [...this.#open.values()].some(({ isStale }) => !isStale),
+      hasAnsweringServer: () => this.hasAnswering,
     });
     this.#emit = parts.emit;
   }
@@ -98,6 +98,11 @@ export class ServerLinks {
 
   get hasOpen(): boolean {
     return this.#open.size > 0;
+  }
+
+  /** Whether a connection is open, and was not given up as silent. */
+  get hasAnswering(): boolean {
+    return [...this.#open.values()].some(({ isStale }) => !isStale);
   }
 
   /** All open connections, by preference for requests that any server answers. */
