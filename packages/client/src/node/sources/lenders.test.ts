@@ -11,9 +11,9 @@ const seatsOf = ({ triad }: ServedTriad): number =>
   [...triad.ledger.grants()].filter(({ state }) => state === 'borrowed').length;
 
 /** Two triads of one vendor, and a store with a borrow of the first. */
-async function borrowed() {
+async function borrowed(featuresOfOther = features) {
   const lender = await serveTriad(features);
-  const other = await serveTriad(features, lender);
+  const other = await serveTriad(featuresOfOther, lender);
   for (const { triad } of [lender, other]) triad.setLeader(1);
   const { vendorKey, network, world } = lender;
   const common = { vendorKey, runtime: world.runtime('laptop'), identity: { user: 'ann', host: 'laptop' } };
@@ -78,4 +78,14 @@ test("a new borrow at other servers does not replace a return that the lender ha
   bringUp(lender);
   await borrow();
   expect([seatsOf(lender), seatsOf(other)]).toEqual([0, 1]);
+});
+
+test('servers that lack the feature neither end a borrow nor hide an outage of those that have it', async () => {
+  const { lender, other, sourcesOf, takeDown } = await borrowed(features.map((one) => ({ ...one, name: 'view' })));
+  const borrow = (sources: SourceOrder) => lender.run(sources.borrow('compare', { store: memoryStore(), for: hourMs }));
+  await borrow(sourcesOf(other, lender));
+  expect(seatsOf(lender)).toBe(2);
+
+  takeDown(lender);
+  expect(await borrow(sourcesOf(lender, other)).catch(errorCode)).toBe('NO_SERVER');
 });

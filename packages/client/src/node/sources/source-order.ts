@@ -58,8 +58,8 @@ const hasFailedEverywhere = (error: unknown): error is LicError => isLicError(er
 /** Other servers know nothing of a borrow that these may have lent. */
 function isFinalAtServers(error: LicError, source: Source): boolean {
   if (source.servers === undefined) return false;
-  // The next hosted key, or the customer's own servers, may have the feature.
-  if (isHosted(source) && isNotLicensed(error)) return false;
+  // Another source may have the feature, and its outage would tell the user more.
+  if (isNotLicensed(error)) return false;
   return source.servers.wasReached || !isOutage(error);
 }
 
