@@ -1,4 +1,4 @@
-import { type LicError, type Runtime, SmallMap } from '@lic/interfaces';
+import { isLicError, type LicError, type Runtime, SmallMap } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
@@ -104,6 +104,7 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #schemes: readonly string[];
   readonly #lostSeats = new LostSeats();
   #destination: Destination;
+  #explainCheckin = (outage: LicError): LicError => outage;
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
@@ -153,6 +154,9 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     redirects.set(this, {
       redirect: (destination) => this.#redirect(destination),
       onLost: (listener) => this.#lostSeats.listen(listener),
+      explainCheckins: (explain) => {
+        this.#explainCheckin = explain;
+      },
     });
     this.#driver = new Driver({
       runtime,
@@ -399,7 +403,9 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   #checkin(grant: string): Promise<void> {
     // close() ends all grants, and their seats are given back or reclaimed.
     if (this.#closed !== undefined) return this.#closed;
-    return this.#call<void>((call) => this.#driver.input({ kind: 'checkin', call, grant }));
+    return this.#call<void>((call) => this.#driver.input({ kind: 'checkin', call, grant })).catch((error: unknown) => {
+      throw isLicError(error, 'NO_SERVER') ? this.#explainCheckin(error) : error;
+    });
   }
 }
 

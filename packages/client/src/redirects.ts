@@ -1,4 +1,5 @@
 import type { Access } from '@lic/core/internal';
+import type { LicError } from '@lic/interfaces';
 
 /** Where a client's servers are. */
 export interface Destination {
@@ -13,6 +14,8 @@ export interface Redirectable {
   redirect(destination: Destination): void;
   /** Sets the function that is called when the client begins or ceases to have a lost seat. */
   onLost(listener: (isLost: boolean) => void): void;
+  /** Sets the function that words a checkin's `NO_SERVER`. A product calls `checkin` on the grant, past any source. */
+  explainCheckins(explain: (outage: LicError) => LicError): void;
 }
 
 /** The internal side of each client of servers, for the client that has several sources. */

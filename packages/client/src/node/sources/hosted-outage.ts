@@ -2,7 +2,7 @@ import type { LicError } from '@lic/interfaces';
 import { ClientError } from '../../errors.ts';
 import type { LinkFailure } from '../../logic/inputs.ts';
 import { signInAdvice } from '../../sign-in-advice.ts';
-import { type HostedKey, refusalOf, type Verdict } from '../activation/hosted-key.ts';
+import { type HostedKey, pauseOf, refusalOf, type Verdict } from '../activation/hosted-key.ts';
 import { inspectionAdvice } from './hosted-ways.ts';
 
 interface Findings {
@@ -26,6 +26,9 @@ export function explainOutage({ message, details }: LicError, { key, verdict, ad
     const cause = advice?.includes(signInAdvice) ? message.replace(` ${signInAdvice}`, '') : message;
     return outage('The hosted seats are out of reach.', advice ? cause.replace(/\.?$/, '.') : cause, advice);
   }
+  // The refusal has made the client ask the service, so its verdict is not outdated.
+  const pause = verdict && pauseOf(key, verdict);
+  if (pause !== undefined) return pause;
   const refused = `The hosted server has refused ${key.name},`;
   if (verdict === undefined || verdict.error !== undefined)
     return outage(

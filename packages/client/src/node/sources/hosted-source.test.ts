@@ -278,6 +278,15 @@ async function movingOut(oldServer: 'refuses' | 'is dead') {
   return { ...setUp, grant, finishMove };
 }
 
+test.each([
+  ['refuses', 'are paused. The service says so.'],
+  ['is dead', 'The hosted seats are out of reach.'],
+] as const)('a checkin fails in the words of other calls if the server %s', async (state, text) => {
+  const { served, grant } = await movingOut(state);
+  const failure = { code: 'NO_SERVER', message: expect.stringContaining(text) as string };
+  await expect(served.run(grant.checkin())).rejects.toMatchObject(failure);
+});
+
 test.each(['refuses', 'is dead'] as const)('a held seat resumes at new servers if the old one %s', async (state) => {
   const { served, grant, vendor, finishMove } = await movingOut(state);
   served.triad.reclaim = () => {};

@@ -1,6 +1,6 @@
 import { isLicError, type LicError, type Timer } from '@lic/interfaces';
 import type { ProductClient } from '../../client-interface.ts';
-import { closedError } from '../../errors.ts';
+import { ClientError, closedError } from '../../errors.ts';
 import { type Destination, redirects } from '../../redirects.ts';
 import {
   type HostedKey,
@@ -195,6 +195,10 @@ export class HostedSource implements HostedSeats {
       if (code === 'ACCESS_REFUSED') void this.#onRefused();
     });
     redirects.get(client)!.onLost((isLost) => this.#onLost(isLost));
+    // A checkin goes on in the background, so even the service's refusal is only an outage for it.
+    redirects
+      .get(client)!
+      .explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
     this.#opened = { client, record };
     return client;
   }

@@ -1,8 +1,10 @@
-import { type FailedCall, hasHit, lapseCodes } from './call-check.ts';
+import { type FailedCall, hasHit } from './call-check.ts';
 import { type Knowledge, promised, type Seat } from './knowledge.ts';
 
 /** A rule returns what is untrue about an error, if anything is. */
 type AdviceRule = (call: FailedCall, knowledge: Knowledge) => string | undefined;
+
+const lapseCodes = new Set(['EXPIRED', 'SALE_ENDED']);
 
 const blamesNoClock: AdviceRule = ({ error }) => (/clock/i.test(error.message) ? 'every clock is right' : undefined);
 
@@ -35,7 +37,7 @@ const tellsWhatIsPaid: AdviceRule = (call, knowledge) => {
   const { error, beganMs, uplink } = call;
   const { nowMs, hasLapsed, unsteadyMs, officeDown } = knowledge;
   if (error.code === 'UNKNOWN_FEATURE' && !hasLapsed) return 'the feature is licensed';
-  if (lapseCodes.has(error.code)) {
+  if (lapseCodes.has(error.code) || /have ended/.test(error.message)) {
     const mayBeUnknown = knowledge.revivedAtMs >= beganMs || knowledge.mayLackOrder(beganMs) || uplink !== 'working';
     return hasLapsed || mayBeUnknown ? undefined : 'the seats are paid';
   }

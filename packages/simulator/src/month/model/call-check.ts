@@ -17,8 +17,6 @@ export interface FailedCall {
 /** An outage that ends this early in a call must not make it fail. */
 const bridgedMs = 2_000;
 
-export const lapseCodes = new Set(['EXPIRED', 'SALE_ENDED']);
-
 /** Whether an outage has lasted into the call, for longer than the call has to bridge. */
 export function hasHit(outageLastMs: number, { beganMs }: FailedCall, nowMs: number): boolean {
   return outageLastMs >= Math.min(beganMs + bridgedMs, nowMs);
