@@ -17,6 +17,7 @@ const features = [
   { name: 'render', version: '1', count: 10, metered: 'once' },
 ];
 const policy = 'policy: 1\nfeatures:\n  compare:\n    exclude: [{ user: mallory }]\n';
+const bob = { user: 'bob', host: 'desk' };
 const withVendor = 'The request is with the vendor';
 const ready = 'Give your users';
 
@@ -58,6 +59,22 @@ async function run(args: readonly string[], environment = {}): Promise<string> {
   const { code, stdout, stderr } = await runLic(args, environment);
   expect(code, stdout + stderr).toBe(0);
   return stdout;
+}
+
+/** Activates the key in a new home, and returns the variables of its user. */
+async function activatedHome(vendor: HostingVendor, key: string): Promise<Record<string, string>> {
+  const home = vendor.directory.at('ann');
+  const variables = { HOME: home, XDG_STATE_HOME: `${home}/state`, XDG_CONFIG_HOME: `${home}/config` };
+  await run(['activate', vendor.officeUrl, key, '--user'], variables);
+  return variables;
+}
+
+/** A product that runs in this process, with the variables of that user. */
+function productIn(variables: Record<string, string>, vendor: HostingVendor, options: { retake?: boolean } = {}) {
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { vendorKey, officeUrl: activation } = vendor;
+  return createProduct({ vendor: 'acme', vendorKey, identity: bob, activation, transports: [tls()], ...options });
 }
 
 async function killHosting(vendor: HostingVendor): Promise<void> {
@@ -119,21 +136,15 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   await using vendor = await HostingVendor.start(features);
   const { directory, vendorKey } = vendor;
   const customer = await movingCustomer(vendor, 3);
-  const home = directory.at('ann');
-  const ann = { HOME: home, XDG_STATE_HOME: `${home}/state`, XDG_CONFIG_HOME: `${home}/config` };
-  await run(['activate', vendor.officeUrl, customer.key, '--user'], ann);
+  const ann = await activatedHome(vendor, customer.key);
   await writeFile(directory.at('policy.yaml'), policy);
   await Promise.all([
     run(['policy', 'apply', directory.at('policy.yaml'), ...customer.secret], ann),
     run(['borrow', 'compare', '--for', '2h'], ann),
     run(['consume', 'render', '--count', '3'], ann),
   ]);
-  for (const [name, value] of Object.entries(ann)) vi.stubEnv(name, value);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const identity = { user: 'bob', host: 'desk' };
-  const activation = vendor.officeUrl;
-  await using product = createProduct({ vendor: 'acme', vendorKey, identity, activation, transports: [tls()] });
-  await (await product.checkout('view')).checkin();
+  await using product = productIn(ann, vendor, { retake: true });
+  const viewing = await product.checkout('view');
 
   const route = await vendor.redeem(customer.key);
   await using users = new GreedyUsers();
@@ -187,12 +198,8 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   );
 
   // The product was never told of the move, and its user is still the only one who may view.
-  await until('the product at the triad', () =>
-    product.checkout('view').then(
-      ({ holds }) => holds,
-      () => false,
-    ),
-  );
+  // The move has lasted longer than its lease, so only the triad can have confirmed its seat.
+  await until('the product at the triad', () => viewing.holds);
   const asAdmin = [...customer.own, ...customer.secret];
   const [shown, names, usage, overdrawn] = await Promise.all([
     run(['policy', 'show', ...asAdmin]),
@@ -209,7 +216,7 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   // The copy knows nothing of the move, and the office can't tell it.
   await Promise.all([vendor.stopHosting(), vendor.stopOffice()]);
   await vendor.startHosting(directory.at('before'));
-  const hosted = { servers: route.addresses, access: route.access, vendorKey, identity, controlWaitMs: 2_000 };
+  const hosted = { servers: route.addresses, access: route.access, vendorKey, identity: bob, controlWaitMs: 2_000 };
   await using late = createClient({ ...hosted, transports: [tls()] });
   const metrics = async (): Promise<string> => (await askHttp(`${vendor.monitoringUrl}/metrics`)).body;
   await expect(late.checkout('view')).rejects.toThrow();
@@ -221,6 +228,35 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   expect(await metrics()).toContain('\nlic_hosting_wake_ups_total 0\n');
   expect(users.holding('hosted')).toBe(0);
   expect(users.violations).toEqual([]);
+});
+
+it('tells a running program of the move, and its seat resumes on the new server', { timeout: 180_000 }, async () => {
+  // The default lease outlasts the move, so the backup has the seat.
+  await using vendor = await HostingVendor.start([{ name: 'compare', version: '1', count: seats }]);
+  const customer = await movingCustomer(vendor, 1);
+  await using product = productIn(await activatedHome(vendor, customer.key), vendor);
+  const grant = await product.checkout('compare');
+  const ends: string[] = [];
+  grant.on('ended', ({ code }) => void ends.push(code));
+
+  // The move stays open while its command does not run.
+  const interrupted = customer.setUp(1);
+  await interrupted.line(withVendor);
+  await interrupted.stop('SIGKILL');
+  await customer.accept();
+  await vendor.stopHosting();
+  await vendor.startHosting();
+  await expect(product.checkout('compare')).rejects.toMatchObject({
+    code: 'NO_SERVER',
+    message: expect.stringMatching(/The hosted seats of .+ are paused\. The seats are being moved/),
+  });
+
+  await customer.setUp(1).line(ready);
+  expect(ends).toEqual([]);
+  // The program makes no further call. It can learn of a revocation only by resuming its session at the new server.
+  await run(['revoke', grant.id, ...customer.own, ...customer.secret]);
+  await until('the end of the seat', () => ends.length > 0);
+  expect(ends).toEqual(['revoked']);
 });
 
 it('moves a customer who was never served to one server, after a call-off', { timeout: 180_000 }, async () => {
