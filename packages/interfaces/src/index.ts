@@ -78,7 +78,7 @@ export {
 } from './lookup.ts';
 export { fixedResolver, type HostAddress, type LookupOptions, NameCache, type Resolver } from './name-cache.ts';
 export type { PeerChannel, PeerId, PeerLink, PeerNetwork } from './peer-network.ts';
-export type { Runtime, Timer, TimerOptions } from './runtime.ts';
+export type { Processes, Runtime, Timer, TimerOptions } from './runtime.ts';
 export type { SignatureScheme } from './signature-scheme.ts';
 export { SmallMap } from './small-map.ts';
 export type { StateMachine } from './state-machine.ts';

@@ -13,6 +13,17 @@ export interface TimerOptions {
   readonly keepAlive?: boolean;
 }
 
+/** The processes of this machine, by which a client gets the seats of a crashed predecessor back. */
+export interface Processes {
+  /**
+   * This process's id, and a value that all processes of one boot and namespace share (docs/reference/protocol.md,
+   * After a crash). Undefined where that value can't be determined.
+   */
+  self(): { readonly machine: string; readonly id: number } | undefined;
+  /** Whether the process with this id has certainly ended. A zombie has ended, and a stopped process has not. */
+  hasEnded(id: number): boolean;
+}
+
 /**
  * Time, timers and randomness. All packages get them from here only, so that servers and clients can run reproducibly
  * on the virtual time of `@lic/testkit`.
@@ -38,4 +49,6 @@ export interface Runtime {
    * this. Absent where an exit is not announced.
    */
   onExit?(callback: () => void): () => void;
+  /** The processes of this machine. Absent where they can't be seen, as in a browser. */
+  readonly processes?: Processes | undefined;
 }

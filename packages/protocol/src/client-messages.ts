@@ -22,6 +22,15 @@ const sessionRequest = {
 };
 const secret = nonceSchema;
 
+const processId = z.int().min(1).max(protocolLimits.processIdMax);
+
+/** A client's process, so that its seats can be freed at once after a crash. */
+const clientProcessSchema = z.object({
+  /** A value that all processes of one boot and namespace share, and that others can't guess. Servers never reveal it. */
+  machine: nonceSchema,
+  id: processId,
+});
+
 /** The first message of a client. Unknown keys are ignored, since no version is negotiated yet. */
 export const helloSchema = z.object({
   t: z.literal('hello'),
@@ -44,6 +53,8 @@ export const helloSchema = z.object({
   receipt: z.string().max(protocolLimits.receiptCharsMax).optional(),
   /** For hosted seats: the client's access id, and the proof of its secret. Any other server ignores it. */
   access: z.object({ id: z.string().max(128), proof: z.string().max(128) }).optional(),
+  /** The client's process. A client that names it answers `checkProcesses`. */
+  process: clientProcessSchema.optional(),
 });
 
 /** The client's identity and secret, which open the session. Only the request with `seq` 1 has them. */
@@ -169,6 +180,13 @@ export const heartbeatSchema = z.strictObject({
     .optional(),
 });
 
+/** The answer to `checkProcesses`, with its `number`: those of its processes that have ended. It gets no answer. */
+export const processesEndedSchema = z.strictObject({
+  t: z.literal('processesEnded'),
+  number: z.int().min(1),
+  ids: z.array(processId).max(protocolLimits.processesMax),
+});
+
 /**
  * Proves an administrator's key: see `adminText`. A client sends it only to servers whose welcome has a `challenge`.
  */
@@ -209,6 +227,7 @@ export const clientMessageSchema = /* @__PURE__ */ ifUsed(() =>
     presentSchema,
     resumeSchema,
     heartbeatSchema,
+    processesEndedSchema,
     statusSchema,
     adminSchema,
   ]),

@@ -40,6 +40,10 @@ export const protocolLimits = {
   signInCharsMax: 8_192,
   /** The maximum length of a receipt. */
   receiptCharsMax: 512,
+  /** The maximum number of processes in one question to a client. */
+  processesMax: 32,
+  /** The highest process id. */
+  processIdMax: 2 ** 31 - 1,
 } as const;
 
 /** The protocol versions that this package supports. The highest common version is used. */

@@ -71,8 +71,10 @@ export const welcomeSchema = z.object({
     repeatAfterMs: z.number(),
     /** Default lease, for sessions without grants. */
     leaseMs: z.number(),
-    /** The interval over which clients that only hold seats should spread their reconnects, as in `heartbeatAnswer`. */
+    /** As in `heartbeatAnswer`. */
     returnOverMs: z.number().optional(),
+    /** As in `heartbeatAnswer`. */
+    spreadOverMs: z.number().optional(),
   }),
   /** The signature of the welcome, made with the server's identity key. */
   signature: z.string(),
@@ -122,10 +124,15 @@ export const heartbeatAnswerSchema = z.object({
   receipt,
   ending: z.array(z.object({ grant: z.string(), reason: endReasonSchema, note: z.string().optional() })),
   /**
-   * The interval over which clients that only hold seats should spread their reconnects after losing their server. Set
-   * only while many clients are connected.
+   * How long a server needs until all clients have reconnected, which sets their timeouts. Set only while many clients
+   * are connected.
    */
   returnOverMs: z.number().optional(),
+  /**
+   * The interval over which clients that only hold seats should spread their reconnects after losing their server. It
+   * leaves the next server time for new checkouts. Without it, they use half of `returnOverMs`.
+   */
+  spreadOverMs: z.number().optional(),
 });
 
 /** A heartbeat that extended no lease. `RESUME`: the session is not bound to this connection. */
@@ -211,6 +218,16 @@ export const endedSchema = z.object({
   grants: z.array(z.object({ grant: z.string(), reason: endReasonSchema, note: z.string().optional() })),
 });
 
+/**
+ * Asks which of these processes of the client's machine have ended. They hold seats, and have lost their connection.
+ * Sent only to a client whose hello has `process`, and answered by `processesEnded`.
+ */
+export const checkProcessesSchema = z.object({
+  t: z.literal('checkProcesses'),
+  number: z.int(),
+  ids: z.array(z.int()),
+});
+
 /** A request failed. `id` is absent if the message could not be read. Codes: `errorCodes`. */
 export const errorSchema = z.object({
   t: z.literal('error'),
@@ -252,6 +269,7 @@ export const serverMessageSchema = z.discriminatedUnion('t', [
   resumedSchema,
   endingSchema,
   endedSchema,
+  checkProcessesSchema,
   errorSchema,
   statusAnswerSchema,
   adminAnswerSchema,

@@ -6,6 +6,7 @@
 import { randomFillSync } from 'node:crypto';
 import type { Runtime, Timer } from '@lic/interfaces';
 import { clampDelayMs, clockMonotonic, clockNow } from './clocks.ts';
+import { processes } from './node/processes.ts';
 
 /**
  * Runs after everything that has arrived by now. `setTimeout` would add a millisecond. It always keeps the process
@@ -42,4 +43,5 @@ export const runtime: Runtime = {
       if (exitCallbacks.size === 0) process.off('exit', runExitCallbacks);
     };
   },
+  processes,
 };

@@ -24,6 +24,7 @@ import { base64url } from '../logic/entropy.ts';
 import type { KnownLicenses } from '../logic/grants/known-license.ts';
 import type { LinkFailure } from '../logic/inputs.ts';
 import { handshakeStages } from './handshake-stages.ts';
+import { answerProcessCheck } from './process-checks.ts';
 import { type Send, sendSigned } from './send-signed.ts';
 import { checkCertificate, type Trust } from './trust.ts';
 
@@ -108,6 +109,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
     connection.setKeepAlive(keepAlive);
     const nonce = base64url(runtime.random(32));
     const inbox = new Inbox(connection);
+    const self = runtime.processes?.self();
     connection.send(
       encodeClientMessage({
         t: 'hello',
@@ -119,6 +121,7 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
         relay: true,
         patient: true,
         receipt: parts.receipt,
+        process: self,
         access: parts.access && proved(parts.access, nonce, connection, address),
         ...(trust.licenseHash === undefined ? {} : { licenseHash: trust.licenseHash }),
       }),
@@ -136,7 +139,12 @@ export async function openConnection(address: string, parts: HandshakeParts): Pr
       isLicensed: trust.isByLicense,
       isHosted: parts.access !== undefined,
     });
-    return { connection, welcome, licenses, send, receive: (receiver) => inbox.receive(receiver) };
+    const receive: OpenedConnection['receive'] = (receiver) =>
+      inbox.receive((message) => {
+        if (message.t !== 'checkProcesses') receiver(message);
+        else if (self && runtime.processes) void send(answerProcessCheck(message, runtime.processes));
+      });
+    return { connection, welcome, licenses, send, receive };
   } catch (error) {
     connection?.abort();
     throw error;

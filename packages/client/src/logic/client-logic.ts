@@ -205,8 +205,7 @@ export class ClientLogic {
   #linkUp(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses): void {
     this.#settings = welcome.settings;
     this.#context.repeatAfterMs = welcome.settings.repeatAfterMs;
-    const { returnOverMs } = welcome.settings;
-    if (returnOverMs !== undefined) this.#reconnectDelay.overMs = returnOverMs;
+    if (welcome.settings.returnOverMs !== undefined) this.#reconnectDelay.announce(welcome.settings);
     const link = this.#links.up(id, welcome, licenses, this.#clocks);
     if (link === undefined) return;
     const { server, term } = link;
@@ -368,7 +367,7 @@ export class ClientLogic {
       need: this.#need(),
       isLost: holdings.hasLost(this.#clocks.monotonicMs),
       controlWaitMs: this.#options.timing.controlWaitMs,
-      leaseMs: Math.min(holdings.shortestLeaseMs, this.#settings.leaseMs) + holdings.extensionMs,
+      lease: holdings.lease ?? { lengthMs: this.#settings.leaseMs, untilMs: Infinity },
       reconnectDelay: this.#reconnectDelay,
       staggerMs: this.#options.timing.staggerMs,
     };

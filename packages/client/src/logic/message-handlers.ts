@@ -79,7 +79,8 @@ export function handleMessage(context: HandlerContext, link: ServerLink, message
       context.sessionless.answered(message);
       break;
     case 'welcome':
-      // The handshake has processed the welcome.
+    case 'checkProcesses':
+      // The connection handles these itself.
       break;
   }
 }
@@ -226,7 +227,7 @@ function handleHeartbeatAnswer(context: HandlerContext, link: ServerLink, messag
   const sentMs = session.heartbeats.answered(message, clocks.monotonicMs, entropy);
   if (sentMs === undefined) return;
   session.confirm(sentMs, clocks, message.leaseExtensionMs);
-  context.reconnectDelay.overMs = message.returnOverMs ?? 0;
+  context.reconnectDelay.announce(message);
 }
 
 function handleHeartbeatRefused(context: HandlerContext, link: ServerLink, message: Message<'heartbeatRefused'>): void {

@@ -52,6 +52,8 @@ export const idleHandshakeWaitFraction = 1 / 6;
  * retransmit a lost SYN after one second and after three.
  */
 export const idleStaggerMs = 4_000;
+/** While no call waits: the least wait for one server, however little of the lease is left, ms. */
+export const idleWaitMsMin = 1_000;
 /**
  * While no call waits and another dial is pending: the pause before a failed dial is retried, as a fraction of the
  * lease.

@@ -102,14 +102,15 @@ export const oneAddressScenarios: readonly Scenario[] = [
     steps: [listen(1, 'accept'), start('candidate2'), checkout('a'), expect(hello), wait(9_000, hello)],
   },
   {
-    name: 'among many clients, a busy server gets no second connection for half of the lease',
+    name: 'among many clients, a busy server gets no second connection for half of what is left of the lease',
     guarantees: ['B4'],
     steps: [
       holding('crowded1'),
       freeze,
       reset(1),
       expect(hello, { withinMs: leaseMs + failoverMs }),
-      allowAllBut(leaseMs / 2 - 100, hello),
+      // The delay has taken at most a quarter of the lease.
+      allowAllBut((0.75 * leaseMs) / 2 - 100, hello),
     ],
   },
 ];

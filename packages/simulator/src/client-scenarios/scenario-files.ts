@@ -6,6 +6,7 @@ import { licenseScenarios } from './licenses.ts';
 import { oneAddressScenarios } from './one-address.ts';
 import { ordinaryDayScenarios } from './ordinary-days.ts';
 import { requestScenarios, schedulerScenarios } from './requests.ts';
+import { slowReturnScenarios } from './slow-return.ts';
 import { type Scenario, type Steps, wait } from './steps.ts';
 import { setup, values } from './values.ts';
 
@@ -19,6 +20,7 @@ export const scenarioFiles: Readonly<Record<string, readonly Scenario[]>> = {
     ...failoverScenarios,
     ...oneAddressScenarios,
     ...ordinaryDayScenarios,
+    ...slowReturnScenarios,
     ...licenseScenarios,
   ].map(withLastCheck),
   'calls.json': callScenarios.map(withLastCheck),

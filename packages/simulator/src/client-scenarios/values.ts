@@ -79,6 +79,7 @@ export const welcomes = {
   // Hosted servers of 0.7.0 announce this wait.
   distant1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500 } }),
   busy1: await welcome(1, 1, { settings: { ...settings, repeatAfterMs: 2_500, returnOverMs: 600_000 } }),
+  spread1: await welcome(1, 1, { settings: { ...settings, returnOverMs: 600_000, spreadOverMs: 1_800_000 } }),
   larger1: await welcome(1, 1, { license: larger }),
   forged1: await welcome(1, 1, { license: forged }),
   intercepted1: await welcome(1, 1, { certificateSha256: sha256Hex('another certificate') }),

@@ -7,6 +7,13 @@ import { clockSkewGraceMs, clockSkewMsMax } from '../timing.ts';
 import { type GrantState, type Holding, newHolding } from './holding.ts';
 import type { Licensed } from './known-license.ts';
 
+/** The time for which a client can do without a server. */
+export interface Lease {
+  readonly lengthMs: number;
+  /** When it runs out, monotonic ms. */
+  readonly untilMs: number;
+}
+
 /** A grant, with the request that it answers. */
 export interface Offer {
   readonly request: WantedFeature;
@@ -51,9 +58,11 @@ export class Holdings {
     return this.#confirmedMs;
   }
 
-  /** By how much leases are longer than the license says, ms. */
-  get extensionMs(): number {
-    return this.#extendedMs > this.#confirmedMs ? this.#extendedMs - this.#confirmedMs : 0;
+  /** The shortest lease, with the extension in force. Undefined without grants. */
+  get lease(): Lease | undefined {
+    if (this.#active.size === 0) return undefined;
+    const extensionMs = this.#extendedMs > this.#confirmedMs ? this.#extendedMs - this.#confirmedMs : 0;
+    return { lengthMs: this.shortestLeaseMs + extensionMs, untilMs: this.#leasesFromMs + this.shortestLeaseMs };
   }
 
   /** Whether `reconnecting` was emitted, and not yet `resumed`. */

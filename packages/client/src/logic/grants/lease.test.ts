@@ -93,10 +93,10 @@ describe('a lease', () => {
     endsAt(350);
     holdings.confirm(150, at(160));
     endsAt(350);
-    expect(holdings.extensionMs).toBe(100);
+    expect(holdings.lease).toEqual({ lengthMs: 200, untilMs: 350 });
     holdings.confirm(300, at(310));
     endsAt(400);
-    expect(holdings.extensionMs).toBe(0);
+    expect(holdings.lease).toEqual({ lengthMs: 100, untilMs: 400 });
   });
 
   test('loses its extension when the machine has slept', () => {

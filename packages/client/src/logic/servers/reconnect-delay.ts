@@ -1,17 +1,23 @@
 import type { Entropy } from '../entropy.ts';
+import type { Lease } from '../grants/holdings.ts';
 
 /** The longest delay as a fraction of the lease, since the seats have to be confirmed in time. */
 const delayFractionMax = 1 / 4;
-/**
- * Clients reconnect within this fraction of the total reconnect time, and spend the rest waiting for handshakes. This
- * keeps the server busy, so the storm ends sooner.
- */
+/** Where a server announces no spread, clients reconnect within this fraction of the total reconnect time. */
 const arrivalFraction = 1 / 2;
+/** A client with less than this fraction of its lease left reconnects at once. */
+const leftFractionMin = 1 / 2;
 /**
  * The longest wait for a server that has accepted the connection, as a fraction of the lease. The remainder leaves time
  * to try another server.
  */
 const handshakeWaitFractionMax = 1 / 2;
+
+/** What a server announces while many clients are connected. */
+interface Crowd {
+  readonly returnOverMs?: number | undefined;
+  readonly spreadOverMs?: number | undefined;
+}
 
 /**
  * Decides when a client that has lost its server looks for the next one. It spreads a reconnect storm over time,
@@ -21,6 +27,7 @@ const handshakeWaitFractionMax = 1 / 2;
 export class ReconnectDelay {
   readonly #entropy: Entropy;
   #overMs = 0;
+  #spreadMs = 0;
   #atMs: number | undefined;
 
   constructor(entropy: Entropy) {
@@ -32,15 +39,18 @@ export class ReconnectDelay {
     return this.#overMs;
   }
 
-  set overMs(ms: number) {
-    this.#overMs = ms;
+  /** Takes over what a server has announced. */
+  announce({ returnOverMs = 0, spreadOverMs = returnOverMs * arrivalFraction }: Crowd): void {
+    this.#overMs = returnOverMs;
+    this.#spreadMs = spreadOverMs;
   }
 
   /** When to look for a server, monotonic ms. Picked at random, once per loss. */
-  afterLoss(nowMs: number, leaseMs: number): number {
-    if (this.#overMs === 0) return nowMs;
-    const withinMs = Math.min(this.#overMs * arrivalFraction, leaseMs * delayFractionMax);
-    this.#atMs ??= nowMs + withinMs * this.#entropy.fraction();
+  afterLoss(nowMs: number, { lengthMs, untilMs }: Lease): number {
+    if (this.#spreadMs === 0) return nowMs;
+    const withinMs = Math.min(this.#spreadMs, lengthMs * delayFractionMax);
+    const latestMs = untilMs - lengthMs * leftFractionMin;
+    this.#atMs ??= Math.min(nowMs + withinMs * this.#entropy.fraction(), latestMs);
     return this.#atMs;
   }
 

@@ -1,9 +1,11 @@
+import type { Lease } from '../grants/holdings.ts';
 import type { BoundLink, Session } from '../session.ts';
 import {
   handshakeWaitMsMin,
   idleHandshakeWaitFraction,
   idleRedialFraction,
   idleStaggerMs,
+  idleWaitMsMin,
   lostRedialMsMax,
   stormHandshakeWaitFraction,
   stormStaggerFraction,
@@ -27,7 +29,7 @@ export interface SteeringView {
   /** Whether the lease of a seat has run out. */
   readonly isLost: boolean;
   readonly controlWaitMs: number;
-  readonly leaseMs: number;
+  readonly lease: Lease;
   readonly reconnectDelay: ReconnectDelay;
   /** The delay between the first dials of a search, ms. */
   readonly staggerMs: number;
@@ -42,7 +44,7 @@ export function isHealthy(view: SteeringView, nowMs: number): boolean {
 
 /** How long to wait for servers that make progress. */
 export function searchTiming(view: SteeringView): SearchTiming {
-  const { session, need, leaseMs, staggerMs, reconnectDelay } = view;
+  const { session, need, lease, staggerMs, reconnectDelay } = view;
   const redialMsMax = view.isLost ? lostRedialMsMax : Infinity;
   const slow = session.bound?.link ?? null;
   const notBeforeMs = session.binding?.isRelay === false ? session.binding.sentMs + view.repeatAfterMs : -Infinity;
@@ -57,13 +59,16 @@ export function searchTiming(view: SteeringView): SearchTiming {
     };
   const handshakeWaitMs = Math.max(
     handshakeWaitMsMin,
-    leaseMs * idleHandshakeWaitFraction,
-    reconnectDelay.handshakeWaitMs(leaseMs),
+    lease.lengthMs * idleHandshakeWaitFraction,
+    reconnectDelay.handshakeWaitMs(lease.lengthMs),
   );
+  // The server that is tried first may be frozen or dead too, so the next one gets as much of the lease.
+  const leftMs = lease.untilMs - (view.links.searchSinceMs ?? -Infinity);
+  const waitMsMax = Math.max(idleWaitMsMin, leftMs / 2);
   return {
-    staggerMs: Math.max(staggerMs, idleStaggerMs),
-    handshakeWaitMs,
-    redialMs: leaseMs * idleRedialFraction,
+    staggerMs: Math.min(Math.max(staggerMs, idleStaggerMs), waitMsMax),
+    handshakeWaitMs: Math.min(handshakeWaitMs, waitMsMax),
+    redialMs: lease.lengthMs * idleRedialFraction,
     redialMsMax,
     slow,
     notBeforeMs,
@@ -84,7 +89,7 @@ export function steer(view: SteeringView, nowMs: number): void {
   if (isSettled(view, nowMs)) {
     reconnectDelay.found();
     if (links.searchSinceMs !== null) links.endSearch(linkToKeep(view));
-  } else if (view.need !== 'none' || nowMs >= reconnectDelay.afterLoss(nowMs, view.leaseMs)) links.search(nowMs);
+  } else if (view.need !== 'none' || nowMs >= reconnectDelay.afterLoss(nowMs, view.lease)) links.search(nowMs);
 }
 
 /** Whether the client needs no other connection than the one that it has. */
