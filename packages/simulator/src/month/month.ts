@@ -45,7 +45,7 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
       for (const beginsMs of plan.episodesMs) {
         await timeline.skip(beginsMs, [...site.processes, ...team.processes]);
         timeline.note('an episode begins');
-        await team.work(() => playEvents({ ...scene, plan, site, team }));
+        await team.work(() => playHappenings({ ...scene, plan, site, team }));
       }
     });
     const { violations, exceptions, counts } = scene.findings;
@@ -53,50 +53,49 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
   });
 }
 
-/** Plays what happens to the servers and the license in one episode, one thing after the other. */
-async function playEvents(month: Month): Promise<void> {
+/** Something that may happen to the servers or the license in an episode. */
+interface Happening {
+  readonly name: string;
+  readonly chance: number;
+  /** Default: always. */
+  readonly isPossible?: () => boolean;
+  readonly play: () => Promise<void>;
+}
+
+/** Plays the happenings of one episode, one after the other. */
+async function playHappenings(month: Month): Promise<void> {
   const { timeline, findings } = month;
   const { random } = timeline.world;
-  for (const { name, chance, play } of eventsOf(month)) {
-    if (!random.chance(chance())) continue;
+  for (const { name, chance, isPossible, play } of happeningsOf(month)) {
+    if (isPossible?.() === false || !random.chance(chance)) continue;
     await timeline.pass(random.between(0, 40_000));
     findings.count(name);
     await play();
   }
 }
 
-function eventsOf({ plan, site, team, knowledge, vendor }: Month) {
+function happeningsOf({ plan, site, team, knowledge, vendor }: Month): Happening[] {
   const isRenewalDue = (): boolean => knowledge.paidUntilMs - knowledge.nowMs < 4 * dayMs;
   const isPaid = (): boolean => !knowledge.hasLapsed;
+  const canShrink = (): boolean => isPaid() && knowledge.seatsBought > 2;
   const usesOffice = (): boolean => knowledge.place !== 'own';
   const wantsToMove = (): boolean => knowledge.place === 'hosted' && isPaid() && knowledge.nowMs >= plan.movesAtMs;
-  const event = (name: string, chance: number, isPossible: () => boolean, play: () => Promise<void>) => ({
-    name,
-    chance: () => (isPossible() ? chance : 0),
-    play,
-  });
+  const restartServer = () => site.restartServer(() => team.startReturn());
+  const restartOffice = () => site.restartOffice(() => team.startJob());
+  const callOff = () => site.moveOut({ isCalledOff: true });
   const failOnce = async (): Promise<void> => {
     vendor.failsOnce = true;
     team.startJob();
   };
   return [
-    event(
-      'restarts of a server',
-      0.3,
-      () => true,
-      () => site.restartServer(() => team.startReturn()),
-    ),
-    event('renewals', 0.5, isRenewalDue, () => site.renew()),
-    event('added seats', 0.15, isPaid, () => site.grow()),
-    event(
-      'removed seats',
-      0.1,
-      () => isPaid() && knowledge.seatsBought > 2,
-      () => site.shrink(),
-    ),
-    event('restarts of the office', 0.2, usesOffice, () => site.restartOffice(() => team.startJob())),
-    event('single answers with 502', 0.2, usesOffice, failOnce),
-    event('moves that were called off', 0.25, wantsToMove, () => site.moveOut({ isCalledOff: true })),
-    event('moves', 0.8, wantsToMove, () => site.moveOut({ isCalledOff: false })),
+    // A second source matters only while the first is down.
+    { name: 'restarts of a server', chance: plan.hasNeighbor ? 0.6 : 0.3, play: restartServer },
+    { name: 'renewals', chance: 0.5, isPossible: isRenewalDue, play: () => site.renew() },
+    { name: 'added seats', chance: 0.15, isPossible: isPaid, play: () => site.grow() },
+    { name: 'removed seats', chance: 0.1, isPossible: canShrink, play: () => site.shrink() },
+    { name: 'restarts of the office', chance: 0.2, isPossible: usesOffice, play: restartOffice },
+    { name: 'single answers with 502', chance: 0.2, isPossible: usesOffice, play: failOnce },
+    { name: 'moves that were called off', chance: 0.25, isPossible: wantsToMove, play: callOff },
+    { name: 'moves', chance: 0.8, isPossible: wantsToMove, play: () => site.moveOut({ isCalledOff: false }) },
   ];
 }

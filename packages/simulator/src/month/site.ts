@@ -59,7 +59,8 @@ export class Site {
     await this.#hosting.start();
     if (hasNeighbor)
       this.#neighbor = await this.#startServers(['lab'], 9, { customer: 'lab', products: { viewer: 1 }, for: '1y' });
-    const people = this.#neighbor === undefined ? {} : { ACME_LICENSE_SERVERS: this.#neighbor.setting };
+    const people: Record<string, string> =
+      this.#neighbor === undefined ? {} : { ACME_LICENSE_SERVERS: this.#neighbor.setting };
     return { people, runners: { ACME_LICENSE_KEY: this.sale.key }, administrator: {} };
   }
 
@@ -77,6 +78,7 @@ export class Site {
       await timeline.pass(downMs);
       await start();
       timeline.note('the server is back');
+      if (knowledge.place === 'hosted') knowledge.mayWakeUntilMs = knowledge.nowMs + knowledge.holdMs;
       if (isTriad) await timeline.pass(failbackMs);
     });
   }

@@ -19,6 +19,8 @@ const blamesNoProxy: AdviceRule = (call, { serverDown, officeDown, moving }) => 
 
 const mentionsSignIn: AdviceRule = ({ uplink, error }) => {
   const needsHint = uplink === 'loginPage' || (uplink === 'silentGateway' && /inspect/.test(error.message));
+  // A client may know from an earlier answer that a sign-in would not help.
+  if (lapseCodes.has(error.code) || /have ended|are paused/.test(error.message)) return undefined;
   return needsHint && !/sign in/.test(error.message) ? 'the network wants a sign-in' : undefined;
 };
 
@@ -53,7 +55,7 @@ export function untruthsIn(call: FailedCall, knowledge: Knowledge): string[] {
 }
 
 /** What is wrong with the time at which a denial expects a free seat (guarantee D5 Present status), if anything is. */
-export function wrongForecastIn({ error }: FailedCall, knowledge: Knowledge): string | undefined {
+export function wrongForecastIn({ error, beganMs }: FailedCall, knowledge: Knowledge): string | undefined {
   const { nowMs, holdMs } = knowledge;
   const { slackMs } = promised;
   const { earliestMs, leftMs } = error.details;
@@ -67,10 +69,11 @@ export function wrongForecastIn({ error }: FailedCall, knowledge: Knowledge): st
   const freeByMs = Math.min(...(knowledge.place === 'hosted' ? crashed : []).map(({ untilMs }) => untilMs));
   if (typeof earliestMs !== 'number') return freeByMs < Infinity ? "a crashed program's seat will be free" : undefined;
   if (earliestMs > freeByMs) return "a crashed program's seat will be free sooner";
-  if (earliestMs < nowMs - slackMs) return 'that time has passed';
+  if (earliestMs < beganMs - slackMs) return 'that time has passed';
 
   const [, seconds] = /free in about (\d+) s/.exec(error.message) ?? [];
-  if (seconds !== undefined && Math.abs(nowMs + Number(seconds) * 1_000 - earliestMs) > slackMs)
+  const saidAtMs = earliestMs - Number(seconds) * 1_000;
+  if (seconds !== undefined && (saidAtMs < beganMs - slackMs || saidAtMs > nowMs + slackMs))
     return 'the message and the details differ';
   const endsThen = knowledge.seatsSince(nowMs).some(({ untilMs }) => Math.abs(untilMs - earliestMs) <= 2 * slackMs);
   return endsThen || earliestMs <= nowMs + holdMs + slackMs ? undefined : 'no seat becomes free at that time';

@@ -44,6 +44,8 @@ export class Knowledge {
   pausedSinceMs = Infinity;
   /** When the servers of a move open for checkouts. */
   opensAtMs = -Infinity;
+  /** After a restart, the hosted server wakes and restarts its holds at the first connection within one hold. */
+  mayWakeUntilMs = -Infinity;
   place: 'own' | 'hosted' | 'movedOut' = 'own';
   seatsBought = 0;
   paidUntilMs = 0;
@@ -126,8 +128,8 @@ export class Knowledge {
   /** Applies the passing of time. It must be called each second. */
   update(): void {
     // A new leader restarts all holds (guarantee L3 Hold).
-    if (this.unsteadyMs === this.nowMs)
-      for (const seat of this.heldSeats) seat.untilMs = Math.max(seat.untilMs, this.#endOfHoldMs);
+    if (this.unsteadyMs === this.nowMs || this.nowMs <= this.mayWakeUntilMs)
+      for (const seat of this.heldSeats) Object.assign(seat, { untilMs: this.#endOfHoldMs, isCrashSeen: false });
     for (const seat of this.seatsSince(this.nowMs))
       if (seat.state === 'borrowed' && seat.untilMs - promised.borrowMarginMs < this.nowMs) seat.state = 'borrowMargin';
   }

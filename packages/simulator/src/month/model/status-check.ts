@@ -12,6 +12,9 @@ interface Look {
 /** Notices announce the end of a short license this early. */
 const noticeMs = 3 * dayMs;
 
+/** A product does not learn the id of its borrow, so the beginning identifies it. */
+export const borrowIdOf = (sinceMs: number): string => `borrowed at ${new Date(sinceMs).toISOString()}`;
+
 /** Checks a report, from which the console also computes its times (guarantees D2 Freed seats and D5 Present status). */
 export function checkStatus(look: Look, knowledge: Knowledge, findings: Findings): void {
   const { report, beganMs } = look;
@@ -19,7 +22,8 @@ export function checkStatus(look: Look, knowledge: Knowledge, findings: Findings
     findings.excuse('serverDown');
     return;
   }
-  for (const { id } of report.grants) {
+  for (const grant of report.grants) {
+    const id = grant.state === 'borrowed' ? borrowIdOf(Date.parse(grant.since)) : grant.id;
     const seat = knowledge.seatWithId(id);
     if (seat === undefined || seat.untilMs > beganMs) continue;
     const promise = seat.state === 'recentQuit' ? 'freedAfterQuit' : 'presentStatus';

@@ -7,7 +7,7 @@ import { untruthsIn, wrongForecastIn } from '../model/advice-check.ts';
 import { excuseOf, type FailedCall } from '../model/call-check.ts';
 import { HolderWatch } from '../model/holder-watch.ts';
 import { promised, type Seat } from '../model/knowledge.ts';
-import { checkStatus } from '../model/status-check.ts';
+import { borrowIdOf, checkStatus } from '../model/status-check.ts';
 import { officeUrl, wireToOffice } from '../world/office-wire.ts';
 import { withStops } from '../world/timeline.ts';
 import { feature, vendorName } from '../world/vendor.ts';
@@ -96,6 +96,7 @@ export class Program {
     const seat = knowledge.take(this.name);
     const grant = await this.#call('checkout', () => this.#client.checkout(feature), seat);
     if (grant === undefined) return;
+    knowledge.mayWakeUntilMs = -Infinity;
     for (const type of ['lost', 'resumed', 'ended'] as const)
       grant.on(type, (event) => this.#note(`gets the event ${JSON.stringify(event)}`));
     const holder = { grant, seat, away: this.#computer.away, retakes: this.#retakes, readsHolds: this.#readsHolds };
@@ -141,7 +142,7 @@ export class Program {
     if (borrow.clockAheadMs !== undefined) findings.report('trueAdvice', `${this.name} is told that its clock is off`);
     // A borrow first returns the one that is in its store.
     if (computer.borrowed !== undefined) knowledge.giveBack(computer.borrowed);
-    computer.borrowed = Object.assign(seat, { id: borrow.id, state: 'borrowed', untilMs });
+    computer.borrowed = Object.assign(seat, { id: borrowIdOf(borrow.sinceMs), state: 'borrowed', untilMs });
   }
 
   async returnBorrow(): Promise<void> {
@@ -158,7 +159,9 @@ export class Program {
     const { knowledge, findings } = this.#scene;
     const beganMs = knowledge.nowMs;
     const report = await this.#call('status', () => this.#client.status());
-    if (report !== undefined) checkStatus({ report, beganMs }, knowledge, findings);
+    if (report === undefined) return;
+    knowledge.mayWakeUntilMs = -Infinity;
+    checkStatus({ report, beganMs }, knowledge, findings);
   }
 
   async #giveUpSeat(giveUp: () => Promise<void>): Promise<void> {
