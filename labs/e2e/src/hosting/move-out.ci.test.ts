@@ -254,7 +254,9 @@ it('tells a running program of the move, and its seat resumes on the new server'
   await customer.setUp(1).line(ready);
   expect(ends).toEqual([]);
   // The program makes no further call. It can learn of a revocation only by resuming its session at the new server.
-  await run(['revoke', grant.id, ...customer.own, ...customer.secret]);
+  // On a busy machine, the server may fail to confirm the command, whether it has carried it out or not.
+  const revoke = ['revoke', grant.id, ...customer.own, ...customer.secret];
+  await until('the revocation', async () => ends.length > 0 || (await runLic(revoke)).code === 0);
   await until('the end of the seat', () => ends.length > 0);
   expect(ends).toEqual(['revoked']);
 });

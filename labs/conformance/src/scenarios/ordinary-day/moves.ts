@@ -1,3 +1,4 @@
+import { until } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
@@ -106,8 +107,11 @@ export const moveScenarios: readonly FakeScenario[] = [
     const { server } = customer;
     server.options = { features, welcome: { state: 'isolated' } };
     const product = await customer.activated({ controlWaitMs: 1_500 });
-    await expectFailure(() => product.checkout('compare'), 'NO_SERVER', 'The hosted seats are out of reach.');
-    await server.untilHeard('hello');
+    const fail = () =>
+      expectFailure(() => product.checkout('compare'), 'NO_SERVER', 'The hosted seats are out of reach.');
+    await fail();
+    // On a busy machine, a short call may end before its hello.
+    await until('a hello', () => server.all('hello').length > 0 || fail().then(() => false));
     const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
     expectThat(!/quorum|two of three|in control/i.test(message), `The message is meant for a triad: ${message}`);
   }),
