@@ -239,18 +239,21 @@ class Servers:
             for server in self._servers.values()
         )
 
-    def failure(self) -> LicenseError:
-        """Why a call has no answer, with the state of each address."""
+    def failure(self, silent: Link | None = None) -> LicenseError:
+        """Why a call has no answer, with the state of each address. The `silent` link says nothing about its server."""
         is_hosted = self._dialler.prove is not None
+        answering = [link for link in self.links if link is not silent]
         states = {str(server.address): _state_of(server, is_hosted) for server in self._servers.values()}
+        if silent is not None and silent in self.links:
+            states[str(silent.address)] = "no answer"
         tried = "; ".join(f"{address}: {state}" for address, state in states.items())
         details: Message = {"servers": states}
-        if self.links and is_hosted:
+        if answering and is_hosted:
             # The customer of hosted seats has no triad to repair.
             return Unavailable("NO_SERVER", f"The license server did not answer in time. {tried}", details)
-        if any(link.is_in_control for link in self.links):
+        if any(link.is_in_control for link in answering):
             return Unavailable("TIMEOUT", f"The license server did not answer in time. {tried}", details)
-        if self.links:
+        if answering:
             return Unavailable("NO_QUORUM", f"No license server is in control. {tried}", details)
         failures = (server.failure for server in self._servers.values())
         if vendors := [one.details.get("vendor") for one in failures if isinstance(one, NotTrusted)]:

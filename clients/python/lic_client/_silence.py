@@ -29,6 +29,11 @@ class Silence:
     def is_in_doubt(self) -> bool:
         return self._doubt_s < math.inf
 
+    @property
+    def is_silent(self) -> bool:
+        """Whether the server owes an answer, and has sent nothing since, not even a refusal."""
+        return self._heard_at <= self._session.waiting_since < math.inf
+
     def note_message(self, now: float) -> None:
         """The connection has brought a message, which is the welcome if the connection is new."""
         self._heard_at, self._doubt_s = now, math.inf

@@ -106,7 +106,7 @@ class Triad:
         self._give_up_if_silent(now)
         self._choose_link(now)
         servers = self._servers
-        self.calls.poll(servers.failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
+        self.calls.poll(self._failure, self._session.is_bound, servers.welcomed_at, servers.resolved_at)
 
     def send(self, now: float) -> None:
         """Sends and dials what is due."""
@@ -143,6 +143,9 @@ class Triad:
         if self._link is not None:
             self._link.has_carried_session = False
         self.disconnect()
+
+    def _failure(self) -> LicenseError:
+        return self._servers.failure(silent=self._link if self._silence.is_silent else None)
 
     def _receive(self, link: Link, message: Message) -> None:
         self._outage = None

@@ -68,6 +68,17 @@ class OnVirtualTime(unittest.TestCase):
         self.player.call_checkout("b", feature="compare")
         self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 10_100)
 
+    def test_so_does_a_call_whose_resume_has_no_answer_yet(self) -> None:
+        self.player.call_checkout("b", feature="compare")
+        self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 30_100)
+
+    def test_a_leader_that_stays_busy_is_not_silent(self) -> None:
+        busy = {"t": "error", "id": "$it.id", "code": "BUSY", "message": "", "retryable": True}
+        for kind in ("checkout", "resume"):
+            self.player.do_answer(1, kind, busy)
+        self.player.call_checkout("b", feature="compare")
+        self.player.do_expect({"t": "result", "code": "TIMEOUT"}, 30_100)
+
     def test_a_slow_resume_keeps_its_usual_time(self) -> None:
         self.player.call_checkin("a")
         self.player.do_expect({"t": "resume"}, 1100)
