@@ -115,11 +115,18 @@ static int64_t overdue_at_ms(const struct session *session) {
   return session->waiting_since_ms + greater(session->link->view.repeat_after_ms, 2 * session->answer_ms);
 }
 
+/** When another connection is dialled beside the session's. A lost client does not wait longer for a resume either. */
+static int64_t give_up_at_ms(const struct engine *engine) {
+  const struct session *session = &engine->session;
+  int64_t redial_at_ms = greater(servers_redial_at_ms(session->link, engine->lost_since_ms), overdue_at_ms(session));
+  return lesser(session->waiting_since_ms + patience_ms(session, engine->timeout_ms), redial_at_ms);
+}
+
 /** The silent connection stays open until drop_silent_link(), since its server may just be slow. */
 static void give_up_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
   if (session->link == NULL || session->link->role == LINK_GIVEN_UP || !link_is_open(session->link)) return;
-  if (!clock_reached(engine->clock, session->waiting_since_ms + patience_ms(session, engine->timeout_ms))) return;
+  if (!clock_reached(engine->clock, give_up_at_ms(engine))) return;
   engine->gave_up_ms = engine->clock->now.monotonic_ms;
   servers_give_up(&engine->servers, session->link);
 }
@@ -245,6 +252,7 @@ static struct search search_for(const struct engine *engine, bool is_urgent) {
       .is_patient = !is_urgent || engine->session.link != NULL,
       .handshake_wait_ms = handshake_wait_ms(engine, is_urgent),
       .lost_since_ms = engine->lost_since_ms,
+      .current = engine->session.link,
   };
 }
 

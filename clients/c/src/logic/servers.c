@@ -6,6 +6,8 @@ enum {
   URGENT_PAUSE_MS_MAX = 1000,
   /** Keeps the dials of a lost client within 10 s of each other, with a margin for its thread. */
   LOST_REDIAL_MS = 9500,
+  /** A server whose welcome came late gets this long to become the session's relay. */
+  USE_WITHIN_MS = 3000,
 };
 
 /** NULL if there is no room. */
@@ -162,8 +164,8 @@ static int64_t delays_others_until_ms(const struct link *link, const struct sear
   return is_greeting || will_name_leader ? link->stage_since_ms + search->handshake_wait_ms : LONG_AGO_MS;
 }
 
-static int64_t redial_at_ms(const struct link *link, const struct search *search) {
-  return greater(link->dialled_ms, search->lost_since_ms) + LOST_REDIAL_MS;
+int64_t servers_redial_at_ms(const struct link *link, int64_t lost_since_ms) {
+  return greater(link->dialled_ms, lost_since_ms) + LOST_REDIAL_MS;
 }
 
 static int64_t due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
@@ -173,7 +175,7 @@ static int64_t due_ms(const struct servers *servers, const struct link *link, co
     // The leader is worth a connection as soon as it is known.
     if (!link->is_leaders || other->is_leaders) at_ms = greater(at_ms, delays_others_until_ms(other, search));
   }
-  return lesser(at_ms, redial_at_ms(link, search));
+  return lesser(at_ms, servers_redial_at_ms(link, search->lost_since_ms));
 }
 
 static bool comes_before(const struct link *one, const struct link *other) {
@@ -192,7 +194,7 @@ static bool has_given_up(const struct servers *servers, const struct address *ad
 static void replace_silent_dials(struct servers *servers, const struct search *search) {
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link) || !link_awaits_welcome(link)) continue;
-    if (!clock_reached(servers->clock, redial_at_ms(link, search))) continue;
+    if (!clock_reached(servers->clock, servers_redial_at_ms(link, search->lost_since_ms))) continue;
     if (has_given_up(servers, &link->address)) {
       link_fail(link, "NO_SERVER", "no answer");
     } else {
@@ -201,8 +203,18 @@ static void replace_silent_dials(struct servers *servers, const struct search *s
   }
 }
 
+/** A server without control owes no answer, so nothing else would show that its connection has died. */
+static void replace_unused_connections(struct servers *servers, const struct search *search) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (link->stage != LINK_TRUSTED || link == search->current) continue;
+    int64_t at_ms = greater(servers_redial_at_ms(link, search->lost_since_ms), link->stage_since_ms + USE_WITHIN_MS);
+    if (clock_reached(servers->clock, at_ms)) link_close(link);
+  }
+}
+
 void servers_search(struct servers *servers, const struct search *search) {
   replace_silent_dials(servers, search);
+  replace_unused_connections(servers, search);
   struct link *next = NULL;
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (link->stage != LINK_CLOSED || !servers_list(servers, link)) continue;

@@ -52,7 +52,12 @@ struct search {
   int64_t handshake_wait_ms;
   /** Since when a seat is lost; NEVER_MS if none is. From then on, each address is dialled at least every 10 s. */
   int64_t lost_since_ms;
+  /** The session's link, or NULL. */
+  const struct link *current;
 };
+
+/** When a client that is lost since that time dials the link's address again, at the latest. */
+int64_t servers_redial_at_ms(const struct link *link, int64_t lost_since_ms);
 
 /** Dials the next address, if that is due. */
 void servers_search(struct servers *servers, const struct search *search);

@@ -65,6 +65,31 @@ static void a_step_that_is_late_counts_as_a_sleep(struct scene *scene) {
   CHECK(dialling(scene) != NULL);
 }
 
+/** In a reconnect storm, a resume may otherwise take half of the lease. */
+static void a_lost_client_dials_beside_a_resume_that_gets_no_answer(struct scene *scene) {
+  take_seat(scene, 0);
+  link_fail(scene_link(scene), "NO_SERVER", "reset");
+  stay_awake(scene, 61000);
+  scene->ignores_dials = false;
+  while (scene->engine.session.resume.number == 0) stay_awake(scene, 100);
+  scene->ignores_dials = true;
+  scene->engine.session.return_over_ms = 30000;
+  stay_awake(scene, 8000);
+  CHECK(dialling(scene) == NULL);
+  stay_awake(scene, 2000);
+  CHECK(dialling(scene) != NULL && scene_link(scene)->stage == LINK_TRUSTED);
+}
+
+/** The client expects no answer from such a server, so nothing would show that the connection has died. */
+static void a_lost_client_dials_a_server_without_control_again(struct scene *scene) {
+  take_seat(scene, 0);
+  scene_say(scene, "{'t':'control','state':'no-quorum','term':1}");
+  stay_awake(scene, 69000);
+  CHECK(dialling(scene) == NULL);
+  stay_awake(scene, 1000);
+  CHECK(dialling(scene) != NULL);
+}
+
 static void hosted_seats_lack_no_quorum(struct scene *scene) {
   scene->engine.access = (struct access){"id", "secret"};
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
@@ -107,6 +132,8 @@ void test_silence(void) {
       a_slow_server_gets_four_response_times_and_keeps_its_connection,
       a_call_with_a_short_timeout_blames_no_quorum_for_silence,
       a_step_that_is_late_counts_as_a_sleep,
+      a_lost_client_dials_beside_a_resume_that_gets_no_answer,
+      a_lost_client_dials_a_server_without_control_again,
       hosted_seats_lack_no_quorum,
       a_closing_waits_longer_only_for_the_successor_of_a_silent_connection,
       a_session_moves_once_its_connection_ends,
