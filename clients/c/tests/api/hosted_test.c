@@ -1,6 +1,7 @@
 // The records and threads of hosted seats, while their address is out of reach. The conformance suite has a server.
 #include "api.h"
 #include "api/client.h"
+#include "api/lender.h"
 #include "hosted_service.h"
 
 enum { THREADS = 3 };
@@ -183,7 +184,38 @@ static void a_cancellation_cuts_the_pause_before_a_repeat_short(void) {
   lic_canceller_free(canceller);
 }
 
+/** The answers of hosted seats, and of another department's servers. */
+static bool lend_only_hosted_seats(const struct borrowing *borrowing, const void *are_up) {
+  if (borrowing->triad->key != NULL) return *(const bool *)are_up || fail(borrowing->error, "NO_SERVER", "Down.");
+  fail(borrowing->error, "UNKNOWN_FEATURE", "It is not licensed.");
+  borrowing->error->status = LIC_DENIED;
+  return false;
+}
+
+static void a_borrow_passes_servers_that_lack_its_feature(void) {
+  struct service service = {0};
+  char servers[NAME_SIZE];
+  write_hosted_record(service.record, closed_port(), 1);
+  text_format(servers, sizeof servers, "127.0.0.1:%d", closed_port());
+  lic_client *client = open_local((lic_options){
+      .servers = servers,
+      .activation = "https://vendor.example",
+      .post = serve,
+      .post_context = &service,
+      .free_post_context = keep_service,
+  });
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  lic_error error;
+  const struct borrowing borrowing = {.client = client, .error = &error};
+  CHECK(!lender_ask_first(&borrowing, lend_only_hosted_seats, &(bool){false}));
+  CHECK_FOR(error.message, failure_is(&error, "NO_SERVER"));
+  // After their outage, the hosted seats are asked last.
+  CHECK_FOR(error.message, lender_ask_first(&borrowing, lend_only_hosted_seats, &(bool){true}));
+  deactivate_and_close(client);
+}
+
 void test_hosted(void) {
+  a_borrow_passes_servers_that_lack_its_feature();
   asks_again_for_a_sale_that_is_being_moved();
   a_cancellation_cuts_the_pause_before_a_repeat_short();
   saves_the_known_fields();
