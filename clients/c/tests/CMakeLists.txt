@@ -29,13 +29,14 @@ endif()
 add_test_program(api ${api_sources})
 
 # These need no server, so ctest can run them on any system.
-foreach(group json text arguments engine silence proxy holders hosted)
+foreach(group json text arguments engine silence storm processes proxy holders hosted)
   add_test(NAME ${group} COMMAND unit ${group})
 endforeach()
 foreach(group coverage settings host-ids proxies local-decisions local-time local-stores license-texts access-proofs)
   add_test(NAME ${group} COMMAND unit ${group} "${PROJECT_SOURCE_DIR}/../../packages/core/vectors/${group}.json")
 endforeach()
 add_test(NAME system COMMAND api system)
+add_test(NAME boot COMMAND api boot)
 add_test(NAME trial COMMAND api trial)
 set_property(TEST trial PROPERTY ENVIRONMENT "LIC_TRIAL=${CMAKE_CURRENT_SOURCE_DIR}/trial.lic" LIC_SERVERS=
                                  LIC_VENDOR_KEY=ed25519:iojj3XQJ8ZX9UtstPLpdcspnCb8dlBIb83SIAbQPb1w)

@@ -39,6 +39,13 @@ struct link *scene_link(struct scene *scene) {
   return &scene->engine.servers.links[0];
 }
 
+struct link *scene_dialling(struct scene *scene) {
+  for (size_t i = 0; i < engine_link_count(&scene->engine); i++) {
+    if (engine_link(&scene->engine, i)->stage == LINK_DIALING) return engine_link(&scene->engine, i);
+  }
+  return NULL;
+}
+
 static void read_outbox(struct scene *scene, struct buffer *outbox) {
   while (outbox->length > 0) {
     frame_take(outbox, &scene->sent);
@@ -79,6 +86,12 @@ void scene_pass(struct scene *scene, int64_t ms) {
   scene->clock.now.monotonic_ms += ms;
   scene->clock.now.wall_ms += ms;
   scene_step(scene);
+}
+
+void scene_stay_awake(struct scene *scene, int64_t ms) {
+  int64_t until_ms = scene->clock.now.monotonic_ms + ms;
+  while (scene->clock.now.monotonic_ms < until_ms)
+    scene_pass(scene, lesser(scene->clock.wake_at_ms, until_ms) - scene->clock.now.monotonic_ms);
 }
 
 void scene_receive(struct scene *scene, const char *message, size_t length) {

@@ -25,6 +25,9 @@ void scene_step(struct scene *scene);
 /** Advances both clocks, and runs a step. */
 void scene_pass(struct scene *scene, int64_t ms);
 
+/** Lets the time pass alarm by alarm, as a thread that is awake does. */
+void scene_stay_awake(struct scene *scene, int64_t ms);
+
 /** Delivers one message of the server, and runs a step. */
 void scene_receive(struct scene *scene, const char *message, size_t length);
 
@@ -35,5 +38,8 @@ void scene_say(struct scene *scene, const char *message);
 struct call *scene_call(struct scene *scene, enum call_kind kind, const char *feature, int64_t wait_ms);
 
 struct link *scene_link(struct scene *scene);
+
+/** NULL if no link is being dialled. */
+struct link *scene_dialling(struct scene *scene);
 
 #endif

@@ -2,6 +2,11 @@
 #include <stdlib.h>
 #include "api/client.h"
 #include "base/failure.h"
+#include "system/boot.h"
+#include "system/machine.h"
+
+/** A forked child can't go on with its parent's session, so the seats never outlast the process that is named. */
+static const struct processes processes = {boot_add_scope, machine_process_id, boot_process_is_dead};
 
 static bool includes(const struct address_list *list, const struct address_list *part) {
   size_t count = 0;
@@ -27,6 +32,7 @@ static struct triad *new_triad(lic_client *client, const struct address_list *ad
   triad->failing_until_ms = triad->reached_ms = triad->refused_ms = LONG_AGO_MS;
   engine_init(&triad->engine, &client->clock, &client->trust, &client->identity, addresses);
   triad->engine.timeout_ms = client->timeout_ms;
+  triad->engine.processes = &processes;
   network_init(&triad->network, &triad->engine, client->waker, &client->ways, &triad->addresses, &client->log);
   log_addresses(client, addresses);
   return triad;

@@ -24,6 +24,14 @@ bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length) {
   return is_done;
 }
 
+bool crypto_hash_base64url(char hash[SECRET_SIZE], const struct buffer *message) {
+  unsigned char digest[SHA256_BYTES];
+  struct span content = {(const unsigned char *)message->bytes, message->length};
+  bool is_done = !message->has_failed && primitive_sha256(digest, content);
+  base64url_encode(hash, digest, is_done ? sizeof digest : 0);
+  return is_done;
+}
+
 bool crypto_hmac(char code[SECRET_SIZE], const char *key, const struct buffer *message) {
   unsigned char digest[SHA256_BYTES];
   struct span secret = {(const unsigned char *)key, strlen(key)};

@@ -29,6 +29,9 @@ void crypto_leave_thread(void);
 
 bool crypto_hash(char hash[HASH_SIZE], const void *bytes, size_t length);
 
+/** SHA-256 in base64url. */
+bool crypto_hash_base64url(char hash[SECRET_SIZE], const struct buffer *message);
+
 /** HMAC-SHA-256 in base64url, with the bytes of a text as the key. */
 bool crypto_hmac(char code[SECRET_SIZE], const char *key, const struct buffer *message);
 

@@ -5,16 +5,14 @@
 #include "logic/messages.h"
 #include "logic/outage.h"
 #include "logic/patience.h"
+#include "logic/storm.h"
 
 enum {
   /** A silent connection is replaced after this time. The time doubles, since the server may just be slow. */
   SILENCE_MS_MIN = 3000,
   SILENCE_MS_MAX = 20000,
-  /** How long an accepted connection gets for its handshake, with and without a call that waits. */
+  /** How long an accepted connection gets for its handshake while a call waits. */
   URGENT_HANDSHAKE_WAIT_MS = 3000,
-  IDLE_HANDSHAKE_WAIT_MS = 10000,
-  /** The shortest lease that a license can have. It is assumed for a queue entry until a server names the real one. */
-  LEASE_MS_MIN = 10000,
   /** Multiplies the timeout while a server is slow to welcome, a sign of load (guarantee F4 Finding control). */
   BUSY_WAIT_FACTOR = 3,
   /** The monotonic clock continues during a sleep, which therefore shows as a step that is this late. */
@@ -67,12 +65,19 @@ bool engine_is_reconnecting(const struct engine *engine, int64_t since_ms) {
 }
 
 void engine_link_opened(struct engine *engine, struct link *link, const char *certificate_hash) {
-  link_greet(link, certificate_hash, engine->trust, engine->session.receipt, &engine->access);
+  struct introduction client = {engine->trust, engine->session.receipt, &engine->access, engine->processes};
+  link_greet(link, certificate_hash, &client);
 }
 
 /** Only the record has the present addresses of hosted seats, and no other server may get their proof. */
 static void learn(struct engine *engine, const struct link *link, const struct json *message) {
   if (!access_is_set(&engine->access) && link->role != LINK_RETIRED) servers_learn(&engine->servers, message);
+}
+
+static void answer_about_processes(const struct engine *engine, struct link *link, const struct json *question) {
+  if (!link->has_named_process) return;
+  struct buffer answer = processes_answer(engine->processes, question);
+  link_send(link, &answer);
 }
 
 static void receive(struct engine *engine, struct link *link, const struct json *message) {
@@ -81,6 +86,8 @@ static void receive(struct engine *engine, struct link *link, const struct json 
     if (!link_check_welcome(link, message, engine->trust) || is_fetch) return;
     servers_keep(&engine->servers, link);
     learn(engine, link, message);
+  } else if (message_is(message, "checkProcesses")) {
+    answer_about_processes(engine, link, message);
   } else if (message_is(message, "control") && !is_fetch) {
     link_update_view(link, message);
     learn(engine, link, message);
@@ -98,16 +105,6 @@ void engine_link_received(struct engine *engine, struct link *link) {
     receive(engine, link, &message);
     json_free(&message);
   }
-}
-
-static int64_t lease_ms(const struct engine *engine) {
-  int64_t shortest_ms = session_lease_ms(&engine->session);
-  return shortest_ms > 0 ? shortest_ms : LEASE_MS_MIN;
-}
-
-/** How long a server may need while all clients reconnect. Half of the lease is left for trying another server. */
-static int64_t storm_ms(const struct engine *engine) {
-  return lesser(engine->session.return_over_ms, lease_ms(engine) / 2);
 }
 
 /** When the answer that the session's server owes is late. */
@@ -133,11 +130,22 @@ static void give_up_silent_link(struct engine *engine) {
 
 static bool is_lost(const struct engine *engine) { return engine->lost_since_ms != NEVER_MS; }
 
+/** How long an answer may be overdue before its connection is closed. */
+static int64_t tolerated_silence_ms(const struct engine *engine) {
+  const struct session *session = &engine->session;
+  bool is_resuming = session->resume.number != 0;
+  if (is_lost(engine) && !is_resuming) return SILENCE_MS_MIN;
+  int64_t crowded_ms = storm_ms(session);
+  // The server may have frozen after its welcome, and another may take over its address.
+  if (is_resuming && !is_lost(engine))
+    crowded_ms = lesser(crowded_ms, storm_wait_limit_ms(session, session->resume.at.monotonic_ms));
+  return greater(engine->silence_ms, crowded_ms);
+}
+
 static void drop_silent_link(struct engine *engine) {
   struct session *session = &engine->session;
-  int64_t silence_ms = greater(engine->silence_ms, storm_ms(engine));
-  if (is_lost(engine) && session->resume.number == 0) silence_ms = SILENCE_MS_MIN;
-  if (session->link == NULL || !clock_reached(engine->clock, overdue_at_ms(session) + silence_ms)) return;
+  if (session->link == NULL) return;
+  if (!clock_reached(engine->clock, overdue_at_ms(session) + tolerated_silence_ms(engine))) return;
   engine->silence_ms = lesser(2 * engine->silence_ms, SILENCE_MS_MAX);
   engine->gave_up_ms = engine->clock->now.monotonic_ms;
   link_fail(session->link, "NO_SERVER", "no answer");
@@ -234,16 +242,19 @@ static void notice_loss(struct engine *engine) {
   }
 }
 
-/** A random delay spreads out the clients that lose their server together. */
-static int64_t search_delay_ms(const struct engine *engine) {
-  int64_t spread_ms = lesser(engine->session.return_over_ms / 2, lease_ms(engine) / 4);
-  return spread_ms > 0 ? crypto_random_up_to(spread_ms) : 0;
+static int64_t handshake_wait_ms(const struct engine *engine, bool is_urgent) {
+  const struct session *session = &engine->session;
+  if (is_urgent) return URGENT_HANDSHAKE_WAIT_MS;
+  if (is_lost(engine) || session->has_slept) return storm_idle_wait_ms(session);
+  int64_t wait_ms = greater(storm_idle_wait_ms(session), storm_ms(session));
+  return lesser(wait_ms, storm_wait_limit_ms(session, engine->search_from_ms));
 }
 
-static int64_t handshake_wait_ms(const struct engine *engine, bool is_urgent) {
-  if (is_urgent) return URGENT_HANDSHAKE_WAIT_MS;
-  int64_t wait_ms = lesser(IDLE_HANDSHAKE_WAIT_MS, lease_ms(engine) / 6);
-  return is_lost(engine) || engine->session.has_slept ? wait_ms : greater(wait_ms, storm_ms(engine));
+/** Only a client that merely holds seats, and can afford to, lets others go first. */
+static int64_t latest_search_ms(const struct engine *engine) {
+  int64_t now_ms = engine->clock->now.monotonic_ms;
+  if (calls_are_pending(&engine->calls) || is_lost(engine) || engine->session.has_slept) return now_ms;
+  return greater(storm_delay_limit_ms(&engine->session), now_ms);
 }
 
 static struct search search_for(const struct engine *engine, bool is_urgent) {
@@ -267,16 +278,13 @@ static void search(struct engine *engine) {
     servers_close_all_but(&engine->servers, link);
     return;
   }
-  int64_t now_ms = engine->clock->now.monotonic_ms;
-  bool is_urgent = calls_are_urgent(&engine->calls);
   if (engine->search_from_ms == NEVER_MS) {
-    engine->search_from_ms = now_ms + search_delay_ms(engine);
+    engine->search_from_ms = engine->clock->now.monotonic_ms + storm_pick_delay_ms(session);
     clock_step_again(engine->clock);
   }
-  bool skips_delay = is_urgent || is_lost(engine) || session->has_slept;
-  if (skips_delay) engine->search_from_ms = lesser(engine->search_from_ms, now_ms);
+  engine->search_from_ms = lesser(engine->search_from_ms, latest_search_ms(engine));
   if (!clock_reached(engine->clock, engine->search_from_ms)) return;
-  struct search how = search_for(engine, is_urgent);
+  struct search how = search_for(engine, calls_are_urgent(&engine->calls));
   servers_search(&engine->servers, &how);
 }
 

@@ -19,6 +19,8 @@ struct engine {
   struct access access;
   /** That of the product's calls. The owner sets it. */
   int64_t timeout_ms;
+  /** The owner sets it. Without it, the hello names no process. */
+  const struct processes *processes;
   struct servers servers;
   struct issuer issuer;
   struct holdings holdings;

@@ -83,13 +83,30 @@ int64_t holdings_shortest_lease_ms(const struct holdings *holdings) {
   return shortest_ms;
 }
 
+int64_t holdings_extension_ms(const struct holdings *holdings) {
+  int64_t least_ms = NEVER_MS;
+  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (holding->is_live) least_ms = lesser(least_ms, holding->lease.extension_ms);
+  }
+  return least_ms == NEVER_MS ? 0 : least_ms;
+}
+
+int64_t holdings_first_expiry_ms(const struct holdings *holdings) {
+  int64_t first_ms = NEVER_MS;
+  for (const struct holding *holding = holdings->first; holding != NULL; holding = holding->next) {
+    if (holding->is_live) first_ms = lesser(first_ms, holding_term(holding).until_monotonic_ms);
+  }
+  return first_ms;
+}
+
 void holdings_begin_binding(struct holdings *holdings) {
   holdings->binding++;
   holdings->lease = (struct lease){.start_ms = LONG_AGO_MS};
 }
 
 void holdings_confirm(struct holdings *holdings, struct instant sent, int64_t extension_ms) {
-  struct lease lease = {sent.monotonic_ms + lesser(extension_ms, EXTENSION_MS_MAX), instant_offset_ms(sent)};
+  extension_ms = lesser(extension_ms, EXTENSION_MS_MAX);
+  struct lease lease = {sent.monotonic_ms + extension_ms, instant_offset_ms(sent), extension_ms};
   // Answers may come in any order. One from before a step of the clock must not replace one from after it.
   bool ends_skew = instant_is_skewed(holdings->clock->now, holdings->lease.clock_offset_ms);
   if (lease.start_ms <= holdings->lease.start_ms && !ends_skew) return;

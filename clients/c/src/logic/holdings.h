@@ -14,6 +14,8 @@ struct lease {
   int64_t start_ms;
   /** The offset between the clocks at that time. */
   int64_t clock_offset_ms;
+  /** The server's extension, which `start_ms` includes. */
+  int64_t extension_ms;
 };
 
 /** A fetch of the license near its expiry. */
@@ -85,6 +87,12 @@ struct holding *holdings_find(const struct holdings *holdings, const char *id);
 
 /** The shortest lease of the live holdings; NEVER_MS if there are none. */
 int64_t holdings_shortest_lease_ms(const struct holdings *holdings);
+
+/** The least extension of the live holdings' leases; 0 if there are none. */
+int64_t holdings_extension_ms(const struct holdings *holdings);
+
+/** When the first lease of a live holding runs out, monotonic; NEVER_MS if there are none. */
+int64_t holdings_first_expiry_ms(const struct holdings *holdings);
 
 /** Whether the lease of a grant that the product uses has run out. If not, a step is due when one does. */
 bool holdings_are_lost(const struct holdings *holdings);

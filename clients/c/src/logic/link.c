@@ -171,8 +171,8 @@ static void put_proof(struct buffer *hello, const struct access *access, const s
   json_close(hello, '}');
 }
 
-void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt,
-                const struct access *access) {
+void link_greet(struct link *link, const char *certificate_hash, const struct introduction *client) {
+  const struct license *license = client->trust->licenses;
   link->stage = LINK_GREETING;
   crypto_random_id(link->greeting.nonce, sizeof link->greeting.nonce);
   text_copy(link->greeting.certificate_hash, sizeof link->greeting.certificate_hash, certificate_hash);
@@ -185,11 +185,12 @@ void link_greet(struct link *link, const char *certificate_hash, const struct tr
   json_close(&hello, '}');
   json_put_text(&hello, "nonce", link->greeting.nonce);
   json_put_text(&hello, "agent", "lic-c " LIC_VERSION);
-  json_put_optional_text(&hello, "licenseHash", trust->licenses == NULL ? NULL : trust->licenses->hash);
-  json_put_optional_text(&hello, "receipt", receipt);
+  json_put_optional_text(&hello, "licenseHash", license == NULL ? NULL : license->hash);
+  json_put_optional_text(&hello, "receipt", client->receipt);
   json_put_flag(&hello, "relay", true);
   json_put_flag(&hello, "patient", true);
-  if (access_is_set(access) && certificate_hash[0] != '\0') put_proof(&hello, access, &link->greeting);
+  if (access_is_set(client->access) && certificate_hash[0] != '\0') put_proof(&hello, client->access, &link->greeting);
+  link->has_named_process = processes_put_own(client->processes, &hello);
   json_close(&hello, '}');
   link_send(link, &hello);
 }
@@ -202,6 +203,7 @@ static void trust_server(struct link *link, const struct json *welcome, const st
       .repeat_after_ms = json_whole(settings, "repeatAfterMs"),
       .lease_ms = json_whole(settings, "leaseMs"),
       .return_over_ms = json_whole(settings, "returnOverMs"),
+      .spread_over_ms = message_spread_ms(settings),
   };
   text_copy(link->view.key, sizeof link->view.key, json_text(json_member(welcome, "server"), "key"));
   link_update_view(link, welcome);

@@ -11,6 +11,7 @@
 #include "logic/access.h"
 #include "logic/address.h"
 #include "logic/clock.h"
+#include "logic/processes.h"
 
 enum {
   /** The protocol's limit for a message of a server. */
@@ -51,6 +52,7 @@ struct server_view {
   int64_t repeat_after_ms;
   int64_t lease_ms;
   int64_t return_over_ms;
+  int64_t spread_over_ms;
   char state[24];
   double term;
   bool relays;
@@ -90,6 +92,8 @@ struct link {
   bool has_carried_session;
   /** The connection has brought a message of the protocol. */
   bool has_spoken;
+  /** The hello had the field `process`, so the server may ask about other processes. */
+  bool has_named_process;
   /** The last session whose first request this connection has carried; empty if none. */
   char opened_session[ID_SIZE];
   struct greeting greeting;
@@ -140,9 +144,17 @@ bool link_next_message(struct link *link, struct json *message);
 /** Tells the server before the hello that this client resets connections, so that a FIN means the process's end. */
 void link_announce_resets(struct link *link);
 
+/** What a hello says about the client. */
+struct introduction {
+  const struct trust *trust;
+  const char *receipt;
+  const struct access *access;
+  /** May be NULL. */
+  const struct processes *processes;
+};
+
 /** Sends the hello once TLS is established. */
-void link_greet(struct link *link, const char *certificate_hash, const struct trust *trust, const char *receipt,
-                const struct access *access);
+void link_greet(struct link *link, const char *certificate_hash, const struct introduction *client);
 
 /** Checks the answer to the hello. The link is trusted afterwards, or has failed. */
 bool link_check_welcome(struct link *link, const struct json *welcome, struct trust *trust);

@@ -38,6 +38,7 @@ static const struct field settings[] = {
     {"repeatAfterMs", FIELD_DURATION, FIELD_REQUIRED, NULL},
     {"leaseMs", FIELD_DURATION, FIELD_REQUIRED, NULL},
     {"returnOverMs", FIELD_DURATION, FIELD_OPTIONAL, NULL},
+    {"spreadOverMs", FIELD_DURATION, FIELD_OPTIONAL, NULL},
     {0},
 };
 
@@ -47,6 +48,7 @@ static const struct field any_message[] = {
     {"epoch", FIELD_WHOLE, FIELD_OPTIONAL, NULL},
     {"leaseExtensionMs", FIELD_DURATION, FIELD_OPTIONAL, NULL},
     {"returnOverMs", FIELD_DURATION, FIELD_OPTIONAL, NULL},
+    {"spreadOverMs", FIELD_DURATION, FIELD_OPTIONAL, NULL},
     {0},
 };
 
@@ -116,6 +118,8 @@ static const struct field heartbeat_refused[] = {
 
 static const struct field ends[] = {{"grants", FIELD_OBJECTS, FIELD_REQUIRED, end}, {0}};
 
+static const struct field check_processes[] = {{"number", FIELD_WHOLE, FIELD_REQUIRED, NULL}, {0}};
+
 static const struct field error[] = {
     {"code", FIELD_NAME, FIELD_REQUIRED, NULL},
     {"message", FIELD_TEXT, FIELD_REQUIRED, NULL},
@@ -141,6 +145,7 @@ static const struct field *shape_of(const struct json *message) {
       {"heartbeatRefused", heartbeat_refused},
       {"ending", ends},
       {"ended", ends},
+      {"checkProcesses", check_processes},
       {"error", error},
   };
   for (size_t i = 0; i < sizeof shapes / sizeof *shapes; i++) {
@@ -157,3 +162,7 @@ bool message_parse(struct json *message, const char *text, size_t length) {
 }
 
 bool message_is(const struct json *message, const char *type) { return json_is(message, "t", type); }
+
+int64_t message_spread_ms(const struct json *fields) {
+  return json_whole_or(fields, "spreadOverMs", json_whole(fields, "returnOverMs") / 2);
+}

@@ -32,6 +32,7 @@ void session_use(struct session *session, struct link *link) {
   if (link == NULL) return;
   link->has_carried_session = true;
   session->return_over_ms = link->view.return_over_ms;
+  session->spread_over_ms = link->view.spread_over_ms;
 }
 
 void session_restart(struct session *session, const char *reason) {

@@ -70,6 +70,8 @@ struct session {
   bool is_busy;
   /** How long all clients need to reconnect, by the leader's estimate. */
   int64_t return_over_ms;
+  /** The interval over which clients that only hold seats spread their reconnects. */
+  int64_t spread_over_ms;
   char receipt[RECEIPT_SIZE];
 };
 

@@ -27,7 +27,10 @@ void machine_home_directory(struct buffer *path);
 /** Adds where programs keep their state; nothing if that is unknown. */
 void machine_state_directory(struct buffer *path, bool is_for_all_users);
 
-#ifndef _WIN32
+#ifdef _WIN32
+/** Adds nothing if the registry can't be read. */
+void machine_add_guid(struct buffer *text);
+#else
 /** The same for the user's home from the user database, whatever the environment says. */
 void machine_own_state_directory(struct buffer *path);
 #endif

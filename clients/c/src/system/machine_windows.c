@@ -21,9 +21,13 @@ static void add_from_registry(struct buffer *text, const wchar_t *key, const wch
   RegCloseKey(handle);
 }
 
+void machine_add_guid(struct buffer *text) {
+  add_from_registry(text, L"SOFTWARE\\Microsoft\\Cryptography", L"MachineGuid");
+}
+
 struct host_facts machine_facts(void) {
   struct host_facts facts = {0};
-  add_from_registry(&facts.values[FACT_MACHINE], L"SOFTWARE\\Microsoft\\Cryptography", L"MachineGuid");
+  machine_add_guid(&facts.values[FACT_MACHINE]);
   add_from_registry(&facts.values[FACT_PRODUCT], L"SYSTEM\\HardwareConfig", L"LastConfig");
   ULONG size = 1024 * 1024;
   IP_ADAPTER_ADDRESSES *all = malloc(size);

@@ -43,6 +43,7 @@ struct buffer read_trial(void);
 void set_key_variable(const char *value);
 
 void test_system(void);
+void test_boot(void);
 
 /** LIC_TRIAL names tests/trial.lic, and the setting is empty. */
 void test_trial(void);

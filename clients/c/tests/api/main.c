@@ -45,7 +45,7 @@ int main(int argc, char **argv) {
   } groups[] = {
       {"threads", test_threads},       {"borrows", test_borrows},         {"system", test_system},
       {"trial", test_trial},           {"single-seat", test_single_seat}, {"sources", test_sources},
-      {"activation", test_activation}, {"hosted", test_hosted},
+      {"activation", test_activation}, {"hosted", test_hosted},           {"boot", test_boot},
   };
   for (size_t i = 0; argc == 2 && i < sizeof groups / sizeof *groups; i++) {
     if (!text_equal(groups[i].name, argv[1])) continue;

@@ -31,6 +31,8 @@ int main(int argc, char **argv) {
       {"arguments", test_arguments, NULL},
       {"engine", test_engine, NULL},
       {"silence", test_silence, NULL},
+      {"storm", test_storm, NULL},
+      {"processes", test_processes, NULL},
       {"proxy", test_proxy, NULL},
       {"holders", test_holders, NULL},
       {"hosted", test_hosted, NULL},

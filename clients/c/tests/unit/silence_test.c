@@ -17,30 +17,15 @@ static struct holding *take_seat(struct scene *scene, int64_t answer_ms) {
   return call->items[0].holding;
 }
 
-/** NULL if no link is being dialled. */
-static struct link *dialling(struct scene *scene) {
-  for (size_t i = 0; i < engine_link_count(&scene->engine); i++) {
-    if (engine_link(&scene->engine, i)->stage == LINK_DIALING) return engine_link(&scene->engine, i);
-  }
-  return NULL;
-}
-
-/** Lets the time pass alarm by alarm, as a thread that is awake does. */
-static void stay_awake(struct scene *scene, int64_t ms) {
-  int64_t until_ms = scene->clock.now.monotonic_ms + ms;
-  while (scene->clock.now.monotonic_ms < until_ms)
-    scene_pass(scene, lesser(scene->clock.wake_at_ms, until_ms) - scene->clock.now.monotonic_ms);
-}
-
 static void a_slow_server_gets_four_response_times_and_keeps_its_connection(struct scene *scene) {
   calls_release(&scene->engine.calls, take_seat(scene, 500));
   scene_step(scene);
-  stay_awake(scene, 1999);
-  CHECK(dialling(scene) == NULL);
-  stay_awake(scene, 1);
-  CHECK(dialling(scene) != NULL);
+  scene_stay_awake(scene, 1999);
+  CHECK(scene_dialling(scene) == NULL);
+  scene_stay_awake(scene, 1);
+  CHECK(scene_dialling(scene) != NULL);
   scene_say(scene, "{'t':'done','id':2,'seq':2,'epoch':1}");
-  CHECK(!calls_are_pending(&scene->engine.calls) && dialling(scene) == NULL);
+  CHECK(!calls_are_pending(&scene->engine.calls) && scene_dialling(scene) == NULL);
   CHECK(scene_link(scene)->stage == LINK_TRUSTED && scene_link(scene)->dials == 1);
 }
 
@@ -50,9 +35,9 @@ static void a_call_with_a_short_timeout_blames_no_quorum_for_silence(struct scen
   struct call *call = scene_call(scene, CALL_CHECKOUT, "mesh", 0);
   call->timeout_ms = 2000;
   call->deadline_ms = call->began_ms + 2000;
-  stay_awake(scene, 1000);
-  CHECK(dialling(scene) != NULL);
-  stay_awake(scene, 1000);
+  scene_stay_awake(scene, 1000);
+  CHECK(scene_dialling(scene) != NULL);
+  scene_stay_awake(scene, 1000);
   CHECK_FOR(call->error.message, failure_is(&call->error, "NO_SERVER"));
 }
 
@@ -61,40 +46,40 @@ static void a_step_that_is_late_counts_as_a_sleep(struct scene *scene) {
   take_seat(scene, 0);
   scene_pass(scene, 40000);
   CHECK(strstr(buffer_text(&scene->sent), "\"heartbeat\"") != NULL);
-  stay_awake(scene, 1000);
-  CHECK(dialling(scene) != NULL);
+  scene_stay_awake(scene, 1000);
+  CHECK(scene_dialling(scene) != NULL);
 }
 
 /** In a reconnect storm, a resume may otherwise take half of the lease. */
 static void a_lost_client_dials_beside_a_resume_that_gets_no_answer(struct scene *scene) {
   take_seat(scene, 0);
   link_fail(scene_link(scene), "NO_SERVER", "reset");
-  stay_awake(scene, 61000);
+  scene_stay_awake(scene, 61000);
   scene->ignores_dials = false;
-  while (scene->engine.session.resume.number == 0) stay_awake(scene, 100);
+  while (scene->engine.session.resume.number == 0) scene_stay_awake(scene, 100);
   scene->ignores_dials = true;
   scene->engine.session.return_over_ms = 30000;
-  stay_awake(scene, 8000);
-  CHECK(dialling(scene) == NULL);
-  stay_awake(scene, 2000);
-  CHECK(dialling(scene) != NULL && scene_link(scene)->stage == LINK_TRUSTED);
+  scene_stay_awake(scene, 8000);
+  CHECK(scene_dialling(scene) == NULL);
+  scene_stay_awake(scene, 2000);
+  CHECK(scene_dialling(scene) != NULL && scene_link(scene)->stage == LINK_TRUSTED);
 }
 
 /** The client expects no answer from such a server, so nothing would show that the connection has died. */
 static void a_lost_client_dials_a_server_without_control_again(struct scene *scene) {
   take_seat(scene, 0);
   scene_say(scene, "{'t':'control','state':'no-quorum','term':1}");
-  stay_awake(scene, 69000);
-  CHECK(dialling(scene) == NULL);
-  stay_awake(scene, 1000);
-  CHECK(dialling(scene) != NULL);
+  scene_stay_awake(scene, 69000);
+  CHECK(scene_dialling(scene) == NULL);
+  scene_stay_awake(scene, 1000);
+  CHECK(scene_dialling(scene) != NULL);
 }
 
 static void hosted_seats_lack_no_quorum(struct scene *scene) {
   scene->engine.access = (struct access){"id", "secret"};
   const struct call *call = scene_call(scene, CALL_CHECKOUT, "solve", 0);
   scene_say(scene, "{'t':'control','state':'no-quorum','term':1}");
-  stay_awake(scene, 10000);
+  scene_stay_awake(scene, 10000);
   CHECK_FOR(call->error.message, failure_is(&call->error, "NO_SERVER") && !strstr(call->error.message, "quorum"));
 }
 
@@ -104,9 +89,9 @@ static void a_closing_waits_longer_only_for_the_successor_of_a_silent_connection
   engine_say_goodbye(&scene->engine);
   scene_step(scene);
   CHECK(!engine_is_reconnecting(&scene->engine, since_ms));
-  stay_awake(scene, 2000);
+  scene_stay_awake(scene, 2000);
   CHECK(engine_is_reconnecting(&scene->engine, since_ms));
-  link_fail(dialling(scene), "NO_SERVER", "refused");
+  link_fail(scene_dialling(scene), "NO_SERVER", "refused");
   CHECK(!engine_is_reconnecting(&scene->engine, since_ms));
 }
 
@@ -119,11 +104,11 @@ static void a_session_moves_once_its_connection_ends(struct scene *scene) {
     engine_move(&scene->engine, &list);
     scene_step(scene);
   }
-  CHECK(scene->engine.session.link == scene_link(scene) && dialling(scene) == NULL);
+  CHECK(scene->engine.session.link == scene_link(scene) && scene_dialling(scene) == NULL);
   link_fail(scene_link(scene), "NO_SERVER", "reset");
   scene_step(scene);
-  CHECK(dialling(scene) != NULL && address_equal(&dialling(scene)->address, &list.addresses[0]));
-  stay_awake(scene, 30000);
+  CHECK(scene_dialling(scene) != NULL && address_equal(&scene_dialling(scene)->address, &list.addresses[0]));
+  scene_stay_awake(scene, 30000);
   CHECK(scene_link(scene)->dials == 1);
 }
 

@@ -9,6 +9,8 @@ void test_text(void);
 void test_arguments(void);
 void test_engine(void);
 void test_silence(void);
+void test_storm(void);
+void test_processes(void);
 void test_proxy(void);
 void test_holders(void);
 void test_hosted(void);

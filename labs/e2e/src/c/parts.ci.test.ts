@@ -90,7 +90,7 @@ describe.skipIf(missingClang !== '')(
     });
     const unit = (...args: readonly string[]) => outputOf([join(programs, 'unit'), ...args]);
 
-    it.for(['json', 'text', 'arguments', 'engine', 'silence', 'proxy', 'holders', 'hosted'])(
+    it.for(['json', 'text', 'arguments', 'engine', 'silence', 'storm', 'processes', 'proxy', 'holders', 'hosted'])(
       'the C client passes its unit tests of %s',
       async (group) => {
         expect(await unit(group)).toBe('');

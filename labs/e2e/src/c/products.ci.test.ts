@@ -259,7 +259,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       expect(await run(command, { LIC_SERVERS: `localhost:${triad.basePort}` })).toBe('');
     });
 
-    it.for(['system', 'trial', 'sources', 'activation', 'hosted'])(
+    it.for(['system', 'boot', 'trial', 'sources', 'activation', 'hosted'])(
       'passes its tests without servers: %s',
       async (group) => {
         await using home = await TemporaryDirectory.make();
@@ -314,7 +314,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
       return wine.run(join(build, 'tests/api.exe'), group).finally(() => Object.assign(wine.env, before));
     }
 
-    it.for(['system', 'trial', 'activation', 'hosted', 'sources'])(
+    it.for(['system', 'boot', 'trial', 'activation', 'hosted', 'sources'])(
       'passes its tests without servers: %s',
       async (group) => {
         expect(await runWith(group, { ...asTrial, LIC_TRIAL: windowsPath(trial.path) })).toEqual({
