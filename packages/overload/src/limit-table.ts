@@ -183,7 +183,13 @@ export const limitTable = {
     graceRefillShare: [0.1, 'the rate at which that time refills for holds, as a part of real time', tuning],
     reconnectMs: [2, "the estimate of the server's time for one reconnecting client", tuning],
     tlsReconnectMs: [8, 'the same with TLS', tuning],
-    announcedMsMin: [5_000, 'the estimate for all connected clients', 'clients learn it, and spread their reconnects'],
-    reconnectsPerLease: [4, 'how many times that estimate has to fit into a lease', 'all leases are extended'],
+    spreadMsMin: [500, 'the estimate for all clients', 'clients that only hold seats spread their reconnects'],
+    spreadFactor: [3, 'the time over which they spread them, as a multiple of the estimate', tuning],
+    announcedMsMin: [5_000, 'the estimate for all clients', 'clients learn it, and wait longer for a busy server'],
+    reconnectsPerLease: [
+      4,
+      'how many times the estimate for connected clients has to fit into a lease',
+      'all leases are extended',
+    ],
   },
 } as const satisfies Readonly<Record<string, Readonly<Record<string, Limit>>>>;

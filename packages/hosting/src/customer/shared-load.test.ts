@@ -28,9 +28,9 @@ it('tells clients how long those of the whole process need to return, once they 
   const { customer, load, heartbeat } = await withHolder(1_000);
   expect(await heartbeat()).not.toHaveProperty('returnOverMs');
   load.returnMs = 26_000;
-  expect(await heartbeat()).toMatchObject({ returnOverMs: 26_000 });
+  expect(await heartbeat()).toMatchObject({ returnOverMs: 26_000, spreadOverMs: 78_000 });
   const [welcome] = (await customer.connect('bob')).frames.map((frame) => JSON.parse(frame));
-  expect(welcome).toMatchObject({ settings: { returnOverMs: 26_000 } });
+  expect(welcome).toMatchObject({ settings: { returnOverMs: 26_000, spreadOverMs: 78_000 } });
 });
 
 it('extends the default lease only once it is too short for that return', async () => {

@@ -11,7 +11,7 @@ function loadWith(latenessMs: number[] = []) {
     monotonic: () => punctual.monotonic(),
     setTimer: (ms, run) => punctual.setTimer(ms + (latenessMs.shift() ?? 0), run),
   };
-  const customers = new Map([['acme', { connections: 1 }]]);
+  const customers = new Map([['acme', { connections: 1, sessions: 0 }]]);
   return { world, load: new ProcessLoad({ runtime, customers, wakeUps: { longestWaitMs: 0 } }) };
 }
 
@@ -20,7 +20,7 @@ it.each([
   { latenessMs: [200, 200], isOverloaded: true },
 ])('timers that are late by $latenessMs mean overload: $isOverloaded', async ({ latenessMs, isOverloaded }) => {
   const { world, load } = loadWith([...latenessMs]);
-  load.serverStarted(0);
+  load.serverStarted('acme', 0);
   await world.run({ forMs: 3_000 });
   expect(load.isOverloaded).toBe(isOverloaded);
 });
@@ -30,7 +30,7 @@ it.each([
   { sessions: 2, isOverloaded: true },
 ])('64 servers that start with $sessions sessions mean overload: $isOverloaded', async ({ sessions, isOverloaded }) => {
   const { world, load } = loadWith();
-  for (let server = 0; server < 64; server++) load.serverStarted(sessions);
+  for (let server = 0; server < 64; server++) load.serverStarted(`customer${server}`, sessions);
   await world.run({ forMs: 1_000 });
   expect(load.isOverloaded).toBe(isOverloaded);
 });

@@ -7,7 +7,7 @@ import type { WakeQueue } from './wake-queue.ts';
 interface ProcessLoadParts {
   readonly runtime: Pick<Runtime, 'monotonic' | 'setTimer'>;
   /** The customers that the process has in memory. */
-  readonly customers: ReadonlyMap<string, { readonly connections: number }>;
+  readonly customers: ReadonlyMap<string, { readonly connections: number; readonly sessions: number }>;
   readonly wakeUps: Pick<WakeQueue, 'longestWaitMs'>;
 }
 
@@ -18,6 +18,8 @@ interface ProcessLoadParts {
 export class ProcessLoad implements SharedLoad {
   readonly #parts: ProcessLoadParts;
   readonly #takeovers: StormDetector;
+  /** The number of sessions with which each customer's server has started. */
+  readonly #inheritedSessions = new Map<string, number>();
   #listener: Pick<Listener, 'longestWaitMs'> | undefined;
   #timer: Timer | undefined;
   #wasLate = false;
@@ -42,7 +44,8 @@ export class ProcessLoad implements SharedLoad {
   }
 
   /** Notes that a server has started. The load is measured from then on, until all customers sleep. */
-  serverStarted(sessions: number): void {
+  serverStarted(label: string, sessions: number): void {
+    this.#inheritedSessions.set(label, Math.min(sessions, hostingLimits.connectionsPerCustomerMax));
     // Only servers with sessions from before count, so that new clients can't fake a storm.
     if (sessions > 0) this.#takeovers.reconnected();
     if (this.#timer === undefined) this.#measureLater();
@@ -70,11 +73,22 @@ export class ProcessLoad implements SharedLoad {
     if (isSaturated || longestWaitMs > limits.storm.waitMsMin || this.#takeovers.isStorm)
       this.#overloadedUntilMs = nowMs + hostingLimits.load.overloadLastsMs;
 
-    this.#returnMs = 0;
-    for (const { connections } of customers.values())
-      if (connections > 0) this.#returnMs += hostingLimits.load.wakeUpMs + connections * limits.storm.tlsReconnectMs;
+    for (const label of this.#inheritedSessions.keys())
+      if (!customers.has(label)) this.#inheritedSessions.delete(label);
+    this.#returnMs = this.#estimateReturnMs();
 
     this.#timer = undefined;
     if (customers.size > 0) this.#measureLater();
+  }
+
+  /** Holders that have yet to return after a takeover count too. Sessions that clients abandon later add nothing. */
+  #estimateReturnMs(): number {
+    let returnMs = 0;
+    for (const [label, { connections, sessions }] of this.#parts.customers) {
+      const inherited = Math.min(sessions, this.#inheritedSessions.get(label) ?? 0);
+      const clients = Math.max(connections, inherited);
+      if (clients > 0) returnMs += hostingLimits.load.wakeUpMs + clients * limits.storm.tlsReconnectMs;
+    }
+    return returnMs;
   }
 }

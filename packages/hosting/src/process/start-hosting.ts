@@ -81,7 +81,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   const wakeUps = new WakeQueue(runtime);
   const load = new ProcessLoad({ runtime, customers, wakeUps });
   const silence = { sinceMs: runtime.monotonic() };
-  const parts = { silence, runtime, logger, counts, storage, secret, office, version, startServer, onAsleep };
+  const parts = { silence, runtime, logger, counts, storage, secret, office, version, onAsleep };
   const gate = new Gate({
     runtime,
     secret,
@@ -95,7 +95,13 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   let stopped: Promise<void> | undefined;
 
   function customerOf(label: string): HostedCustomer {
-    const customer = customers.get(label) ?? new HostedCustomer(label, { ...parts, markAtLossMs: clock.markAtLossMs });
+    const customer =
+      customers.get(label) ??
+      new HostedCustomer(label, {
+        ...parts,
+        markAtLossMs: clock.markAtLossMs,
+        startServer: (serverOptions) => startServer(label, serverOptions),
+      });
     customers.set(label, customer);
     return customer;
   }
@@ -106,9 +112,9 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
     return customers.get(label)?.isAwake === true ? task() : wakeUps.run(label, cause, task);
   }
 
-  async function startServer(serverOptions: CustomerServerOptions): Promise<CustomerServer> {
+  async function startServer(label: string, serverOptions: CustomerServerOptions): Promise<CustomerServer> {
     const server = await (options.startServer ?? startCustomerServer)({ ...serverOptions, reports, load });
-    load.serverStarted(server.sessions);
+    load.serverStarted(label, server.sessions);
     return server;
   }
 

@@ -71,6 +71,22 @@ it('estimates the return of all clients from their connections and their custome
   expect(load.returnMs).toBe(8 + 10);
 });
 
+it('counts the holders of a customer that it has taken over before they are back', async () => {
+  const world = await HostingWorld.start();
+  world.sessionsAtStart = 5;
+  await world.connect(1);
+  const { load } = world.server.options;
+  await world.pass(2 * measureEveryMs);
+  expect(load?.returnMs).toBe(5 * 8 + 10);
+  // Sessions that clients abandon later must not extend the leases of all customers.
+  world.server.sessions = 1_000;
+  await world.pass(2 * measureEveryMs);
+  expect(load?.returnMs).toBe(5 * 8 + 10);
+  world.server.sessions = 1;
+  await world.pass(2 * measureEveryMs);
+  expect(load?.returnMs).toBe(8 + 10);
+});
+
 it('is overloaded while handshakes wait in its listener', async () => {
   const { world, load } = await withBystander();
   let waitMs = 100;

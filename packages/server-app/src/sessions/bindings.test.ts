@@ -52,17 +52,26 @@ it('expects a client to reconnect, and no caller over HTTP', () => {
   expect(bindings.settled).toBe(0);
 });
 
-it('tells clients how long reconnecting takes, once it takes long', () => {
+it('estimates the time to reconnect from the connections and their encryption', () => {
   const bindings = new Bindings();
   const links = Array.from({ length: 2_500 }, (_, id) => link(id));
   for (const [at, one] of links.slice(1).entries()) bindings.bind(`${at}`, one, 1);
-  expect(bindings.returnOverMs).toBeUndefined();
+  expect(bindings.returnMs).toBe(4_998);
   bindings.bind('last', links[0]!, 1);
   bindings.bind('a second session of the same connection', links[0]!, 1);
-  expect(bindings.returnOverMs).toBe(5_000);
+  expect(bindings.returnMs).toBe(5_000);
   const encrypted = link(2_500, true, true);
   bindings.bind('encrypted', encrypted, 1);
-  expect(bindings.returnOverMs).toBeGreaterThan(5_002);
+  expect(bindings.returnMs).toBeGreaterThan(5_002);
   bindings.unbindLink(encrypted);
-  expect(bindings.returnOverMs).toBe(5_000);
+  expect(bindings.returnMs).toBe(5_000);
+});
+
+it('counts an absent session like the bound ones, and like one with TLS before any is bound', () => {
+  const bindings = new Bindings();
+  expect(bindings.returnMsWith(100)).toBe(800);
+  const agent = link(1);
+  bindings.bind('first', agent, 1);
+  bindings.bind('second', agent, 1);
+  expect(bindings.returnMsWith(100)).toBe(2 + 100);
 });

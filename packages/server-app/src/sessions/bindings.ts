@@ -16,7 +16,7 @@ export class Bindings {
   readonly #byLink = new Map<ClientLink, SmallMap<string, Binding>>();
   /** The sessions of HTTP callers that are between two requests, and so have no connection. */
   readonly #idleOverHttp = new Set<string>();
-  readonly #costMs: (link: ClientLink) => number;
+  readonly #costMs: (link: Pick<ClientLink, 'isEncrypted'>) => number;
   readonly #host: Pick<ServerHost, 'returnMs'> | undefined;
   #returnMs = 0;
 
@@ -30,15 +30,16 @@ export class Bindings {
       returnMsOfClient ?? (isEncrypted ? limits.storm.tlsReconnectMs : limits.storm.reconnectMs);
   }
 
-  /** How long it takes until all clients have reconnected if this server is lost, ms. */
+  /** How long it takes until all connected clients have reconnected if this server is lost, ms. */
   get returnMs(): number {
-    return Math.max(this.#returnMs, this.#host?.returnMs() ?? 0);
+    return this.returnMsWith(0);
   }
 
-  /** {@link Bindings.returnMs} if it is long enough to be announced to clients, else undefined. */
-  get returnOverMs(): number | undefined {
-    const { returnMs } = this;
-    return returnMs < limits.storm.announcedMsMin ? undefined : returnMs;
+  /** The same with further sessions. Each costs as much as the average bound one, or else as a client with TLS. */
+  returnMsWith(absentSessions: number): number {
+    const bound = this.#bySession.size;
+    const sessionMs = bound === 0 ? this.#costMs({ isEncrypted: true }) : this.#returnMs / bound;
+    return Math.max(this.#returnMs + absentSessions * sessionMs, this.#host?.returnMs() ?? 0);
   }
 
   /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */

@@ -45,6 +45,8 @@ export interface ClusterOptions
   readonly latency?: Latency;
   readonly raft?: RaftOptions;
   readonly segmentBytes?: ClusterServerParts['segmentBytes'];
+  /** Default: servers need no CPU time. */
+  readonly costs?: ClusterServerParts['costs'];
   /** Wraps a server's consensus. */
   readonly wrapConsensus?: ClusterServerParts['wrapConsensus'];
 }
@@ -90,6 +92,7 @@ export class Cluster {
       raft: options.raft ?? {},
       syncMs,
       segmentBytes: options.segmentBytes,
+      ...(options.costs && { costs: options.costs }),
       ...(options.log === 'shared'
         ? { service: createMemoryConsensusService({ runtime: world.runtime('service') }) }
         : {}),

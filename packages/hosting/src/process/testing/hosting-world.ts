@@ -134,6 +134,8 @@ export class HostingWorld {
   starts = 0;
   /** How long a server takes to start. */
   startMs = 5;
+  /** The sessions in the log of a server that starts. */
+  sessionsAtStart = 0;
   hosting!: Hosting;
 
   static async start(): Promise<HostingWorld> {
@@ -224,6 +226,7 @@ export class HostingWorld {
     if ([...this.damaged].some((one) => options.license.startsWith(labelOf(one)))) throw new Error('Damaged log.');
     await new Promise<void>((resolve) => this.runtime.setTimer(this.startMs, resolve));
     this.servers.push(new EchoServer(options));
+    this.server.sessions = this.sessionsAtStart;
     return this.server;
   }
 

@@ -40,7 +40,7 @@ type FailbackControllerParts = Pick<
   | 'status'
   | 'isOverloaded'
   | 'consensus'
->;
+> & { readonly isAwaitingHolders: () => boolean };
 
 /**
  * Decides when leadership moves: back to the best-ranked server, and away from a server that is drained, stopping or
@@ -224,6 +224,7 @@ export class FailbackController extends PeriodicTask {
       others: this.transfers.others(status),
       isSuspended: this.#isSuspended,
       isOverloaded: nowMs - this.#overloadedMs < this.#waitMs,
+      isAwaitingHolders: this.#parts.isAwaitingHolders(),
       waitMs: this.#waitMs,
     });
   }

@@ -24,6 +24,7 @@ const facts = (more: Partial<FailbackFacts> = {}): FailbackFacts => ({
   others: [peer(1), peer(3)],
   isSuspended: false,
   isOverloaded: false,
+  isAwaitingHolders: false,
   waitMs: 10_000,
   ...more,
 });
@@ -50,6 +51,7 @@ describe('failback', () => {
 
   it('waits while clients are reconnecting, since a move would make them reconnect again', () => {
     expect(decideFailback(facts({ isOverloaded: true }))).toBeNull();
+    expect(decideFailback(facts({ isAwaitingHolders: true }))).toBeNull();
   });
 
   it.each(['isDrained', 'hasAlarm'] as const)('moves leadership at once from a server that %s, in any mode', (what) => {

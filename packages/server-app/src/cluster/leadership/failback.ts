@@ -17,6 +17,8 @@ export interface FailbackFacts {
    * reconnect.
    */
   readonly isOverloaded: boolean;
+  /** Whether holders have yet to return from the previous leader. A transfer would disconnect those that are back. */
+  readonly isAwaitingHolders: boolean;
   /** How long a better-ranked server must have been healthy, ms. It grows when a leader fails soon after a failback. */
   readonly waitMs: number;
 }
@@ -60,7 +62,8 @@ export function decideFailback(facts: FailbackFacts): FailbackDecision | null {
   const best = fit[0];
   if (best === undefined) return null;
   if (facts.self.isDrained || facts.self.hasAlarm) return { to: best.id, why: 'away' };
-  if (facts.mode === 'sticky' || facts.isSuspended || facts.isOverloaded) return null;
+  if (facts.mode === 'sticky' || facts.isSuspended) return null;
+  if (facts.isOverloaded || facts.isAwaitingHolders) return null;
   const better = fit.find((peer) => peer.rank < facts.self.rank && facts.nowMs - peer.healthySinceMs >= facts.waitMs);
   return better === undefined ? null : { to: better.id, why: 'failback' };
 }

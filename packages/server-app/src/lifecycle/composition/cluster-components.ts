@@ -118,6 +118,7 @@ export function composeCluster(
 export function composeMemberCluster(
   context: MemberContext,
   { backend, supervisor, recovery }: ServerParts,
+  isAwaitingHolders: () => boolean,
 ): MemberClusterComponents {
   const { options, runtime, logger, timing, self, bootId, logRules, ledger, roster } = context;
   const { peers, calls, clock, status, facts, isOverloaded, consensus, propose } = context;
@@ -127,7 +128,22 @@ export function composeMemberCluster(
   checkIdentity();
 
   const failback = new FailbackController(
-    { options, runtime, logger, timing, self, ledger, roster, peers, calls, clock, status, isOverloaded, consensus },
+    {
+      options,
+      runtime,
+      logger,
+      timing,
+      self,
+      ledger,
+      roster,
+      peers,
+      calls,
+      clock,
+      status,
+      isOverloaded,
+      isAwaitingHolders,
+      consensus,
+    },
     () => supervisor.isCertificateRefused(),
   );
   const states = new StateHashMonitor({

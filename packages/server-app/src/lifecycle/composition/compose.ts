@@ -63,7 +63,8 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const context: MemberContext = { ...server, consensus, propose, isHalted: () => states.isHalted || rivals.isHalted };
   const { options, runtime, logger, timing, logRules, self, ledger, license, signerGuard } = context;
   const { peers, calls, clock, status } = context;
-  const cluster = composeMemberCluster(context, parts);
+  const isAwaitingHolders = (): boolean => term.sessions?.returnEstimate.isAwaitingHolders === true;
+  const cluster = composeMemberCluster(context, parts, isAwaitingHolders);
   const { failback, states, versions, rivals, duplicates, members } = cluster;
   const borrows = new BorrowService({ options, logRules, ledger, peers, propose });
   const { isNew } = joined.formed;

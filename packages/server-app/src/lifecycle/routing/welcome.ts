@@ -4,6 +4,7 @@ import { type ControlHint, type HelloMessage, negotiate, type WelcomeMessage, we
 import type { ServerContext } from '../../cluster/replica/context.ts';
 import { hintOf } from '../../cluster/replica/leader-view.ts';
 import type { Relays } from '../../edge/relay/relays.ts';
+import type { ReturnTimes } from '../../sessions/return-estimate.ts';
 
 /**
  * How long clients wait for an answer before they repeat a request through another server: 2.5 peer rounds (`lan`: 250
@@ -40,7 +41,7 @@ type WelcomeParts = Pick<
  */
 export async function makeWelcome(
   context: WelcomeParts,
-  { relays, returnOverMs }: { readonly relays: Pick<Relays, 'isOpen'>; readonly returnOverMs: number | undefined },
+  { relays, returnTimes }: { readonly relays: Pick<Relays, 'isOpen'>; readonly returnTimes: ReturnTimes | undefined },
   hello: HelloMessage,
   { certificateSha256, remote: { origin } }: Pick<Connection, 'remote' | 'certificateSha256'>,
 ): Promise<WelcomeMessage> {
@@ -77,7 +78,7 @@ export async function makeWelcome(
     settings: {
       repeatAfterMs: Math.max(leastRepeatAfterMs(context), Math.min(impatientMs, repeatAfterMsMax)),
       leaseMs: summary.settings?.leaseMs ?? options.settings.leaseMs,
-      ...(returnOverMs === undefined ? {} : { returnOverMs }),
+      ...returnTimes,
     },
     ...(certificateSha256 === undefined ? {} : { certificateSha256 }),
     licenseHash,
