@@ -20,36 +20,37 @@ static void test_cases(const char *path, void (*test_case)(const struct json *))
   buffer_free(&text);
 }
 
+static const struct {
+  const char *name;
+  void (*test)(void);
+  void (*test_case)(const struct json *);
+} groups[] = {
+    {"json", test_json, NULL},
+    {"text", test_text, NULL},
+    {"arguments", test_arguments, NULL},
+    {"engine", test_engine, NULL},
+    {"silence", test_silence, NULL},
+    {"storm", test_storm, NULL},
+    {"processes", test_processes, NULL},
+    {"proxy", test_proxy, NULL},
+    {"holders", test_holders, NULL},
+    {"hosted", test_hosted, NULL},
+    {"access-proofs", NULL, test_access_proof_case},
+    {"canonical", NULL, test_canonical_case},
+    {"coverage", NULL, test_coverage_case},
+    {"welcomes", NULL, test_welcome_case},
+    {"settings", NULL, test_setting_case},
+    {"host-ids", NULL, test_host_id_case},
+    {"proxies", NULL, test_proxy_case},
+    {"local-decisions", NULL, test_decision_case},
+    {"local-time", NULL, test_time_case},
+    {"local-stores", NULL, test_store_case},
+    {"license-texts", NULL, test_license_text_case},
+    {"tokens", NULL, test_token_case},
+    {"signatures", NULL, test_signature_case},
+};
+
 int main(int argc, char **argv) {
-  static const struct {
-    const char *name;
-    void (*test)(void);
-    void (*test_case)(const struct json *);
-  } groups[] = {
-      {"json", test_json, NULL},
-      {"text", test_text, NULL},
-      {"arguments", test_arguments, NULL},
-      {"engine", test_engine, NULL},
-      {"silence", test_silence, NULL},
-      {"storm", test_storm, NULL},
-      {"processes", test_processes, NULL},
-      {"proxy", test_proxy, NULL},
-      {"holders", test_holders, NULL},
-      {"hosted", test_hosted, NULL},
-      {"access-proofs", NULL, test_access_proof_case},
-      {"canonical", NULL, test_canonical_case},
-      {"coverage", NULL, test_coverage_case},
-      {"welcomes", NULL, test_welcome_case},
-      {"settings", NULL, test_setting_case},
-      {"host-ids", NULL, test_host_id_case},
-      {"proxies", NULL, test_proxy_case},
-      {"local-decisions", NULL, test_decision_case},
-      {"local-time", NULL, test_time_case},
-      {"local-stores", NULL, test_store_case},
-      {"license-texts", NULL, test_license_text_case},
-      {"tokens", NULL, test_token_case},
-      {"signatures", NULL, test_signature_case},
-  };
   // No result may depend on the program's locale or rounding.
   setlocale(LC_ALL, "");
   CHECK(fesetround(FE_UPWARD) == 0 && crypto_start());
