@@ -32,6 +32,7 @@ import { idleMsOfGrant } from './policy/feature-settings.ts';
 import { viewPool } from './pools/pool-view.ts';
 import { isTaken } from './pools/pools.ts';
 import { forecast } from './queries/forecast.ts';
+import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
 import { explainPolicy, previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
 import { viewReserved } from './queries/reserved-seats.ts';
@@ -83,7 +84,7 @@ export interface LedgerOptions {
 }
 
 /** Creates an empty ledger. The first command initializes it. */
-export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
+export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & HoldingViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -201,6 +202,8 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews {
     nextDeadlineMs: () => nextDeadlineMs(state),
     forecast: (supposed) => forecast(state, supposed),
     shownDenial: (denial, attempt) => shownDenial(state, denial, attempt),
+    holdingsOf: (session, shortage) => holdingsOf(state, session, shortage),
+    sessionsInTheWay: (who, shortage) => sessionsInTheWay(state, who, shortage),
     administrators: () => sortedAdministrators(state.administrators),
     administratorBy: (key) => administratorBy(state, key),
     signIns: () => [...state.signIns.values()].filter(({ untilMs }) => state.timeMs < untilMs),

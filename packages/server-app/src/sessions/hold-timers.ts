@@ -24,6 +24,12 @@ const holdLimits = {
   pollMsMin: 200,
 } as const;
 
+/** How the log names a session, by the cause of its reclaim. */
+const reclaimedSessions = {
+  unresponsive: 'an unresponsive session',
+  crashed: 'the session of an ended process',
+} as const;
+
 interface Due extends HeapItem {
   /** When the timer is due, in active time. */
   atMs: number;
@@ -113,6 +119,18 @@ export class HoldTimers {
     this.#due.delete(watch);
   }
 
+  /**
+   * Proposes, before it returns, to end what the session has with a hold of at most `holdMs`, although that hold has not
+   * passed. Only for a session whose process has ended (guarantee L11 Crashed processes).
+   */
+  reclaimEarly(session: string, holdMs: number): void {
+    this.changed(session);
+    const watch = this.#watches.get(session);
+    if (this.#isStopped || watch === undefined || watch.isReclaiming) return;
+    this.#due.delete(watch);
+    void this.#reclaim(watch, holdMs, 'crashed');
+  }
+
   /** Starts the hold of an *ending* grant, which occupies its seats until it is acknowledged or the hold has passed. */
   watchEnding(grant: string, holdMs: number): void {
     schedule(this.#endingDue, { grant, atMs: 0, heapIndex: -1 }, this.#parts.clock.now() + holdMs);
@@ -182,7 +200,7 @@ export class HoldTimers {
     }
     const silentMs = nowMs - watch.lastMessageMs;
     if (silentMs < view.holdMsMin) schedule(this.#due, watch, watch.lastMessageMs + view.holdMsMin);
-    else void this.#reclaim(watch, Math.floor(silentMs));
+    else void this.#reclaim(watch, Math.floor(silentMs), 'unresponsive');
   }
 
   /**
@@ -197,7 +215,7 @@ export class HoldTimers {
     return next.done !== true;
   }
 
-  async #reclaim(watch: Watch, silentMs: number): Promise<void> {
+  async #reclaim(watch: Watch, silentMs: number, cause: keyof typeof reclaimedSessions): Promise<void> {
     const { propose, logger, ledger, clock } = this.#parts;
     const { session } = watch;
     watch.isReclaiming = true;
@@ -206,9 +224,12 @@ export class HoldTimers {
     let notBeforeMs = clock.now() + holdLimits.pollMsMin;
     try {
       await propose({ kind: 'reclaim', session, silentMs });
-      logger.info('an unresponsive session was reclaimed', { session, silentMs });
+      logger.info(`${reclaimedSessions[cause]} was reclaimed`, {
+        session,
+        ...(cause === 'unresponsive' && { silentMs }),
+      });
     } catch (error) {
-      logger.warn('an unresponsive session could not be reclaimed', { session, code: errorCode(error) });
+      logger.warn(`${reclaimedSessions[cause]} could not be reclaimed`, { session, code: errorCode(error) });
       notBeforeMs = clock.now() + holdLimits.retryMs;
     }
     this.#reclaims--;

@@ -3,20 +3,32 @@ import type { SessionMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import type { ServerHost } from '../options/server-host.ts';
-import { itemOf, type RequestContext } from './session-commands.ts';
+import type { CrashedProcesses } from './crashed-processes.ts';
+import {
+  forecastDenial,
+  isSeatRequest,
+  itemsOf,
+  type SeatRequest,
+  type Supposition,
+  shortageOf,
+} from './seat-request.ts';
+import type { RequestContext } from './session-commands.ts';
 
 interface LastChanceParts extends Pick<MemberContext, 'ledger' | 'signerGuard'> {
-  readonly host: Pick<ServerHost, 'beforeDenial'>;
+  readonly host: Pick<ServerHost, 'beforeDenial'> | undefined;
+  readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free'>;
   readonly contextOf: (features: readonly string[]) => RequestContext;
   /** Proposes a request before its first `await`, and answers it. */
   readonly serve: (link: ClientLink, message: SessionMessage) => Promise<void>;
 }
 
-type SeatRequest = Extract<SessionMessage, { t: 'checkout' | 'borrow' | 'consume' }>;
+/** What a request has to wait for; undefined if it can be proposed at once. */
+type Chance = Promise<void> | undefined;
 
 /**
- * Holds back a request that the license would deny, until the host has looked for a newer license. The request is not
- * in the log meanwhile, so no denial is recorded that a purchase has made false, and it still runs exactly once (I5).
+ * Holds back a request that would be denied, until the seats of its crashed predecessors are reclaimed, or else the
+ * host has looked for a newer license. The request is not in the log meanwhile, so no denial is recorded that either
+ * has made false, and it still runs exactly once (I5).
  */
 export class LastChance {
   readonly #parts: LastChanceParts;
@@ -29,11 +41,26 @@ export class LastChance {
     this.#parts = parts;
   }
 
-  /** Serves a request, now or after the host's answer. */
-  async request(link: ClientLink, message: SessionMessage): Promise<void> {
-    if (!isSeatRequest(message)) return this.#serveInOrder(link, message, undefined);
+  /** Serves a request, now or after its last chance. */
+  request(link: ClientLink, message: SessionMessage): Promise<void> {
+    const { host, crashes } = this.#parts;
+    const mayHaveChance = host !== undefined || !crashes.isEmpty;
+    if (mayHaveChance && isSeatRequest(message)) return this.#serveAfterChance(link, message);
+    return this.#serveInOrder(link, message, undefined);
+  }
+
+  /** Called for each denial. The host's forecast omits the terms of borrowing, so the next attempt finds the license. */
+  denied(code: DenialCode): void {
+    if (mayPurchaseHelp(code)) void this.#parts.host?.beforeDenial();
+  }
+
+  async #serveAfterChance(link: ClientLink, message: SeatRequest): Promise<void> {
     const queue = this.#parts.ledger.queueNameOf(message.feature);
-    const chance = this.#chanceFor(link, message, this.#asked.get(queue) ?? 0);
+    const askedBefore = this.#asked.get(queue) ?? 0;
+    const askHost = (): Chance => this.#askHost(link, message, askedBefore);
+    const chance =
+      this.#freePredecessors(link, message, askedBefore)?.then((hasFreed) => (hasFreed ? undefined : askHost())) ??
+      askHost();
     this.#count(queue, message.count);
     try {
       await this.#serveInOrder(link, message, chance);
@@ -42,32 +69,43 @@ export class LastChance {
     }
   }
 
-  /** Called for each denial. No forecast covers the terms of borrowing, so there the next attempt finds the license. */
-  denied(code: DenialCode): void {
-    if (mayPurchaseHelp(code)) void this.#parts.host.beforeDenial();
-  }
-
   /** The ledger refuses a sequence number that skips one, so later requests of the same session wait as well. */
-  async #serveInOrder(link: ClientLink, message: SessionMessage, chance: Promise<void> | undefined): Promise<void> {
+  #serveInOrder(link: ClientLink, message: SessionMessage, chance: Chance): Promise<void> {
     const { serve, signerGuard } = this.#parts;
     const earlier = this.#held.get(message.session);
     if (earlier === undefined && chance === undefined) return serve(link, message);
     const proposed = Promise.all([earlier, chance]).then(() => {
       if (this.#held.get(message.session) === proposed) this.#held.delete(message.session);
-      // The new license may have a signer that this client has not verified.
-      const isAdmitted = !isSeatRequest(message) || signerGuard.admits(link);
+      // A client whose connection has ended repeats its request, which must not find a stored denial. And a new license
+      // may have a signer that this client has not verified.
+      const isAdmitted = !isSeatRequest(message) || (link.isOpen && signerGuard.admits(link));
       // The object keeps the next request from waiting for this answer.
       return { answered: isAdmitted ? serve(link, message) : undefined };
     });
     this.#held.set(message.session, proposed);
-    await (await proposed).answered;
+    return proposed.then(({ answered }) => answered);
   }
 
-  /** Asks the host if the request would be denied. Returns what the request has to wait for. */
-  #chanceFor(link: ClientLink, message: SeatRequest, askedBefore: number): Promise<void> | undefined {
-    const code = this.#forecast(link, message, askedBefore);
+  /** Asks the client about its predecessors if the request would be denied or queued. See `CrashedProcesses.free`. */
+  #freePredecessors(link: ClientLink, message: SeatRequest, askedBefore: number): Promise<boolean> | undefined {
+    const { ledger, crashes } = this.#parts;
+    if (crashes.isEmpty || message.t === 'consume') return undefined;
+    const user = (message.opening ?? ledger.session(message.session))?.user;
+    if (user === undefined || !crashes.hasPredecessor(link, user)) return undefined;
+    const forecast = (asked: number) => this.#forecast(link, message, { askedBefore: asked, hasBorrowTerms: true });
+    // Whichever code the sum with the requests in flight gets, it means that they may take the free seats.
+    const code = forecast(0) ?? (askedBefore > 0 && forecast(askedBefore) !== undefined ? 'NO_SEATS' : undefined);
+    const shortage = code && shortageOf(code, itemsOf(message));
+    return shortage && crashes.free(link, user, shortage);
+  }
+
+  /** Asks the host if the request would be denied. */
+  #askHost(link: ClientLink, message: SeatRequest, askedBefore: number): Chance {
+    const { host } = this.#parts;
+    if (host === undefined) return undefined;
+    const code = this.#forecast(link, message, { askedBefore, hasBorrowTerms: false });
     if (code === undefined || !mayPurchaseHelp(code)) return undefined;
-    const chance = this.#parts.host.beforeDenial();
+    const chance = host.beforeDenial();
     return this.#canQueue(link, message) ? undefined : chance;
   }
 
@@ -75,32 +113,18 @@ export class LastChance {
   #canQueue(link: ClientLink, message: SeatRequest): boolean {
     if (message.t !== 'checkout' || (message.waitMs ?? 0) === 0) return false;
     // Together with the requests in flight, its count may exceed the license, although it can be queued by itself.
-    const code = this.#forecast(link, message, 0);
+    const code = this.#forecast(link, message, { askedBefore: 0, hasBorrowTerms: false });
     return code === undefined || code === 'NO_SEATS';
   }
 
-  #forecast({ address }: ClientLink, message: SeatRequest, askedBefore: number): DenialCode | undefined {
+  #forecast(
+    { address }: ClientLink,
+    message: SeatRequest,
+    supposed: Pick<Supposition, 'askedBefore' | 'hasBorrowTerms'>,
+  ): DenialCode | undefined {
     const { ledger, contextOf } = this.#parts;
-    const asker = message.opening ?? ledger.session(message.session);
-    if (asker === undefined) return undefined;
-    const item = itemOf(message);
-    const more = message.t === 'checkout' ? message.more?.map(itemOf) : undefined;
-    const { project, product } = message.opening ?? {};
-    const found = ledger.forecast({
-      ...item,
-      // Requests that are in flight are not in the ledger yet, but will take their seats first.
-      count: item.count + askedBefore,
-      ...(item.countMin !== undefined && { countMin: item.countMin + askedBefore }),
-      ...(more !== undefined && { more }),
-      ...(project !== undefined && { project }),
-      ...(product !== undefined && { product }),
-      user: asker.user,
-      host: asker.host,
-      address,
-      pastQueue: contextOf([item.feature]).isPastQueue,
-      isConsumption: message.t === 'consume',
-    });
-    return found.granted ? undefined : found.denial.code;
+    const { isPastQueue } = contextOf([message.feature]);
+    return forecastDenial(ledger, message, { ...supposed, address, isPastQueue });
   }
 
   #count(queue: string, change: number): void {
@@ -108,10 +132,6 @@ export class LastChance {
     if (asked === 0) this.#asked.delete(queue);
     else this.#asked.set(queue, asked);
   }
-}
-
-function isSeatRequest(message: SessionMessage): message is SeatRequest {
-  return message.t === 'checkout' || message.t === 'borrow' || message.t === 'consume';
 }
 
 function mayPurchaseHelp(code: DenialCode): boolean {

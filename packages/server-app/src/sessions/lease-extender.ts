@@ -38,6 +38,11 @@ export class LeaseExtender extends PeriodicTask {
       : this.#parts.ledger.leaseExtensionMs();
   }
 
+  /** Whether a change of the extension is in flight. */
+  get isChanging(): boolean {
+    return this.#isExtending;
+  }
+
   protected run(): number {
     this.check();
     return checkMs;

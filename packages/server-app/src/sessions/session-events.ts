@@ -4,11 +4,13 @@ import type { ServerMessage } from '@lic/protocol';
 import type { MemberContext } from '../cluster/replica/context.ts';
 import type { AddressShares } from './address-shares.ts';
 import type { Bindings } from './bindings.ts';
+import type { CrashedProcesses } from './crashed-processes.ts';
 import type { Disconnects } from './disconnects.ts';
 import type { EndingGrants } from './ending-grants.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { SeatAssigner } from './seat-assigner.ts';
 import { deniedMessage, wireGrant } from './session-replies.ts';
+import type { TimedRequest } from './timed-denial.ts';
 
 export interface SessionEventsParts
   extends Pick<MemberContext, 'ledger' | 'options' | 'signerGuard' | 'propose' | 'logger'> {
@@ -18,8 +20,9 @@ export interface SessionEventsParts
   readonly endings: EndingGrants;
   readonly shares: AddressShares;
   readonly disconnects: Disconnects;
+  readonly crashes: Pick<CrashedProcesses, 'forget'>;
   /** Adds the times to a denial that the ledger can't know. */
-  readonly withTimes: (denial: Denial) => Denial;
+  readonly withTimes: (denial: Denial, request: TimedRequest) => Denial;
 }
 
 /** Follows the ledger's events: keeps the timers and counts of sessions, and sends clients their notifications. */
@@ -56,6 +59,7 @@ export class SessionEvents {
         holds.ended(event.session);
         bindings.unbind(event.session);
         disconnects.forget(event.session);
+        this.#parts.crashes.forget(event.session);
         return;
       default:
     }
@@ -142,7 +146,11 @@ export class SessionEvents {
     const claimed = ledger.session(session);
     const seesNames = binding.link.hasRole === true || options.areNamesPublic;
     const { epoch, link } = binding;
-    const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }));
+    const shown = withTimes(ledger.shownDenial(denial, { ...entry, address: link.address }), {
+      session,
+      asker: claimed,
+      items: [entry],
+    });
     link.send(deniedMessage({ seq: checkoutSeq, claimed, seesNames }, { epoch, denial: shown }));
   }
 

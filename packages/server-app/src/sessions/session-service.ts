@@ -11,21 +11,24 @@ import { AddressShares } from './address-shares.ts';
 import { Bindings } from './bindings.ts';
 import type { BorrowService } from './borrow-service.ts';
 import { ClientActivity } from './client-activity.ts';
+import { CrashedProcesses } from './crashed-processes.ts';
 import { DeadlineScheduler } from './deadline-scheduler.ts';
 import { Disconnects } from './disconnects.ts';
 import { EndingGrants } from './ending-grants.ts';
 import { HoldTimers } from './hold-timers.ts';
-import { hostedDenial } from './hosted-denial.ts';
 import { IdleMonitor } from './idle-monitor.ts';
 import { LastChance } from './last-chance.ts';
 import { LeaseExtender } from './lease-extender.ts';
 import { ReceiptSigner } from './receipts.ts';
 import { RequestProposer } from './request-proposer.ts';
+import { ReturnEstimate } from './return-estimate.ts';
 import { keyReuseOf } from './reused-key.ts';
 import { SeatAssigner } from './seat-assigner.ts';
+import { isSeatRequest, itemsOf } from './seat-request.ts';
 import { type RequestContext, resumeCommand } from './session-commands.ts';
 import { SessionEvents } from './session-events.ts';
 import { replyMessage } from './session-replies.ts';
+import { type TimedRequest, timedDenial } from './timed-denial.ts';
 import { UnknownReturns } from './unknown-returns.ts';
 
 interface SessionServiceParts
@@ -57,6 +60,7 @@ type Message<Type extends ClientMessage['t']> = Extract<ClientMessage, { t: Type
  */
 export class SessionService {
   readonly activity: ClientActivity;
+  readonly returnEstimate: ReturnEstimate;
   readonly #parts: SessionServiceParts;
   readonly #bindings: Bindings;
   readonly #holds: HoldTimers;
@@ -72,7 +76,8 @@ export class SessionService {
   readonly #storm: StormDetector;
   readonly #leases: LeaseExtender;
   readonly #receipts: ReceiptSigner;
-  readonly #lastChance: LastChance | undefined;
+  readonly #crashes: CrashedProcesses;
+  readonly #lastChance: LastChance;
   #isStopped = false;
 
   constructor(parts: SessionServiceParts) {
@@ -98,6 +103,8 @@ export class SessionService {
     this.#unknownReturns = new UnknownReturns(runtime, () => ledger.longestHoldMs());
     this.#disconnects = new Disconnects({ logger, ledger, propose });
     this.#storm = new StormDetector(runtime);
+    this.returnEstimate = new ReturnEstimate({ runtime, ledger, bindings, leaseMs: options.settings.leaseMs });
+    // Absent sessions raise no extension, since they may be dead. The one in force outlasts their return.
     this.#leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
     // A host would pay for this timer thousands of times, so its servers check when they answer.
     if (options.host === undefined) this.#leases.start();
@@ -111,6 +118,15 @@ export class SessionService {
       propose,
       isHalted,
     });
+    this.#crashes = new CrashedProcesses({
+      runtime,
+      ledger,
+      clock: activeClock,
+      bindings,
+      holds: this.#holds,
+      queue: this.#queue,
+      leases: this.#leases,
+    });
     this.#events = new SessionEvents({
       options,
       logger,
@@ -123,28 +139,34 @@ export class SessionService {
       endings: this.#endings,
       shares: this.#shares,
       disconnects: this.#disconnects,
-      withTimes: (denial) => this.#withTimes(denial),
+      crashes: this.#crashes,
+      withTimes: (denial, request) => this.#withTimes(denial, request),
     });
-    this.#lastChance =
-      options.host &&
-      new LastChance({
-        ledger,
-        signerGuard,
-        host: options.host,
-        contextOf: (features) => this.contextOf(features),
-        serve: (link, message) => this.#serve(link, message),
-      });
+    this.#lastChance = new LastChance({
+      ledger,
+      signerGuard,
+      host: options.host,
+      crashes: this.#crashes,
+      contextOf: (features) => this.contextOf(features),
+      serve: (link, message) => this.#serve(link, message),
+    });
   }
 
   /** Called when this server's term has ended. The service grants and confirms nothing from then on. */
   stop(): void {
     this.#isStopped = true;
-    for (const part of [this.#holds, this.#queue, this.#deadlines, this.#proposer, this.#leases]) part.stop();
+    for (const part of [this.#holds, this.#queue, this.#deadlines, this.#proposer, this.#leases, this.#crashes])
+      part.stop();
   }
 
   /** Answers a request that goes through the log. */
   request(link: ClientLink, message: SessionMessage): Promise<void> {
-    return this.#lastChance?.request(link, message) ?? this.#serve(link, message);
+    return this.#lastChance.request(link, message);
+  }
+
+  /** Takes a client's answer to `checkProcesses`. */
+  processesEnded(link: ClientLink, message: Message<'processesEnded'>): void {
+    this.#crashes.questions.answered(link, message);
   }
 
   async #serve(link: ClientLink, message: SessionMessage): Promise<void> {
@@ -159,7 +181,13 @@ export class SessionService {
     if (this.#refusesReusedKey(link, message)) return;
     const { id, seq, session } = message;
     this.#holds.received(session);
-    const reply = (await this.#proposer.proposeRequest(link, message))?.reply;
+    let reply: LedgerReply | undefined;
+    this.#crashes.requestBegan(session);
+    try {
+      reply = (await this.#proposer.proposeRequest(link, message))?.reply;
+    } finally {
+      this.#crashes.requestEnded(session);
+    }
     if (reply === undefined || this.#withholds(link, id, reply)) return;
     // Another checkout with this key may have been in flight.
     if (message.t === 'checkout' && this.#refusesReusedKey(link, message)) return;
@@ -188,13 +216,14 @@ export class SessionService {
       address: link.address,
       isBorrow: message.t === 'borrow',
     });
-    this.#lastChance?.denied(denial.code);
-    return replyMessage({ id, seq, claimed, seesNames }, { ...reply, denial: this.#withTimes(denial) });
+    this.#lastChance.denied(denial.code);
+    const request = { session, asker: claimed, items: isSeatRequest(message) ? itemsOf(message) : [] };
+    return replyMessage({ id, seq, claimed, seesNames }, { ...reply, denial: this.#withTimes(denial, request) });
   }
 
-  #withTimes(denial: Denial): Denial {
+  #withTimes(denial: Denial, request: TimedRequest): Denial {
     const { options, ledger, clock } = this.#parts;
-    return hostedDenial({ options, ledger, clock, bindings: this.#bindings, holds: this.#holds }, denial);
+    return timedDenial({ options, ledger, clock, bindings: this.#bindings, holds: this.#holds }, denial, request);
   }
 
   /** Takes borrowed seats back, or accepts those from before a recovery. This needs no session, and may be repeated. */
@@ -226,7 +255,11 @@ export class SessionService {
     this.#holds.received(session);
     const features = this.#parts.ledger.queueOf(session).map((entry) => entry.feature);
     for (const feature of features) this.#queue.entering(feature);
+    this.#crashes.requestBegan(session);
     const result = await this.#proposer.propose(link, id, resumeCommand(message));
+    this.#crashes.requestEnded(session);
+    // Another process may have the session now, even if it is not bound below.
+    if (result?.reply.kind !== 'refused') this.#crashes.forget(session);
     for (const feature of features) this.#queue.entered(feature);
     if (result === undefined || this.#withholds(link, id, result.reply)) return;
     if (result.reply.kind === 'resumed') {
@@ -260,8 +293,9 @@ export class SessionService {
     }
     this.#checkHostedLease(session);
     const ending = [...this.#endings.of(session)];
-    const { returnOverMs } = this;
-    this.#answer(link, { t: 'heartbeatAnswer', number, epoch, leaseMs: view.leaseMsMin, ending, returnOverMs });
+    const { returnOverMs, spreadOverMs } = this.returnEstimate.times;
+    const leaseMs = view.leaseMsMin;
+    this.#answer(link, { t: 'heartbeatAnswer', number, epoch, leaseMs, ending, returnOverMs, spreadOverMs });
     this.activity.received(session, message.idle);
     if (message.idle !== undefined) this.#idle.received(session, message.idle);
   }
@@ -271,8 +305,11 @@ export class SessionService {
    * on disconnect).
    */
   linkClosed(link: ClientLink, reason: CloseReason): void {
-    for (const { session, epoch } of this.#bindings.unbindLink(link))
+    this.#crashes.questions.linkClosed(link);
+    for (const { session, epoch } of this.#bindings.unbindLink(link)) {
+      this.#crashes.disconnected(session, link);
       if (reason.kind === 'orderly') this.#disconnects.left(session, epoch);
+    }
   }
 
   /** Called with the events of each command that this server has applied, in log order. */
@@ -296,11 +333,6 @@ export class SessionService {
   /** The number of sessions whose clients need not reconnect, because they are bound or use HTTP. */
   get settledSessions(): number {
     return this.#bindings.settled;
-  }
-
-  /** How long it takes until all clients have reconnected if this server is lost, ms; undefined if they are few. */
-  get returnOverMs(): number | undefined {
-    return this.#bindings.returnOverMs;
   }
 
   /** The stand-by through which a session is bound; undefined if it is bound directly, or not bound. */
@@ -371,6 +403,8 @@ export class SessionService {
     if (this.#parts.ledger.session(session) === undefined) return;
     this.#disconnects.forget(session);
     this.#bindings.bind(session, link, epoch);
+    if (this.#bindings.has(session)) this.#crashes.forget(session);
+    else this.#crashes.disconnected(session, link);
     link.beginSession();
     this.#shares.bound(session, link.address);
     if (link.end?.kind === 'orderly') this.#disconnects.left(session, epoch);

@@ -17,7 +17,10 @@ type Message<T extends ServerMessage['t']> = Extract<ServerMessage, { t: T }>;
 export type Answer = Extract<ServerMessage, { id?: number | undefined }>;
 
 /** The optional fields of a hello. */
-export type HelloOptions = Pick<Extract<ClientMessage, { t: 'hello' }>, 'licenseHash' | 'relay' | 'receipt'>;
+export type HelloOptions = Pick<
+  Extract<ClientMessage, { t: 'hello' }>,
+  'licenseHash' | 'relay' | 'receipt' | 'process'
+>;
 
 export interface ScriptedLinkParts {
   readonly network: Pick<MemoryNetwork, 'transport'>;
@@ -88,7 +91,7 @@ export class ScriptedLink {
   }
 
   /** `licenseHash`: of a license that this client has verified before. `relay`: asks a stand-by to relay requests. */
-  async hello({ licenseHash, relay, receipt }: HelloOptions = {}): Promise<Message<'welcome'>> {
+  async hello({ licenseHash, relay, receipt, process }: HelloOptions = {}): Promise<Message<'welcome'>> {
     this.send({
       t: 'hello',
       protocol: { ...protocolVersions },
@@ -97,6 +100,7 @@ export class ScriptedLink {
       ...(licenseHash === undefined ? {} : { licenseHash }),
       ...(relay === undefined ? {} : { relay }),
       receipt,
+      process,
     });
     return this.next('welcome');
   }

@@ -54,7 +54,7 @@ export const leaderCommandFields = {
   /**
    * No message of the session was received for `silentMs`. Its grants and queue entries end if their hold has passed;
    * *ending* grants keep their reason. The session ends after its longest hold, which is that of the default lease if
-   * it has no grants or queue entries.
+   * it has no grants or queue entries. For a process that has ended, `silentMs` is the longest hold that shall end.
    */
   reclaim: { session: id, silentMs: ms },
 

@@ -19,7 +19,7 @@ export const endReasons = [
  * Why a grant, a queue entry or a session ended. The names are stable.
  *
  * - `checkedIn`: the client checked the seats in.
- * - `reclaimed`: the client was silent for longer than its lease allows.
+ * - `reclaimed`: the client was silent for longer than its lease allows, or its process has ended.
  * - `disconnected`: the client's connection was closed, and the feature has `reclaim: disconnect`.
  * - `revoked`: an administrator revoked the grant, or freed its named seat.
  * - `removed`: an administrator removed the holder, or the license no longer covers the grant.

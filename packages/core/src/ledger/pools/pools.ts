@@ -42,6 +42,7 @@ export function newPool(fields: FieldsOf<'pool'>): Pool {
     leaseMs: 0,
     holdMs: 0,
     endsOnDisconnect: false,
+    awaitsLease: false,
     inUse: 0,
     grants: 0,
     coveredGrants: 0,

@@ -1,4 +1,5 @@
 import { LicError } from '@lic/interfaces';
+import { decideBorrow } from '../borrows/decide-borrow.ts';
 import { withFieldsInForce } from '../checkout/checkout-request.ts';
 import { decideAll, itemsOf } from '../checkout/multi-feature-checkout.ts';
 import type { CheckoutCommand, CheckoutItem, SessionOpening } from '../commands/commands.ts';
@@ -6,6 +7,7 @@ import type { Denial } from '../contract/denial.ts';
 import type { SeatsTaken } from '../contract/views.ts';
 import { denyMoreSessions } from '../denials/server-denials.ts';
 import { decideConsumption } from '../meters/consume-request.ts';
+import { needOf } from '../pools/claims.ts';
 import { versionOf } from '../pools/sources.ts';
 import { openedSession } from '../sessions/sessions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
@@ -13,9 +15,11 @@ import type { LedgerState } from '../state/ledger-state.ts';
 /** A hypothetical checkout, with the fields that the leader would add. */
 export type SupposedCheckout = CheckoutItem &
   Omit<SessionOpening, 'secretHash'> &
-  Pick<CheckoutCommand, 'more' | 'pastQueue' | 'isHalted'> & {
+  Pick<CheckoutCommand, 'more' | 'booking' | 'pastQueue' | 'isHalted'> & {
     /** Forecasts a consumption of metered units instead of a checkout. */
     readonly isConsumption?: boolean;
+    /** Forecasts a borrow until this license time instead of a checkout. */
+    readonly borrowedUntilMs?: number;
   };
 
 /** Seats of one feature that a checkout would get, or units. */
@@ -34,7 +38,7 @@ export type Forecast =
 
 /** Decides a checkout by a client that holds nothing yet, as of the last command, and changes nothing. */
 export function forecast(state: LedgerState, supposed: SupposedCheckout): Forecast {
-  const { user, host, project, product, isConsumption, ...request } = supposed;
+  const { user, host, project, product, isConsumption, borrowedUntilMs, ...request } = supposed;
   const command = withFieldsInForce(state, {
     kind: 'checkout',
     at: state.timeMs,
@@ -60,6 +64,13 @@ export function forecast(state: LedgerState, supposed: SupposedCheckout): Foreca
     if ('code' in found) return { granted: false, denial: found };
     const { pool, count } = found;
     return { granted: true, seats: [{ feature: pool.featureName, version: pool.version.text, count }] };
+  }
+  if (borrowedUntilMs !== undefined) {
+    const borrow = { ...command, kind: 'borrow', borrow: '', untilMs: borrowedUntilMs } as const;
+    const found = decideBorrow(state, session, borrow, needOf(command));
+    if ('code' in found) return { granted: false, denial: found };
+    const { feature, count } = command;
+    return { granted: true, seats: [{ feature, version: versionOf(found).text, count }] };
   }
   const decision = decideAll(state, session, command);
   // Seats that were taken for the decision have been given back, so the hash is unchanged.

@@ -102,6 +102,8 @@ export interface Pool extends RecordBase {
   leaseMs: number;
   holdMs: number;
   endsOnDisconnect: boolean;
+  /** Whether the license says `reclaim: "lease"` explicitly. No command depends on it. */
+  awaitsLease: boolean;
   inUse: number;
   grants: number;
   /** Number of grants that were taken for another feature, which may be unlicensed by now. */

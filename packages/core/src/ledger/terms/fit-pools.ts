@@ -127,6 +127,7 @@ function applyTerms(state: LedgerState, pool: Pool, parts: PoolTerms, settings: 
   pool.leaseMs = leaseOf(feature, settings);
   pool.holdMs = holdOf(pool.leaseMs, settings);
   pool.endsOnDisconnect = feature.reclaim === 'disconnect';
+  pool.awaitsLease = parts.some(({ reclaim }) => reclaim === 'lease');
   const covered = coveredBy(feature);
   const isNarrower = [...pool.covered.keys()].some((key) => !covered.has(key));
   pool.covered = covered;

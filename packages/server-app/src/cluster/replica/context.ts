@@ -1,4 +1,5 @@
 import type { DirectoryViews, Ledger, LedgerResult } from '@lic/core';
+import type { HoldingViews } from '@lic/core/internal';
 import type { Consensus, ConsensusTiming, Logger, PeerId, Runtime } from '@lic/interfaces';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { TriadClock } from '../clock/triad-clock.ts';
@@ -29,7 +30,7 @@ export interface ServerContext {
   /** A random id of this run of the server. It distinguishes two processes with one identity. */
   readonly bootId: string;
   readonly logRules: LogRules;
-  readonly ledger: Ledger & DirectoryViews;
+  readonly ledger: Ledger & DirectoryViews & HoldingViews;
   readonly license: LicenseService;
   readonly signerGuard: SignerGuard;
   readonly roster: PeerRoster;

@@ -1,5 +1,5 @@
 import type { CloseReason, PeerId } from '@lic/interfaces';
-import type { ServerMessage } from '@lic/protocol';
+import type { HelloMessage, ServerMessage } from '@lic/protocol';
 
 /** The license that a server has shown to a client in its welcome. */
 export interface ShownLicense {
@@ -7,6 +7,9 @@ export interface ShownLicense {
   /** The ids of the keys that have signed its files. */
   readonly signers: readonly string[];
 }
+
+/** The process that a client has named in its hello. Its `machine` must appear in no log, status or error. */
+export type ClientProcess = NonNullable<HelloMessage['process']>;
 
 /** A client's connection after its hello, as the services see it. */
 export interface ClientLink {
@@ -24,6 +27,8 @@ export interface ClientLink {
   readonly challenge: string | undefined;
   /** The license that the client was greeted with; undefined before that, and if a stand-by before 0.2.0 relays it. */
   shownLicense?: ShownLicense | undefined;
+  /** The client's process; undefined if it has named none, or if a stand-by before 0.8.0 relays it. */
+  readonly process?: ClientProcess | undefined;
   /** The stand-by that relays this client; undefined if it is connected to this server. */
   readonly relayedBy: PeerId | undefined;
   /**
@@ -60,4 +65,5 @@ export interface RelayedBy {
   readonly peer: PeerId;
   readonly protocol: number;
   readonly shownLicense?: ShownLicense | undefined;
+  readonly process?: ClientProcess | undefined;
 }

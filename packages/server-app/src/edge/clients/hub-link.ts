@@ -20,7 +20,7 @@ import {
   senderOfLong,
   type WelcomeMessage,
 } from '@lic/protocol';
-import type { ClientLink, RelayedBy, ShownLicense } from './client-link.ts';
+import type { ClientLink, ClientProcess, RelayedBy, ShownLicense } from './client-link.ts';
 import { hostOf } from './host-of.ts';
 import { errorReply, originRefused, wrongToken } from './refusals.ts';
 import type { WebPages } from './web-pages.ts';
@@ -75,6 +75,7 @@ export class HubLink implements ClientLink, InboxOwner {
   protocol: number;
   challenge: string | undefined;
   shownLicense: ShownLicense | undefined;
+  process: ClientProcess | undefined;
   mayBeRelayed = false;
   end: CloseReason | undefined;
   readonly #connection: Connection;
@@ -84,6 +85,8 @@ export class HubLink implements ClientLink, InboxOwner {
   /** Whether this server has closed the connection, and ignores what still arrives. */
   #isClosed = false;
   #badMessages = 0;
+  /** How many `checkProcesses` the client has not answered. */
+  #questions = 0;
   /** Why the connection has ended. It becomes `end` once the messages that arrived before are handled. */
   #closeReason: CloseReason | undefined;
 
@@ -92,6 +95,7 @@ export class HubLink implements ClientLink, InboxOwner {
     this.relayedBy = relayedBy?.peer;
     this.protocol = relayedBy?.protocol ?? 0;
     this.shownLicense = relayedBy?.shownLicense;
+    this.process = relayedBy?.process;
     this.remote = connection.remote.address;
     this.origin = connection.remote.origin;
     this.address = hostOf(this.remote) ?? this.remote;
@@ -144,6 +148,7 @@ export class HubLink implements ClientLink, InboxOwner {
     // A request that changes no seat counts against the rate limit. For these requests, only the answer shows that.
     if (message.t === 'error' && this.#isServed) this.#inbox.charge();
     if (message.t === 'denied' && this.#isServed) this.#inbox.charge(limits.rates.denialWeight);
+    if (message.t === 'checkProcesses') this.#questions++;
     this.sendText(encodeServerMessage(message));
   }
 
@@ -178,7 +183,12 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 
   receive(frame: Frame): void {
-    if (this.isOpen) this.#inbox.add(frame);
+    if (!this.isOpen) return;
+    // In the inbox, an answer could wait behind the very requests that wait for it.
+    if (this.#questions > 0 && isOfType(frame, 'processesEnded')) {
+      this.#questions--;
+      void this.handle(frame);
+    } else this.#inbox.add(frame);
   }
 
   /** Called when the transport reports that the connection has ended. */
@@ -204,14 +214,7 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 
   isHeartbeat(frame: Frame): boolean {
-    // The search spares most other messages a second decoding.
-    if (typeof frame !== 'string' || !frame.includes('"heartbeat"')) return false;
-    try {
-      return decodeClientMessage(frame).t === 'heartbeat';
-    } catch {
-      // The message is refused when its turn comes.
-      return false;
-    }
+    return isOfType(frame, 'heartbeat');
   }
 
   handle(frame: Frame): Promise<void> | undefined {
@@ -258,6 +261,7 @@ export class HubLink implements ClientLink, InboxOwner {
       this.protocol = welcome.protocol;
       this.challenge = welcome.challenge;
       this.mayBeRelayed = hello.relay === true;
+      this.process = hello.process;
       this.send(welcome);
       this.#parts.handlers.greeted(this, welcome);
     } catch (error) {
@@ -285,7 +289,18 @@ export class HubLink implements ClientLink, InboxOwner {
   }
 }
 
-const changesNoSeat: ReadonlySet<ClientMessage['t']> = new Set(['heartbeat', 'status', 'admin']);
+const changesNoSeat: ReadonlySet<ClientMessage['t']> = new Set(['heartbeat', 'processesEnded', 'status', 'admin']);
+
+function isOfType(frame: Frame, type: ClientMessage['t']): boolean {
+  // The search spares most other messages a second decoding.
+  if (typeof frame !== 'string' || !frame.includes(`"${type}"`)) return false;
+  try {
+    return decodeClientMessage(frame).t === type;
+  } catch {
+    // The message is refused when its turn comes.
+    return false;
+  }
+}
 
 /** Whether a message is for administrators alone. */
 function isAdministrative(message: ClientMessage): boolean {

@@ -38,6 +38,8 @@ export const openSchema = z.object({
   isProxied: z.boolean().optional(),
   /** The license of the client's welcome. */
   shownLicense: z.object({ hash: z.string(), signers: z.array(z.string()) }).optional(),
+  /** The process of the client's hello. */
+  process: z.object({ machine: z.string(), id: z.int() }).optional(),
 });
 
 export const endSchema = z.object({ message: z.string() });

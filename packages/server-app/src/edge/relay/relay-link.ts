@@ -79,6 +79,8 @@ export class RelayLink {
 
   /** Relays a client's message. Returns false if too many bytes are already queued, and the message is dropped. */
   pass(client: ClientLink, message: ClientMessage): boolean {
+    // The relay on which the question came has ended, and an older leader would refuse the answer.
+    if (message.t === 'processesEnded' && !this.#outgoing.has(client)) return true;
     const outgoing = this.#outgoing.get(client) ?? this.#open(client);
     if (outgoing === undefined || this.#outbox.waitingBytes(asked(outgoing.relay)) > limits.relays.requestsBytesMax)
       return false;
@@ -118,7 +120,7 @@ export class RelayLink {
     const outgoing = { relay: ++this.#lastRelay, client, answer: new MessageParts() };
     this.#outgoing.set(client, outgoing);
     this.#byRelay.set(outgoing.relay, outgoing);
-    const { remote, protocol, hasRole, isProxied } = client;
+    const { remote, protocol, hasRole, isProxied, process } = client;
     const shownLicense = client.shownLicense && {
       hash: client.shownLicense.hash,
       signers: client.shownLicense.signers,
@@ -126,7 +128,7 @@ export class RelayLink {
     const level = isOverHttp(client) ? 'debug' : 'info';
     this.#owner.logger[level]('a client is relayed through this server', { remote, to: this.#link.peer });
     this.#outbox.add(asked(outgoing.relay), [
-      encodeRelayJson(relayFrame.open, outgoing.relay, { remote, protocol, hasRole, isProxied, shownLicense }),
+      encodeRelayJson(relayFrame.open, outgoing.relay, { remote, protocol, hasRole, isProxied, shownLicense, process }),
     ]);
     return outgoing;
   }
@@ -213,6 +215,7 @@ export class RelayLink {
       peer: this.#link.peer,
       protocol: opened.protocol,
       shownLicense: opened.shownLicense,
+      process: opened.process,
     });
   }
 }

@@ -63,7 +63,7 @@ export function composeEdge(
     handlers: {
       welcome: (hello, connection) => {
         if (hello.receipt !== undefined) rollbacks.shown(hello.receipt);
-        return makeWelcome(context, { relays, returnOverMs: sessions()?.returnOverMs }, hello, connection);
+        return makeWelcome(context, { relays, returnTimes: sessions()?.returnEstimate.times }, hello, connection);
       },
       greeted: (link, welcome) => {
         link.shownLicense = signerGuard.shown(welcome.licenseHash);
@@ -75,7 +75,7 @@ export function composeEdge(
           relayWatch.received(link, link.relayedBy);
         if (options.host !== undefined) link.delay(options.host.delayAfter(message));
         const refusal = options.host?.refusalOf(message);
-        if (refusal === undefined) return router.receive(link, message);
+        if (refusal === undefined || message.t === 'processesEnded') return router.receive(link, message);
         const { code, message: text, details } = refusal;
         link.send(errorReply(code, text, { ...('id' in message && { id: message.id }), ...(details && { details }) }));
         return undefined;

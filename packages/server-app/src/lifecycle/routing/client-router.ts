@@ -49,7 +49,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
 type Asker = Pick<ClientLink, 'remote' | 'address' | 'send'>;
 type Request = Exclude<ClientMessage, HelloMessage>;
 /** A message that only a leader answers. */
-type SessionRequest = Exclude<Request, { t: 'status' | 'admin' }>;
+type SessionRequest = Exclude<Request, { t: 'status' | 'admin' | 'processesEnded' }>;
 type Handlers<Message extends { readonly t: string }, Server> = {
   readonly [Type in Message['t']]: (
     server: Server,
@@ -101,6 +101,7 @@ export class ClientRouter {
   #answer(link: ClientLink, message: Request): Promise<void> | undefined {
     if (message.t === 'status') return this.#sendStatus(link, message);
     if (message.t === 'admin') return this.#runAdmin(link, message);
+    if (message.t === 'processesEnded') return this.#passAnswer(link, message);
     if (mayGrant.has(message.t) && !this.#parts.signerGuard.admits(link)) return undefined;
     const sessions = this.#parts.sessions();
     if (sessions !== undefined) {
@@ -111,6 +112,14 @@ export class ClientRouter {
     if (this.#parts.relays.pass(link, message)) return undefined;
     if (message.t === 'heartbeat') this.#refuseHeartbeat(link, message.number);
     else this.#refuse(link, message.id);
+    return undefined;
+  }
+
+  /** An answer of the client gets no answer itself, not even a refusal. */
+  #passAnswer(link: ClientLink, message: Extract<Request, { t: 'processesEnded' }>): undefined {
+    const sessions = this.#parts.sessions();
+    if (sessions === undefined) this.#parts.relays.pass(link, message);
+    else sessions.processesEnded(link, message);
     return undefined;
   }
 

@@ -1,0 +1,90 @@
+import type { CheckoutItem } from '../commands/commands.ts';
+import { needOf } from '../pools/claims.ts';
+import { fittingSources } from '../pools/sources.ts';
+import { grantsOf, queuedCheckoutsOf } from '../sessions/sessions.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import type { Grant, Pool, QueuedCheckout, Session } from '../state/records.ts';
+
+/** What a request lacks. */
+export interface Shortage {
+  readonly items: readonly Pick<CheckoutItem, 'feature' | 'version' | 'releasedAt'>[];
+  /** Whether a limit is reached that also counts queue entries, and grants of other versions. */
+  readonly isLimit: boolean;
+}
+
+/** A grant or a queue entry of a session, as far as its reclaim depends on it. */
+export interface Holding {
+  readonly leaseMs: number;
+  /** The silence after which a reclaim ends it, with the lease extension in force, ms. */
+  readonly holdMs: number;
+  /** The seats that it takes, and their pool. A queue entry takes none. */
+  readonly taken?: { readonly seats: number; readonly pool: number; readonly poolSeats: number };
+  readonly isBooking: boolean;
+  /** Whether the license in force says `reclaim: "lease"` explicitly. */
+  readonly awaitsLease: boolean;
+  /** Whether its end would relieve the shortage. */
+  readonly isInTheWay: boolean;
+}
+
+/** The ledger's views for a request that sessions of the same user stand in the way of. */
+export interface HoldingViews {
+  /** The grants and queue entries of a session. O(their number). */
+  holdingsOf(session: string, shortage: Shortage): readonly Holding[];
+  /** The sessions of this user and host that may have a holding in the way. O(`holdersSearchedMax`) for each pool. */
+  sessionsInTheWay(who: Pick<Session, 'user' | 'host'>, shortage: Shortage): ReadonlySet<string>;
+}
+
+/** Only so many of a pool's newest grants are searched, so that denials stay cheap in the largest pools. */
+const holdersSearchedMax = 2_000;
+
+/** See {@link HoldingViews.holdingsOf}. */
+export function holdingsOf(state: LedgerState, id: string, shortage: Shortage): readonly Holding[] {
+  const session = state.sessionsById.get(id);
+  if (session === undefined) return [];
+  const { extraHoldMs } = state.leases;
+  const pools = poolsOf(state, shortage);
+  const ofGrant = ({ leaseMs, holdMs, pool, count, booked }: Grant): Holding => ({
+    leaseMs,
+    holdMs: holdMs + extraHoldMs,
+    taken: { seats: count, pool: pool.serial, poolSeats: pool.count },
+    isBooking: booked !== undefined,
+    awaitsLease: pool.awaitsLease,
+    isInTheWay: pools.has(pool),
+  });
+  const ofEntry = ({ leaseMs, holdMs, feature, isBooking }: QueuedCheckout): Holding => ({
+    leaseMs,
+    holdMs: holdMs + extraHoldMs,
+    isBooking,
+    awaitsLease: feature.sources.some(({ pool }) => pool.awaitsLease),
+    isInTheWay: shortage.isLimit && shortage.items.some((item) => item.feature === feature.name),
+  });
+  return [...grantsOf(session).map(ofGrant), ...queuedCheckoutsOf(session).map(ofEntry)];
+}
+
+/** See {@link HoldingViews.sessionsInTheWay}. */
+export function sessionsInTheWay(
+  state: LedgerState,
+  { user, host }: Pick<Session, 'user' | 'host'>,
+  shortage: Shortage,
+): ReadonlySet<string> {
+  const found = new Set<string>();
+  const note = ({ session }: Grant | QueuedCheckout): void => {
+    if (session.user === user && session.host === host) found.add(session.id);
+  };
+  for (const pool of poolsOf(state, shortage)) {
+    let grant = pool.lastGrant;
+    for (let seen = 0; grant !== undefined && seen < holdersSearchedMax; seen++, grant = grant.previous) note(grant);
+  }
+  for (const { feature } of shortage.isLimit ? shortage.items : [])
+    state.features.get(feature)?.queue.checkouts.slice(-holdersSearchedMax).forEach(note);
+  return found;
+}
+
+function poolsOf(state: LedgerState, { items, isLimit }: Shortage): ReadonlySet<Pool> {
+  const sources = items.flatMap((item) => {
+    const feature = state.features.get(item.feature);
+    if (feature === undefined) return [];
+    return isLimit ? feature.sources : fittingSources(feature, needOf(item));
+  });
+  return new Set(sources.map(({ pool }) => pool));
+}

@@ -1,0 +1,86 @@
+import { type Denial, denialCodes } from '@lic/core';
+import type { Shortage } from '@lic/core/internal';
+import type { MemberContext } from '../cluster/replica/context.ts';
+import type { Bindings } from './bindings.ts';
+import type { HoldTimers } from './hold-timers.ts';
+import type { Claimed } from './masked-denial.ts';
+import { shortageOf } from './seat-request.ts';
+
+export interface TimedDenialParts extends Pick<MemberContext, 'options' | 'ledger' | 'clock'> {
+  readonly bindings: Pick<Bindings, 'isSettled'>;
+  readonly holds: Pick<HoldTimers, 'silentMs'>;
+}
+
+/** The request that was denied. */
+export interface TimedRequest {
+  readonly session: string;
+  readonly asker: Claimed | undefined;
+  readonly items: Shortage['items'];
+}
+
+/** Adds the times to a denial that the ledger can't know, since only the leader knows which holders are silent. */
+export function timedDenial(parts: TimedDenialParts, denial: Denial, request: TimedRequest): Denial {
+  const { options, ledger } = parts;
+  if (denial.code === 'NOT_OPEN_YET' && options.host !== undefined) {
+    // The ledger counts from its recovery, and the host from when it noticed the loss.
+    const leftMs = Math.ceil(options.host.openingWaitMs(ledger.longestHoldMs()));
+    return { ...denial, leftMs, message: denial.message.replace(/about \d+ s/, `about ${seconds(leftMs)}`) };
+  }
+  const items = request.items.filter(({ feature }) => feature === denial.feature);
+  const shortage = shortageOf(denial.code, items);
+  if (shortage === undefined) return denial;
+  const shown = withEarlierProgram(parts, denial, request, shortage);
+  // Hosted leases are long, so a user needs to know of other holders that have gone too. Their sessions are few.
+  const tellsOfOthers = options.host !== undefined && (denial.code === 'NO_SEATS' || denial.code === 'WAIT_OVER');
+  return tellsOfOthers ? withSilentHolder(parts, shown, shortage) : shown;
+}
+
+/** Replaces the advice if a silent session of the same user and host is in the way. The text names nobody. */
+function withEarlierProgram(
+  parts: TimedDenialParts,
+  denial: Denial,
+  { session, asker }: TimedRequest,
+  shortage: Shortage,
+): Denial {
+  if (asker === undefined) return denial;
+  const others = [...parts.ledger.sessionsInTheWay(asker, shortage)].filter((other) => other !== session);
+  const leftMs = shortestSilentHoldMs(parts, others, shortage);
+  if (leftMs === Number.POSITIVE_INFINITY) return denial;
+  const advice = `An earlier program of this user on this host holds a seat, and has stopped responding: the seat is free in about ${seconds(leftMs)}, unless that program returns.`;
+  return {
+    ...denial,
+    earliestMs: Math.min(Math.ceil(parts.clock.stampMs() + leftMs), denial.earliestMs ?? Number.POSITIVE_INFINITY),
+    message: `${denial.message.replace(denialCodes[denial.code].explanation, '').trimEnd()} ${advice}`,
+  };
+}
+
+function withSilentHolder(parts: TimedDenialParts, denial: Denial, shortage: Shortage): Denial {
+  const leftMs = shortestSilentHoldMs(parts, parts.ledger.sessionIds(), shortage);
+  const earliestMs = Math.ceil(parts.clock.stampMs() + leftMs);
+  // A smaller difference may be the same holder, at a later reading of the clocks.
+  if (earliestMs + 1000 > (denial.earliestMs ?? Number.POSITIVE_INFINITY) || !Number.isFinite(leftMs)) return denial;
+  const when = `A holder has stopped responding: its seat is free in about ${seconds(leftMs)}, unless it returns.`;
+  return { ...denial, earliestMs, message: `${denial.message} ${when}` };
+}
+
+/** The time until the first silent one of these sessions is out of the way, ms; Infinity if all respond. */
+function shortestSilentHoldMs(
+  { ledger, bindings, holds }: TimedDenialParts,
+  sessions: Iterable<string>,
+  shortage: Shortage,
+): number {
+  let shortestMs = Number.POSITIVE_INFINITY;
+  for (const session of sessions) {
+    const silentMs = holds.silentMs(session);
+    const leaseMs = (ledger.session(session)?.leaseMsMin ?? Number.POSITIVE_INFINITY) + ledger.leaseExtensionMs();
+    // A healthy client sends a heartbeat in each quarter of its lease.
+    if (bindings.isSettled(session) && silentMs <= leaseMs / 2) continue;
+    for (const { isInTheWay, holdMs } of ledger.holdingsOf(session, shortage))
+      if (isInTheWay) shortestMs = Math.min(shortestMs, holdMs - silentMs);
+  }
+  return Math.max(0, shortestMs);
+}
+
+function seconds(ms: number): string {
+  return `${Math.ceil(ms / 1000)} s`;
+}
