@@ -1,6 +1,7 @@
 package lic.client.internal.runtime;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
@@ -35,20 +36,24 @@ final class AddressRace {
     this.threads = threads;
   }
 
-  /** Blocks, and throws the failure of the last address. There must be at least one. */
+  /** Blocks, and throws the most telling failure. There must be at least one address. */
   Socket connect(List<InetAddress> addresses, int port) throws IOException, InterruptedException {
     List<InetAddress> untried = interleaved(addresses);
     try {
-      int failures = 0;
+      var failures = new ArrayList<IOException>();
       while (true) {
         if (!untried.isEmpty()) {
           begin(new InetSocketAddress(untried.remove(0), port), addresses.size() == 1);
         }
         Outcome outcome = outcomes.poll(NEXT_ADDRESS_MS, TimeUnit.MILLISECONDS);
-        if (outcome != null && outcome.failure == null) {
+        if (outcome == null) {
+          continue;
+        } else if (outcome.failure == null) {
           return keep(outcome.socket);
-        } else if (outcome != null && ++failures == addresses.size()) {
-          throw outcome.failure;
+        }
+        failures.add(outcome.failure);
+        if (failures.size() == addresses.size()) {
+          throw mostTelling(failures);
         }
       }
     } finally {
@@ -66,6 +71,17 @@ final class AddressRace {
         continue;
       }
     }
+  }
+
+  /**
+   * A refusal, or else the last failure. That this machine has no route to another address, as
+   * without IPv6, says nothing about the host.
+   */
+  static IOException mostTelling(List<IOException> failures) {
+    return failures.stream()
+        .filter(ConnectException.class::isInstance)
+        .findFirst()
+        .orElse(failures.get(failures.size() - 1));
   }
 
   /** Alternates between the families, beginning with the resolver's first. */

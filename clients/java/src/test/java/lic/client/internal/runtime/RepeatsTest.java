@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
@@ -99,5 +100,13 @@ class RepeatsTest {
       giveUp.run();
       call.get();
     }
+  }
+
+  @Test
+  void takesARefusalForOneBesideAnAddressWithoutARoute() {
+    var refused = new ConnectException("Connection refused");
+    var noRoute = new SocketException("Network is unreachable");
+    IOException failure = AddressRace.mostTelling(List.of(refused, noRoute));
+    assertEquals(Breakdown.REFUSED, Breakdown.of(failure, false));
   }
 }
