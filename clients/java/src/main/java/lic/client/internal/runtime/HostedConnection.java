@@ -59,7 +59,7 @@ final class HostedConnection implements Connection {
 
   @Override
   public void verified() {
-    ways.note(address, Outcome.REACHED);
+    ways.verified(address);
     if (hasTwoWays) {
       ways.isDirectFirst.set(winner.proxy == null);
     }

@@ -100,6 +100,12 @@ public final class HostedWays {
     outcomes.replace(address, Outcome.SILENT, Outcome.REACHED);
   }
 
+  /** The proof is valid, so an earlier refusal at any address is outdated. */
+  void verified(Address address) {
+    outcomes.keySet().forEach(other -> outcomes.replace(other, Outcome.REFUSED, Outcome.REACHED));
+    note(address, Outcome.REACHED);
+  }
+
   void note(Address address, Outcome outcome) {
     outcomes.put(address, outcome);
     if (outcome == Outcome.REFUSED) {
