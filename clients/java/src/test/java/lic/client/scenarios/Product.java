@@ -28,6 +28,7 @@ import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
+import lic.client.internal.servers.ProcessTable;
 import lic.client.internal.session.Call;
 import lic.client.internal.session.ClientLogic;
 import lic.client.internal.session.Holding;
@@ -75,7 +76,8 @@ final class Product implements AutoCloseable, GrantedSeat.Owner {
             Address.parseList(String.join(",", setup.textsIfAny("servers")), "the scenario"),
             new Identity(opening, setup.text("booking")),
             Call.TIMEOUT_MS_DEFAULT,
-            new Dialer(network, new Trust(vendor), clocks, new Zeros(), Log.NONE),
+            new Dialer(
+                network, ProcessTable.UNKNOWN, new Trust(vendor), clocks, new Zeros(), Log.NONE),
             clocks,
             random);
   }

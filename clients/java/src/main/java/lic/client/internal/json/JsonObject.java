@@ -129,6 +129,15 @@ public final class JsonObject {
     return has(name) ? list(name, String.class) : List.of();
   }
 
+  /** A required array of whole numbers. Those beyond the range of a long become its bounds. */
+  public List<Long> wholes(String name) {
+    List<Number> numbers = list(name, Number.class);
+    if (numbers.stream().anyMatch(one -> one.doubleValue() != Math.rint(one.doubleValue()))) {
+      throw new MalformedException(name + " has a fraction");
+    }
+    return numbers.stream().map(Number::longValue).toList();
+  }
+
   /**
    * The members as maps, lists, strings, booleans, longs and doubles, without those that are null.
    */

@@ -61,7 +61,12 @@ public final class Engine implements GrantedSeat.Owner {
           Connection.Network network = networkOf(ways, options, events, threads);
           var dialer =
               new Dialer(
-                  network, new Trust(options.vendor()), Clocks.SYSTEM, random, options.log());
+                  network,
+                  LinuxProcessTable.forSystem(options.site().osName()),
+                  new Trust(options.vendor()),
+                  Clocks.SYSTEM,
+                  random,
+                  options.log());
           return new ClientLogic(
               addresses,
               options.identity(),

@@ -16,6 +16,7 @@ public final class Dialer {
   private static final int PROTOCOL = 3;
 
   final Log log;
+  final ProcessTable processes;
 
   private final Trust trust;
   private final Clocks clocks;
@@ -24,8 +25,15 @@ public final class Dialer {
   private String receipt;
 
   /** {@code random} makes the nonces, so outside tests it must be secure. */
-  public Dialer(Connection.Network network, Trust trust, Clocks clocks, Random random, Log log) {
+  public Dialer(
+      Connection.Network network,
+      ProcessTable processes,
+      Trust trust,
+      Clocks clocks,
+      Random random,
+      Log log) {
     this.network = network;
+    this.processes = processes;
     this.trust = trust;
     this.clocks = clocks;
     this.random = random;
@@ -79,6 +87,7 @@ public final class Dialer {
         .with("relay", true)
         .with("patient", true)
         .with("receipt", receipt)
+        .with("process", processes.own().orElse(null))
         .with("access", access == null ? null : access.prove(nonce, certificateSha256));
   }
 }

@@ -2,6 +2,7 @@ package lic.client.internal.servers;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
@@ -38,6 +39,7 @@ public final class Link implements Connection.Listener {
   private double resolvedMs = Double.NEGATIVE_INFINITY;
   private boolean isAccepted;
   private String nonce;
+  private boolean hasNamedProcess;
   private String certificateSha256;
   private ServerMessage welcome;
   private Issuer issuer;
@@ -87,6 +89,7 @@ public final class Link implements Connection.Listener {
     certificateSha256 = shownSha256;
     JsonObject hello = dialer.hello(shownSha256);
     nonce = hello.text("nonce");
+    hasNamedProcess = hello.has("process");
     send(hello);
   }
 
@@ -99,6 +102,8 @@ public final class Link implements Connection.Listener {
       } else if (message.body() instanceof Body.Control next) {
         control = next;
         controlSinceMs = clocks.now().monotonicMs();
+      } else if (message.body() instanceof Body.CheckProcesses question) {
+        answer(question);
       } else if (inbox.size() < INBOX_MAX) {
         inbox.add(message);
       } else {
@@ -209,11 +214,6 @@ public final class Link implements Connection.Listener {
     return (Body.Welcome) welcome.body();
   }
 
-  /** From the welcome: how long all clients need to reconnect. */
-  public double returnOverMs() {
-    return Math.max(0, welcome.returnOverMs());
-  }
-
   /** The server, with the license of its welcome. */
   public Issuer issuer() {
     return issuer;
@@ -254,6 +254,15 @@ public final class Link implements Connection.Listener {
 
   boolean isAccepted() {
     return isAccepted;
+  }
+
+  /** The question is no part of a session, so it neither waits for one nor uses the link up. */
+  private void answer(Body.CheckProcesses question) {
+    if (hasNamedProcess) {
+      List<Long> ended = question.ids().stream().filter(dialer.processes::hasEnded).toList();
+      JsonObject answer = JsonObject.EMPTY.with("t", "processesEnded");
+      connection.send(answer.with("number", question.number()).with("ids", ended).toString());
+    }
   }
 
   private void greeted(ServerMessage message) {

@@ -55,8 +55,8 @@ final class Calls {
     return releaseWait.isStalled() || awaited.stream().anyMatch(call -> call.type.givesBack());
   }
 
-  boolean needsServer() {
-    return !unsent.isEmpty() || !queued.isEmpty() || !holdings.isEmpty();
+  boolean isAnyPending() {
+    return !unsent.isEmpty() || !queued.isEmpty();
   }
 
   /** Begins a call of the product. */

@@ -17,6 +17,7 @@ import lic.client.internal.time.Clocks;
 import lic.client.internal.time.Moment;
 import lic.client.internal.time.Step;
 import lic.client.internal.wire.Body;
+import lic.client.internal.wire.Crowd;
 import lic.client.internal.wire.ServerMessage;
 
 /**
@@ -24,19 +25,13 @@ import lic.client.internal.wire.ServerMessage;
  * owner calls {@link #advance} after events, and when the time that it has returned comes.
  */
 public final class ClientLogic {
-  private static final double STAGGER_MS = 50;
-  private static final double HANDSHAKE_WAIT_MS_MIN = 3000;
-
-  /** While a call waits, no address is paused for longer. */
-  private static final double PAUSE_MS_MAX_URGENT = 1000;
-
   private final Session session;
   private final Calls calls;
   private final Patience patience;
+  private final SearchTiming timing;
   private final Servers servers;
   private final Dialer dialer;
   private final Clocks clocks;
-  private final Random random;
 
   /** The link that the session uses, with its gate and term. Null while there is none. */
   private Link link;
@@ -44,11 +39,6 @@ public final class ClientLogic {
   private LicenseGate gate;
   private long term;
   private boolean isRelayed;
-
-  /** When the search for a leader begins or has begun, monotonic. Infinite while none is needed. */
-  private double searchFromMs = Double.POSITIVE_INFINITY;
-
-  private double returnOverMs;
 
   /** When a silent link was last given up, monotonic. */
   private double givenUpMs = Double.NEGATIVE_INFINITY;
@@ -67,10 +57,10 @@ public final class ClientLogic {
     session = new Session(identity, random);
     calls = session.calls;
     patience = new Patience(session, controlWaitMs);
+    timing = new SearchTiming(session, random);
     servers = new Servers(addresses, dialer, random);
     this.dialer = dialer;
     this.clocks = clocks;
-    this.random = random;
     awake = clocks.now();
   }
 
@@ -78,8 +68,8 @@ public final class ClientLogic {
   public void moveTo(List<Address> addresses, Connection.Network network) {
     dialer.use(network);
     servers.moveTo(addresses, link);
-    returnOverMs = 0;
-    searchFromMs = Double.POSITIVE_INFINITY;
+    timing.announce(Crowd.NONE);
+    timing.endSearch();
   }
 
   /** Begins a call. It waits for no pause after earlier dials. */
@@ -160,13 +150,13 @@ public final class ClientLogic {
       giveUpIfSilent(step);
     }
     servers.poll(step, link);
-    if (servers.haveFailedPermanently(searchFromMs)) {
+    if (servers.haveFailedPermanently(timing.fromMs())) {
       calls.failAll(servers::failure);
     } else if (!isConnected()) {
       calls.failFast(servers.allFailedSinceMs(), servers::failure);
     }
     calls.poll(step, isConnected() && session.isBound(), progress(), this::unavailable);
-    use(servers.best(step, isRelayed ? link : null, searchFromMs), step);
+    use(servers.best(step, isRelayed ? link : null, timing.fromMs()), step);
     if (isConnected() && session.restartIfStale(step.now()) && link.wasUsed()) {
       // A late result from the old session's queue would pass for one of the next session.
       link.failed("no answer within a lease");
@@ -200,8 +190,8 @@ public final class ClientLogic {
         link.failed("it sent a malformed message: " + cause.getMessage());
       }
       dialer.keepReceipt(message);
-      if (message.body() instanceof Body.HeartbeatAnswer) {
-        returnOverMs = Math.max(0, message.returnOverMs());
+      if (message.body() instanceof Body.HeartbeatAnswer answer) {
+        timing.announce(answer.crowd());
       }
       if (session.silentSinceMs() > silentSinceMs) {
         link.answered();
@@ -260,7 +250,7 @@ public final class ClientLogic {
     } else {
       term = best.control().term();
       isRelayed = !best.control().isLeader();
-      returnOverMs = best.returnOverMs();
+      timing.announce(best.welcome().crowd());
       best.answered();
       best.carriesSession(true);
       best.inbox().clear();
@@ -278,49 +268,14 @@ public final class ClientLogic {
     if (!session.needsServer()
         || hasLeader
             && !step.reached(session.unservedSinceMs() + patience.askOthersAfterMs(link))) {
-      searchFromMs = Double.POSITIVE_INFINITY;
+      timing.endSearch();
       servers.keepOnly(link);
-      return;
-    }
-    double leaseMs = session.heartbeats.leaseMs();
-    if (searchFromMs == Double.POSITIVE_INFINITY) {
-      // A random delay spreads out the clients that lose their server together (guarantee B4
-      // Gradual reconnects).
-      searchFromMs = step.nowMs() + random.nextDouble() * Math.min(returnOverMs / 2, leaseMs / 4);
-      step.again();
-    }
-    boolean isLost = calls.holdings.isAnyLost();
-    boolean holdsNothing = isLost || calls.holdings.lease.isSkewed(step.now());
-    if (calls.isAwaited() || holdsNothing) {
-      searchFromMs = Math.min(searchFromMs, step.nowMs());
-    }
-    if (step.reached(searchFromMs) && !(hasLeader && servers.isConfirmed(link))) {
-      servers.search(step, pace(leaseMs, holdsNothing ? 0 : returnOverMs));
-      if (isLost) {
+    } else if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
+      servers.search(step, timing.pace(step.now()));
+      if (calls.holdings.isAnyLost()) {
         servers.redial(step, Patience.LOST_REDIAL_MS);
       }
     }
-  }
-
-  /**
-   * A client that only holds seats can do without a server for a while, and waits longer for a busy
-   * one.
-   */
-  private Servers.Pace pace(double leaseMs, double spreadMs) {
-    if (calls.isAwaited()) {
-      return new Servers.Pace(
-          Math.max(STAGGER_MS, spreadMs / 100),
-          Math.max(HANDSHAKE_WAIT_MS_MIN, spreadMs / 10),
-          PAUSE_MS_MAX_URGENT);
-    }
-    double spareMs =
-        Math.min(
-            Math.max(leaseMs / 6, Math.min(spreadMs, leaseMs / 2)),
-            Patience.SILENCE_MS_MAX + spreadMs);
-    return new Servers.Pace(
-        Math.max(STAGGER_MS, spreadMs / 10),
-        Math.max(HANDSHAKE_WAIT_MS_MIN, spareMs),
-        Math.max(PAUSE_MS_MAX_URGENT, leaseMs / 6));
   }
 
   private LicenseException unavailable() {

@@ -44,7 +44,7 @@ final class Heartbeats {
   }
 
   /** The shortest lease. Infinite without grants and queue entries. */
-  double leaseMs() {
+  private double leaseMs() {
     double grantsMs = calls.holdings.shortestLeaseMs();
     return calls.queued.isEmpty() ? grantsMs : Math.min(grantsMs, queueLeaseMs);
   }

@@ -166,6 +166,16 @@ final class Holdings {
     return shortestMs;
   }
 
+  /** The shortest lease with the extension in force. Infinite without grants. */
+  double extendedLeaseMs() {
+    return shortestLeaseMs() + lease.extensionMs();
+  }
+
+  /** When the shortest lease runs out, monotonic. Infinite without grants. */
+  double heldUntilMs(Moment now) {
+    return isEmpty() ? Double.POSITIVE_INFINITY : lease.startMs(now) + shortestLeaseMs();
+  }
+
   /** The {@code idle} of a heartbeat, or null. */
   List<JsonObject> idle(double nowMs) {
     var idle = new ArrayList<JsonObject>();

@@ -65,6 +65,12 @@ final class Lease {
     return !step.reached(Math.min(skewedSinceMs + SKEW_GRACE_MS, start.extendedMs + leaseMs));
   }
 
+  /** By how much the servers have lengthened the leases that are running. */
+  double extensionMs() {
+    Start read = start;
+    return read == null ? 0 : read.extendedMs - read.sent.monotonicMs();
+  }
+
   /** Like {@link #confirmedMs}, with the extension. */
   double startMs(Moment now) {
     Start read = start;

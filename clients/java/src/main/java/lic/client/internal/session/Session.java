@@ -74,7 +74,12 @@ final class Session {
   }
 
   boolean needsServer() {
-    return requests.oldest() != null || calls.needsServer();
+    return hasPendingCalls() || !calls.holdings.isEmpty();
+  }
+
+  /** Queued checkouts count, and so do calls that continue in the background. */
+  boolean hasPendingCalls() {
+    return requests.oldest() != null || calls.isAnyPending();
   }
 
   /** The call that a message answers, or null. */

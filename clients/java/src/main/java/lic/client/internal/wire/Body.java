@@ -14,6 +14,7 @@ public sealed interface Body {
       JsonObject json,
       double repeatAfterMs,
       double leaseMs,
+      Crowd crowd,
       boolean hasBookings,
       Control control,
       List<String> addresses)
@@ -54,7 +55,7 @@ public sealed interface Body {
       implements Body {}
 
   /** A quorum has confirmed the session. */
-  record HeartbeatAnswer(long number, double leaseMs, Ends ending) implements Body {}
+  record HeartbeatAnswer(long number, double leaseMs, Crowd crowd, Ends ending) implements Body {}
 
   /** The heartbeat has extended nothing. */
   record HeartbeatRefused(long number, String code) implements Body {}
@@ -64,6 +65,9 @@ public sealed interface Body {
    * acknowledges.
    */
   record Ends(Map<String, Seat.End> grants, boolean areOver) implements Body {}
+
+  /** The leader asks which of these processes of the client's machine have ended. */
+  record CheckProcesses(long number, List<Long> ids) implements Body {}
 
   /** An {@code error}. {@code reason} may be null. */
   record Refusal(

@@ -17,8 +17,7 @@ import lic.client.internal.license.Dates;
  * A message of a server. Every field that the client reads is checked here, since a server may be
  * fake. Unknown types and fields pass, since newer servers may add some.
  *
- * @param id {@link #ABSENT} in a notice; {@code seq}, {@code epoch} and {@code returnOverMs} may be
- *     absent too
+ * @param id {@link #ABSENT} in a notice; {@code seq} and {@code epoch} may be absent too
  * @param licenseHash null from servers before 0.2.0
  * @param receipt null if there is none
  */
@@ -29,7 +28,6 @@ public record ServerMessage(
     long epoch,
     String licenseHash,
     double leaseExtensionMs,
-    double returnOverMs,
     String receipt,
     Body body) {
   /** The value of a number that the message lacks. */
@@ -37,11 +35,13 @@ public record ServerMessage(
 
   private static final int RECEIPT_CHARS_MAX = 512;
 
+  /** The client looks at only so many processes of one question. */
+  private static final int PROCESSES_MAX = 32;
+
   /** Throws {@link MalformedException}. */
   public static ServerMessage parse(String text) {
     JsonObject json = JsonParser.object(text);
     String type = json.text("t");
-    JsonObject settings = type.equals("welcome") ? json.object("settings") : json;
     String receipt = json.text("receipt", null);
     return new ServerMessage(
         type,
@@ -49,8 +49,7 @@ public record ServerMessage(
         json.has("seq") ? json.whole("seq") : ABSENT,
         epochOf(type, json),
         json.text("licenseHash", null),
-        json.has("leaseExtensionMs") ? duration(json, "leaseExtensionMs") : 0,
-        settings.has("returnOverMs") ? duration(settings, "returnOverMs") : ABSENT,
+        duration(json, "leaseExtensionMs", 0),
         receipt != null && receipt.length() <= RECEIPT_CHARS_MAX ? receipt : null,
         bodyOf(type, json));
   }
@@ -69,6 +68,10 @@ public record ServerMessage(
       throw new MalformedException(name + " is out of range");
     }
     return ms;
+  }
+
+  static double duration(JsonObject json, String name, double otherwise) {
+    return json.has(name) ? duration(json, name) : otherwise;
   }
 
   static Seat.End endIn(JsonObject json) {
@@ -99,9 +102,11 @@ public record ServerMessage(
           new Body.HeartbeatAnswer(
               json.whole("number"),
               duration(json, "leaseMs"),
+              Crowd.read(json),
               new Body.Ends(ends(json, "ending"), false));
       case "heartbeatRefused" -> new Body.HeartbeatRefused(json.whole("number"), json.text("code"));
       case "ending", "ended" -> new Body.Ends(ends(json, "grants"), type.equals("ended"));
+      case "checkProcesses" -> checkProcesses(json);
       case "statusAnswer" -> status(json.object("report"));
       case "error" -> refusal(json);
       default -> new Body.Empty();
@@ -118,6 +123,7 @@ public record ServerMessage(
         json,
         duration(settings, "repeatAfterMs"),
         duration(settings, "leaseMs"),
+        Crowd.read(settings),
         json.flag("bookings"),
         control(json),
         addresses);
@@ -154,6 +160,11 @@ public record ServerMessage(
       queue.put(place.whole("checkoutSeq"), position(place));
     }
     return new Body.Resumed(Grant.readAll(json.objects("grants")), queue, ends(json, "ended"));
+  }
+
+  private static Body checkProcesses(JsonObject json) {
+    List<Long> ids = json.wholes("ids").stream().limit(PROCESSES_MAX).toList();
+    return new Body.CheckProcesses(json.whole("number"), ids);
   }
 
   private static Body status(JsonObject report) {

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Executor;
 import lic.client.internal.Log;
@@ -20,6 +21,7 @@ import lic.client.internal.servers.Access;
 import lic.client.internal.servers.Address;
 import lic.client.internal.servers.Connection;
 import lic.client.internal.servers.Dialer;
+import lic.client.internal.servers.ProcessTable;
 import lic.client.testing.Signer;
 import lic.client.testing.VirtualClocks;
 
@@ -27,7 +29,7 @@ import lic.client.testing.VirtualClocks;
  * One server and a client's logic, on a virtual network and virtual time. By default the server
  * grants everything.
  */
-public final class ScriptedServer implements Connection.Network {
+public final class ScriptedServer implements Connection.Network, ProcessTable {
   static final double LEASE_MS = 60_000;
 
   final VirtualClocks clocks = new VirtualClocks(Dates.startMs("2030-01-01"));
@@ -54,8 +56,14 @@ public final class ScriptedServer implements Connection.Network {
   /** Null unless the server is hosted. */
   Access access;
 
+  /** What the client knows of its own process, or null. */
+  JsonObject process;
+
   /** What each welcome announces. */
   double repeatAfterMs = 250;
+
+  /** Is added to the settings of each welcome. */
+  JsonObject settings = JsonObject.EMPTY;
 
   /** Dials wait for the resolver until {@link #resolve}. */
   boolean isResolverSilent;
@@ -79,7 +87,7 @@ public final class ScriptedServer implements Connection.Network {
   public ScriptedServer(long seed) {
     var random = new Random(seed);
     var identity = new Identity(JsonObject.EMPTY.with("user", "ann").with("host", "desk"), null);
-    var dialer = new Dialer(this, new Trust(Signer.vendor()), clocks, random, Log.NONE);
+    var dialer = new Dialer(this, this, new Trust(Signer.vendor()), clocks, random, Log.NONE);
     client =
         new ClientLogic(
             List.of(new Address("tls", "lic1", 7411)),
@@ -128,6 +136,17 @@ public final class ScriptedServer implements Connection.Network {
   @Override
   public Access access() {
     return access;
+  }
+
+  @Override
+  public Optional<JsonObject> own() {
+    return Optional.ofNullable(process);
+  }
+
+  /** On the client's machine, the processes with even ids have ended. */
+  @Override
+  public boolean hasEnded(long id) {
+    return id % 2 == 0;
   }
 
   /** Ends the pending lookups. Their connections stay silent. */
@@ -231,6 +250,7 @@ public final class ScriptedServer implements Connection.Network {
               .with("number", message.whole("number"))
               .with("leaseMs", LEASE_MS)
               .with("ending", List.of());
+      case "processesEnded" -> JsonObject.EMPTY;
       case "return" -> head.with("t", "returned");
       default -> head.with("t", "done");
     };
@@ -267,8 +287,7 @@ public final class ScriptedServer implements Connection.Network {
             .with("term", 1)
             .with("servers", List.of())
             .with(
-                "settings",
-                JsonObject.EMPTY.with("repeatAfterMs", repeatAfterMs).with("leaseMs", LEASE_MS))
+                "settings", settings.with("repeatAfterMs", repeatAfterMs).with("leaseMs", LEASE_MS))
             .with(extras);
     return welcome
         .with("signature", Signer.SERVER.sign("lic-welcome-1\n" + JsonWriter.canonical(welcome)))

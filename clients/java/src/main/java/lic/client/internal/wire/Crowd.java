@@ -1,0 +1,19 @@
+package lic.client.internal.wire;
+
+import lic.client.internal.json.JsonObject;
+
+/**
+ * What a server announces while many clients are connected (guarantee B4 Gradual reconnects).
+ *
+ * @param returnOverMs how long all clients need to reconnect
+ * @param spreadOverMs the interval over which clients that only hold seats spread their reconnects
+ */
+public record Crowd(double returnOverMs, double spreadOverMs) {
+  /** Few clients, which reconnect at once. */
+  public static final Crowd NONE = new Crowd(0, 0);
+
+  static Crowd read(JsonObject json) {
+    double returnOverMs = ServerMessage.duration(json, "returnOverMs", 0);
+    return new Crowd(returnOverMs, ServerMessage.duration(json, "spreadOverMs", returnOverMs / 2));
+  }
+}
