@@ -3,10 +3,10 @@ import { playMonth } from './month.ts';
 
 describe("the search of a team's month", () => {
   it.for([
-    { seed: 8, kind: 'triad', has: 'restarts of a server' },
-    { seed: 2, kind: 'single', has: 'restarts of a server' },
-    { seed: 4, kind: 'hosted', has: 'renewals' },
-    { seed: 3, kind: 'hosted', has: 'moves' },
+    { seed: 48, kind: 'triad', has: 'restarts of a server' },
+    { seed: 13, kind: 'single', has: 'renewals' },
+    { seed: 3, kind: 'hosted', has: 'restarts of a server' },
+    { seed: 46, kind: 'hosted', has: 'moves' },
   ])('finds no broken promise with $has on the kind $kind, seed $seed', async ({ seed, kind, has }) => {
     const { violations, plan, counts } = await playMonth(seed);
     expect(violations).toEqual([]);

@@ -45,7 +45,7 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
       for (const beginsMs of plan.episodesMs) {
         await timeline.skip(beginsMs, [...site.processes, ...team.processes]);
         timeline.note('an episode begins');
-        await team.work(() => playHappenings({ ...scene, plan, site, team }));
+        await team.work(() => playHappenings({ ...scene, plan, site, team }, beginsMs));
       }
     });
     const { violations, exceptions, counts } = scene.findings;
@@ -63,12 +63,13 @@ interface Happening {
 }
 
 /** Plays the happenings of one episode, one after the other. */
-async function playHappenings(month: Month): Promise<void> {
+async function playHappenings(month: Month, episodeMs: number): Promise<void> {
   const { timeline, findings } = month;
-  const { random } = timeline.world;
+  // With a stream of their own, a seed keeps its happenings when the product changes.
+  const random = timeline.world.random.fork(`happenings/${episodeMs}`);
   for (const { name, chance, isPossible, play } of happeningsOf(month)) {
-    if (isPossible?.() === false || !random.chance(chance)) continue;
-    await timeline.pass(random.between(0, 40_000));
+    if (!random.chance(chance) || isPossible?.() === false) continue;
+    await timeline.pass(timeline.world.random.between(0, 40_000));
     findings.count(name);
     await play();
   }
