@@ -35,6 +35,13 @@ def system_clock() -> Instant:
     return Instant(time.monotonic(), time.time())
 
 
+class LeaseSpan(NamedTuple):
+    """The shortest lease of a session with its extension, and what is left of it."""
+
+    length_s: float
+    left_s: float
+
+
 class Lease:
     """The moment from which the leases of a session count. Any thread may read it."""
 
@@ -42,9 +49,17 @@ class Lease:
         self.clock = clock
         self._start: Instant | None = None
         self._skewed_since = math.inf
+        # When the last message was sent that a quorum has answered, monotonic.
+        self._confirmed_at = -math.inf
+
+    @property
+    def extension_s(self) -> float:
+        """The extension in force. Only the client's thread may read it."""
+        return 0 if self._start is None else max(0, self._start.monotonic - self._confirmed_at)
 
     def confirm(self, sent: Instant, extension_s: float) -> None:
         """A quorum has answered a message that was sent at `sent`."""
+        self._confirmed_at = max(self._confirmed_at, sent.monotonic)
         extension_s = min(extension_s, EXTENSION_S_MAX)
         start = Instant(sent.monotonic + extension_s, sent.wall + extension_s)
         if self._start is None or start > self._start or start.is_skewed_from(self._start):
@@ -54,6 +69,10 @@ class Lease:
         """How much of the leases is used up. Infinite after a sleep, which the monotonic clock may have missed."""
         start, now = self._start, self.clock()
         return math.inf if start is None or now.is_skewed_from(start) else now.monotonic - start.monotonic
+
+    def unconfirmed_s(self) -> float:
+        """The time since the last confirmation. Unlike `age_s`, it ignores the extension."""
+        return self.age_s() + self.extension_s
 
     def skew_grace_s(self, lease_s: float) -> float:
         """For how much longer skewed clocks are not reported as a loss. Only the client's thread may call it."""

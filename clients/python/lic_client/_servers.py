@@ -46,6 +46,8 @@ class _Server:
         self.dialled_at = self.failed_at = -math.inf
         self.pause_s = 0.0
         self.has_other_protocol = False
+        # Its last connection was given up as silent.
+        self.may_be_frozen = False
 
     @property
     def trusted(self) -> Link | None:
@@ -76,7 +78,8 @@ class _Server:
             self.close_second()
 
     def note_answer(self) -> None:
-        self.failure, self.pause_s, self.failed_at, self.has_other_protocol = None, 0, -math.inf, False
+        self.failure, self.pause_s, self.failed_at = None, 0, -math.inf
+        self.has_other_protocol = self.may_be_frozen = False
 
     def fail(self, link: Link, error: Exception, now: float) -> None:
         self._close_first()
@@ -188,6 +191,7 @@ class Servers:
         server = self._servers[link.address]
         server.link = None
         server.close()
+        server.may_be_frozen = True
 
     def attach(self, link: Link) -> None:
         """Takes back a detached link that has answered after all."""
@@ -203,6 +207,9 @@ class Servers:
                 return
         pause_s_max = REDIAL_S_URGENT if is_urgent else math.inf
         due = [one for one in servers if one.link is None and now >= one.failed_at + min(one.pause_s, pause_s_max)]
+        if not is_urgent:
+            # The long wait for a frozen server would leave the others too little of the lease.
+            due = [one for one in due if not one.may_be_frozen] or due
         if due:
             self._dial(min(due, key=lambda one: (one.failed_at, one.address not in self._leader_addresses)), now)
 

@@ -11,7 +11,7 @@ from typing import Callable, Iterator, NamedTuple
 from ._calls import Call, Calls
 from ._encoding import Message, given
 from ._issuer import Issuer
-from ._lease import Clock, Instant
+from ._lease import Clock, Instant, LeaseSpan
 from ._unanswered import Pending, Unanswered
 from .errors import LicenseError
 
@@ -106,6 +106,13 @@ class Session:
             leases.append(min(self._queue_lease_s, self._default_lease_s))
         return min(leases, default=math.inf) / 4
 
+    @property
+    def lease_span(self) -> LeaseSpan:
+        """A session without grants has the default lease, and nothing to lose."""
+        holdings = self.calls.holdings.by_id.values()
+        length_s = min((one.lease_s + one.lease.extension_s for one in holdings), default=self._default_lease_s)
+        return LeaseSpan(length_s, min((one.lease_s - one.lease.age_s() for one in holdings), default=math.inf))
+
     def due_in_s(self) -> float:
         """When a bound session has something to do next, unless a message arrives first."""
         now, holdings = self._clock().monotonic, self.calls.holdings
@@ -113,7 +120,7 @@ class Session:
         if now < self._paused_until:
             due.append(self._paused_until - now)
         if self._heartbeat is None and self.heartbeat_s < math.inf:
-            due.append(self.heartbeat_s - holdings.lease.age_s())
+            due.append(self.heartbeat_s - holdings.lease.unconfirmed_s())
         return min(due)
 
     def outgoing(self) -> list[Message]:
@@ -209,7 +216,9 @@ class Session:
 
     @property
     def _is_heartbeat_due(self) -> bool:
-        return bool(self._has_new_entry and self.calls.queued) or self.calls.holdings.lease.age_s() > self.heartbeat_s
+        if self._has_new_entry and self.calls.queued:
+            return True
+        return self.calls.holdings.lease.unconfirmed_s() > self.heartbeat_s
 
     def _next_heartbeat(self, now: Instant) -> Message:
         self._has_new_entry = False

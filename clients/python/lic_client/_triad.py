@@ -7,7 +7,8 @@ from typing import Callable, NamedTuple
 
 from ._addresses import Address
 from ._calls import Call
-from ._encoding import Message, random_fraction
+from ._crowd import Crowd, crowd_in
+from ._encoding import Message
 from ._features import Feature, features_of
 from ._held import SERVER
 from ._issuer import License
@@ -22,9 +23,8 @@ from .errors import LicenseError
 TICK_S, RELAY_TICK_S = 0.05, 1
 # A stand-by is used as a relay once the search for the leader has taken this long.
 RELAY_AFTER_S = 1
-# How long a server that has accepted a connection may take for its welcome before the next is dialled: while a call
-# waits, and otherwise.
-HANDSHAKE_WAIT_S_URGENT, HANDSHAKE_WAIT_S = 3, 10
+# While a call waits, the next server is dialled if one that has accepted a connection sends no welcome for this long.
+HANDSHAKE_WAIT_S_URGENT = 3
 # A close waits this long for the connection that replaces a silent one.
 REPLACEMENT_WAIT_S = 4
 # For this long, servers that could not be used don't delay the sources after them again.
@@ -49,7 +49,7 @@ class Triad:
         self._link: Link | None = None
         self._term = 0
         self._search_from: float | None = None
-        self._return_over_s = 0.0
+        self._crowd = Crowd()
         self._silence = Silence(session, timeout_s)
         self._given_up: _GivenUp | None = None
         self._given_up_at = -math.inf
@@ -136,7 +136,8 @@ class Triad:
         self.disconnect()
         self._servers = Servers(addresses, dialler, self._receive)
         self._outage = None
-        self._return_over_s, self._search_from = 0, None
+        self._crowd = Crowd()
+        self._search_from = None
 
     def stop(self) -> None:
         """Closes the connections in order."""
@@ -154,7 +155,7 @@ class Triad:
         self._silence.note_message(self._clock().monotonic)
         self._session.receive(message)
         if message["t"] == "heartbeatAnswer":
-            self._return_over_s = message.get("returnOverMs", 0) / 1000
+            self._crowd = crowd_in(message)
         if self._session.waiting_since == math.inf:
             self._silence.note_all_answered()
 
@@ -212,7 +213,7 @@ class Triad:
             self._log(INFO, f"using the license server {link.welcome['server']['name']}")
             link.has_carried_session = True
             self._silence.note_message(now)
-            self._return_over_s = link.welcome["settings"].get("returnOverMs", 0) / 1000
+            self._crowd = crowd_in(link.welcome["settings"])
             self._session.connected(link.welcome, link.issuer)
 
     def _search(self, now: float) -> None:
@@ -225,17 +226,14 @@ class Triad:
                 self._search_from = None
             self._servers.drop(lambda other: other is not self._link)
             return
-        is_urgent, quarter_s = bool(self.calls.awaited), self._session.heartbeat_s
+        # A checkout in the queue is awaited too.
+        is_urgent = bool(self.calls.awaited)
         if self._search_from is None:
-            # A random delay spreads out the clients that lose their server together.
-            self._search_from = now + random_fraction() * min(self._return_over_s / 2, quarter_s)
+            self._search_from = now + self._crowd.delay_s(self._session.lease_span)
         if is_urgent or self._lost_since <= now:
             self._search_from = min(self._search_from, now)
         if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
-            # No wait may use up more than half of the lease.
-            patience_s = min(max(HANDSHAKE_WAIT_S, self._return_over_s), 2 * quarter_s)
-            is_crowded = self._return_over_s > 0
-            calm_s = patience_s if is_crowded else min(patience_s, quarter_s / 2)
+            calm_s = self._crowd.welcome_wait_s(self._session.lease_span, searched_s=now - self._search_from)
             self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
             self._servers.redial(now, self._lost_since, link)
 
