@@ -11,6 +11,7 @@ from ._encoding import Message, given
 from ._issuer import Issuer
 from ._lease import Clock
 from ._messages import parse_message
+from ._processes import has_process_ended
 from ._trust import Trust
 from ._version import __version__
 from .errors import LicenseError
@@ -23,6 +24,8 @@ HANDSHAKE_S_MAX = 60
 LOOKUP_S_MAX = 30
 # A quicker lookup gives a call no further time.
 SLOW_LOOKUP_S = 0.5
+# Further processes in a question of the leader are ignored.
+PROCESSES_MAX = 32
 
 
 class Connection(Protocol):
@@ -71,6 +74,8 @@ class Dialler(NamedTuple):
     connect_through: Callable[[Proxy | None, Address, Listener], Connection] | None = None
     # For hosted seats: returns the `access` of a hello from its nonce and the hash of the certificate.
     prove: Callable[[str, str], Message] | None = None
+    # Returns the `process` of a hello, if there is one.
+    own_process: Callable[[], Message | None] = lambda: None
 
 
 class Link:
@@ -99,6 +104,7 @@ class Link:
         self.failure: Exception | None = None
         self._nonce = dialler.random_id(32)
         self._certificate_sha256: str | None = None
+        self._has_named_process = False
         self._connection = dialler.connect(address, self)
 
     @property
@@ -140,7 +146,10 @@ class Link:
         hello = {"t": "hello", "protocol": {"min": 1, "max": 3}, "agent": f"lic-python {__version__}"}
         known, prove = self._dialler.trust.license_hash, self._dialler.prove
         access = prove(self._nonce, certificate_sha256) if prove and certificate_sha256 else None
-        self.send(given(**hello, nonce=self._nonce, relay=True, patient=True, licenseHash=known, access=access))
+        process = self._dialler.own_process()
+        self._has_named_process = process is not None
+        optional = given(licenseHash=known, access=access, process=process)
+        self.send({**hello, "nonce": self._nonce, "relay": True, "patient": True, **optional})
 
     def receive(self, payload: bytes) -> None:
         """Raises if the server can't be used any more."""
@@ -151,7 +160,16 @@ class Link:
             self.view = message
         elif message["t"] == "welcome":
             return
+        elif message["t"] == "checkProcesses":
+            # The question is not passed on, since it answers no request.
+            self._check_processes(message)
+            return
         self._on_message(self, message)
+
+    def _check_processes(self, question: Message) -> None:
+        if self._has_named_process:
+            ended = [pid for pid in question["ids"][:PROCESSES_MAX] if has_process_ended(pid)]
+            self.send({"t": "processesEnded", "number": question["number"], "ids": ended})
 
     def _check_welcome(self, answer: Message) -> None:
         if answer["t"] == "error":

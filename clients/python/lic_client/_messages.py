@@ -55,6 +55,10 @@ def _whole(least: int = 0, most: int = NUMBER_MAX) -> Check:
     return lambda value: type(value) is int and least <= value <= most
 
 
+def _integer(value: object) -> bool:
+    return type(value) is int
+
+
 def is_number(value: object) -> bool:
     """False also for NaN."""
     return isinstance(value, (int, float)) and not isinstance(value, bool) and abs(value) <= NUMBER_MAX
@@ -103,6 +107,7 @@ _GRANT = _object(
 _CONSUMPTION = _object({"resetsAtMs": is_number, "takes": _TAKES}, left=is_number, **_GIVEN)
 _ENDS = _list(_object({"note": _text}, grant=_text, reason=_text))
 _HINT = _object(addresses=_list(_text))
+_CROWD = {"returnOverMs": _duration, "spreadOverMs": _duration}
 _NAMED = {"licenseHash": _text}
 _TRIED = {"sources": _list(_object(code=_text))}
 # Only a denial leaves no session, and so has epoch 0.
@@ -116,7 +121,7 @@ _BY_TYPE: dict[str, Check] = {
         server=_object(key=_text, name=_text),
         state=_text,
         term=_whole(),
-        settings=_object({"returnOverMs": _duration}, repeatAfterMs=_duration, leaseMs=_duration),
+        settings=_object(_CROWD, repeatAfterMs=_duration, leaseMs=_duration),
     ),
     "control": _object(state=_text, term=_whole(), control=_or_null(_HINT)),
     "granted": _object({**_NAMED, "more": _list(_GRANT)}, grant=_GRANT, **_OF_SESSION),
@@ -133,9 +138,10 @@ _BY_TYPE: dict[str, Check] = {
         queue=_list(_object({"position": _whole()}, checkoutSeq=_whole())),
         ended=_ENDS,
     ),
-    "heartbeatAnswer": _object({"returnOverMs": _duration}, number=_whole(), leaseMs=_duration, ending=_ENDS),
+    "heartbeatAnswer": _object(_CROWD, number=_whole(), leaseMs=_duration, ending=_ENDS),
     "heartbeatRefused": _object(number=_whole(), code=_text),
     "ending": _object(grants=_ENDS),
     "ended": _object(grants=_ENDS),
+    "checkProcesses": _object(number=_integer, ids=_list(_integer)),
     "error": _object({"reason": _text, "details": _object(_TRIED)}, code=_text, message=_text, retryable=_flag),
 }

@@ -21,6 +21,7 @@ from ._link import Dialler
 from ._log import INFO, TRACE, log_exception
 from ._loop import Action, Loop
 from ._names import Names
+from ._own_process import own_process
 from ._router import Router, Routing, closed
 from ._seat import Seat, Seats
 from ._threads import start_thread
@@ -56,7 +57,7 @@ class Runner:
         names = Names(self._loop.guard)
         connect_through = partial(SocketConnection, self._loop, names)
         dialler = Dialler(partial(connect_through, proxy), trust, system_clock, random_id, self._log)
-        dialler = dialler._replace(connect_through=connect_through)
+        dialler = dialler._replace(connect_through=connect_through, own_process=own_process)
         # A proxy resolves the servers' names.
         if proxy is None:
             dialler = dialler._replace(prefetch=names.prefetch)

@@ -6,7 +6,6 @@ import errno
 import os
 import re
 import socket
-import sys
 import time
 from contextlib import suppress
 from functools import cache, partial
@@ -16,6 +15,7 @@ from typing import Callable
 from ._borrow_file import sync_directory
 from ._encoding import random_fraction, random_id
 from ._permissions import set_mode
+from ._processes import is_missing
 from .errors import LicenseError
 
 EMPTY_DRAFT_S_MAX, RENAME_S_MAX, PAUSE_S_MAX = 5, 5, 0.2
@@ -31,22 +31,7 @@ def process_id() -> str:
 
 def has_ended(process: str) -> bool:
     match = re.fullmatch(_scope(os.getpid()) + "-([0-9]{1,9})", process)
-    return match is not None and _is_missing(int(match[1]))
-
-
-def _is_missing(pid: int) -> bool:
-    try:
-        if sys.platform == "win32":
-            import _winapi
-
-            # There `os.kill` would signal the process.
-            _winapi.CloseHandle(_winapi.OpenProcess(_winapi.SYNCHRONIZE, False, pid))
-        else:
-            os.kill(pid, 0)
-    except OSError as error:
-        invalid_parameter = 87
-        return isinstance(error, ProcessLookupError) or getattr(error, "winerror", 0) == invalid_parameter
-    return False
+    return match is not None and is_missing(int(match[1]))
 
 
 @cache

@@ -36,7 +36,7 @@ ARGUMENTS = {"as": "name", "is": "expected"}
 class Player:
     """The methods `do_*` and `call_*` take the fields of a step as arguments, so an unknown one raises."""
 
-    def __init__(self, setup: Message, values: Message, cleanups: ExitStack) -> None:
+    def __init__(self, setup: Message, values: Message, cleanups: ExitStack, process: Message | None = None) -> None:
         self._setup, self._named, self._cleanups = setup, dict(values), cleanups
         self._monotonic_ms: float = 0
         self._offset_ms: float = setup["wallMs"]
@@ -50,6 +50,7 @@ class Player:
         session = Session({"user": setup["user"], "host": setup["host"]}, self._now, random_id, setup["booking"])
         trust, nonce = Trust(setup["vendorKey"]), str(setup["nonce"])
         dialler = Dialler(self._network.connect, trust, self._now, lambda _: nonce, lambda *_: None)
+        dialler = dialler._replace(own_process=lambda: process)
         sources = Sources(Site([Setting(addresses=self._network.addresses)]))
         self._router = Router(dialler, Routing(sources, lambda: session, setup.get("retake", False)))
 
