@@ -1,5 +1,6 @@
 import type { ClientOptions, ProductClient } from '@lic/client';
 import { createClient, type NodeClientOptions } from '@lic/client/node';
+import type { Runtime } from '@lic/interfaces';
 import { fileKinds } from '../files/file-kinds.ts';
 import { readAnyText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
@@ -76,7 +77,7 @@ async function readTrial({ trial }: SeatClientOptions, hasOtherSource: boolean):
   }
 }
 
-export async function seatClient(options: SeatClientOptions): Promise<ProductClient> {
+export async function seatClient(options: SeatClientOptions, runtime?: Runtime): Promise<ProductClient> {
   const toServers = await seatClientOptions(options);
-  return followRoute(createClient(toServers), toServers);
+  return followRoute(createClient({ ...toServers, ...(runtime && { runtime }) }), toServers);
 }

@@ -11,6 +11,7 @@ import { Program } from '../../jobs/run/program.ts';
 import { runAsProxy } from '../../jobs/run/proxy-process.ts';
 import { askAgentStatus } from '../../jobs/seats/agent-seats.ts';
 import { agentAddress, configuredSocketPath, defaultSocketPath } from '../../jobs/seats/agent-socket-path.ts';
+import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
 import { withPriority } from '../../output/journal.ts';
 import { print, printError, printInBackground, printTable, style } from '../../output/print.ts';
 import { followRoute } from '../../remote/followed-route.ts';
@@ -66,7 +67,10 @@ async function start(
     runtime,
     keepMs: options.keep * 1_000,
     clientFor: (purpose) =>
-      followRoute(createClient({ ...toServers, identity: { ...toServers.identity, ...purpose } }), toServers),
+      followRoute(
+        createClient({ ...toServers, runtime: jobRuntime, identity: { ...toServers.identity, ...purpose } }),
+        toServers,
+      ),
   });
   return { seatAgent, server: await listenForJobs(seatAgent, path) };
 }

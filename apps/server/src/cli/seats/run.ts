@@ -8,6 +8,7 @@ import { SeatSupervisor } from '../../jobs/run/seat-supervisor.ts';
 import type { SignalRelay } from '../../jobs/run/signals.ts';
 import { stopBySignal, stopOnWindows } from '../../jobs/run/stop-program.ts';
 import { type HeldSeats, isHeld, type QueuePlace, type Refusal } from '../../jobs/seats/held-seats.ts';
+import { jobRuntime } from '../../jobs/seats/job-runtime.ts';
 import { type QueueOptions, type SeatRequest, seatRequestOf } from '../../jobs/seats/seat-options.ts';
 import { type SeatSource, type SeatSourceOptions, seatSource } from '../../jobs/seats/seat-source.ts';
 import { denialLines } from '../../output/denial.ts';
@@ -38,7 +39,7 @@ async function runUnderSeat(
   signals: SignalRelay,
 ): Promise<ProgramEnd> {
   const wanted = seatRequestOf(options.feature, options);
-  await using source = seatSource(options, say);
+  await using source = seatSource(options, say, jobRuntime);
   const seats = await source.take(wanted, { signal: signals.ended, onQueued: queueReporter(wanted) });
   if (!isHeld(seats)) {
     sayRefused(seats);

@@ -2,6 +2,7 @@ import { type ClientOptions, createClient } from '@lic/client';
 import { runtime } from '@lic/runtime';
 import { followRoute } from '../../remote/followed-route.ts';
 import { heldOrRefused, requestsOf } from './client-seats.ts';
+import { jobRuntime } from './job-runtime.ts';
 import type { SeatSource } from './seat-source.ts';
 
 /** Generates the secret key of a booking. */
@@ -20,7 +21,7 @@ export interface BookingOptions {
 
 /** A source that books seats under a key instead of checking them out. Disposing of it releases them. */
 export function bookingSource(options: ClientOptions, { key, takeOver = false, terms }: BookingOptions): SeatSource {
-  const client = followRoute(createClient(options), options);
+  const client = followRoute(createClient({ ...options, runtime: jobRuntime }), options);
   let isFirst = true;
   return {
     async take(wanted, { signal, onQueued }) {

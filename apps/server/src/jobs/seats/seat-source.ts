@@ -1,4 +1,4 @@
-import { errorMessage, isLicError } from '@lic/interfaces';
+import { errorMessage, isLicError, type Runtime } from '@lic/interfaces';
 import type { LocalLicenseOptions } from '../../remote/seat-client.ts';
 import type { ConnectOptions, Purpose } from '../../remote/server-list.ts';
 import { takeFromAgent } from './agent-seats.ts';
@@ -22,9 +22,9 @@ export interface SeatSource extends AsyncDisposable {
 /**
  * Uses an agent if one is named and answers, else the servers. An agent named only by the environment is ignored if the
  * command line names servers, and any agent in a booked job, whose key it does not have. `warn` is called if the
- * agent does not answer.
+ * agent does not answer. `runtime` is that of the command's own client.
  */
-export function seatSource(options: SeatSourceOptions, warn: (line: string) => void): SeatSource {
+export function seatSource(options: SeatSourceOptions, warn: (line: string) => void, runtime?: Runtime): SeatSource {
   const { project, product } = options;
   const namesServers = (options.servers ?? options.dir ?? options.vendor ?? options.activation) !== undefined;
   const isAgentNamed = options.agent === true || (configuredSocketPath() !== undefined && !namesServers);
@@ -42,7 +42,7 @@ export function seatSource(options: SeatSourceOptions, warn: (line: string) => v
       }
       // Loaded only if needed: it costs more than the rest of a short job.
       const { takeSeats } = await import('./client-seats.ts');
-      client ??= createSeatClient(options);
+      client ??= createSeatClient(options, runtime);
       // A command that may wait for a seat also waits for servers that are starting.
       return takeSeats(await client, wanted, { ...how, failFast: (wanted.waitMs ?? 0) === 0 });
     },
@@ -52,6 +52,6 @@ export function seatSource(options: SeatSourceOptions, warn: (line: string) => v
   };
 }
 
-async function createSeatClient(options: SeatSourceOptions): Promise<SeatClient> {
-  return (await import('../../remote/seat-client.ts')).seatClient(options);
+async function createSeatClient(options: SeatSourceOptions, runtime: Runtime | undefined): Promise<SeatClient> {
+  return (await import('../../remote/seat-client.ts')).seatClient(options, runtime);
 }
