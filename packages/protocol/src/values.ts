@@ -308,7 +308,10 @@ export const statusReportSchema = z.object({
       host: z.string(),
       since: z.string(),
       state: z.enum(['active', 'lingering', 'ending', 'borrowed']),
-      /** When lingering seats become free, or when a borrow expires. */
+      /**
+       * When lingering seats become free, or when a borrow expires. The server in control also says when an ending grant
+       * is free at the latest.
+       */
       until: z.string().optional(),
       /** Grants with the same `share` use the same seats. */
       share: z.string().optional(),

@@ -1,4 +1,4 @@
-import type { Ledger } from '@lic/core';
+import type { GrantView, Ledger } from '@lic/core';
 import { activityLimits } from '@lic/protocol';
 import type { Binding, Bindings } from './bindings.ts';
 import type { HoldTimers } from './hold-timers.ts';
@@ -8,14 +8,19 @@ import type { IdleTimes } from './idle-monitor.ts';
 export interface Activity {
   readonly silent: [session: string, ms: number][];
   readonly idle: [grant: string, ms: number][];
+  /** The *ending* grants, each with the time until its seats are free at the latest, ms. */
+  readonly ending: [grant: string, ms: number][];
 }
 
 const sessionsPerStep = 128;
 
 export interface ClientActivityParts {
-  readonly ledger: Pick<Ledger, 'grant' | 'session' | 'sessionIds' | 'leaseExtensionMs'>;
+  readonly ledger: Pick<
+    Ledger,
+    'grant' | 'session' | 'sessionIds' | 'leaseExtensionMs' | 'endingGrants' | 'endingHoldMs'
+  >;
   readonly bindings: Pick<Bindings, 'get' | 'isSettled'>;
-  readonly holds: Pick<HoldTimers, 'silentMs'>;
+  readonly holds: Pick<HoldTimers, 'silentMs' | 'endingLeftMs'>;
 }
 
 /**
@@ -47,7 +52,7 @@ export class ClientActivity {
   /** Collects the activity of all sessions. It yields between batches, so that other work can run. */
   *report(): Generator<void, Activity> {
     const { ledger, bindings, holds } = this.#parts;
-    const activity: Activity = { silent: [], idle: [] };
+    const activity: Activity = { silent: [], idle: [], ending: [] };
     let seen = 0;
     for (const session of ledger.sessionIds()) {
       const silentMs = Math.floor(holds.silentMs(session));
@@ -56,7 +61,29 @@ export class ClientActivity {
       for (const grant of (binding && this.#idle.get(binding)) ?? []) activity.idle.push(grant);
       if (++seen % sessionsPerStep === 0) yield;
     }
+    for (const grant of ledger.endingGrants()) {
+      activity.ending.push([grant.id, this.freeInMs(grant)]);
+      if (++seen % sessionsPerStep === 0) yield;
+    }
     return activity;
+  }
+
+  /** Whether the session has lost its connection, or is late with its heartbeats. */
+  hasStoppedResponding(session: string): boolean {
+    const { bindings, holds } = this.#parts;
+    return !bindings.isSettled(session) || holds.silentMs(session) > this.#normalSilenceMs(session);
+  }
+
+  /**
+   * The time until the seats of an *ending* grant are free at the latest, ms. The hold of a client that has stopped
+   * responding began before the grant was ending, and a client that returns acknowledges the end.
+   */
+  freeInMs(grant: GrantView): number {
+    const { ledger, holds } = this.#parts;
+    const untilReclaimMs = this.hasStoppedResponding(grant.session)
+      ? ledger.endingHoldMs(grant) - holds.silentMs(grant.session)
+      : Number.POSITIVE_INFINITY;
+    return Math.max(0, Math.ceil(Math.min(holds.endingLeftMs(grant.id), untilReclaimMs)));
   }
 
   /**

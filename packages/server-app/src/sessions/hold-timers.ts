@@ -59,6 +59,7 @@ export class HoldTimers {
   readonly #watches = new Map<string, Watch>();
   readonly #due = new IndexedHeap<Watch>(isDueBefore);
   readonly #endingDue = new IndexedHeap<EndingWatch>(isDueBefore);
+  readonly #endings = new Map<string, EndingWatch>();
   /**
    * The sessions from before this term. They get their timers only when the shortest hold has passed, so that a
    * failover with many sessions is quick.
@@ -133,8 +134,15 @@ export class HoldTimers {
 
   /** Starts the hold of an *ending* grant, which occupies its seats until it is acknowledged or the hold has passed. */
   watchEnding(grant: string, holdMs: number): void {
-    schedule(this.#endingDue, { grant, atMs: 0, heapIndex: -1 }, this.#parts.clock.now() + holdMs);
+    const watch = this.#endings.get(grant) ?? { grant, atMs: 0, heapIndex: -1 };
+    this.#endings.set(grant, watch);
+    schedule(this.#endingDue, watch, this.#parts.clock.now() + holdMs);
     this.#arm();
+  }
+
+  /** The rest of an *ending* grant's hold, ms. */
+  endingLeftMs(grant: string): number {
+    return Math.max(0, (this.#endings.get(grant)?.atMs ?? 0) - this.#parts.clock.now());
   }
 
   stop(): void {
@@ -243,6 +251,7 @@ export class HoldTimers {
   #settleDue(nowMs: number): void {
     const grants: string[] = [];
     for (let watch = popDue(this.#endingDue, nowMs); watch !== undefined; watch = popDue(this.#endingDue, nowMs)) {
+      this.#endings.delete(watch.grant);
       if (this.#parts.ledger.grant(watch.grant)?.state === 'ending') grants.push(watch.grant);
       if (grants.length === ledgerLimits.grantsPerCommandMax) break;
     }

@@ -223,7 +223,7 @@ export class SessionService {
 
   #withTimes(denial: Denial, request: TimedRequest): Denial {
     const { options, ledger, clock } = this.#parts;
-    return timedDenial({ options, ledger, clock, bindings: this.#bindings, holds: this.#holds }, denial, request);
+    return timedDenial({ options, ledger, clock, activity: this.activity, holds: this.#holds }, denial, request);
   }
 
   /** Takes borrowed seats back, or accepts those from before a recovery. This needs no session, and may be repeated. */

@@ -1,13 +1,13 @@
 import { type Denial, denialCodes } from '@lic/core';
 import type { Shortage } from '@lic/core/internal';
 import type { MemberContext } from '../cluster/replica/context.ts';
-import type { Bindings } from './bindings.ts';
+import type { ClientActivity } from './client-activity.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { Claimed } from './masked-denial.ts';
 import { shortageOf } from './seat-request.ts';
 
 export interface TimedDenialParts extends Pick<MemberContext, 'options' | 'ledger' | 'clock'> {
-  readonly bindings: Pick<Bindings, 'isSettled'>;
+  readonly activity: Pick<ClientActivity, 'hasStoppedResponding'>;
   readonly holds: Pick<HoldTimers, 'silentMs'>;
 }
 
@@ -65,16 +65,14 @@ function withSilentHolder(parts: TimedDenialParts, denial: Denial, shortage: Sho
 
 /** The time until the first silent one of these sessions is out of the way, ms; Infinity if all respond. */
 function shortestSilentHoldMs(
-  { ledger, bindings, holds }: TimedDenialParts,
+  { ledger, activity, holds }: TimedDenialParts,
   sessions: Iterable<string>,
   shortage: Shortage,
 ): number {
   let shortestMs = Number.POSITIVE_INFINITY;
   for (const session of sessions) {
+    if (!activity.hasStoppedResponding(session)) continue;
     const silentMs = holds.silentMs(session);
-    const leaseMs = (ledger.session(session)?.leaseMsMin ?? Number.POSITIVE_INFINITY) + ledger.leaseExtensionMs();
-    // A healthy client sends a heartbeat in each quarter of its lease.
-    if (bindings.isSettled(session) && silentMs <= leaseMs / 2) continue;
     for (const { isInTheWay, holdMs } of ledger.holdingsOf(session, shortage))
       if (isInTheWay) shortestMs = Math.min(shortestMs, holdMs - silentMs);
   }

@@ -1,4 +1,5 @@
 import { createClient } from '@lic/client';
+import { grantPageSchema } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { vendor } from '../cluster/cluster-license.ts';
 import { base64url } from '../cluster/scripted-link.ts';
@@ -335,4 +336,30 @@ describe('a denial', () => {
     await (await desk.program(7)).hold();
     expect(JSON.stringify(await desk.ask(await desk.program(8)))).not.toMatch(earlier);
   });
+});
+
+it('a removal says when the seats are free, and every server lists that time', async () => {
+  const desk = await Desk.start([compare({ count: 2 })]);
+  const { cluster, leader } = desk;
+  const crashed = await desk.crashed(undefined);
+  const freeMs = cluster.world.nowMs + holdMs;
+  const hung = await desk.program(1, { host: 'other' });
+  const { id } = await hung.hold();
+  await cluster.run(20_000);
+  const admin = await cluster.link(leader);
+  const removed = await admin.admin(leader.adminToken, { verb: 'remove', holder: { host: 'desk' }, reason: 'dead' });
+  expect(removed).toMatchObject({ message: expect.stringContaining('at the latest in about 42 s') });
+  // This client may have had a heartbeat confirmed just now.
+  const revoked = await admin.admin(leader.adminToken, { verb: 'revoke', grants: [id], reason: 'enough' });
+  expect(revoked).toMatchObject({ message: expect.stringContaining('at the latest in about 62 s') });
+
+  const standby = cluster.server(2);
+  const page = await (await cluster.link(standby)).admin(standby.adminToken, { verb: 'grants' });
+  const { rows } = grantPageSchema.parse('result' in page ? page.result : page);
+  for (const grants of [rows, (await admin.status(leader.adminToken)).grants]) {
+    const secondsLeft = grants.map(({ until = '' }) => (Date.parse(until) - admin.runtime.now()) / 1_000);
+    expect(secondsLeft.map(Math.ceil)).toEqual([42, 62]);
+  }
+  await cluster.until('a free seat', () => desk.featuresOf(crashed).length === 0);
+  expect(Math.abs(cluster.world.nowMs - freeMs)).toBeLessThan(500);
 });

@@ -32,7 +32,7 @@ const remove = ({ user, host }: Grant): Action => ({
   hint: 'Remove the holder: end all grants of this user on this host',
   title: `Remove ${user} on ${host}`,
   effect: plain(
-    `Use this for a holder that has crashed or hangs. All grants of ${user} on ${host} end, for every feature. Their seats become free soon after their leases expire, at the latest.`,
+    `Use this for a holder that has crashed or hangs. All grants of ${user} on ${host} end, for every feature. Their seats stay taken until the product stops or its lease has run out, and the list shows how long that can take.`,
   ),
   isHarmful: true,
   input: { label: reasonLabel, initial: 'Removed by an administrator' },

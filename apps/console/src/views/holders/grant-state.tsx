@@ -4,15 +4,19 @@ import { Badge } from '../../parts/blocks.tsx';
 import { elapsedText } from '../../text/times.ts';
 import type { Grant } from './grant-actions.ts';
 
-/** Silence matters from seconds on, since a lease may be shorter than a minute. */
-const silenceText = (ms: number) => (ms < 120_000 ? `${Math.floor(ms / 1_000)} s` : elapsedText(ms));
+/** Silence and holds matter from seconds on, since a lease may be shorter than a minute. */
+const shortTimeText = (ms: number) => (ms < 120_000 ? `${Math.floor(ms / 1_000)} s` : elapsedText(ms));
+
+function restText(state: Grant['state'], leftMs: number): string {
+  return state === 'ending' ? `free within ${shortTimeText(Math.max(1_000, leftMs))}` : `${elapsedText(leftMs)} left`;
+}
 
 /** What a holder is doing, and what is special about its grant. */
 export function GrantState({ grant }: { readonly grant: Grant }) {
   const { state, until, silentMs, takes, share, inGrace, overdraft, count, booked, fromBooking } = grant;
   const notes = [
-    until && `${elapsedText(Date.parse(until) - nowMs.value)} left`,
     state === 'ending' && silentMs !== undefined && 'ending',
+    until && restText(state, Date.parse(until) - nowMs.value),
     takes && `${takes.count} from ${takes.feature}`,
     booked !== undefined && `${count} of ${booked} unused`,
     fromBooking && 'from a booking',
@@ -29,7 +33,7 @@ export function GrantState({ grant }: { readonly grant: Grant }) {
 }
 
 function conditionOf({ state, silentMs, idleMs, booked }: Grant) {
-  if (silentMs !== undefined) return <Badge tone="critical">Silent for {silenceText(silentMs)}</Badge>;
+  if (silentMs !== undefined) return <Badge tone="critical">Silent for {shortTimeText(silentMs)}</Badge>;
   if (idleMs !== undefined) return <Badge tone="warning">Idle for {elapsedText(idleMs)}</Badge>;
   if (state === 'borrowed') return <Badge tone="info">Borrowed</Badge>;
   if (state === 'active' && booked !== undefined) return <Badge tone="info">Booked</Badge>;

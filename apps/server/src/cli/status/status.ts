@@ -128,7 +128,7 @@ export function showStatus(report: StatusReport, setting?: string): void {
 
 function grantStateText(grant: StatusReport['grants'][number]): string {
   const { state, until, inGrace, overdraft, share, takes, relayedBy, booked, fromBooking } = grant;
-  const first = state === 'borrowed' && until !== undefined ? `borrowed until ${momentText(until)}` : state;
+  const first = until === undefined ? state : stateUntilText(state, until);
   return [
     ...(booked === undefined || state !== 'active' ? [first] : []),
     ...(booked === undefined ? [] : [`booking of ${booked}`]),
@@ -139,6 +139,12 @@ function grantStateText(grant: StatusReport['grants'][number]): string {
     ...(overdraft === true ? ['overdraft'] : []),
     ...(relayedBy === undefined ? [] : [`through ${plain(relayedBy)}`]),
   ].join(', ');
+}
+
+function stateUntilText(state: StatusReport['grants'][number]['state'], until: string): string {
+  if (state === 'borrowed') return `borrowed until ${momentText(until)}`;
+  // Most holds are about a minute, so this time has seconds.
+  return state === 'ending' ? `ending, free by ${until.slice(0, 19).replace('T', ' ')} UTC` : state;
 }
 
 /** Earlier failovers are listed for this long, ms. */

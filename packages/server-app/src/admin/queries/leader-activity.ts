@@ -9,12 +9,17 @@ const keptMs = 1_000;
 const answerMs = 1_000;
 
 const durations = z.array(z.tuple([z.string(), z.number()]));
-const activitySchema = z.object({ silent: durations, idle: durations }).nullable();
+const activitySchema = z.object({ silent: durations, idle: durations, ending: durations.default([]) }).nullable();
 
-/** How long sessions have been silent and grants idle, ms. Those that are neither are absent. */
-export type KnownActivity = Readonly<Record<keyof Activity, ReadonlyMap<string, number>>>;
+export interface KnownActivity {
+  /** How long sessions have been silent and grants idle, ms. Those that are neither are absent. */
+  readonly silent: ReadonlyMap<string, number>;
+  readonly idle: ReadonlyMap<string, number>;
+  /** The license time at which each *ending* grant is free at the latest. A leader before 0.8.0 names none. */
+  readonly endingUntil?: ReadonlyMap<string, number>;
+}
 
-export interface LeaderActivityParts extends Pick<ServerContext, 'runtime' | 'calls' | 'status' | 'self'> {
+export interface LeaderActivityParts extends Pick<ServerContext, 'runtime' | 'calls' | 'status' | 'self' | 'clock'> {
   /** Undefined unless this server is the leader. */
   readonly activity: () => Iterator<void, Activity> | undefined;
 }
@@ -24,7 +29,7 @@ export interface LeaderActivityParts extends Pick<ServerContext, 'runtime' | 'ca
  * answers, or if the leader has a version before 0.2.0.
  */
 export function leaderActivity(parts: LeaderActivityParts): () => Promise<KnownActivity | undefined> {
-  const { runtime, calls, status, self } = parts;
+  const { runtime, calls, status, self, clock } = parts;
   const own = kept(runtime, keptMs, async () => {
     const work = parts.activity();
     return work === undefined ? null : inSlices(runtime, work, limits.lowPriority.searchSliceMsMax);
@@ -37,6 +42,8 @@ export function leaderActivity(parts: LeaderActivityParts): () => Promise<KnownA
   };
   return kept(runtime, keptMs, async () => {
     const activity = await ask().catch(() => null);
-    return activity === null ? undefined : { silent: new Map(activity.silent), idle: new Map(activity.idle) };
+    if (activity === null) return undefined;
+    const endingUntil = new Map(activity.ending.map(([grant, leftMs]) => [grant, clock.stampMs() + leftMs]));
+    return { silent: new Map(activity.silent), idle: new Map(activity.idle), endingUntil };
   });
 }

@@ -78,7 +78,7 @@ export class QueryService {
     this.#statements = new Statements({ options, runtime, self, ledger, license, peers, calls, clock, status }, () =>
       this.#record.reader(),
     );
-    this.#activity = leaderActivity({ runtime, self, calls, status, activity });
+    this.#activity = leaderActivity({ runtime, self, calls, status, clock, activity });
     const surveys = new ConcurrencyLimiter(limits.queries.searches, tooManyRequests);
     this.#lanes = {
       // Callers share a survey, and its time is spent waiting.

@@ -47,7 +47,8 @@ export function* grantPage(
   const last = hasMore && sort === undefined ? rows.at(-1) : undefined;
   const shown = rows.map((grant) => {
     const { state: _state, ...durations } = conditionOf(grant, activity);
-    return { ...grantInReport(grant), ...groupsIn(grant), ...durations };
+    const endingUntilMs = activity?.endingUntil?.get(grant.id);
+    return { ...grantInReport(grant, { endingUntilMs }), ...groupsIn(grant), ...durations };
   });
   return {
     rows: shown,

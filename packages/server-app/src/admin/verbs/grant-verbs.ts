@@ -2,9 +2,10 @@ import { ledgerLimits } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import { notInForce } from '../../sessions/session-commands.ts';
 import { grantsOf, holderText } from './holder.ts';
-import type { Verb } from './verbs.ts';
+import type { Verb, VerbContext } from './verbs.ts';
 
-export const revoke: Verb<'revoke'> = async ({ ledger, commit }, { grants, reason }) => {
+export const revoke: Verb<'revoke'> = async (context, { grants, reason }) => {
+  const { ledger, commit } = context;
   const unknown = grants.filter((grant) => ledger.grant(grant) === undefined);
   if (unknown.length > 0) {
     const message = `No such grant: ${unknown.join(', ')}. \`lic status\` lists the current ones.`;
@@ -12,13 +13,14 @@ export const revoke: Verb<'revoke'> = async ({ ledger, commit }, { grants, reaso
   }
   await commit({ kind: 'revoke', grants, reason });
   return {
-    message: `${grants.length === 1 ? 'The grant is' : `${grants.length} grants are`} ending. The seats are freed when the client stops, or at the latest after the hold time.`,
+    message: `${grants.length === 1 ? 'The grant is' : `${grants.length} grants are`} ending. ${whenFree(context, grants)}`,
     result: { grants },
   };
 };
 
 /** Ends all grants of a dead holder, in whatever sessions. Grants that it obtains meanwhile are not looked for. */
-export const remove: Verb<'remove'> = async ({ ledger, commit }, { holder, reason }) => {
+export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
+  const { ledger, commit } = context;
   const grants = [...grantsOf(ledger, holder)].filter(({ state }) => state === 'active').map(({ id }) => id);
   if (grants.length === 0) {
     const message = `${holderText(holder)} holds no grant that can be removed. \`lic status\` with a token lists the holders.`;
@@ -28,10 +30,17 @@ export const remove: Verb<'remove'> = async ({ ledger, commit }, { holder, reaso
   for (let at = 0; at < grants.length; at += grantsPerCommandMax)
     await commit({ kind: 'revoke', grants: grants.slice(at, at + grantsPerCommandMax), reason, as: 'removed' });
   return {
-    message: `${holderText(holder)} is removed: ${grants.length === 1 ? 'its grant is' : `its ${grants.length} grants are`} ending. The seats are freed when the client stops, or at the latest after the hold time.`,
+    message: `${holderText(holder)} is removed: ${grants.length === 1 ? 'its grant is' : `its ${grants.length} grants are`} ending. ${whenFree(context, grants)}`,
     result: { grants },
   };
 };
+
+function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): string {
+  const grants = ids.flatMap((id) => ledger.grant(id) ?? []);
+  const seconds = Math.ceil(grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0) / 1000);
+  if (seconds === 0) return 'The seats are free.';
+  return `The seats are free when the client stops, and at the latest in about ${seconds} s, once its lease has run out.`;
+}
 
 /** Gives a borrow back without its client, which can't be notified and may use the seats until the borrow expires. */
 const returnBorrow: Verb<'return'> = async ({ ledger, borrows }, { borrow }) => {

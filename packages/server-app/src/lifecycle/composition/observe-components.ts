@@ -36,6 +36,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     isHosted: options.host !== undefined,
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),
+    freeInMs: (grant) => server().member?.term.sessions?.activity.freeInMs(grant),
   });
   const alerts = new AlertService({
     options,

@@ -51,9 +51,21 @@ function returnsInReport({ left, untilMs }: NonNullable<PoolView['earlyReturns']
   return untilMs === undefined ? { left } : { left, until: instant(untilMs) };
 }
 
-/** A grant as a report shows it. `relayedBy`: the name of the stand-by that relays its client. */
-export function grantInReport(grant: GrantView, relayedBy?: string): StatusReport['grants'][number] {
-  const { id, feature, version, count, user, host, state, sinceMs, untilMs, inGrace, overdraft, share, takes } = grant;
+/** What only the leader knows of a grant. */
+interface LeaderFacts {
+  /** The name of the stand-by that relays its client. */
+  readonly relayedBy?: string | undefined;
+  /** The license time at which an *ending* grant is free at the latest. */
+  readonly endingUntilMs?: number | undefined;
+}
+
+/** A grant as a report shows it. */
+export function grantInReport(
+  grant: GrantView,
+  { relayedBy, endingUntilMs }: LeaderFacts = {},
+): StatusReport['grants'][number] {
+  const { id, feature, version, count, user, host, state, sinceMs, inGrace, overdraft, share, takes } = grant;
+  const untilMs = grant.untilMs ?? endingUntilMs;
   // Lingering and borrowed seats have no session.
   const session = grant.session === '' ? undefined : grant.session;
   const since = instant(sinceMs);

@@ -1,3 +1,4 @@
+import type { GrantView } from '@lic/core';
 import { type ConsensusTiming, LicError, type PeerId } from '@lic/interfaces';
 import { SharedWork } from '@lic/overload';
 import {
@@ -48,6 +49,8 @@ export interface StatusServiceParts
   readonly relayed: () => ReadonlyMap<PeerId, number>;
   /** The stand-by that relays the client of a session to this server. */
   readonly relayedBy: (session: string) => PeerId | undefined;
+  /** See `ClientActivity.freeInMs`; undefined unless this server is the leader. */
+  readonly freeInMs?: (grant: GrantView) => number | undefined;
 }
 
 /** Bounds of a report. */
@@ -179,7 +182,7 @@ export class StatusService {
   }
 
   async #build(isFresh: boolean, hasSeats = true): Promise<StatusReport> {
-    const { ledger, clock, status, roster, relayedBy } = this.#parts;
+    const { ledger, clock, status, roster, relayedBy, freeInMs } = this.#parts;
     const before = status.consensus?.status();
     const { gathered, lost } = await this.#gather();
     const redundancy = redundancyOf({
@@ -208,7 +211,9 @@ export class StatusService {
     const grants = [];
     for (const grant of hasSeats ? ledger.grants() : []) {
       if (grants.length === statusLimits.grantsMax) break;
-      grants.push(grantInReport(grant, nameOf(relayedBy(grant.session))));
+      const leftMs = grant.state === 'ending' ? freeInMs?.(grant) : undefined;
+      const endingUntilMs = leftMs === undefined ? undefined : clock.stampMs() + leftMs;
+      grants.push(grantInReport(grant, { relayedBy: nameOf(relayedBy(grant.session)), endingUntilMs }));
     }
     const rows = servers.map((endpoint) => this.#server(endpoint, gathered.get(endpoint.id)));
     const control = isFresh ? this.#parts.control() : undefined;
