@@ -254,6 +254,28 @@ describe('opening', () => {
 });
 
 describe('a holder that has gone', () => {
+  it('leaves its seat to its restarted product, without a pull, if its process has ended', async () => {
+    const beforeDenial = vi.fn(async () => {});
+    const customer = await awake(seats(1), { beforeDenial });
+    const crashed = await customer.connect('ann', 7);
+    await customer.until(crashed.request(checkout));
+    crashed.close();
+    await customer.pass(minuteMs);
+
+    const early = await customer.connect('ann', 8);
+    const message = expect.stringMatching(
+      /in use\. An earlier program of this user .* in about 301 s, unless that program returns\.$/,
+    );
+    expect(await customer.until(early.request(checkout))).toMatchObject(denied('NO_SEATS', { message }));
+    expect(beforeDenial).toHaveBeenCalled();
+
+    beforeDenial.mockClear();
+    const restarted = await customer.connect('ann', 9);
+    restarted.ended = [7];
+    expect(await customer.until(restarted.request(checkout))).toMatchObject(granted);
+    expect(beforeDenial).not.toHaveBeenCalled();
+  });
+
   it('keeps its seat after a FIN, and a denial says for how long', async () => {
     const onIdle = vi.fn();
     const customer = await awake(seats(1, { reclaim: 'disconnect' }), { onIdle });

@@ -83,10 +83,10 @@ export class TestCustomer {
     return promise;
   }
 
-  async connect(user = 'ann'): Promise<TestClient> {
+  async connect(user = 'ann', processId?: number): Promise<TestClient> {
     const client = new TestClient(this.runtime, user, ++this.#clients);
     this.server.accept(client.connection);
-    await this.until(client.greet());
+    await this.until(client.greet(processId));
     return client;
   }
 
@@ -132,6 +132,8 @@ export class TestClient {
   readonly #awaited = new Map<string, (answer: ServerMessage) => void>();
   readonly #closeListeners: Parameters<Connection['onClose']>[0][] = [];
   #receiver: (frame: Frame) => void = () => {};
+  /** The processes that this client reports as ended when it is asked. */
+  ended: readonly number[] = [];
   #id = 0;
   #seq = 0;
   #epoch = 0;
@@ -153,12 +155,13 @@ export class TestClient {
     };
   }
 
-  greet(): Promise<ServerMessage> {
+  greet(processId?: number): Promise<ServerMessage> {
     return this.#exchange('welcome', {
       t: 'hello',
       protocol: { min: 1, max: 9 },
       nonce: 'a'.repeat(43),
       agent: 'test',
+      process: processId === undefined ? undefined : { machine: 'm'.repeat(43), id: processId },
     });
   }
 
@@ -193,6 +196,10 @@ export class TestClient {
   #received(frame: string): boolean {
     this.frames.push(frame);
     const message = decodeServerMessage(frame);
+    if (message.t === 'checkProcesses') {
+      this.#receiver(JSON.stringify({ t: 'processesEnded', number: message.number, ids: this.ended }));
+      return true;
+    }
     if ('epoch' in message) this.#epoch = message.epoch;
     if (message.t === 'error' && message.id === undefined) throw new Error(message.message);
     this.#awaited.get(keyOfAnswer(message))?.(message);
