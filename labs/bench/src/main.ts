@@ -36,7 +36,8 @@ async function main(): Promise<void> {
 
   const loads = clients === undefined ? undefined : parseLoads(clients);
   const hosting = { ...plans[plan].hosting, ...options.hosting };
-  const sizes = { ...plans[plan], hosting, ...(loads && { peakLoads: loads, coldStarts: loads }) };
+  const fleet = { ...plans[plan].fleet, ...options.fleet };
+  const sizes = { ...plans[plan], hosting, fleet, ...(loads && { peakLoads: loads, coldStarts: loads }) };
   const report = new Report(console.log);
   for (const measure of choose(parts, only)) {
     await measure(sizes, report, clientModules(clientBuild));

@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { type FleetLanguage, fleetLanguages } from './peak-load/fleet.ts';
 import type { PlanName } from './plans.ts';
 
 /** The options of `npm run bench`, for `parseArgs`. labs/bench/README.md describes them. */
@@ -10,6 +11,7 @@ export const benchOptions = {
   against: { type: 'string' },
   clients: { type: 'string' },
   'client-build': { type: 'string' },
+  language: { type: 'string' },
   customers: { type: 'string' },
   awake: { type: 'string' },
   lease: { type: 'string' },
@@ -20,11 +22,11 @@ export const benchOptions = {
 /** The parts of the table of failovers, which compares only its own figures and so may have its own run. */
 const failoverParts = 'kills,regions';
 
-/** The parts of the tables of frozen leaders, the ledger, the service and hosted seats, for each of which the same holds. */
-const separateParts = ['freezes', 'ledger', 'activations', 'hosting', 'hosting-failover'];
+/** The parts of the tables of frozen leaders, peak load, the ledger, the service and hosted seats: the same holds. */
+const separateParts = ['freezes', 'peak-load', 'ledger', 'activations', 'hosting', 'hosting-failover'];
 
 /** The parts that docs/internals/benchmarks.md and docs/operations/sizing.md show. */
-const docsParts = `throughput,${failoverParts},handovers,idle,sizing,peak-load,grants,clients,workers,office,${separateParts.join()}`;
+const docsParts = `throughput,${failoverParts},handovers,idle,sizing,grants,clients,workers,office,${separateParts.join()}`;
 
 /** Parses the command line. Throws if an option is unknown, or if options exclude each other. */
 export function parseOptions(args: readonly string[]) {
@@ -48,12 +50,19 @@ export function parseOptions(args: readonly string[]) {
     against: values.against,
     clients: values.clients,
     clientBuild: values['client-build'],
+    fleet: values.language === undefined ? {} : { language: languageOf(values.language) },
     hosting: {
       ...(values.customers !== undefined && { customers: countOf('customers', values.customers) }),
       ...(values.awake !== undefined && { awake: countOf('awake', values.awake) }),
       ...(values.lease !== undefined && { leaseSeconds: countOf('lease', values.lease) }),
     },
   };
+}
+
+function languageOf(text: string): FleetLanguage {
+  const language = fleetLanguages.find((one) => one === text);
+  if (language === undefined) throw new Error(`--language needs ${fleetLanguages.join(' or ')}, not ${text}`);
+  return language;
 }
 
 function countOf(option: string, text: string): number {

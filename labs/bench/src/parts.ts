@@ -96,7 +96,7 @@ export const parts: Readonly<Record<string, Part>> = {
     }
   },
   sizing: ({ sizing }, report) => measureUnitCosts(sizing, report),
-  'peak-load': ({ peakLoads }, report, client) => measurePeakFailovers(peakLoads, client, report),
+  'peak-load': (plan, report, client) => measurePeakFailovers(plan, client, report),
   'cold-start': ({ coldStarts }, report, client) => measureColdStarts(coldStarts, client, report),
   flood: ({ flood }, report) => measureFloods(floodKinds.slice(0, flood.kinds), flood.rounds, report),
   grants: ({ grants }, report) => measureManyGrants(grants.count, grants.snapshots, report),

@@ -4,6 +4,7 @@ import type { FailoverPlan } from './failover/failovers.ts';
 import type { HostingPlan } from './hosting/hosted-seats.ts';
 import type { LedgerPlan } from './ledger/report.ts';
 import type { OfficePlan } from './office/office-costs.ts';
+import type { FleetPlan } from './peak-load/failover.ts';
 import { coldStartLoads, failoverLoads, type PeakLoad, parseLoads } from './peak-load/loads.ts';
 import type { NewVersionPlan } from './scale/new-version.ts';
 import type { SizingPlan } from './scale/unit-costs.ts';
@@ -23,6 +24,7 @@ export interface Plan {
   readonly idle: { readonly clients: number; readonly cpu: boolean };
   readonly sizing: SizingPlan;
   readonly peakLoads: readonly PeakLoad[];
+  readonly fleet: FleetPlan;
   readonly coldStarts: readonly PeakLoad[];
   readonly flood: { readonly kinds: number; readonly rounds: number };
   readonly grants: { readonly count: number; readonly snapshots: number };
@@ -46,6 +48,8 @@ const full: Plan = {
   idle: { clients: 20_000, cpu: true },
   sizing: { clients: 3_000, periodMs: 15_000 },
   peakLoads: failoverLoads,
+  // Each client sends one heartbeat in 15 s, and learns the leader's estimate from the answer.
+  fleet: { language: 'javascript', restMs: 17_000 },
   coldStarts: coldStartLoads,
   flood: { kinds: Number.POSITIVE_INFINITY, rounds: 5 },
   grants: { count: 1_000_000, snapshots: 3 },
@@ -106,6 +110,7 @@ const tiny: Plan = {
   idle: { clients: 20, cpu: false },
   sizing: { clients: 20, periodMs: 100 },
   peakLoads: parseLoads('tls:20'),
+  fleet: { ...full.fleet, restMs: 0 },
   coldStarts: parseLoads('tls:20'),
   flood: { kinds: 1, rounds: 1 },
   grants: { count: 1_000, snapshots: 0 },

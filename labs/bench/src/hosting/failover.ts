@@ -95,8 +95,8 @@ async function measureKill(cluster: HostingCluster, watch: HolderWatch, report: 
     report.compare({ what, unit: 's' }, spread([ms / 1_000]), { atMost });
   report.note(`hosting        the killed process had ${sessions} holders, and ${watch.moved.size} have reconnected`);
   inSeconds(firstCheckout, Math.min(...probed.map(({ endedMs }) => endedMs)) - killedMs, 5);
-  inSeconds(slowestCheckout, Math.max(...probed.map(({ tookMs }) => tookMs)), 5);
-  inSeconds(allBack, watch.allBackMs - killedMs, 30);
+  inSeconds(slowestCheckout, Math.max(...probed.map(({ tookMs }) => tookMs)), 2);
+  report.add({ of: 'hosting', what: allBack, unit: 's', ...spread([(watch.allBackMs - killedMs) / 1_000]) });
   report.compare({ what: lost }, spread([watch.lost.size]), { atMost: 0 });
   report.add({ of: 'hosting', what: "the other process's CPU time meanwhile", unit: 'ms', ...spread([survivorMs]) });
 }

@@ -1,8 +1,9 @@
-import { type ChildProcess, fork } from 'node:child_process';
+import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fromChild } from '@lic/support/children';
 import { cpuMs } from '@lic/support/process-usage';
-import { labProgram } from '@lic/support/repository';
+import { builtPython, pythonInterpreter } from '@lic/support/python-build';
+import { inRepository, labProgram } from '@lic/support/repository';
 import { builtModule } from '../build.ts';
 import {
   addUp,
@@ -27,6 +28,23 @@ export function clientModules(directory?: string): ClientModules {
   };
 }
 
+/** The languages in which the clients of a fleet can run. */
+export const fleetLanguages = ['javascript', 'python'] as const;
+export type FleetLanguage = (typeof fleetLanguages)[number];
+
+type StartProcess = () => ChildProcess;
+
+const startJavaScript: StartProcess = () => fork(script, { stdio: 'inherit' });
+
+/** How to start one process with clients in this language. */
+export async function starterOf(language: FleetLanguage): Promise<StartProcess> {
+  if (language === 'javascript') return startJavaScript;
+  const python = await pythonInterpreter();
+  const env = { ...process.env, PYTHONPATH: await builtPython() };
+  const program = inRepository('labs/bench/holders/holders.py');
+  return () => spawn(python, [program], { env, stdio: ['ignore', 'inherit', 'inherit', 'ipc'] });
+}
+
 /** Many clients with one seat each, spread over several processes. */
 export class Fleet implements Disposable {
   readonly #processes: readonly ChildProcess[];
@@ -35,10 +53,10 @@ export class Fleet implements Disposable {
   readonly #clients: number;
   #onAll: (() => void) | undefined;
 
-  constructor(clients: number) {
+  constructor(clients: number, startProcess = startJavaScript) {
     this.#clients = clients;
     this.#processes = Array.from({ length: Math.ceil(clients / clientsOfProcess) }, () => {
-      const child = fork(script, { stdio: 'inherit' });
+      const child = startProcess();
       child.on('message', (received: FleetEvent) => {
         if (received.event === 'all') this.#record(child, received.have ? received.atMs : undefined);
       });

@@ -2,9 +2,9 @@ import { expect, it } from 'vitest';
 import { parseLoads } from './loads.ts';
 
 it('parses loads from the command line, and keeps their predefined goals', () => {
-  expect(parseLoads('tls:1201,tcp:4000')).toEqual([
+  expect(parseLoads('tls:1201,tls:2000')).toEqual([
     { scheme: 'tls', clients: 1_201 },
-    { scheme: 'tcp', clients: 4_000, secondsMax: 8 },
+    { scheme: 'tls', clients: 2_000, checkoutSecondsMax: 0.5 },
   ]);
 });
 

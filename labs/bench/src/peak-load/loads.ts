@@ -4,8 +4,8 @@ import type { Scheme } from '@lic/support/triad-under-test';
 export interface PeakLoad {
   readonly scheme: Scheme;
   readonly clients: number;
-  /** The goal for the time until all clients have their seats again; undefined: no limit. */
-  readonly secondsMax?: number;
+  /** The goal for the slowest new checkout after a failover; undefined: no limit. */
+  readonly checkoutSecondsMax?: number;
 }
 
 const schemes: readonly Scheme[] = ['tcp', 'tls', 'ws', 'wss'];
@@ -14,14 +14,14 @@ const schemes: readonly Scheme[] = ['tcp', 'tls', 'ws', 'wss'];
 export const failoverLoads: readonly PeakLoad[] = [
   { scheme: 'tcp', clients: 100 },
   { scheme: 'tcp', clients: 1_000 },
-  { scheme: 'tcp', clients: 4_000, secondsMax: 8 },
-  { scheme: 'tcp', clients: 8_000, secondsMax: 16 },
+  { scheme: 'tcp', clients: 4_000 },
+  { scheme: 'tcp', clients: 8_000 },
   { scheme: 'tcp', clients: 19_500 },
   { scheme: 'ws', clients: 19_500 },
   { scheme: 'tls', clients: 400 },
   { scheme: 'tls', clients: 800 },
   { scheme: 'tls', clients: 1_200 },
-  { scheme: 'tls', clients: 2_000, secondsMax: 20 },
+  { scheme: 'tls', clients: 2_000, checkoutSecondsMax: 0.5 },
   { scheme: 'tls', clients: 5_000 },
 ];
 

@@ -45,7 +45,7 @@ export interface Tally {
   readonly lost: number;
   /** Checkouts that failed and were retried. */
   readonly errors: number;
-  /** Dials with any outcome, except those to an address without a listener. */
+  /** Dials with any outcome, except those to an address without a listener. Python's count includes them. */
   readonly dials: number;
   /** The longest time for which a client's seat was unconfirmed. */
   readonly longestMs: number;

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { tunings } from '../failover/networks.ts';
 import { freezeName } from '../failover/report.ts';
 import { hostingFailoverFigures } from '../hosting/failover.ts';
+import { slowestCheckout } from '../peak-load/failover.ts';
 import { renderedFiles, storedRun } from './docs.ts';
 import { withHeadlines } from './headlines.ts';
 import { withTables } from './page.ts';
@@ -12,8 +13,12 @@ import { rowsOf, withFailoversOf, withPartsOf } from './run.ts';
 
 const read = (path: string): string => readFileSync(inRepository(path), 'utf8');
 const [run, page, readme] = [storedRun(), read('docs/internals/benchmarks.md'), read('README.md')];
+const slowest = { of: 'triad', what: slowestCheckout, clients: 2_000, transport: 'tls', unit: 's', ...spread([0.4]) };
 /** The stored run with other figures. */
-const other = { ...run, rows: run.rows.map((row) => ({ ...row, median: row.transport === 'tls' ? 777 : 999 })) };
+const other = {
+  ...run,
+  rows: [slowest, ...run.rows].map((row) => ({ ...row, median: row.transport === 'tls' ? 777 : 999 })),
+};
 
 it.each(Object.entries(renderedFiles(run)))('%s is as `npm run bench -- --render` writes it', (path, text) => {
   expect(read(path)).toBe(text);
@@ -29,7 +34,7 @@ it('puts the figures of TLS into README.md, and leaves the rest unchanged', () =
   const changed = withHeadlines(readme, other)
     .split('\n')
     .filter((line) => !readme.includes(line));
-  expect(changed).toEqual(Array(8).fill(expect.stringMatching(/ \| 777 \S+ \|$/)));
+  expect(changed).toEqual(Array(9).fill(expect.stringMatching(/ \| 777 \S+ \|$/)));
 });
 
 it('shows the rate and the failures of many workers', () => {
@@ -80,8 +85,15 @@ it('shows frozen leaders under each tuning, in place of the comparison of unequa
   expect(written).toContain('This table is from commit later,');
 });
 
+it('shows the slowest new checkout at peak load from a later run, unless it has failed', () => {
+  const withRow = (row: typeof slowest): string =>
+    withTables(page, withPartsOf(run, { ...run, commit: 'later', rows: [row] }, ['peak-load']));
+  expect(withRow(slowest)).toMatch(/\| 2,000 \| ≈0.4 s \|.*\n\nThis table is from commit later,/);
+  expect(() => withRow({ ...slowest, median: Number.POSITIVE_INFINITY })).toThrow('no finite figure');
+});
+
 it('shows the loss of a hosting process, and refuses a run in which a checkout has failed', () => {
-  const { checkout, lost, ...times } = hostingFailoverFigures;
+  const { checkout, lost, allBack, ...times } = hostingFailoverFigures;
   const withTimes = (seconds: number): string => {
     const row = (of: string, what: string, median: number, unit = '') => ({
       of,
@@ -93,6 +105,7 @@ it('shows the loss of a hosting process, and refuses a run in which a checkout h
     const rows = [
       ...checkout.map((what) => row(what.includes('÷') ? 'triad' : 'hosting', what, 1)),
       ...Object.values(times).map((what) => row('triad', what, seconds, 's')),
+      row('hosting', allBack, 75, 's'),
       row('triad', lost, 0),
     ];
     return withTables(page, withPartsOf(run, { ...run, rows }, ['hosting-failover']));

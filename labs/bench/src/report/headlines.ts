@@ -1,6 +1,7 @@
 import { loopback, regions } from '../failover/networks.ts';
 import { failoverName } from '../failover/report.ts';
-import { figure, type RowQuery, type Run } from './run.ts';
+import { slowestCheckout } from '../peak-load/failover.ts';
+import { figure, notMeasured, type RowQuery, type Run, rowsOf } from './run.ts';
 
 /** The headline figures, by the label of their row in README.md. All are measured with TLS, which is the default. */
 const headlines: Readonly<Record<string, RowQuery>> = {
@@ -10,6 +11,7 @@ const headlines: Readonly<Record<string, RowQuery>> = {
   'the same between regions, with a round trip of 50 ms': { what: failoverName('kills', regions) },
   'from a freeze of that server to the next checkout, on loopback': { what: failoverName('freezes', loopback) },
   'the same between regions': { what: failoverName('freezes', regions) },
+  'the slowest new checkout after `kill -9`, while 2,000 holders reconnect': { what: slowestCheckout },
   'median latency of one checkout': { what: 'p50', clients: 1 },
   'checkouts and checkins of 64 clients': { what: 'commands', clients: 64 },
   'memory of a server for each idle client': { what: 'memory of an idle client' },
@@ -22,7 +24,8 @@ export function withHeadlines(readme: string, run: Run): string {
   for (const [label, query] of Object.entries(headlines)) {
     const index = lines.findIndex((line) => line.startsWith(`| ${label} |`));
     if (index < 0) throw new Error(`README.md has no row "${label}"`);
-    lines[index] = `| ${label} | ${figure(run, { ...query, transport: 'tls' })} |`;
+    const isMissing = query.what === slowestCheckout && rowsOf(run, query).length === 0;
+    lines[index] = `| ${label} | ${isMissing ? notMeasured : figure(run, { ...query, transport: 'tls' })} |`;
   }
   return lines.join('\n');
 }

@@ -5,7 +5,7 @@ import { table } from './markdown.ts';
 import { cell } from './noise.ts';
 import { originText } from './origin.ts';
 import { shownNumber } from './report.ts';
-import { figure, type Run, rowOf, rowsOf } from './run.ts';
+import { figure, finiteRowOf, type Run, rowsOf } from './run.ts';
 
 /** The table of one hosting process. */
 export function hosting(run: Run): string {
@@ -30,7 +30,7 @@ export function hostingFailover(run: Run): string {
     ...comparison(run, checkout),
     withGoal(run, 'from the kill to the first new checkout', firstCheckout),
     withGoal(run, 'the slowest new checkout', slowestCheckout),
-    withGoal(run, 'from the kill until all holders are back', allBack),
+    withoutGoal(run, 'from the kill until all holders are back', allBack),
     ['holders that have lost their seats', figure(run, { what: lost }), '0'],
   ]);
   return `${figures}\n\n${originText(run.hostingFailoverOrigin ?? run)}`;
@@ -42,13 +42,11 @@ function head(run: Run): string[] {
 }
 
 function withoutGoal(run: Run, name: string, what: string): string[] {
-  return [name, cell(rowOf(run, { of: 'hosting', what })), ''];
+  return [name, cell(finiteRowOf(run, { of: 'hosting', what })), ''];
 }
 
 function withGoal(run: Run, name: string, what: string): string[] {
-  const row = rowOf(run, { what });
-  // JSON can't store the infinite time of a checkout that has failed.
-  if (!Number.isFinite(row.median)) throw new Error(`the run has no finite figure for "${what}"`);
+  const row = finiteRowOf(run, { what });
   return [name, cell(row), `at most ${shownNumber(row.goal ?? Number.NaN)} ${row.unit}`.trimEnd()];
 }
 

@@ -2,14 +2,16 @@ import { barePrograms } from '../clients/bare-programs.ts';
 import { loopback, regions } from '../failover/networks.ts';
 import { failoverName } from '../failover/report.ts';
 import { services } from '../office/activations.ts';
+import { slowestCheckout } from '../peak-load/failover.ts';
 import { plans } from '../plans.ts';
 import { contenders } from './charts.ts';
 import { freezes, hasFreezes } from './freezes-table.ts';
 import { hosting, hostingFailover } from './hosting-tables.ts';
 import { table, withPart } from './markdown.ts';
 import { cell, comparedCells, ratioCell } from './noise.ts';
+import { originText } from './origin.ts';
 import { shownNumber } from './report.ts';
-import { figure, type RowQuery, type Run, rowOf } from './run.ts';
+import { figure, finiteRowOf, notMeasured, type RowQuery, type Run, rowOf, rowsOf } from './run.ts';
 
 const languages = Object.keys(barePrograms);
 
@@ -100,19 +102,28 @@ function failover(run: Run): string {
 
 function peakLoad(run: Run): string {
   const query = (what: string): RowQuery => ({ what: `peak load: ${what}`, transport: 'tls' });
-  const time = (what: string): string => cell(rowOf(run, query(what)));
+  const time = (what: string): string => cell(finiteRowOf(run, query(what)));
   const { clients = 0 } = rowOf(run, { what: 'peak load: lost seats' });
-  return table(
-    ['Clients over TLS', 'all seats resumed after', 'lost seats', 'CPU time of both servers'],
+  const slowest = { what: slowestCheckout };
+  const figures = table(
+    [
+      'Clients over TLS',
+      'the slowest new checkout',
+      'all seats resumed after',
+      'lost seats',
+      'CPU time of both servers',
+    ],
     [
       [
         shownNumber(clients),
+        rowsOf(run, slowest).length === 0 ? notMeasured : cell(finiteRowOf(run, slowest)),
         time('kill -9 → all seats resumed'),
         figure(run, query('lost seats')),
         time('CPU time of two servers'),
       ],
     ],
   );
+  return `${figures}\n\n${originText(run.peakLoadOrigin ?? run)}`;
 }
 
 function memory(run: Run): string {

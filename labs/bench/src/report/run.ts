@@ -17,8 +17,9 @@ export interface Run {
   /** The commit and the machine of hosted seats, if they were measured in a later run. */
   readonly hostingCommit?: string;
   readonly hostingMachine?: Machine;
-  /** Where the parts `freezes` and `hosting-failover` were measured, if that was in a later run. */
+  /** Where the parts `freezes`, `peak-load` and `hosting-failover` were measured, if that was in a later run. */
   readonly freezesOrigin?: Origin;
+  readonly peakLoadOrigin?: Origin;
   readonly hostingFailoverOrigin?: Origin;
   readonly plan: PlanName;
   readonly rows: readonly Result[];
@@ -40,6 +41,7 @@ export function withPartsOf(run: Run, later: Run, parts: readonly string[]): Run
   return {
     ...run,
     ...(parts.includes('freezes') && { freezesOrigin: origin }),
+    ...(parts.includes('peak-load') && { peakLoadOrigin: origin }),
     ...(parts.includes('hosting-failover') && { hostingFailoverOrigin: origin }),
     ...(parts.includes('ledger') && { ledgerCommit: later.commit }),
     ...(parts.includes('activations') && { serviceCommit: later.commit }),
@@ -69,6 +71,16 @@ export function rowOf(run: Run, query: RowQuery): Result {
   if (row === undefined) throw new Error(`the run has not measured ${subject(query)}`);
   return row;
 }
+
+/** The same for a time. Throws if that is infinite, as after a failed checkout, because JSON can't store it. */
+export function finiteRowOf(run: Run, query: RowQuery): Result {
+  const row = rowOf(run, query);
+  if (!Number.isFinite(row.median)) throw new Error(`the run has no finite figure for "${query.what}"`);
+  return row;
+}
+
+/** Stands for the slowest new checkout at peak load, if the stored run lacks it. */
+export const notMeasured = 'not measured';
 
 /** A row's median with its unit. */
 export function figure(run: Run, query: RowQuery): string {
