@@ -157,6 +157,8 @@ export class FakeServer {
         return [{ t: 'presented', id: message.id }];
       case 'return':
         return [{ t: 'returned', id: message.id }];
+      case 'processesEnded':
+        return [];
       default:
         return [{ t: 'done', ...head }];
     }

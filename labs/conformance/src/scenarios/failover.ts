@@ -2,6 +2,7 @@ import { sleep } from '@lic/support/waiting';
 import { expectEqual, expectError, expectFields, expectThat } from '../runner/expectations.ts';
 import type { Player } from '../runner/player.ts';
 import type { Scenario, Site, TriadScenario } from '../runner/scenario.ts';
+import type { TlsFake } from '../servers/tls-fake.ts';
 import type { Triad } from '../servers/triad.ts';
 import { features } from './terms.ts';
 
@@ -34,7 +35,31 @@ const onFault = (name: string, fault: (triad: Triad) => Promise<void>): TriadSce
 });
 
 const crowdSize = 12;
-const returnOverMs = 12_000;
+const spreadMs = 6_000;
+
+/**
+ * Cuts the connections of a crowd. Throws unless it returns over {@link spreadMs}, and with all its seats. Resolves to the
+ * number of its new connections.
+ */
+async function expectSpreadReturn(player: Player, server: TlsFake): Promise<number> {
+  const seats = await Promise.all(Array.from({ length: crowdSize }, () => player.checkout(server, 'compare')));
+  const arrivalsMs: number[] = [];
+  const lostMs = performance.now();
+  server.answers = async ({ t }) => {
+    if (t !== 'hello') return true;
+    arrivalsMs.push(performance.now() - lostMs);
+    // The server is busy.
+    await sleep(1_000);
+    return true;
+  };
+  server.cut();
+  await server.untilHeard('resume', crowdSize);
+  // The delays are uniform, so chance fails this once in 6^12 runs.
+  const lastMs = Math.round(Math.max(...arrivalsMs));
+  expectThat(lastMs > spreadMs / 6, `All ${crowdSize} clients came back within ${lastMs} ms.`);
+  for (const seat of seats) await seat.expectKept();
+  return arrivalsMs.length;
+}
 
 /** How a client finds the server in control, and keeps its seats when that changes. */
 export const failoverScenarios: readonly Scenario[] = [
@@ -123,26 +148,24 @@ export const failoverScenarios: readonly Scenario[] = [
     name: 'a crowd returns politely: spread over time, and patient',
     isSlow: true,
     async play(player) {
+      const returnOverMs = 2 * spreadMs;
       const settings = { repeatAfterMs: 5_000, leaseMs: 60_000, returnOverMs };
       const server = await player.fake({ features, welcome: { settings }, adds: { returnOverMs } });
-      const seats = await Promise.all(Array.from({ length: crowdSize }, () => player.checkout(server, 'compare')));
-      const arrivalsMs: number[] = [];
-      const lostMs = performance.now();
-      server.answers = async ({ t }) => {
-        if (t !== 'hello') return true;
-        arrivalsMs.push(performance.now() - lostMs);
-        // The server is busy.
-        await sleep(1_000);
-        return true;
-      };
-      server.cut();
-      await server.untilHeard('resume', crowdSize);
-      // The delays are uniform over half of `returnOverMs`, so chance fails this once in 6^12 runs.
-      const lastMs = Math.round(Math.max(...arrivalsMs));
-      expectThat(lastMs > returnOverMs / 12, `All ${crowdSize} clients came back within ${lastMs} ms.`);
-      expectThat(arrivalsMs.length < 2 * crowdSize, `${crowdSize} clients made ${arrivalsMs.length} connections.`);
+      const connections = await expectSpreadReturn(player, server);
+      expectThat(connections < 2 * crowdSize, `${crowdSize} clients made ${connections} connections.`);
       expectEqual('"patient" in the hello', (await server.untilHeard('hello')).patient, true);
-      for (const seat of seats) await seat.expectKept();
+    },
+  },
+  {
+    name: 'crash: a crowd that has lost its server spreads over "spreadOverMs", and counts the extension of its lease',
+    isSlow: true,
+    async play(player) {
+      // Half of this `returnOverMs`, or a quarter of the lease without its extension, would be too short a spread.
+      const times = { returnOverMs: 1_000, spreadOverMs: spreadMs };
+      const leaseMs = 2_000;
+      const settings = { repeatAfterMs: 5_000, leaseMs, ...times };
+      const adds = { ...times, leaseExtensionMs: 120_000 };
+      await expectSpreadReturn(player, await player.fake({ features, welcome: { settings }, lie: { leaseMs }, adds }));
     },
   },
 ];

@@ -2,6 +2,7 @@ import type { Scenario } from '../runner/scenario.ts';
 import { bookingScenarios } from './bookings.ts';
 import { borrowScenarios } from './borrows.ts';
 import { callScenarios } from './calls.ts';
+import { crashScenarios } from './crashes.ts';
 import { environmentScenarios } from './environment.ts';
 import { failoverScenarios } from './failover.ts';
 import { fieldScenarios } from './fields.ts';
@@ -21,6 +22,7 @@ import { wireScenarios } from './wire.ts';
 export const scenarios: readonly Scenario[] = [
   ...seatScenarios,
   ...roamingScenarios,
+  ...crashScenarios,
   ...welcomeScenarios,
   ...grantScenarios,
   ...leaseScenarios,
