@@ -87,7 +87,8 @@ export class Vendor {
   connect(runtime: Runtime, token?: string): (path: string, body: object, signal?: AbortSignal) => Promise<unknown> {
     wireToOffice(runtime, () => 'working', this.handle);
     const request = { url: officeUrl, runtime, token, codes: 'all' } as const;
-    return async (path, body, signal) => JSON.parse(await postToVendor({ ...request, path, body, signal }));
+    return async (path, body, signal): Promise<unknown> =>
+      JSON.parse(await postToVendor({ ...request, path, body, signal }));
   }
 
   async sellHosted(order: Partial<Order>): Promise<HostedSale> {
