@@ -1,5 +1,5 @@
 // Names the client's process to the servers, and tells them which processes of this machine have ended, so that a
-// restarted product gets the seats of its crashed predecessor (docs/reference/protocol.md).
+// restarted product gets the seats of its crashed predecessor (guarantee L11 Crashed processes).
 #ifndef LIC_LOGIC_PROCESSES_H
 #define LIC_LOGIC_PROCESSES_H
 
