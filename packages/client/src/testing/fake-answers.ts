@@ -17,7 +17,7 @@ export type HeartbeatRefusal = Extract<ServerMessage, { t: 'heartbeatRefused' }>
 /** The requests of a session that go through the log. */
 export type LogMessage = Exclude<
   ClientMessage,
-  { t: 'hello' | 'status' | 'admin' | 'heartbeat' | 'return' | 'present' }
+  { t: 'hello' | 'status' | 'admin' | 'heartbeat' | 'processesEnded' | 'return' | 'present' }
 >;
 
 export const isOpening = (message: LogMessage): boolean => 'opening' in message && message.opening !== undefined;

@@ -91,6 +91,8 @@ export class FakeTriad {
   returnOverMs: number | undefined;
   /** How long a report takes. */
   statusMs = 0;
+  /** Whether servers refuse a report for the moment, as a hosted server does that can't confirm its state. */
+  refusesStatus = false;
   readonly #options: FakeTriadOptions;
   readonly #bindings = new Map<string, { readonly connection: FakeConnection; readonly epoch: number }>();
   readonly #lastMessageMs = new Map<string, number>();
@@ -219,11 +221,10 @@ export class FakeTriad {
     this.received.set(message.t, (this.received.get(message.t) ?? 0) + 1);
     switch (message.t) {
       case 'hello':
+      case 'processesEnded':
         break;
       case 'status':
-        this.#options.schedule(this.statusMs, () =>
-          connection.send({ t: 'statusAnswer', id: message.id, report: statusReport(this) }),
-        );
+        this.#options.schedule(this.statusMs, () => connection.send(this.#statusAnswer(message.id)));
         break;
       case 'admin':
         connection.send({ t: 'adminAnswer', id: message.id, message: `did ${message.request.verb}`, result: {} });
@@ -238,6 +239,11 @@ export class FakeTriad {
       default:
         this.#request(server, connection, message);
     }
+  }
+
+  #statusAnswer(id: number): ServerMessage {
+    if (this.refusesStatus) return { t: 'error', id, code: 'NOT_READY', message: 'Try again.', retryable: true };
+    return { t: 'statusAnswer', id, report: statusReport(this) };
   }
 
   /** Reclaims sessions whose hold has passed. Must be called often. */

@@ -20,11 +20,14 @@ interface Pending {
   readonly ids: number[];
   link: LinkId | null;
   sentMs: number;
-  /** When to ask all servers again, monotonic ms; Infinity unless all have failed to answer. */
+  /** When to ask servers again, monotonic ms; Infinity unless all have failed to answer. */
   againMs: number;
   /** Servers that could not answer. */
-  readonly failedLinks: Set<LinkId>;
+  readonly failedLinks: Map<LinkId, Miss>;
 }
+
+/** Why a server has not answered a request. */
+type Miss = 'refused' | 'unanswered';
 
 /**
  * Requests without a session: `status`, which any server answers; `return` and `present`, which the leader answers; and
@@ -56,7 +59,7 @@ export class SessionlessRequests {
 
   #add(call: CallId | null, body: SessionlessRequest, nowMs: number): void {
     const sent = { id: 0, ids: [], link: null, sentMs: 0, againMs: Infinity };
-    this.#pending.add({ call, body, startedMs: nowMs, ...sent, failedLinks: new Set() });
+    this.#pending.add({ call, body, startedMs: nowMs, ...sent, failedLinks: new Map() });
   }
 
   /** Drops the request of a call that the product has aborted. Its promise is already rejected. */
@@ -67,8 +70,7 @@ export class SessionlessRequests {
   /** Sends pending requests, preferably to the leader. */
   flush(links: ServerLinks, nowMs: number): void {
     for (const pending of this.#pending) {
-      if (isRepeatable(pending) && pending.link !== null && nowMs >= pending.sentMs + askElsewhereMs)
-        this.#askElsewhere(pending);
+      if (nowMs >= askElsewhereAtMs(pending)) this.#askElsewhere(pending, 'unanswered');
       if (pending.link !== null || (pending.againMs < Infinity && nowMs < pending.againMs)) continue;
       pending.againMs = Infinity;
       const link = this.#linkFor(pending, links, nowMs);
@@ -82,14 +84,17 @@ export class SessionlessRequests {
     }
   }
 
-  /** The server to ask. A request that needs the leader tries all servers round-robin until it finds the leader. */
+  /** The server to ask. Once all have failed to answer, the next round begins after a pause. */
   #linkFor(pending: Pending, links: ServerLinks, nowMs: number): ServerLink | undefined {
-    const needsLeader = pending.body.t === 'return' || pending.body.t === 'present';
     const known = [links.best(), ...links.all()].filter((link) => link !== undefined);
     const link = known.find(({ id }) => !pending.failedLinks.has(id));
-    if (link !== undefined || !needsLeader || known.length === 0) return link;
-    pending.failedLinks.clear();
-    pending.againMs = nowMs + askAgainMs;
+    if (link !== undefined) return link;
+    for (const [id, miss] of pending.failedLinks) {
+      // A server may still be sending a long report, and a second one would only delay it.
+      if (pending.body.t === 'status' && miss === 'unanswered') continue;
+      pending.failedLinks.delete(id);
+      if (links.get(id) !== undefined) pending.againMs = nowMs + askAgainMs;
+    }
     return undefined;
   }
 
@@ -105,7 +110,7 @@ export class SessionlessRequests {
   refused(message: ErrorMessage): boolean {
     const pending = message.id === undefined ? undefined : this.#byId(message.id);
     if (pending === undefined) return false;
-    if (isRepeatable(pending) && message.retryable) this.#askElsewhere(pending);
+    if (isRepeatable(pending) && message.retryable) this.#askElsewhere(pending, 'refused');
     else
       this.#fail(pending, {
         code: 'REFUSED',
@@ -121,7 +126,7 @@ export class SessionlessRequests {
   linkDown(link: LinkId): void {
     for (const pending of [...this.#pending]) {
       if (pending.link !== link) continue;
-      if (pending.body.t !== 'admin') this.#askElsewhere(pending);
+      if (pending.body.t !== 'admin') this.#askElsewhere(pending, 'unanswered');
       else {
         const message = `The connection ended before the "${pending.body.request.verb}" was answered, so it may have been carried out. Check with lic status.`;
         this.#fail(pending, { code: 'UNKNOWN', message });
@@ -143,13 +148,13 @@ export class SessionlessRequests {
 
   nextDeadlineMs(waitMs: number): number {
     let nextMs = Infinity;
-    for (const { startedMs, sentMs, link, againMs } of this.#pending)
-      nextMs = Math.min(nextMs, startedMs + waitMs, link === null ? againMs : sentMs + askElsewhereMs);
+    for (const pending of this.#pending)
+      nextMs = Math.min(nextMs, pending.startedMs + waitMs, pending.againMs, askElsewhereAtMs(pending));
     return nextMs;
   }
 
-  #askElsewhere(pending: Pending): void {
-    if (pending.link !== null) pending.failedLinks.add(pending.link);
+  #askElsewhere(pending: Pending, miss: Miss): void {
+    if (pending.link !== null) pending.failedLinks.set(pending.link, miss);
     pending.link = null;
   }
 
@@ -166,6 +171,11 @@ export class SessionlessRequests {
 
 function isRepeatable({ body }: Pending): boolean {
   return body.t !== 'admin';
+}
+
+/** When a request that is unanswered goes to another server, monotonic ms; Infinity if it does not. */
+function askElsewhereAtMs(pending: Pending): number {
+  return pending.link !== null && isRepeatable(pending) ? pending.sentMs + askElsewhereMs : Infinity;
 }
 
 function timeout(what: string, waitMs: number): { code: ClientErrorCode; message: string } {
