@@ -1,5 +1,4 @@
 import type { EndReason } from '@lic/core';
-import type { WelcomeMessage } from '@lic/protocol';
 import type { Identity } from '../options/options.ts';
 import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';
@@ -8,9 +7,9 @@ import { SessionlessRequests } from './calls/sessionless-requests.ts';
 import { Closing } from './closing.ts';
 import { Entropy } from './entropy.ts';
 import type { GrantState, Holding } from './grants/holding.ts';
-import type { KnownLicenses } from './grants/known-license.ts';
 import { LicenseFetches } from './grants/license-fetches.ts';
 import type { CallId, Clocks, Input, LinkId, Servers, ServersKind } from './inputs.ts';
+import { LinkInputs } from './link-inputs.ts';
 import type { HandlerContext } from './message-handlers.ts';
 import type { Output } from './outputs.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
@@ -49,6 +48,7 @@ export class ClientLogic {
   readonly #checkins: Checkins;
   readonly #deadlines: CallDeadlines;
   readonly #fetches: LicenseFetches;
+  readonly #linkInputs: LinkInputs;
   #session: Session;
   #clocks: Clocks = { monotonicMs: 0, wallMs: 0 };
   #settings = { repeatAfterMs: repeatAfterMsDefault, leaseMs: leaseMsDefault };
@@ -82,6 +82,16 @@ export class ClientLogic {
     this.#session = this.#newSession();
     this.#context = this.#newContext();
     this.#fetches = new LicenseFetches(this.#context, emit);
+    this.#linkInputs = new LinkInputs({
+      context: this.#context,
+      fetches: this.#fetches,
+      deadlines: this.#deadlines,
+      emit,
+      onSettings: (settings) => {
+        this.#settings = settings;
+        this.#context.repeatAfterMs = settings.repeatAfterMs;
+      },
+    });
   }
 
   /** The number of unused random bytes. Below `entropyBytesMin`, the logic needs an `entropy` input first. */
@@ -146,38 +156,6 @@ export class ClientLogic {
     switch (input.kind) {
       case 'wake':
         break;
-      case 'linkUp':
-        this.#linkUp(input.link, input.welcome, input.licenses ?? []);
-        break;
-      case 'licenseFetched': {
-        const link = this.#links.get(input.link);
-        if (link !== undefined && !this.#fetches.fetched(link, input.licenses))
-          this.#drop(link.id, 'The server granted seats under a license that it does not send.');
-        break;
-      }
-      case 'fetchFailed':
-        this.#drop(input.link, `The server's license could not be verified: ${input.failure.message}`);
-        break;
-      case 'lookup':
-        this.#links.lookups.note(input, nowMs);
-        break;
-      case 'linkAccepted':
-        this.#links.accepted(input.link, nowMs);
-        break;
-      case 'linkFailed':
-        this.#links.failed(input, nowMs);
-        this.#deadlines.dialFailed(this.#session);
-        break;
-      case 'linkDown':
-        this.#linkDown(input.link, input.reason.kind === 'local', input.reason.message);
-        break;
-      case 'message': {
-        const link = this.#links.get(input.link);
-        if (link === undefined) break;
-        link.askedMs = Infinity;
-        this.#fetches.receive(link, input.message);
-        break;
-      }
       case 'checkout':
         this.#checkout({ call: input.call, wanted: input.wanted, startedMs: nowMs }, nowMs);
         break;
@@ -199,45 +177,9 @@ export class ClientLogic {
       case 'close':
         this.#close(new Closing(input, nowMs));
         break;
+      default:
+        this.#linkInputs.handle(input);
     }
-  }
-
-  #linkUp(id: LinkId, welcome: WelcomeMessage, licenses: KnownLicenses): void {
-    this.#settings = welcome.settings;
-    this.#context.repeatAfterMs = welcome.settings.repeatAfterMs;
-    if (welcome.settings.returnOverMs !== undefined) this.#reconnectDelay.announce(welcome.settings);
-    const link = this.#links.up(id, welcome, licenses, this.#clocks);
-    if (link === undefined) return;
-    const { server, term } = link;
-    this.#outputs.push({
-      kind: 'clientEvent',
-      event: { type: 'connected', server: server.name, rank: server.rank, term },
-    });
-  }
-
-  #linkDown(id: LinkId, isOurs: boolean, message: string): void {
-    const session = this.#session;
-    const link = this.#links.down(id, { code: 'DISCONNECTED', message }, this.#clocks.monotonicMs);
-    if (link === undefined) return;
-    this.#outputs.push({
-      kind: 'clientEvent',
-      event: { type: 'disconnected', server: link.server.name, why: message },
-    });
-    this.#sessionless.linkDown(id);
-    const isBound = session.bound?.link === id;
-    if (isBound || session.binding?.link === id) session.unbind();
-    if (!isBound || !isOurs) return;
-    // For these grants the end of the connection is the checkin (guarantee L6 Release on
-    // disconnect).
-    for (const holding of session.holdings.all()) {
-      if (holding.reclaim === 'disconnect') session.holdings.end(holding, 'disconnected');
-    }
-  }
-
-  /** Resets a connection. Its unanswered requests are repeated on the next one, whose license is verified anew. */
-  #drop(id: LinkId, message: string): void {
-    this.#outputs.push({ kind: 'hangUp', link: id, isOrderly: false });
-    this.#linkDown(id, false, message);
   }
 
   #checkout(checkout: CheckoutCall, nowMs: number): void {
@@ -327,7 +269,7 @@ export class ClientLogic {
       this.#checkins.failAll(this.#deadlines.noLeader());
       // The session may still be opened there, and the result of a queued checkout names no session.
       for (const { id, hasBindingOut } of this.#links.all())
-        if (hasBindingOut || id === this.#session.binding?.link) this.#drop(id, 'no answer within a lease');
+        if (hasBindingOut || id === this.#session.binding?.link) this.#linkInputs.drop(id, 'no answer within a lease');
       this.#sessionOver('reclaimed');
     }
     if (this.#closing !== null && nowMs >= this.#closing.untilMs) this.#finishClose();

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type LogicGrant, LogicWorld, type LogicWorldOptions } from '../../testing/logic-world.ts';
+import { lostRedialMsMax } from '../timing.ts';
 
 function serving(options: LogicWorldOptions = {}): LogicWorld {
   const world = new LogicWorld({ features: [{ name: 'compare', count: 5 }], ...options });
@@ -28,6 +29,22 @@ describe('when the leader is lost', () => {
     ]);
     expect(world.triad.ledger.summary().grants).toBe(2);
     expect(client.openLinks().map(({ rank }) => rank)).toEqual([3]);
+  });
+
+  test('a lost client finds the next one, although its connections to the other servers have died silently', () => {
+    const world = serving();
+    const client = world.client();
+    const grant = client.hold();
+    world.triad.kill(1);
+    world.run(45_000);
+    expect(client.stateOf(grant)).toBe('lost');
+    expect(client.openLinks()).toHaveLength(2);
+    expect(client.wakes).toBeLessThan(100);
+    client.deaden(2);
+    client.deaden(3);
+    world.triad.setLeader(2);
+    world.run(lostRedialMsMax + 100);
+    expect(client.stateOf(grant)).toBe('holding');
   });
 
   test('and later becomes leader again, the client finds it again', () => {

@@ -21,6 +21,8 @@ export interface ServerLink {
   isStale: boolean;
   /** Since when a request without a session has had no message after it, monotonic ms; Infinity if none has. */
   askedMs: number;
+  /** When the last message arrived, monotonic ms. */
+  heardMs: number;
   /**
    * Since when another server has named this server as leader of a term that this link has not reported, monotonic ms.
    */
@@ -102,7 +104,8 @@ export class ServerLinks {
 
   /** Whether a connection is open, and was not given up as silent. */
   get hasAnswering(): boolean {
-    return [...this.#open.values()].some(({ isStale }) => !isStale);
+    for (const { isStale } of this.#open.values()) if (!isStale) return true;
+    return false;
   }
 
   /** All open connections, by preference for requests that any server answers. */
@@ -243,6 +246,7 @@ export class ServerLinks {
       hintedSinceMs: nowMs,
       isStale: false,
       askedMs: Infinity,
+      heardMs: nowMs,
       doubtedSinceMs: null,
       hasBindingOut: false,
       relays: welcome.relays === true,
@@ -344,28 +348,13 @@ export class ServerLinks {
     return nextMs;
   }
 
-  /**
-   * Drops dead connections and redials their servers. A connection is dead if another server names its server as
-   * leader, and it does not report that itself within `afterMs`.
-   */
-  dropDoubtful(nowMs: number, afterMs: number): void {
-    for (const link of [...this.#open.values()]) {
-      if (link.doubtedSinceMs === null || nowMs < link.doubtedSinceMs + afterMs) continue;
-      const endpoint = this.#addresses.of(link.id);
-      this.#hangUp(link.id, false);
-      if (endpoint === undefined) continue;
-      endpoint.nextDialMs = nowMs;
-      endpoint.isUrgent = true;
-    }
-  }
-
-  nextDoubtMs(afterMs: number): number {
-    let nextMs = Infinity;
-    if (this.#searchSinceMs === null) return nextMs;
-    for (const { doubtedSinceMs } of this.#open.values()) {
-      if (doubtedSinceMs !== null) nextMs = Math.min(nextMs, doubtedSinceMs + afterMs);
-    }
-    return nextMs;
+  /** Drops a connection that may be dead, and dials its server again at once. */
+  redial(id: LinkId, nowMs: number): void {
+    const endpoint = this.#addresses.of(id);
+    this.#hangUp(id, false);
+    if (endpoint === undefined) return;
+    endpoint.nextDialMs = nowMs;
+    endpoint.isUrgent = true;
   }
 
   #doubt({ control, term }: ServerLink, nowMs: number): void {

@@ -82,7 +82,8 @@ export function searchTiming(view: SteeringView): SearchTiming {
  */
 export function steer(view: SteeringView, nowMs: number): void {
   const { links, isNeeded, reconnectDelay } = view;
-  if (links.searchSinceMs !== null) links.dropDoubtful(nowMs, view.repeatAfterMs);
+  if (links.searchSinceMs !== null)
+    for (const link of links.all()) if (nowMs >= deadAtMs(link, view)) links.redial(link.id, nowMs);
   links.giveUpSilent(nowMs, callSilenceMsMax(view.controlWaitMs));
   dropInvalid(view);
   if (isNeeded) bindBest(view, nowMs);
@@ -110,8 +111,7 @@ export function nextSteerMs(view: SteeringView, nowMs: number): number {
   const silence = silenceFacts(view);
   const mayRelay = isUnbound || links.get(target.link)?.isStale === true;
   return Math.min(
-    links.searchSinceMs === null ? Infinity : links.nextDialMs(searchTiming(view)),
-    links.nextDoubtMs(repeatAfterMs),
+    links.searchSinceMs === null ? Infinity : nextSearchMs(view),
     view.reconnectDelay.nextMs(nowMs),
     links.nextSilentMs(callSilenceMsMax(view.controlWaitMs)),
     later(awaitedMs + slowAfterMs(silence), nowMs),
@@ -119,6 +119,22 @@ export function nextSteerMs(view: SteeringView, nowMs: number): number {
     mayRelay ? links.nextRelayMs(nowMs, repeatAfterMs) : Infinity,
     isUnbound ? later(session.bindNotBeforeMs, nowMs) : Infinity,
   );
+}
+
+function nextSearchMs(view: SteeringView): number {
+  const { links } = view;
+  return Math.min(links.nextDialMs(searchTiming(view)), ...links.all().map((link) => deadAtMs(link, view)));
+}
+
+/**
+ * When a search replaces a connection that owes no answer, monotonic ms. It is dead if another server names its server
+ * as leader, and it does not report that itself. A lost client also replaces one that is merely quiet, because nothing
+ * else would show that a change of network has ended it.
+ */
+function deadAtMs(link: ServerLink, { session, isLost, repeatAfterMs }: SteeringView): number {
+  const doubtedMs = (link.doubtedSinceMs ?? Infinity) + repeatAfterMs;
+  const isUnused = !link.isStale && link.id !== (session.bound ?? session.binding)?.link;
+  return isLost && isUnused ? Math.min(doubtedMs, link.heardMs + lostRedialMsMax) : doubtedMs;
 }
 
 function silenceFacts({ session, links, need, repeatAfterMs, controlWaitMs }: SteeringView): SilenceFacts {
