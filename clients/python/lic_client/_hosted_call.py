@@ -109,8 +109,11 @@ class HostedCall:
         if word_of_service := key.refusal or key.move_notice:
             return word_of_service
         servers = self._parts.triad_of(key).hosted
+        if servers is None:
+            # The seats have moved to the customer's own servers.
+            return error
         has_fresh_record = key.error is None and not key.is_refreshing
-        if servers is None or not servers.is_refused:
+        if not servers.is_refused:
             message = f"The hosted seats are out of reach. {error.message.removesuffix('.')}."
         elif has_fresh_record:
             message = (
@@ -120,7 +123,7 @@ class HostedCall:
         else:
             message = f"The hosted server has refused {key.name}, and the vendor's service could not say why. "
             message += _why_no_record(key)
-        advice = servers.advice(has_fresh_record) if servers else ""
+        advice = servers.advice(has_fresh_record)
         if SIGN_IN_ADVICE in advice:
             message = message.replace(f" {SIGN_IN_ADVICE}", "")
         return Unavailable("NO_SERVER", f"{message} {advice}".rstrip(), error.details)

@@ -93,6 +93,12 @@ class Moves(MoveCase):
         self.server.close()
         self.assertEqual(self.fails("NO_SERVER", client), PAUSED.format("activation H1"))
 
+    def test_an_outage_of_the_own_servers_is_not_called_one_of_hosted_seats(self) -> None:
+        self.finish_move()
+        client = self.activated(timeout=SHORT_S)
+        self.own.close()
+        self.assertNotIn("hosted seats", self.fails("NO_SERVER", client))
+
     def test_no_error_speaks_of_a_quorum(self) -> None:
         self.server.in_welcome["state"] = "no-quorum"
         message = self.fails("NO_SERVER", self.activated(timeout=1))

@@ -114,7 +114,8 @@ static void explain(const lic_client *client, struct attempt *attempt) {
     return;
   }
   const char *states = triad->failure.message;
-  fail(&attempt->error, "NO_SERVER", "The hosted seats are out of reach. %s%s The addresses are from %s.", states,
+  const char *opening = access_is_set(&triad->engine.access) ? "The hosted seats are out of reach. " : "";
+  fail(&attempt->error, "NO_SERVER", "%s%s%s The addresses are from %s.", opening, states,
        text_equal(strrchr(states, '.'), ".") ? "" : ".", key->name);
 }
 

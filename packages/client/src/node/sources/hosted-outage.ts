@@ -22,6 +22,8 @@ export function explainOutage({ message, details }: LicError, { key, verdict, ad
   const failures = (details['servers'] ?? []) as readonly (LinkFailure & { readonly address: string })[];
   const refusing = failures.find(({ code }) => code === 'ACCESS_REFUSED');
   if (refusing === undefined) {
+    const hasMovedOut = key.record?.access === undefined;
+    if (hasMovedOut) return outage(message);
     // The client's own message may have the advice to sign in too.
     const cause = advice?.includes(signInAdvice) ? message.replace(` ${signInAdvice}`, '') : message;
     return outage('The hosted seats are out of reach.', advice ? cause.replace(/\.?$/, '.') : cause, advice);

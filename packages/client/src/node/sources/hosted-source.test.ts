@@ -331,3 +331,10 @@ test('a closed source with a lost seat asks the service no more', async () => {
   await served.world.run({ forMs: 3 * hostedTiming.pauseMsMin });
   expect(vendor.requests).toBe(1);
 });
+
+test("an outage of the customer's own servers is not called one of hosted seats", async () => {
+  const { checkout, key, record, vendor } = await hosted();
+  key.record = { ...record, addresses: ['mem://gone:1'], access: undefined };
+  vendor.answer = failing('ACTIVATION_UNAVAILABLE');
+  await expect(checkout()).rejects.toThrow(/^No license server could be reached/);
+});

@@ -50,21 +50,22 @@ final class HostedErrors {
    */
   static LicenseException outage(
       HostedKey key, LicenseException cause, HostedWays ways, Optional<String> silence) {
-    String message = "The hosted seats are out of reach. " + cause.getMessage();
-    if (ways != null) {
-      Optional<Address> refusing = ways.find(HostedWays.Outcome.REFUSED);
-      if (refusing.isPresent()) {
-        message = "The hosted server has refused " + key.name() + ", " + onService(silence);
-      }
-      Optional<Address> silent = ways.find(HostedWays.Outcome.SILENT);
-      if (silent.isPresent()) {
-        String advice = Unavailable.SIGN_IN + onInspection(silent.get());
-        message = message.replace(Unavailable.SIGN_IN, "") + advice;
-      } else if (refusing.isPresent() && silence.isEmpty()) {
-        message += onInspection(refusing.get());
-      }
-      message += ways.adviceOnProxies();
+    if (ways == null) {
+      return cause;
     }
+    String message = "The hosted seats are out of reach. " + cause.getMessage();
+    Optional<Address> refusing = ways.find(HostedWays.Outcome.REFUSED);
+    if (refusing.isPresent()) {
+      message = "The hosted server has refused " + key.name() + ", " + onService(silence);
+    }
+    Optional<Address> silent = ways.find(HostedWays.Outcome.SILENT);
+    if (silent.isPresent()) {
+      String advice = Unavailable.SIGN_IN + onInspection(silent.get());
+      message = message.replace(Unavailable.SIGN_IN, "") + advice;
+    } else if (refusing.isPresent() && silence.isEmpty()) {
+      message += onInspection(refusing.get());
+    }
+    message += ways.adviceOnProxies();
     return new LicenseException(cause.code(), message, cause.details());
   }
 
