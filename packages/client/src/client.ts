@@ -1,25 +1,23 @@
-import { isLicError, type LicError, type Runtime, SmallMap } from '@lic/interfaces';
+import { isLicError, type LicError, type Runtime } from '@lic/interfaces';
 import type { AdminRequest, StatusReport } from '@lic/protocol';
 import { runtime as platformRuntime } from '@lic/runtime';
 import { BorrowedGrants } from './borrow/borrowed-grants.ts';
 import { Borrowing, borrowings, type NewBorrow } from './borrow/borrowing.ts';
 import type { BorrowStore } from './borrow/stored-borrow.ts';
-import { callBack } from './call-back.ts';
 import type { AdminResult, ClientEvents, ProductClient } from './client-interface.ts';
 import { Driver, entropyBytes } from './connection/driver.ts';
 import { type Trust, trustIn } from './connection/trust.ts';
-import { type Consumed, describeConsumed } from './consumed.ts';
+import type { Consumed } from './consumed.ts';
+import { Delivery } from './delivery.ts';
 import { Emitter } from './emitter.ts';
 import { ClientError, closedError } from './errors.ts';
-import { type Grant, type GrantParts, HeldGrant } from './grant.ts';
+import type { Grant, GrantParts } from './grant.ts';
 import { type LicensedFeature, listFeatures } from './licensed-features.ts';
 import { ClientLogic } from './logic/client-logic.ts';
 import { base64url } from './logic/entropy.ts';
-import type { Holding } from './logic/grants/holding.ts';
-import type { CallId, Clocks, Servers, SessionlessRequest, Wanted } from './logic/inputs.ts';
+import type { CallId, Clocks, SessionlessRequest, Wanted } from './logic/inputs.ts';
 import type { CallOutput } from './logic/outputs.ts';
 import { defaultTiming } from './logic/timing.ts';
-import { LostSeats } from './lost-seats.ts';
 import {
   checkCall,
   checkClientOptions,
@@ -46,12 +44,13 @@ import {
   type FeatureRequest,
 } from './options/options.ts';
 import { checkedRevoked } from './options/revoked.ts';
-import { knownOrigins, withOrigin } from './options/servers-origin.ts';
+import { knownOrigins } from './options/servers-origin.ts';
 import { chooseTransports } from './options/transport-choice.ts';
 import { checkedTrust } from './options/vendor-keys.ts';
-import { type Call, type CallOptions, PendingCalls } from './pending-calls.ts';
-import { type Destination, redirects } from './redirects.ts';
+import { type CallOptions, PendingCalls } from './pending-calls.ts';
+import { redirects } from './redirects.ts';
 import { RetakenGrants } from './retaken-grants.ts';
+import { Route } from './route.ts';
 
 /**
  * Creates a client that takes seats from license servers, under Node or in a browser.
@@ -96,15 +95,9 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
   readonly #borrowing: Borrowing;
   readonly #borrowedGrants: BorrowedGrants;
   readonly #trust: Trust;
-  readonly #origin: string | undefined;
-  readonly #grants = new SmallMap<Holding, HeldGrant>();
-  readonly #grantParts: GrantParts;
   readonly #disposals = { isOverdue: false };
   readonly #retaken: RetakenGrants | undefined;
-  readonly #schemes: readonly string[];
-  readonly #lostSeats = new LostSeats();
-  #destination: Destination;
-  #explainCheckin = (outage: LicError): LicError => outage;
+  readonly #route: Route;
   #closed: Promise<void> | undefined;
 
   constructor(options: ClientOptions) {
@@ -116,10 +109,13 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     const vendorKey = checkedTrust(options);
     const revoked = checkedRevoked(options.revoked);
     const { schemes, transportFor, prefetch } = chooseTransports(options.transports, { runtime, logger });
-    this.#schemes = schemes;
-    this.#destination = { addresses: servers, access };
-    this.#origin = options.serversOrigin ?? knownOrigins.get(servers);
-    for (const address of servers) transportFor(address, this.#origin);
+    const origin = options.serversOrigin ?? knownOrigins.get(servers);
+    for (const address of servers) transportFor(address, origin);
+    this.#route = new Route(
+      { addresses: servers, access },
+      { runtime, schemes, onMove: (moved) => this.#driver.input({ kind: 'redirect', servers: moved }) },
+    );
+    redirects.set(this, this.#route);
     const timing = {
       ...defaultTiming,
       ...(options.controlWaitMs === undefined ? {} : { controlWaitMs: options.controlWaitMs }),
@@ -150,31 +146,8 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     if (options.retake)
       this.#retaken = new RetakenGrants({ runtime, logger, checkout: (...request) => this.#take(...request) });
     const booking = shownKey(options.booking, logger);
-    this.#logic = new ClientLogic({ ...this.#servers(), identity, timing, booking }, runtime.random(entropyBytes));
-    redirects.set(this, {
-      redirect: (destination) => this.#redirect(destination),
-      onLost: (listener) => this.#lostSeats.listen(listener),
-      explainCheckins: (explain) => {
-        this.#explainCheckin = explain;
-      },
-    });
-    this.#driver = new Driver({
-      runtime,
-      logger,
-      transportFor,
-      prefetch: (learned) => {
-        const { addresses, kind } = this.#servers();
-        for (const address of kind === 'hosted' ? addresses : [...addresses, ...learned]) prefetch(address);
-      },
-      access: () => this.#destination.access,
-      logic: this.#logic,
-      trust: this.#trust,
-      agent: options.agent ?? agentDefault,
-      connectTimeoutMs: options.connectTimeoutMs ?? connectTimeoutMsDefault,
-      acceptedTimeoutMs: options.connectTimeoutMs ?? acceptedTimeoutMsDefault,
-      onOutput: (output) => this.#handle(output),
-    });
-    this.#grantParts = {
+    this.#logic = new ClientLogic({ ...this.#route.servers, identity, timing, booking }, runtime.random(entropyBytes));
+    const grantParts: GrantParts = {
       logger,
       runtime,
       disposals: this.#disposals,
@@ -184,6 +157,30 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
       active: (held) => this.#logic.active(held, this.#driver.clocks()),
       checkin: (id) => this.#checkin(id),
     };
+    const delivery = new Delivery({
+      calls: this.#calls,
+      grantParts,
+      origin,
+      returnUnits: (borrow) => this.#ask({ t: 'return', borrow }),
+      onGrantEvent: (holding, event) => this.#route.noteGrantEvent(holding, event),
+      onClientEvent: (event) => this.emit(event.type, event),
+    });
+    this.#driver = new Driver({
+      runtime,
+      logger,
+      transportFor,
+      prefetch: (learned) => {
+        const { addresses, kind } = this.#route.servers;
+        for (const address of kind === 'hosted' ? addresses : [...addresses, ...learned]) prefetch(address);
+      },
+      access: () => this.#route.access,
+      logic: this.#logic,
+      trust: this.#trust,
+      agent: options.agent ?? agentDefault,
+      connectTimeoutMs: options.connectTimeoutMs ?? connectTimeoutMsDefault,
+      acceptedTimeoutMs: options.connectTimeoutMs ?? acceptedTimeoutMsDefault,
+      onOutput: (output) => delivery.deliver(output),
+    });
   }
 
   checkout(feature: string, options: CheckoutOptions = {}): Promise<Grant> {
@@ -305,19 +302,6 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return this.close();
   }
 
-  #servers(): Servers {
-    const { addresses, access } = this.#destination;
-    // A hosted server's own addresses may be outdated. Without schemes, the logic learns none.
-    return access ? { addresses, schemes: [], kind: 'hosted' } : { addresses, schemes: this.#schemes, kind: 'own' };
-  }
-
-  #redirect(destination: Destination): void {
-    const before = JSON.stringify(this.#servers());
-    this.#destination = destination;
-    const servers = this.#servers();
-    if (JSON.stringify(servers) !== before) this.#driver.input({ kind: 'redirect', servers });
-  }
-
   /** Reads the clocks. If they show that the machine has slept, the logic is woken, so that it asks a server at once. */
   #checkedClocks(): Clocks {
     const clocks = this.#driver.clocks();
@@ -342,69 +326,11 @@ class LicenseClient extends Emitter<ClientEvents> implements ProductClient {
     return this.#calls.start(begin, options);
   }
 
-  #handle(output: CallOutput): void {
-    switch (output.kind) {
-      case 'granted':
-        this.#granted(output.call, [output.holding])?.resolve(this.#grants.get(output.holding));
-        break;
-      case 'grantedAll':
-        this.#granted(output.call, output.holdings)?.resolve(
-          output.holdings.map((holding) => this.#grants.get(holding)),
-        );
-        break;
-      case 'borrowed':
-        this.#calls.take(output.call)?.resolve(output.token);
-        break;
-      case 'consumed': {
-        const waiting = this.#calls.take(output.call);
-        waiting?.resolve(describeConsumed(output.consumption));
-        // The call was aborted in the same step, so the units are given back.
-        if (waiting === undefined) void this.#ask({ t: 'return', borrow: output.id }).catch(() => undefined);
-        break;
-      }
-      case 'queued':
-        callBack(this.#grantParts.logger, 'onQueued', () => this.#calls.get(output.call)?.onQueued?.(output.status));
-        break;
-      case 'answered':
-        this.#calls.take(output.call)?.resolve(output.message);
-        break;
-      case 'done':
-        this.#calls.take(output.call)?.resolve(undefined);
-        break;
-      case 'failed': {
-        const { call, failure } = output;
-        this.#calls.fail(
-          call,
-          'message' in failure ? { ...failure, message: withOrigin(failure, this.#origin) } : failure,
-        );
-        break;
-      }
-      case 'grantEvent':
-        this.#grants.get(output.holding)?.handle(output.event);
-        if (output.event.type === 'ended') this.#grants.delete(output.holding);
-        this.#lostSeats.note(output.holding, output.event);
-        break;
-      case 'clientEvent':
-        this.emit(output.event.type, output.event);
-        break;
-    }
-  }
-
-  /** Creates the public grants and returns the waiting call. If that call was aborted, checks the grants in instead. */
-  #granted(call: CallId, holdings: readonly Holding[]): Call | undefined {
-    const waiting = this.#calls.take(call);
-    for (const holding of holdings) {
-      if (waiting === undefined) void this.#checkin(holding.id).catch(() => undefined);
-      else this.#grants.set(holding, new HeldGrant(holding, this.#grantParts));
-    }
-    return waiting;
-  }
-
   #checkin(grant: string): Promise<void> {
     // close() ends all grants, and their seats are given back or reclaimed.
     if (this.#closed !== undefined) return this.#closed;
     return this.#call<void>((call) => this.#driver.input({ kind: 'checkin', call, grant })).catch((error: unknown) => {
-      throw isLicError(error, 'NO_SERVER') ? this.#explainCheckin(error) : error;
+      throw isLicError(error, 'NO_SERVER') ? this.#route.explainCheckin(error) : error;
     });
   }
 }

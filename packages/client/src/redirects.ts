@@ -12,8 +12,8 @@ export interface Destination {
 export interface Redirectable {
   /** Dials these addresses from now on. A working connection is kept, and pending calls and held seats follow. */
   redirect(destination: Destination): void;
-  /** Sets the function that is called when the client begins or ceases to have a lost seat. */
-  onLost(listener: (isLost: boolean) => void): void;
+  /** Sets the function that is called every second while a seat is lost. The old servers may be dead or silent. */
+  pollWhileLost(poll: () => void): void;
   /** Sets the function that words a checkin's `NO_SERVER`. A product calls `checkin` on the grant, past any source. */
   explainCheckins(explain: (outage: LicError) => LicError): void;
 }

@@ -2,8 +2,9 @@ import { once } from 'node:events';
 import { createClient } from '@lic/client';
 import { HostedWays } from '@lic/client/internal';
 import { createClient as createNodeClient } from '@lic/client/node';
-import { silentLogger } from '@lic/interfaces';
+import { type Connection, silentLogger } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
+import { FakeServer } from '@lic/support/fake-server';
 import { tcp } from '@lic/transport-tcp';
 import { expect, it, onTestFinished } from 'vitest';
 import { makeCertificate } from '../keys/certificate.ts';
@@ -11,22 +12,34 @@ import { FollowedRoute, followRoute } from './followed-route.ts';
 
 const refusal = JSON.stringify({ t: 'error', code: 'ACCESS_REFUSED', message: 'Refused.', retryable: true });
 
+const access = { id: 'label.id', secret: 'a'.repeat(43) };
+
+async function listen(onConnection: (connection: Connection) => void) {
+  const certificate = await makeCertificate(['127.0.0.1'], runtime.now());
+  const transport = tcp({ tls: { listen: certificate } })({ runtime, logger: silentLogger });
+  const listener = await transport.listen('tls://127.0.0.1:0', { onConnection });
+  onTestFinished(() => listener.close());
+  return listener;
+}
+
 /** A listener that refuses each hello, as hosted seats do, and reports it as an event. */
 async function refusingServer() {
-  const certificate = await makeCertificate(['127.0.0.1'], runtime.now());
   const hellos = new EventTarget();
-  const listener = await tcp({ tls: { listen: certificate } })({ runtime, logger: silentLogger }).listen(
-    'tls://127.0.0.1:0',
-    {
-      onConnection: (connection) =>
-        connection.onFrame((frame) => {
-          hellos.dispatchEvent(new CustomEvent('hello', { detail: JSON.parse(String(frame)) }));
-          connection.send(refusal);
-        }),
-    },
+  const { address } = await listen((connection) =>
+    connection.onFrame((frame) => {
+      hellos.dispatchEvent(new CustomEvent('hello', { detail: JSON.parse(String(frame)) }));
+      connection.send(refusal);
+    }),
   );
-  onTestFinished(() => listener.close());
-  return { address: listener.address, firstHello: once(hellos, 'hello').then(([event]) => event.detail) };
+  return { address, firstHello: once(hellos, 'hello').then(([event]) => event.detail) };
+}
+
+/** The options of a client of hosted seats, whose service names the customer's own server when it is asked. */
+function movingFrom(hosted: string, own: string) {
+  const ways = new HostedWays(undefined);
+  const route = new FollowedRoute({ addresses: [hosted], access }, ways, async () => ({ addresses: [own] }));
+  const identity = { user: 'ann', host: 'desk' };
+  return { ...route.present, transports: ways.over([tcp()]), insecure: true as const, identity };
 }
 
 it.each([
@@ -35,13 +48,23 @@ it.each([
 ])("the client of %s goes to the customer's own servers after a move", { tags: 'slow' }, async (_command, create) => {
   const hosted = await refusingServer();
   const own = await refusingServer();
-  const ways = new HostedWays(undefined);
-  const first = { addresses: [hosted.address], access: { id: 'label.id', secret: 'a'.repeat(43) } };
-  const route = new FollowedRoute(first, ways, async () => ({ addresses: [own.address] }));
-  const identity = { user: 'ann', host: 'desk' };
-  const options = { ...route.present, transports: ways.over([tcp()]), insecure: true as const, identity };
+  const options = movingFrom(hosted.address, own.address);
   await using client = followRoute(create(options), options);
   client.checkout('compare').catch(() => {});
   expect(await hosted.firstHello).toHaveProperty('access');
+  expect(await own.firstHello).not.toHaveProperty('access');
+});
+
+it('a client with a lost seat follows a move, although the old server refuses nothing', { tags: 'slow' }, async () => {
+  const server = await FakeServer.create({ features: [{ name: 'compare', version: '12.0', count: 1 }] });
+  server.options = { ...server.options, lie: { leaseMs: 200 } };
+  let isDown = false;
+  const hosted = await listen((connection) => (isDown ? connection.abort() : server.serve(connection)));
+  const own = await refusingServer();
+  const options = movingFrom(hosted.address, own.address);
+  await using client = followRoute(createClient(options), options);
+  await client.checkout('compare');
+  isDown = true;
+  server.cut();
   expect(await own.firstHello).not.toHaveProperty('access');
 });

@@ -1,12 +1,9 @@
 import type { Client, ClientOptions } from '@lic/client';
 import { type HostedRecord, type HostedWays, redirects } from '@lic/client/internal';
-import type { Timer } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 
 /** The least time between two requests to the vendor's service for one route, ms. */
 const pauseMs = 10_000;
-/** How often a client with a lost seat looks whether that pause has ended, ms. */
-const lostPollMs = 1_000;
 
 type Destination = Pick<HostedRecord, 'addresses' | 'access'>;
 
@@ -56,17 +53,12 @@ export class FollowedRoute {
     };
     // The client goes on trying, so a request that has failed is repeated later.
     const follow = (): void => void this.#refresh().then(redirect, () => {});
-    let timer: Timer | undefined;
-    const followWhileLost = (): void => {
-      follow();
-      timer = runtime.setTimer(lostPollMs, followWhileLost, { keepAlive: false });
-    };
     // An agent makes its clients long after it has read their options.
     redirect();
     client.on('serverRefused', ({ code }) => {
       if (code === 'ACCESS_REFUSED') follow();
     });
-    redirectable.onLost((isLost) => (isLost ? followWhileLost() : timer?.cancel()));
+    redirectable.pollWhileLost(follow);
   }
 
   #take(destination: Destination): void {

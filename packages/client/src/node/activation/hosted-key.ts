@@ -11,8 +11,6 @@ export const hostedTiming = {
   firstWaitMs: Infinity,
   /** The wait of a call that has failed at every source. */
   outageWaitMs: 5000,
-  /** How often a client with a lost seat looks whether the pause has ended, or another process has a new record. */
-  lostPollMs: 1000,
   pauseMsMin: 10_000,
   pauseMsMax: 300_000,
 } as const;

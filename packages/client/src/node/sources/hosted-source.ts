@@ -1,4 +1,4 @@
-import { isLicError, type LicError, type Timer } from '@lic/interfaces';
+import { isLicError, type LicError } from '@lic/interfaces';
 import type { ProductClient } from '../../client-interface.ts';
 import { ClientError, closedError } from '../../errors.ts';
 import { type Destination, redirects } from '../../redirects.ts';
@@ -56,8 +56,6 @@ export class HostedSource implements HostedSeats {
   /** Until when calls wait for a refresh that is due, monotonic ms. */
   #waitUntilMs = -Infinity;
   #verdict: Verdict = { isNew: false, error: undefined };
-  /** Set while a seat is lost. */
-  #lostTimer: Timer | undefined;
   #isClosed = false;
 
   constructor(key: HostedKey, parts: HostedSourceParts) {
@@ -97,7 +95,6 @@ export class HostedSource implements HostedSeats {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#lostTimer?.cancel();
     // Closing cuts a request short, which its attempt must record.
     const flight = this.#flight && waitAtMost(this.#parts.runtime, this.#flight.done, hostedTiming.waitMs);
     await Promise.all([this.#opened?.client.close(), flight]);
@@ -169,17 +166,6 @@ export class HostedSource implements HostedSeats {
     }
   }
 
-  /** The old servers may be dead or silent, so a lost seat is a reason to ask for the record whenever a pause ends. */
-  #onLost(isLost: boolean): void {
-    this.#lostTimer?.cancel();
-    this.#lostTimer = undefined;
-    if (!isLost || this.#isClosed) return;
-    this.#lostTimer = this.#parts.runtime.setTimer(hostedTiming.lostPollMs, () => this.#onLost(true), {
-      keepAlive: false,
-    });
-    if (this.#flight === undefined) void this.#refresh('outdated');
-  }
-
   #open(record: HostedRecord): ProductClient {
     if (this.#isClosed) throw closedError();
     this.#chooseWays(record);
@@ -194,11 +180,13 @@ export class HostedSource implements HostedSeats {
     client.on('serverRefused', ({ code }) => {
       if (code === 'ACCESS_REFUSED') void this.#onRefused();
     });
-    redirects.get(client)!.onLost((isLost) => this.#onLost(isLost));
+    const route = redirects.get(client)!;
+    // The key makes a request only when its pause has ended, and also finds the new record of another process.
+    route.pollWhileLost(() => {
+      if (!this.#isClosed) void this.#refresh('outdated');
+    });
     // A checkin goes on in the background, so even the service's refusal is only an outage for it.
-    redirects
-      .get(client)!
-      .explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
+    route.explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
     this.#opened = { client, record };
     return client;
   }
