@@ -85,7 +85,10 @@ export type ClientOptions = TrustOptions & {
    * that throw (`error`). Default: nothing is logged.
    */
   readonly logger?: ClientLogger;
-  /** The clocks, timers and randomness to use, for tests on virtual time. Default: the platform's. */
+  /**
+   * The clocks, timers and randomness to use, as for tests on virtual time. With a runtime that has no `processes`, the
+   * seats of a crashed product always stay taken for their hold. Default: the platform's.
+   */
   readonly runtime?: Runtime;
   /**
    * How long a call looks for a server in control, in milliseconds. It waits three times as long for a busy server that
