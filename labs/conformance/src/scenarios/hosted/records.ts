@@ -2,7 +2,14 @@ import { existsSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { dayMs } from '@lic/interfaces';
-import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
+import {
+  expectEqual,
+  expectError,
+  expectFailure,
+  expectFields,
+  expectThat,
+  repeatUntil,
+} from '../../runner/expectations.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
 import type { FakeHosting } from '../../servers/fake-hosting.ts';
@@ -80,8 +87,10 @@ export const recordScenarios: readonly FakeScenario[] = [
     hosting.serveAt(standBy);
     hosting.served = [address.replace('tls:', 'tcp:'), 'later://127.0.0.1:1', standBy.address];
     const product = await customer.activated(impatient);
-    await expectError(product.checkout('compare'), 'NO_SERVER');
-    await standBy.untilHeard('hello');
+    const fail = () => expectError(product.checkout('compare'), 'NO_SERVER');
+    await repeatUntil('a hello', () => standBy.all('hello').length > 0, fail);
+    // The last call may have ended before the welcome, which names the other address.
+    await fail();
     expectEqual('the number of connections to other addresses', connections, 0);
   }),
 

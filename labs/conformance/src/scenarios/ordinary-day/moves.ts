@@ -1,11 +1,13 @@
-import { until } from '@lic/support/waiting';
-import { expectEqual, expectError, expectFailure, expectFields, expectThat } from '../../runner/expectations.ts';
+import { expectEqual, expectError, expectFields, expectThat, Refusal, repeatUntil } from '../../runner/expectations.ts';
+import type { Product } from '../../runner/product.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { Workstation } from '../../runner/workstation.ts';
 import { serviceMessage } from '../../servers/fake-hosting.ts';
 import type { TlsFake } from '../../servers/tls-fake.ts';
 import { type Customer, customerScenario } from '../hosted/customer.ts';
 import { features } from '../terms.ts';
+
+const pausedSeats = /The hosted seats of .+ are paused\. /;
 
 const scenario = (name: string, play: (customer: Customer) => Promise<void>, hasVariable = false): FakeScenario =>
   customerScenario(`ordinary day: ${name}`, play, hasVariable);
@@ -30,6 +32,19 @@ async function expectResumedAt(own: TlsFake, hosted: TlsFake): Promise<void> {
   expectEqual('the checkouts at the new server', own.all('checkout'), []);
   const proofs = own.all('hello').flatMap(({ access }) => access ?? []);
   expectEqual('the proofs at the new server', proofs, []);
+}
+
+/**
+ * The refusal of a connection from before the call-off may still be on its way, and rightly fails one call. A client that
+ * relies on the service's old answer fails the next one too.
+ */
+async function checkoutAfterCallOff(product: Product): Promise<void> {
+  try {
+    await product.checkout('merge');
+  } catch (error) {
+    if (!(error instanceof Refusal && pausedSeats.test(error.message))) throw error;
+    await product.checkout('merge');
+  }
 }
 
 /** A customer moves from hosted seats to its own servers. labs/e2e has such a move with real servers. */
@@ -96,23 +111,24 @@ export const moveScenarios: readonly FakeScenario[] = [
     hosting.beginMove();
     for (const product of [onLaptop, job]) {
       const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
-      const isPaused = /The hosted seats of .+ are paused\. /.test(message) && message.includes(serviceMessage);
+      const isPaused = pausedSeats.test(message) && message.includes(serviceMessage);
       expectThat(isPaused && !/proxy|quorum/i.test(message), `The message does not explain the move: ${message}`);
     }
     hosting.callOffMove();
-    for (const product of [onLaptop, job]) await product.checkout('merge');
+    for (const product of [onLaptop, job]) await checkoutAfterCallOff(product);
   }),
 
   scenario('a hosted server that is not in control is out of reach, and lacks no quorum', async (customer) => {
     const { server } = customer;
     server.options = { features, welcome: { state: 'isolated' } };
     const product = await customer.activated({ controlWaitMs: 1_500 });
-    const fail = () =>
-      expectFailure(() => product.checkout('compare'), 'NO_SERVER', 'The hosted seats are out of reach.');
+    const fail = async (): Promise<void> => {
+      const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
+      expectThat(message.includes('The hosted seats are out of reach.'), `The message has another cause: ${message}`);
+      expectThat(!/quorum|two of three|in control/i.test(message), `The message is meant for a triad: ${message}`);
+    };
+    await repeatUntil('a hello', () => server.all('hello').length > 0, fail);
+    // The last call may have ended before the welcome.
     await fail();
-    // On a busy machine, a short call may end before its hello.
-    await until('a hello', () => server.all('hello').length > 0 || fail().then(() => false));
-    const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
-    expectThat(!/quorum|two of three|in control/i.test(message), `The message is meant for a triad: ${message}`);
   }),
 ];
