@@ -1,4 +1,4 @@
-"""Names this process in a hello, so that the leader can free its seats after a crash (docs/reference/protocol.md)."""
+"""Names this process in a hello, so that the leader can free its seats (docs/reference/protocol.md, After a crash)."""
 
 from __future__ import annotations
 
