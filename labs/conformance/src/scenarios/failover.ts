@@ -44,16 +44,19 @@ const spreadMs = 6_000;
 async function expectSpreadReturn(player: Player, server: TlsFake): Promise<number> {
   const seats = await Promise.all(Array.from({ length: crowdSize }, () => player.checkout(server, 'compare')));
   const arrivalsMs: number[] = [];
+  // On a busy machine, a client may have resumed before the cut, or may repeat its resume.
+  const returned = new Set<string>();
   const lostMs = performance.now();
-  server.answers = async ({ t }) => {
-    if (t !== 'hello') return true;
+  server.answers = async (message) => {
+    if (message.t === 'resume') returned.add(message.session);
+    if (message.t !== 'hello') return true;
     arrivalsMs.push(performance.now() - lostMs);
     // The server is busy.
     await sleep(1_000);
     return true;
   };
   server.cut();
-  await server.untilHeard('resume', crowdSize);
+  await player.trace.until('the resumes of all clients', () => returned.size === crowdSize);
   // The delays are uniform, so chance fails this once in 6^12 runs.
   const lastMs = Math.round(Math.max(...arrivalsMs));
   expectThat(lastMs > spreadMs / 6, `All ${crowdSize} clients came back within ${lastMs} ms.`);
