@@ -22,6 +22,8 @@ interface Holding {
 /** The errors after which a request may have been carried out. */
 const unansweredCodes = new Set(['NO_SERVER', 'NO_QUORUM']);
 
+const answerInFlightMs = 50;
+
 /** One run of a product with the real client of `lic/node`. Each of its calls is judged by the model. */
 export class Program {
   readonly name: string;
@@ -198,6 +200,8 @@ export class Program {
       return result;
     } catch (error) {
       if (!isLicError(error)) throw error;
+      // A `retake` may have got the last seat just before, and its answer may still be on its way.
+      if (error.code === 'NO_SEATS') await this.#scene.timeline.pass(answerInFlightMs);
       const needsOffice = knowledge.place === 'movedOut' || (knowledge.place === 'hosted' && kind === 'runner');
       this.#judge(name, { beganMs, uplink, needsOffice, seat, error });
       return undefined;
