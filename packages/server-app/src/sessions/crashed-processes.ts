@@ -104,7 +104,11 @@ export class CrashedProcesses {
     if (ids.length === 0) return undefined;
     return this.questions.ask(link, ids).then((ended) => {
       const crashed = suspects.filter(({ processId }) => ended.includes(processId));
-      return crashed.map((record) => this.#reclaim(record, shortage)).includes(true);
+      // The budget may suffice for only one, and the process that has crashed last is the likeliest predecessor.
+      return crashed
+        .reverse()
+        .map((record) => this.#reclaim(record, shortage))
+        .includes(true);
     });
   }
 

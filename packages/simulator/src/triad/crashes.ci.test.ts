@@ -215,6 +215,14 @@ describe('the budget', () => {
     expect(await desk.ask(third)).toMatchObject(granted);
   });
 
+  it('goes to the process that has crashed last', async () => {
+    const desk = await Desk.start([compare({ count: 5 })]);
+    await desk.crashed(6);
+    await desk.crashed(7, ['compare', 'compare', 'compare', 'compare']);
+    const next = await desk.program(8);
+    expect(await desk.ask(next, next.checkoutMessage({ count: 4 }))).toMatchObject(granted);
+  });
+
   it('is a tenth of a larger pool', async () => {
     const desk = await Desk.start([compare({ count: 29 })]);
     await (await desk.program(1, { host: 'other' })).hold({ count: 26 });

@@ -7,16 +7,14 @@ import type { Grant } from './grant-actions.ts';
 /** Silence and holds matter from seconds on, since a lease may be shorter than a minute. */
 const shortTimeText = (ms: number) => (ms < 120_000 ? `${Math.floor(ms / 1_000)} s` : elapsedText(ms));
 
-function restText(state: Grant['state'], leftMs: number): string {
-  return state === 'ending' ? `free within ${shortTimeText(Math.max(1_000, leftMs))}` : `${elapsedText(leftMs)} left`;
-}
+const leftMsOf = (until: string) => Date.parse(until) - nowMs.value;
 
 /** What a holder is doing, and what is special about its grant. */
 export function GrantState({ grant }: { readonly grant: Grant }) {
   const { state, until, silentMs, takes, share, inGrace, overdraft, count, booked, fromBooking } = grant;
   const notes = [
-    state === 'ending' && silentMs !== undefined && 'ending',
-    until && restText(state, Date.parse(until) - nowMs.value),
+    state === 'ending' && (until ?? silentMs) !== undefined && 'ending',
+    state !== 'ending' && until && `${elapsedText(leftMsOf(until))} left`,
     takes && `${takes.count} from ${takes.feature}`,
     booked !== undefined && `${count} of ${booked} unused`,
     fromBooking && 'from a booking',
@@ -32,7 +30,9 @@ export function GrantState({ grant }: { readonly grant: Grant }) {
   );
 }
 
-function conditionOf({ state, silentMs, idleMs, booked }: Grant) {
+function conditionOf({ state, until, silentMs, idleMs, booked }: Grant) {
+  if (state === 'ending' && until !== undefined)
+    return <Badge tone="warning">Free in {shortTimeText(Math.max(1_000, leftMsOf(until)))}</Badge>;
   if (silentMs !== undefined) return <Badge tone="critical">Silent for {shortTimeText(silentMs)}</Badge>;
   if (idleMs !== undefined) return <Badge tone="warning">Idle for {elapsedText(idleMs)}</Badge>;
   if (state === 'borrowed') return <Badge tone="info">Borrowed</Badge>;
