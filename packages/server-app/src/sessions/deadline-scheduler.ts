@@ -1,16 +1,24 @@
 import { errorCode, type Timer } from '@lic/interfaces';
 import type { MemberContext } from '../cluster/replica/context.ts';
 
-type DeadlineSchedulerParts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose' | 'clock'>;
+type DeadlineSchedulerParts = Pick<MemberContext, 'runtime' | 'logger' | 'ledger' | 'propose' | 'clock'> & {
+  /** Whether a hosting process runs this server. That process stores the time itself. */
+  readonly isHosted: boolean;
+};
 
 /** The longest and shortest pause before the next check, ms. The agreed clock may be stepped meanwhile. */
 const pollMsMax = 60_000;
 const pollMsMin = 10;
 const retryMs = 500;
+/**
+ * The longest time without a command, ms. A server that starts measures a leap from its last entry, so it would take a
+ * quiet night for one (guarantee T2 No leaps).
+ */
+const idleMsMax = 300_000;
 
 /**
- * Proposes a `tick` when the next deadline of license time is due, and at no other time (guarantee
- * T1 Agreed time).
+ * Proposes a `tick` when the next deadline of license time is due, or the log has been idle for long (guarantee T1
+ * Agreed time).
  */
 export class DeadlineScheduler {
   readonly #parts: DeadlineSchedulerParts;
@@ -21,7 +29,8 @@ export class DeadlineScheduler {
 
   constructor(parts: DeadlineSchedulerParts) {
     this.#parts = parts;
-    this.applied();
+    this.#deadlineMs = parts.ledger.nextDeadlineMs();
+    this.#arm(0);
   }
 
   /** Called when a command was applied, since the next deadline may have changed. */
@@ -37,17 +46,25 @@ export class DeadlineScheduler {
     this.#timer?.cancel();
   }
 
+  /** The license time at which the next tick is due. */
+  #dueMs(): number {
+    const { ledger, isHosted } = this.#parts;
+    const deadlineMs = this.#deadlineMs ?? Infinity;
+    return isHosted ? deadlineMs : Math.min(deadlineMs, ledger.summary().licenseTimeMs + idleMsMax);
+  }
+
   #arm(leastMs: number): void {
     this.#timer?.cancel();
-    if (this.#deadlineMs === null || this.#isStopped) return;
-    const waitMs = Math.min(pollMsMax, Math.max(pollMsMin, leastMs, this.#deadlineMs - this.#parts.clock.stampMs()));
+    const dueMs = this.#dueMs();
+    if (dueMs === Infinity || this.#isStopped) return;
+    const waitMs = Math.min(pollMsMax, Math.max(pollMsMin, leastMs, dueMs - this.#parts.clock.stampMs()));
     this.#timer = this.#parts.runtime.setTimer(waitMs, () => void this.#check(), { keepAlive: false });
   }
 
   async #check(): Promise<void> {
     if (this.#isProposing) return;
     let leastMs = 0;
-    if (this.#deadlineMs !== null && this.#parts.clock.stampMs() >= this.#deadlineMs) {
+    if (this.#parts.clock.stampMs() >= this.#dueMs()) {
       this.#isProposing = true;
       try {
         await this.#parts.propose({ kind: 'tick' });

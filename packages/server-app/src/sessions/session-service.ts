@@ -95,7 +95,8 @@ export class SessionService {
       onReclaiming: (session) => bindings.unbind(session),
     });
     this.#queue = new SeatAssigner({ bindings, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
-    this.#deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose });
+    const isHosted = options.host !== undefined;
+    this.#deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose, isHosted });
     this.#endings = new EndingGrants(ledger.endingGrants());
     this.#idle = new IdleMonitor({ logger, ledger, propose });
     this.activity = new ClientActivity({ ledger, bindings, holds: this.#holds });
