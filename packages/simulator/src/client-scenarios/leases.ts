@@ -234,6 +234,17 @@ export const leaseScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'heartbeats come every quarter of the plain lease while it is extended',
+    guarantees: ['B3'],
+    steps: [
+      firstRequest(),
+      answer(1, 'heartbeat', heartbeatAnswer('it', { leaseExtensionMs: 120_000 })),
+      granted('first', grant(1), { leaseExtensionMs: 120_000 }),
+      result('a', 'OK'),
+      Array.from({ length: 4 }, () => expect({ t: 'heartbeat' }, { withinMs: leaseMs / 4 + 200 })),
+    ],
+  },
+  {
     name: 'a resume ends the extension of a lease',
     guarantees: ['B3'],
     steps: [

@@ -203,6 +203,22 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
   },
   ...lostScenarios,
   {
+    name: 'a client that is lost dials every 10 s, beside a quiet connection to a server without control',
+    guarantees: ['L4', 'D3'],
+    steps: [
+      holding('busy1'),
+      start('isolated1'),
+      reset(1),
+      event('a', 'lost', leaseMs + 1_000),
+      wait(leaseMs),
+      Array.from({ length: 4 }, () => expect({ t: 'dial', server: 1 }, { withinMs: lostRedialMs })),
+      // The network has changed, so no open connection reports that the server is in control again.
+      resumes(1, [grant(1)]),
+      start('busy1'),
+      event('a', 'resumed', lostRedialMs),
+    ],
+  },
+  {
     name: 'a wrong date leaves no trace once it is corrected',
     guarantees: ['C1'],
     steps: [

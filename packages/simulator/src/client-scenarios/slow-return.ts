@@ -34,6 +34,26 @@ const frozenSecondScenarios = [10_000, 60_000].map(
   }),
 );
 
+const frozenLeaderScenarios = [10_000, 60_000].map(
+  (seatLeaseMs): Scenario => ({
+    name: `among many clients, a frozen leader loses no seat with a lease of ${seatLeaseMs / 1000} s`,
+    guarantees: ['B4', 'F4'],
+    steps: [
+      holdingInCrowd(seatLeaseMs),
+      // The leader's system still accepts connections.
+      answer(1, 'hello', null),
+      answer(1, 'heartbeat', null),
+      start('standby2'),
+      start('leader3'),
+      answer(3, 'heartbeat', heartbeatAnswer('it', { leaseMs: seatLeaseMs })),
+      resumes(3, [grant(1, { leaseMs: seatLeaseMs })]),
+      expect({ t: 'resume', server: 3 }, { withinMs: seatLeaseMs }),
+      wait(2 * seatLeaseMs),
+      holds('a', true),
+    ],
+  }),
+);
+
 export const slowReturnScenarios: readonly Scenario[] = [
   {
     name: 'a slower spread delays a reconnect by at most a quarter of the lease',
@@ -86,4 +106,5 @@ export const slowReturnScenarios: readonly Scenario[] = [
     ],
   },
   ...frozenSecondScenarios,
+  ...frozenLeaderScenarios,
 ];

@@ -17,6 +17,7 @@ export function clientFaults(tools: FaultTools): Record<ClientFault, FaultInject
       const control = random.chance(0.3) ? leaderOf(servers) : undefined;
       const cut = control === undefined ? some : [control.name];
       const done = partition(tools, [product.name], cut);
+      mayLookCrashed(tools, product.name, random);
       if (how < 0.35) return done;
       if (how < 0.65) return { ...done, ...untilReclaim(plan, random) };
       return { ...done, lastsMs: justInTimeMs(tools, product.name, random) };
@@ -33,6 +34,7 @@ export function clientFaults(tools: FaultTools): Record<ClientFault, FaultInject
       if (product === undefined) return undefined;
       const { runtime, name } = product;
       runtime.pause();
+      mayLookCrashed(tools, name, random);
       return {
         what: name,
         disturbs: { hosts: [name] },
@@ -41,6 +43,11 @@ export function clientFaults(tools: FaultTools): Record<ClientFault, FaultInject
       };
     },
   };
+}
+
+/** Often resets the connections of a living client on a shared machine, so that the leader asks its siblings about it. */
+function mayLookCrashed({ plan, network }: FaultTools, client: string, random: SeededRandom): void {
+  if (plan.machines > 0 && random.fork('reset').chance(0.5)) network.resetAll(client);
 }
 
 /** Ends a client's silence at the critical moment: just when its seats are reclaimed. */

@@ -41,7 +41,15 @@ export function focusedSchedule(seed: number, seconds: number, focus: Focus): Sc
   return {
     ...drawn,
     clients,
-    plan: { ...plan, servers: 3, isNew: true, jobs: 0, ...focus.plan, raft: { ...plan.raft, ...focus.raft } },
+    plan: {
+      ...plan,
+      servers: 3,
+      isNew: true,
+      jobs: 0,
+      machines: 0,
+      ...focus.plan,
+      raft: { ...plan.raft, ...focus.raft },
+    },
     faults:
       faults === undefined
         ? drawn.faults

@@ -27,6 +27,9 @@ const namedPaths = {
   reclaimBesideResume: 'a session was resumed while its reclaim was in flight',
   holdExtended: 'holds outlasted a stall of the leader',
   reclaimedWhileAway: 'a client came back and was told that its grant was reclaimed',
+  crashReclaimed:
+    'the seats of a killed process were freed for another one of its machine, before their hold had passed',
+  livingProcessChecked: 'the leader asked about a process that had lost its connection, and was alive',
   lostThenResumed: 'a lease ran out and the grant still existed',
   endingSettled: 'a revoked grant ended since its hold had passed, not by its client',
   severalTaken: 'a checkout took seats of several features at once',

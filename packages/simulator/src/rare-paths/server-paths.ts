@@ -123,6 +123,7 @@ export class ServerPaths {
     if (message === 'clients are no longer relayed through this server') coverage.sometimes('relayLost');
     if (message === 'control was handed over as planned')
       coverage.sometimes(fields?.why === 'away' ? 'movedAway' : 'failback');
+    if (message === 'the session of an ended process was reclaimed') coverage.sometimes('crashReclaimed');
     if (message.startsWith('license time would leap')) coverage.sometimes('leapPending');
   }
 

@@ -45,6 +45,8 @@ export const planSchema = z.strictObject({
   hold: rangeMsSchema,
   /** The longest that a checkout waits in the queue. */
   waitMsMax: ms,
+  /** The number of machines that the products share, each with one user. 0: each process has a machine of its own. */
+  machines: z.int().min(0).default(0),
   /** The number of laptop users, who borrow. */
   travellers: z.int().min(0).default(0),
   /** The number of jobs whose seats are booked at a time. */
@@ -79,6 +81,8 @@ export interface Profile {
 const aloneShare = 0.08;
 /** Share of the seeds without faults. */
 const calmShare = 0.15;
+/** Share of the seeds whose products share machines. */
+const sharedMachinesShare = 0.5;
 /** Share of the seeds with travellers. */
 const travelShare = 0.4;
 /** Share of the seeds with jobs. */
@@ -102,6 +106,7 @@ export function generatePlan(random: SeededRandom): Plan {
   const features = generateFeatures(random);
   const meters = random.fork('meters');
   const jobs = random.fork('jobs');
+  const machines = random.fork('machines');
   const isMetered = meters.chance(meteredShare);
   return {
     servers: random.chance(aloneShare) ? 1 : 3,
@@ -132,6 +137,7 @@ export function generatePlan(random: SeededRandom): Plan {
     think: { minMs: 0, maxMs: random.pick([200, 1_000, 4_000]) },
     hold: { minMs: 0, maxMs: random.pick([300, 3_000, 20_000]) },
     waitMsMax: random.pick([0, 2_000, 10_000]),
+    machines: machines.chance(sharedMachinesShare) ? machines.between(1, 3) : 0,
     travellers,
     jobs: jobs.chance(jobsShare) ? jobs.between(1, 3) : 0,
     metered: isMetered ? [generateMetered(meters)] : [],

@@ -12,6 +12,7 @@ import type { Plan } from '../simulation/plan.ts';
 import type { CallObserver } from './client-calls.ts';
 import { Consumer } from './consumer.ts';
 import { Jobs } from './jobs.ts';
+import { Machine } from './machine.ts';
 import { NamedUsers } from './named-users.ts';
 import { Product } from './product.ts';
 import { SeatHolders } from './seat-holders.ts';
@@ -40,6 +41,9 @@ export interface PopulationParts {
   readonly reached: (path: RarePath) => void;
 }
 
+/** The share of restarts that happen on a shared machine, if the plan has any. */
+const sameMachineShare = 0.8;
+
 /**
  * All clients of a run: products that come and go, laptops that borrow, products that use units, named users, booked
  * jobs, and the holders that fill all seats of a feature.
@@ -52,6 +56,7 @@ export class Population {
   #jobs: Jobs | undefined;
   /** Keyed by slot: the number of products that have used it. */
   readonly #lives = new Map<number, number>();
+  readonly #machines = new Map<string, Machine>();
   #callsMade = 0;
   readonly travellers: Traveller[] = [];
   readonly consumers: Consumer[] = [];
@@ -108,12 +113,28 @@ export class Population {
       ...this.#parts,
       name,
       slot,
+      machine: this.#machineOf(name, slot),
       random: this.#parts.world.random.fork(name),
       servers: this.#addresses,
       nextCall: () => ++this.#callsMade,
     });
     this.#products = [...this.#products, product];
     product.start();
+  }
+
+  /** A machine is named after its first product. */
+  #machineOf(product: string, slot: number): Machine {
+    const { world, plan, reached } = this.#parts;
+    const isFirst = this.#lives.get(slot) === 1;
+    const staysOnMachine = isFirst || world.random.fork(`machine/${product}`).chance(sameMachineShare);
+    const name = plan.machines > 0 && staysOnMachine ? `client-${((slot - 1) % plan.machines) + 1}` : product;
+    const machine =
+      this.#machines.get(name) ??
+      new Machine(name, ({ isAlive }) => {
+        if (isAlive) reached('livingProcessChecked');
+      });
+    this.#machines.set(name, machine);
+    return machine;
   }
 
   #addTraveller(name: string): void {

@@ -8,10 +8,13 @@ import { type Plan, pickMs } from '../simulation/plan.ts';
 import { sleep } from '../simulation/sleep.ts';
 import type { CallObserver, ClientCall, ClientOutcome } from './client-calls.ts';
 import { generateUse, identityOf } from './identities.ts';
+import type { Machine } from './machine.ts';
 
 export interface ProductParts {
-  /** Its host. */
+  /** Its host. Each process claims another one, by which the checks tell processes apart. */
   readonly name: string;
+  /** All processes of a machine have the same user. */
+  readonly machine: Machine;
   /** Its number in the schedule. If it dies, its successor has the same. */
   readonly slot: number;
   readonly world: VirtualWorld;
@@ -85,7 +88,7 @@ export class Product {
   #closed: Promise<void> | undefined;
 
   constructor(parts: ProductParts) {
-    const { name, world, network, servers, random } = parts;
+    const { name, machine, world, network, servers, random } = parts;
     this.#parts = parts;
     this.#use = random.fork('use');
     this.name = name;
@@ -95,8 +98,8 @@ export class Product {
       servers,
       transports: [parts.rightful.watch(name, network.transport(name))],
       vendorKey: vendorKeys,
-      identity: identityOf(name, parts.plan.says),
-      runtime: this.runtime,
+      identity: { ...identityOf(name, parts.plan.says), user: `user of ${machine.name}` },
+      runtime: { ...this.runtime, processes: machine.add(this.runtime) },
     });
   }
 

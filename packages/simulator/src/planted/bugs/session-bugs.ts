@@ -179,6 +179,29 @@ export const sessionBugs: readonly PlantedBug[] = [
     ],
   },
   {
+    name: 'living-process-freed',
+    what: 'The leader frees the seats of all processes that it has asked about, not only of those that have ended.',
+    breaks: ['I3'],
+    focus: {
+      faults: ['cutClient', 'clientPause'],
+      actions: [],
+      plan: {
+        machines: 1,
+        features: [{ name: 'compare', version: '1.0', count: 2, leaseSeconds: 4 }],
+        think: { minMs: 0, maxMs: 200 },
+        hold: { minMs: 3_000, maxMs: 20_000 },
+        waitMsMax: 0,
+      },
+    },
+    patches: [
+      {
+        file: `${sessions}/crashed-processes.ts`,
+        find: 'suspects.filter(({ processId }) => ended.includes(processId))',
+        replace: 'suspects',
+      },
+    ],
+  },
+  {
     name: 'time-leaps',
     what: 'License time follows a leap of all clocks at once.',
     breaks: ['I7'],
