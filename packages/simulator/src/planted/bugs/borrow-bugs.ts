@@ -56,7 +56,7 @@ export const borrowBugs: readonly PlantedBug[] = [
     what: 'A client gives a borrow back that it goes on using.',
     breaks: ['I3'],
     focus: travelling,
-    patches: [{ file: `${client}/borrow/borrowing.ts`, find: '    await stopUsing(store);\n', replace: '' }],
+    patches: [{ file: `${client}/borrow/borrow-returns.ts`, find: '    await stopUsing(store);\n', replace: '' }],
   },
   {
     name: 'borrow-asked-before-it-is-kept',

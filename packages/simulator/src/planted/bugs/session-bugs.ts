@@ -130,9 +130,9 @@ export const sessionBugs: readonly PlantedBug[] = [
     patches: [
       {
         file: `${sessions}/session-service.ts`,
-        find: '    this.#holds.received(session);\n    const reply = (await this.#proposer.proposeRequest(link',
+        find: '    let reply: LedgerReply | undefined;\n',
         replace:
-          "    this.#holds.received(session);\n    if (message.t === 'checkin') link.send(replyMessage({ id, seq }, { kind: 'done', epoch: message.epoch }));\n    const reply = (await this.#proposer.proposeRequest(link",
+          "    if (message.t === 'checkin') link.send(replyMessage({ id, seq }, { kind: 'done', epoch: message.epoch }));\n    let reply: LedgerReply | undefined;\n",
       },
     ],
   },
