@@ -89,6 +89,8 @@ export class FakeTriad {
   refuseWith: ErrorCode | null = null;
   /** How long all clients together take to reconnect, ms. */
   returnOverMs: number | undefined;
+  /** The interval over which holders spread their reconnects, ms. Only welcomes announce it. */
+  spreadOverMs: number | undefined;
   /** How long a report takes. */
   statusMs = 0;
   /** Whether servers refuse a report for the moment, as a hosted server does that can't confirm its state. */
@@ -210,7 +212,12 @@ export class FakeTriad {
       relays: this.#relays(this.server(rank)),
       avoid: this.server(rank).isAvoided,
       servers: this.servers.map((server) => this.#hintOf(server)),
-      settings: { repeatAfterMs, leaseMs, ...(this.returnOverMs && { returnOverMs: this.returnOverMs }) },
+      settings: {
+        repeatAfterMs,
+        leaseMs,
+        ...(this.returnOverMs && { returnOverMs: this.returnOverMs }),
+        ...(this.spreadOverMs && { spreadOverMs: this.spreadOverMs }),
+      },
       signature: '',
     };
   }
