@@ -53,6 +53,17 @@ export const requestScenarios: readonly Scenario[] = [
     ],
   },
   {
+    name: 'a question about processes leaves the checkout pending',
+    guarantees: ['L11'],
+    steps: [
+      firstRequest(),
+      send({ t: 'checkProcesses', number: 1, ids: [2 ** 31 - 1] }, 'first'),
+      wait(100, { t: 'hangUp' }),
+      granted('first', grant(1)),
+      result('a', 'OK'),
+    ],
+  },
+  {
     name: 'nothing else is sent until the first request is answered',
     guarantees: ['Q1'],
     steps: [

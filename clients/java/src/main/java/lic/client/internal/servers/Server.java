@@ -96,6 +96,17 @@ final class Server {
     }
   }
 
+  /**
+   * A server without control owes no answer, so nothing else would show that its connection has
+   * died. A slow server keeps it for long enough to become the session's relay.
+   */
+  void dropIfQuiet(Step step, double quietMs) {
+    if (isReady()
+        && step.reached(link.controlSinceMs() + Math.max(quietMs, 2 * link.handshakeMs()))) {
+      drop();
+    }
+  }
+
   void dropEarlier() {
     if (earlier != null) {
       earlier.drop();

@@ -189,9 +189,12 @@ public final class Servers {
     second.dialIfDue(silent(), pace.handshakeWaitMs, step);
   }
 
-  /** Dials each unconnected address at this interval, whatever has become of its earlier dials. */
-  public void redial(Step step, double intervalMs) {
+  /** Dials each address but that of {@code current} at this interval, whatever its dials did. */
+  public void redial(Step step, double intervalMs, Link current) {
     for (Server server : servers.values()) {
+      if (server.link != current) {
+        server.dropIfQuiet(step, intervalMs);
+      }
       if (!server.isReady() && step.reached(server.dialledMs + intervalMs)) {
         if (server.link != null) {
           server.setDialAside();

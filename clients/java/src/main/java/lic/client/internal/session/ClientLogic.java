@@ -273,7 +273,7 @@ public final class ClientLogic {
     } else if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
       servers.search(step, timing.pace(step.now()));
       if (calls.holdings.isAnyLost()) {
-        servers.redial(step, Patience.LOST_REDIAL_MS);
+        servers.redial(step, Patience.LOST_REDIAL_MS, link);
       }
     }
   }
