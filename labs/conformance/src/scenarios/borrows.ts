@@ -93,7 +93,9 @@ export const borrowScenarios: readonly Scenario[] = [
       const server = await player.fake({ features, clockBehindMs: 3 * 3_600_000 });
       const product = await player.open(server);
       const borrow = { file: await player.file('a.borrow'), feature: 'compare' };
-      await expectError(product.borrow({ ...borrow, forMs: dayMs }), 'CLOCK_AHEAD');
+      const advice = 'If it is right, the servers may have just started after a long stop: try again in ten minutes.';
+      const { message } = await expectError(product.borrow({ ...borrow, forMs: dayMs }), 'CLOCK_AHEAD');
+      expectThat(message.includes(advice), `The advice does not say that the clock may be right: ${message}`);
       await product.borrow({ ...borrow, forMs: 2 * dayMs });
       await writeFile(borrow.file, (await readFile(borrow.file, 'utf8')).slice(0, 200));
       await expectError(product.borrow({ ...borrow, forMs: 2 * dayMs }), 'BORROW_INVALID');

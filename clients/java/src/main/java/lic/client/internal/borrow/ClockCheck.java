@@ -24,7 +24,8 @@ record ClockCheck(Duration ahead) {
               + " h "
               + minutes % 60
               + " min ahead of the license servers', so the borrow would end that much earlier."
-              + " Correct the clock, then borrow again.",
+              + " Correct the clock, then borrow again. If it is right, the servers may have just"
+              + " started after a long stop: try again in ten minutes.",
           Map.of("aheadMs", ahead.toMillis()));
     }
   }
