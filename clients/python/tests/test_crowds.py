@@ -49,6 +49,7 @@ class LongestDelays(unittest.TestCase):
         cases: list[tuple[Message, int]] = [
             ({"returnOverMs": 4000}, 2000),
             ({"returnOverMs": 4000, "spreadOverMs": 12_000}, 12_000),
+            ({"spreadOverMs": 12_000}, 12_000),
             (SLOW, 15_000),
             ({**SLOW, "leaseExtensionMs": 120_000}, 45_000),
         ]

@@ -44,6 +44,7 @@ static void the_spread_is_the_announced_one_within_a_quarter_of_the_extended_lea
   check_spread(60000, "'returnOverMs':4000", 2000);
   check_spread(60000, "'returnOverMs':4000,'spreadOverMs':12000", 12000);
   check_spread(60000, "'returnOverMs':4000,'spreadOverMs':0", 0);
+  check_spread(60000, "'spreadOverMs':12000", 12000);
   check_spread(60000, CROWDED, 15000);
   check_spread(10000, CROWDED ",'leaseExtensionMs':30000", 10000);
 }

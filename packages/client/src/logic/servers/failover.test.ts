@@ -47,6 +47,19 @@ describe('when the leader is lost', () => {
     expect(client.stateOf(grant)).toBe('holding');
   });
 
+  test('a holder delays its dial by the spread of a welcome that has no "returnOverMs"', () => {
+    const world = serving();
+    world.triad.spreadOverMs = 6_000;
+    const client = world.client();
+    client.hold();
+    const dials = client.dialled.length;
+    world.triad.kill(1);
+    world.run(10);
+    expect(client.dialled).toHaveLength(dials);
+    world.run(6_000);
+    expect(client.dialled.length).toBeGreaterThan(dials);
+  });
+
   test('and later becomes leader again, the client finds it again', () => {
     const world = serving();
     const client = world.client();

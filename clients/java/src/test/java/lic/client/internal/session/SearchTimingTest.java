@@ -49,6 +49,7 @@ class SearchTimingTest {
   @Test
   void spreadsOverWhatIsAnnouncedOrElseOverHalfOfTheEstimate() {
     assertSpreadOver(6000, CROWD.with("spreadOverMs", 6000));
+    assertSpreadOver(6000, JsonObject.EMPTY.with("spreadOverMs", 6000));
     assertSpreadOver(1000, CROWD);
   }
 
