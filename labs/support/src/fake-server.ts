@@ -15,6 +15,7 @@ import {
   type CheckoutMessage,
   type ClientMessage,
   decodeClientMessage,
+  type ServerMessage,
   type StatusReport,
   type WireGrant,
   welcomeText,
@@ -45,6 +46,8 @@ export interface FakeServerOptions extends Omit<FakeLicense, 'features'> {
   readonly features: readonly LicenseFeature[];
   /** Replaces fields of each grant, consumption and borrow. */
   readonly lie?: { readonly leaseMs?: number; readonly [field: string]: unknown };
+  /** The answer to each borrow, in place of the seats. */
+  readonly borrowDenial?: Extract<ServerMessage, { t: 'denied' }>['denial'];
   /** Is added to each answer that grants or extends a lease. */
   readonly adds?: object;
   /** How far the license time in its reports is behind the real time. */
@@ -148,6 +151,8 @@ export class FakeServer {
         return [{ t: 'consumed', ...head, consumption: { feature, version: '12.0', count, left: 1, ...lie }, ...adds }];
       }
       case 'borrow':
+        if (this.options.borrowDenial !== undefined)
+          return [{ t: 'denied', ...head, denial: this.options.borrowDenial }];
         return [{ t: 'borrowed', ...head, ...(await this.#borrow(message)), ...adds }];
       case 'status':
         return [
