@@ -62,6 +62,8 @@ export const statusLimits = {
 
 /** How long a report waits for a server, ms: longer than consensus does, so a server that keeps its role is not lost. */
 const serverWaitMs = (timing: ConsensusTiming): number => timing.electionTimeoutMaxMs + 500;
+/** The longest wait for a stand-by that consensus has lost, ms. Clients would time out behind several full waits. */
+const lostServerWaitMsMax = 1_500;
 /** How long the leader may take for its report, ms. It may have to finish another report first. */
 const leaderWaitMs = (timing: ConsensusTiming): number => 2 * serverWaitMs(timing) + 500;
 
@@ -160,15 +162,16 @@ export class StatusService {
 
   /** Asks all servers. Servers that do not answer, or can't be understood, get a notice in `lost`. */
   async #gather(): Promise<{ readonly gathered: ReadonlyMap<PeerId, KnownServer>; readonly lost: readonly Notice[] }> {
-    const { peers, calls, facts, addresses, roster, timing } = this.#parts;
-    const waitedMs = serverWaitMs(timing);
+    const { peers, calls, facts, addresses, roster } = this.#parts;
+    const waitMsFor = this.#waitsForPeers();
     const gathered = new Map<PeerId, KnownServer>();
     const errors = new Map<PeerId, unknown>();
     const add = async (id: PeerId, asked: Promise<ServerFacts>): Promise<void> => {
       const [known, found = { closed: [] }] = await Promise.all([asked, addresses?.check(id)]);
       gathered.set(id, { ...known, ...found });
     };
-    const ask = async (peer: PeerId) => serverFactsSchema.parse(await calls.call(peer, 'status.facts', null, waitedMs));
+    const ask = async (peer: PeerId) =>
+      serverFactsSchema.parse(await calls.call(peer, 'status.facts', null, waitMsFor(peer)));
     await Promise.all([
       add(peers.self, facts()),
       ...peers.peers().map((peer) => add(peer, ask(peer)).catch((error: unknown) => errors.set(peer, error))),
@@ -176,9 +179,21 @@ export class StatusService {
     const lost = roster.servers
       .filter(({ id }) => errors.has(id))
       .map(({ id, name }) =>
-        noticeAt(name, lostNotice(name, { error: errors.get(id), waitedMs, failure: peers.failureOf(id) })),
+        noticeAt(
+          name,
+          lostNotice(name, { error: errors.get(id), waitedMs: waitMsFor(id), failure: peers.failureOf(id) }),
+        ),
       );
     return { gathered, lost };
+  }
+
+  /** How long a report that begins now waits for each server, ms. */
+  #waitsForPeers(): (peer: PeerId) => number {
+    const { status, timing } = this.#parts;
+    const standbys = status.consensus?.status().peers ?? [];
+    const lost = new Set(standbys.filter(({ active }) => !active).map(({ id }) => id));
+    const waitMs = serverWaitMs(timing);
+    return (peer) => (lost.has(peer) ? Math.min(waitMs, lostServerWaitMsMax) : waitMs);
   }
 
   async #build(isFresh: boolean, hasSeats = true): Promise<StatusReport> {

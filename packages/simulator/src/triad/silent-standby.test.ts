@@ -1,0 +1,15 @@
+import { expect, it } from 'vitest';
+import { Cluster } from '../cluster/cluster.ts';
+
+const wan = { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 };
+
+it('lets no report wait an election timeout for a stand-by that is known to be lost', { tags: 'slow' }, async () => {
+  const cluster = await Cluster.start({ timing: wan });
+  const leader = await cluster.leader();
+  cluster.servers.find((server) => server !== leader)?.kill({ seenAs: 'silence' });
+  await cluster.run(3 * wan.electionTimeoutMaxMs);
+  const beganMs = cluster.world.nowMs;
+  const report = await cluster.status(leader);
+  expect(report.noticeDetails?.map(({ code }) => code)).toContain('SERVER_LOST');
+  expect(cluster.world.nowMs - beganMs).toBeLessThan(wan.electionTimeoutMaxMs);
+});
