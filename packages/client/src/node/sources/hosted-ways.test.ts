@@ -65,6 +65,18 @@ test('a connection without a message suggests inspection, and the other way goes
   expect(ways.advice()).toBeUndefined();
 });
 
+test('the first connection after an outage suggests no inspection while its answer may be in flight', async () => {
+  const { states, ways, dial } = await network('');
+  states.direct = 'closed';
+  await expect(dial()).rejects.toThrow('closed');
+  states.direct = 'open';
+  const first = await dial();
+  expect(ways.advice()).toBeUndefined();
+  first.abort();
+  await dial();
+  expect(ways.advice()).toContain('inspects TLS');
+});
+
 test('if both ways fail, the error has both causes and no password', async () => {
   const { states, ways, dial } = await network(gate);
   Object.assign(states, { proxy: 'closed', direct: 'closed' });

@@ -33,6 +33,10 @@ interface Seen {
   wasAccepted: boolean;
   /** The connection of the last dial that has ended, unless that has failed. */
   connection: Connection | undefined;
+  /** Whether the last dial that has ended has failed. */
+  hasFailed: boolean;
+  /** Whether `connection` is the first after a failed dial, and still open. A restarted server may be answering it. */
+  mayBeBack: boolean;
 }
 
 /** Dials hosted addresses through the proxy of the vendor's service (docs/reference/activation.md, The way to hosted seats). */
@@ -75,8 +79,8 @@ export class HostedWays {
 
   /** What could help a call that has reached no server, if the dials suggest anything. */
   advice(): string | undefined {
-    for (const [address, { connection }] of this.#seen)
-      if (connection !== undefined && !handshakeStages.has(connection))
+    for (const [address, { connection, mayBeBack }] of this.#seen)
+      if (connection !== undefined && !mayBeBack && !handshakeStages.has(connection))
         return `${signInAdvice} ${inspectionAdvice(address)}`;
     const seen = [...this.#seen.values()];
     if (seen.some(({ hasProxy, wasAccepted }) => hasProxy || wasAccepted)) return undefined;
@@ -86,7 +90,14 @@ export class HostedWays {
   async #dial(transport: Transport, address: string, options: DialOptions, runtime: Runtime): Promise<Connection> {
     const { ways, proxyAdvice } = await this.#waysTo(address);
     const hasProxy = ways.some((way) => way !== null);
-    const seen = this.#seen.get(address) ?? { hasProxy, proxyAdvice, wasAccepted: false, connection: undefined };
+    const seen = this.#seen.get(address) ?? {
+      hasProxy,
+      proxyAdvice,
+      wasAccepted: false,
+      connection: undefined,
+      hasFailed: false,
+      mayBeBack: false,
+    };
     this.#seen.set(address, seen);
     let isAccepted = false;
     const dialOne = (proxy: Way, signal: AbortSignal): Promise<Connection> =>
@@ -106,12 +117,12 @@ export class HostedWays {
       });
     try {
       const dialled = await firstReady(ways, dialOne, runtime, options.signal);
-      seen.connection = dialled.connection;
-      seen.wasAccepted = true;
+      noteConnection(seen, dialled.connection);
       if (ways.length > 1) this.#remember(dialled);
       return dialled.connection;
     } catch (error) {
-      if (options.signal?.aborted !== true) Object.assign(seen, { wasAccepted: isAccepted, connection: undefined });
+      if (options.signal?.aborted !== true)
+        Object.assign(seen, { wasAccepted: isAccepted, connection: undefined, hasFailed: true });
       throw error;
     }
   }
@@ -139,6 +150,14 @@ export class HostedWays {
       else if (!isServed()) this.#isDirectFirst = way !== null;
     });
   }
+}
+
+function noteConnection(seen: Seen, connection: Connection): void {
+  Object.assign(seen, { connection, wasAccepted: true, mayBeBack: seen.hasFailed, hasFailed: false });
+  if (!seen.mayBeBack) return;
+  connection.onClose(() => {
+    if (seen.connection === connection) seen.mayBeBack = false;
+  });
 }
 
 function httpsUrlOf(address: string): URL | undefined {
