@@ -129,6 +129,7 @@ export class Site {
       if (isCalledOff) {
         timeline.note('the move is called off');
         await move.callOff();
+        knowledge.calledOffAtMs = knowledge.nowMs;
         return timeline.pass(promised.orderReachesCallsMs);
       }
       const signed = await move.obtainLicense(backup);

@@ -1,5 +1,6 @@
 import { type FailedCall, hasHit } from './call-check.ts';
-import { type Knowledge, promised, type Seat } from './knowledge.ts';
+import { isCrashKnown, isSurelyHeld, wrongEarlierProgramIn } from './crash-check.ts';
+import { type Knowledge, promised } from './knowledge.ts';
 
 /** A rule returns what is untrue about an error, if anything is. */
 type AdviceRule = (call: FailedCall, knowledge: Knowledge) => string | undefined;
@@ -8,10 +9,12 @@ const lapseCodes = new Set(['EXPIRED', 'SALE_ENDED']);
 
 const blamesNoClock: AdviceRule = ({ error }) => (/clock/i.test(error.message) ? 'every clock is right' : undefined);
 
-/** A client that gets no answer from the vendor can't rule a proxy out, and may mention one as a possibility. */
-const blamesNoProxy: AdviceRule = (call, { serverDown, officeDown, moving }) => {
+/** A client that gets no answer, or a refusal that the vendor can't explain, may mention a proxy as a possibility. */
+const blamesNoProxy: AdviceRule = (call, { serverDown, officeDown, moving, calledOffAtMs }) => {
   const { uplink, error, beganMs } = call;
   const isAtHotel = uplink === 'loginPage' || uplink === 'silentGateway';
+  const isReopening = beganMs <= calledOffAtMs + promised.orderReachesCallsMs;
+  if (isReopening && /server has refused/.test(error.message)) return undefined;
   if (/inspect/.test(error.message) && !isAtHotel) return 'no proxy inspects TLS';
   const isUnanswered = uplink !== 'working' || Math.max(serverDown.lastMs, officeDown.lastMs, moving.lastMs) >= beganMs;
   return /proxy/i.test(error.message) && !isUnanswered ? 'there is no proxy' : undefined;
@@ -47,7 +50,15 @@ const tellsWhatIsPaid: AdviceRule = (call, knowledge) => {
   return hasLapsed && isAnswered ? 'the license has lapsed' : undefined;
 };
 
-const adviceRules = [blamesNoClock, blamesNoProxy, mentionsSignIn, blamesNoQuorum, namesMove, tellsWhatIsPaid];
+const adviceRules = [
+  blamesNoClock,
+  blamesNoProxy,
+  mentionsSignIn,
+  blamesNoQuorum,
+  namesMove,
+  tellsWhatIsPaid,
+  wrongEarlierProgramIn,
+];
 
 /** The facts that contradict an error's advice (guarantee D4 True advice). */
 export function untruthsIn(call: FailedCall, knowledge: Knowledge): string[] {
@@ -63,9 +74,7 @@ export function wrongForecastIn({ error, beganMs }: FailedCall, knowledge: Knowl
     return nowMs + Number(leftMs) <= knowledge.opensAtMs ? undefined : 'checkouts open sooner';
   if (error.code !== 'NO_SEATS') return undefined;
 
-  // The hold has begun with the last heartbeat, which may be a quarter of a lease older than the crash.
-  const isSurelyHeld = ({ untilMs }: Seat): boolean => untilMs - nowMs > holdMs / 3 && untilMs - nowMs < holdMs;
-  const crashed = knowledge.heldSeats.filter((seat) => seat.isCrashSeen === true && isSurelyHeld(seat));
+  const crashed = knowledge.heldSeats.filter((seat) => isCrashKnown(seat, knowledge) && isSurelyHeld(seat, knowledge));
   const freeByMs = Math.min(...(knowledge.place === 'hosted' ? crashed : []).map(({ untilMs }) => untilMs));
   if (typeof earliestMs !== 'number') return freeByMs < Infinity ? "a crashed program's seat will be free" : undefined;
   if (earliestMs > freeByMs) return "a crashed program's seat will be free sooner";

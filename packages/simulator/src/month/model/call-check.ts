@@ -1,5 +1,6 @@
 import type { LicError } from '@lic/interfaces';
 import type { Uplink } from '../world/internet.ts';
+import { freeableSeatOf } from './crash-check.ts';
 import type { ExceptionName } from './findings.ts';
 import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
 
@@ -39,8 +40,10 @@ export function excuseOf(call: FailedCall, knowledge: Knowledge): 'justified' | 
   return isRevivalNew ? 'newOrder' : undefined;
 }
 
-function excuseOfFullPool({ beganMs, seat }: FailedCall, knowledge: Knowledge): ReturnType<typeof excuseOf> {
-  const others = knowledge.seatsSince(beganMs).filter((other) => other !== seat);
+function excuseOfFullPool(call: FailedCall, knowledge: Knowledge): ReturnType<typeof excuseOf> {
+  const { beganMs, seat } = call;
+  const freeable = freeableSeatOf(call, knowledge);
+  const others = knowledge.seatsSince(beganMs).filter((other) => other !== seat && other !== freeable);
   const why = whyFull(others, knowledge.seatsBought);
   if (why === 'used') return 'justified';
   const isOrderInFlight = knowledge.orderedAtMs >= beganMs - promised.slackMs || knowledge.mayLackOrder(beganMs);

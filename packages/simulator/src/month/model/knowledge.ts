@@ -19,13 +19,21 @@ export const promised = {
 /** A seat that is in use, or that an exception keeps from the team for a while. */
 export interface Seat {
   readonly owner: string;
+  readonly computer: string;
   /** The id of its grant or borrow, once that is known. */
   id?: string | undefined;
   state: 'inUse' | 'borrowed' | ExceptionName;
   /** The time by which the seat must be free, UTC ms. */
   untilMs: number;
-  /** Whether its program has crashed while its connection was surely intact, so that the server has seen that. */
-  isCrashSeen?: boolean;
+  /** When its program has crashed, if its connection was surely intact, so that the server has seen that. */
+  crashSeenMs?: number;
+}
+
+/** A client has told a server that a program of its computer has ended. */
+interface ReportedEnd {
+  readonly computer: string;
+  readonly program: string;
+  readonly atMs: number;
 }
 
 /** The states in which a server waits out a hold. */
@@ -42,6 +50,8 @@ export class Knowledge {
   readonly moving: Period;
   /** The time since which the vendor has accepted a move, and has neither signed it nor called it off. */
   pausedSinceMs = Infinity;
+  /** When a move was last called off. The hosted server refuses everybody until it learns of that. */
+  calledOffAtMs = -Infinity;
   /** When the servers of a move open for checkouts. */
   opensAtMs = -Infinity;
   /** After a restart, the hosted server wakes and restarts its holds at the first connection within one hold. */
@@ -52,6 +62,7 @@ export class Knowledge {
   orderedAtMs = -Infinity;
   /** When a renewal has last ended a lapse. */
   revivedAtMs = -Infinity;
+  readonly reportedEnds: ReportedEnd[] = [];
   readonly #timeline: Timeline;
   readonly #seats: Seat[] = [];
 
@@ -88,8 +99,8 @@ export class Knowledge {
   }
 
   /** Notes that somebody asks for a seat. */
-  take(owner: string): Seat {
-    const seat: Seat = { owner, state: 'inUse', untilMs: Infinity };
+  take(owner: string, computer: string): Seat {
+    const seat: Seat = { owner, computer, state: 'inUse', untilMs: Infinity };
     this.#seats.push(seat);
     return seat;
   }
@@ -97,6 +108,19 @@ export class Knowledge {
   /** Notes that the servers have told the seat's user that it has none. */
   free(seat: Seat): void {
     seat.untilMs = Math.min(seat.untilMs, this.nowMs);
+  }
+
+  /**
+   * Notes that a call has got its seat. If it has reported the end of one program, that program's seat is free. Returns
+   * whether that is so.
+   */
+  freePredecessor(computer: string, beganMs: number): boolean {
+    const [report, ...rivals] = this.reportedEnds.filter(({ atMs }) => atMs >= beganMs - promised.slackMs);
+    if (report?.computer !== computer || rivals.length > 0 || this.unsteadyMs >= beganMs) return false;
+    const [seat, ...others] = this.heldSeats.filter(({ owner }) => owner === report.program);
+    if (seat === undefined || others.length > 0) return false;
+    this.free(seat);
+    return true;
   }
 
   /** Notes that the seat's user has given it back on a working network. */
@@ -125,11 +149,17 @@ export class Knowledge {
     return this.seatsSince(this.nowMs).filter(({ state }) => heldStates.has(state));
   }
 
+  /** Whether a server may still count a hold, for a seat or for its budget of early reclaims. */
+  get isHoldRunning(): boolean {
+    const reportedMs = this.reportedEnds.at(-1)?.atMs ?? -Infinity;
+    return this.heldSeats.length > 0 || this.nowMs < reportedMs + this.holdMs + promised.slackMs;
+  }
+
   /** Applies the passing of time. It must be called each second. */
   update(): void {
     // A new leader restarts all holds (guarantee L3 Hold).
     if (this.unsteadyMs === this.nowMs || this.nowMs <= this.mayWakeUntilMs)
-      for (const seat of this.heldSeats) Object.assign(seat, { untilMs: this.#endOfHoldMs, isCrashSeen: false });
+      for (const seat of this.heldSeats) seat.untilMs = this.#endOfHoldMs;
     for (const seat of this.seatsSince(this.nowMs))
       if (seat.state === 'borrowed' && seat.untilMs - promised.borrowMarginMs < this.nowMs) seat.state = 'borrowMargin';
   }

@@ -1,6 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { borrowStore } from '../../cluster/borrow-store.ts';
+import { Machine } from '../../workload/machine.ts';
 import type { Findings } from '../model/findings.ts';
 import type { Knowledge, Seat } from '../model/knowledge.ts';
 import { Period } from '../model/period.ts';
@@ -27,6 +28,7 @@ export class Computer {
   readonly name: string;
   readonly kind: ComputerOptions['kind'];
   readonly environment: Readonly<Record<string, string>>;
+  readonly machine: Machine;
   readonly programs = new Set<Program>();
   readonly borrowStore = borrowStore();
   /** The seat of the borrow that its user has not returned. */
@@ -47,6 +49,9 @@ export class Computer {
     this.#scene = scene;
     this.name = name;
     this.kind = kind;
+    this.machine = new Machine(name, ({ name: program, isAlive }) => {
+      if (!isAlive) scene.knowledge.reportedEnds.push({ computer: name, program, atMs: scene.timeline.nowMs });
+    });
     this.away = new Period(scene.timeline);
     this.#stopsClock = scene.timeline.world.random.chance(0.7);
     const home = join(directory, name);

@@ -1,5 +1,6 @@
 import { dayMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
+import { whyFull } from '../model/knowledge.ts';
 import { hourMs } from '../world/timeline.ts';
 import type { Computer, Scene } from './computer.ts';
 import { Program } from './program.ts';
@@ -72,6 +73,9 @@ export class Habits {
     if (programs.size === 0) return this.startWork();
     const program = this.#random.pick([...programs]);
     if (!program.hasSeat) return this.#random.chance(0.8) ? program.checkout() : program.quit();
+    const { knowledge } = this.#scene;
+    const isPoolFull = whyFull(knowledge.seatsSince(knowledge.nowMs), knowledge.seatsBought) !== undefined;
+    if (isPoolFull && this.#random.chance(0.3)) return this.#crashAndRestart(program);
     const step = this.#random.pick(['quit', 'quit', 'quit', 'checkin', 'swap', 'swap', 'crash', 'second'] as const);
     switch (step) {
       case 'quit':
@@ -82,11 +86,16 @@ export class Habits {
         await program.checkin();
         return this.#roamWithChance(0.5).then(() => program.checkout());
       case 'crash':
-        program.crash();
-        return this.#pass(1_000, 20_000).then(() => this.startWork());
+        return this.#crashAndRestart(program);
       case 'second':
         return this.startWork();
     }
+  }
+
+  async #crashAndRestart(program: Program): Promise<void> {
+    program.crash();
+    await (this.#random.chance(0.6) ? this.#pass(0, 300) : this.#pass(1_000, 20_000));
+    await this.startWork();
   }
 
   async #roam(): Promise<void> {

@@ -5,6 +5,7 @@ import type { VirtualRuntime } from '@lic/testkit';
 import { vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { untruthsIn, wrongForecastIn } from '../model/advice-check.ts';
 import { excuseOf, type FailedCall } from '../model/call-check.ts';
+import { noteAnnouncedEnd } from '../model/crash-check.ts';
 import { HolderWatch } from '../model/holder-watch.ts';
 import { promised, type Seat } from '../model/knowledge.ts';
 import { borrowIdOf, checkStatus } from '../model/status-check.ts';
@@ -34,8 +35,10 @@ export class Program {
   readonly #retakes: boolean;
   readonly #readsHolds: boolean;
   #holding: Holding | undefined;
-  /** Whether it has slept, or its connection has gone silent. */
-  #wasDisturbed = false;
+  /** When it has last slept, or its connection has gone silent. */
+  #disturbedMs = -Infinity;
+  /** When a server has last granted or resumed its seat. */
+  #connectedMs = -Infinity;
 
   private constructor(scene: Scene, computer: Computer) {
     const { timeline, internet, vendor } = scene;
@@ -46,7 +49,8 @@ export class Program {
     this.#retakes = timeline.world.random.chance(0.5);
     this.#readsHolds = timeline.world.random.chance(0.5);
     const stoppedBeforeMs = computer.stoppedMs;
-    const runtime = withStops(this.process, () => computer.stoppedMs - stoppedBeforeMs);
+    const processes = computer.machine.add(this.process);
+    const runtime = withStops({ ...this.process, processes }, () => computer.stoppedMs - stoppedBeforeMs);
     wireToOffice(runtime, () => computer.uplink, vendor.handle);
     process.env = { ...computer.environment };
     this.#client = createClient({
@@ -79,12 +83,12 @@ export class Program {
   }
 
   silence(): void {
-    this.#wasDisturbed = true;
+    this.#disturbedMs = this.#scene.timeline.nowMs;
     this.#scene.internet.silence(this.name);
   }
 
   suspend(): void {
-    this.#wasDisturbed = true;
+    this.#disturbedMs = this.#scene.timeline.nowMs;
     this.process.pause();
     this.#holding?.watch.noteSleep();
   }
@@ -95,10 +99,14 @@ export class Program {
 
   async checkout(): Promise<void> {
     const { knowledge, findings } = this.#scene;
-    const seat = knowledge.take(this.name);
+    const seat = knowledge.take(this.name, this.#computer.name);
     const grant = await this.#call('checkout', () => this.#client.checkout(feature), seat);
     if (grant === undefined) return;
     knowledge.mayWakeUntilMs = -Infinity;
+    this.#connectedMs = knowledge.nowMs;
+    grant.on('resumed', () => {
+      this.#connectedMs = knowledge.nowMs;
+    });
     for (const type of ['lost', 'resumed', 'ended'] as const)
       grant.on(type, (event) => this.#note(`gets the event ${JSON.stringify(event)}`));
     const holder = { grant, seat, away: this.#computer.away, retakes: this.#retakes, readsHolds: this.#readsHolds };
@@ -121,17 +129,20 @@ export class Program {
 
   crash(): void {
     this.#note('crashes');
-    this.#scene.findings.count('crashes');
+    const { knowledge, findings } = this.#scene;
+    findings.count('crashes');
     this.#exit();
     if (this.#holding === undefined) return;
-    this.#scene.knowledge.abandon(this.#holding.seat, 'crashedProgram');
-    this.#holding.seat.isCrashSeen = !this.#wasDisturbed;
+    const { seat } = this.#holding;
+    const isConnected = this.#connectedMs > Math.max(this.#disturbedMs, knowledge.unsteadyMs);
+    if (isConnected && seat.state === 'inUse') seat.crashSeenMs = knowledge.nowMs;
+    knowledge.abandon(seat, 'crashedProgram');
   }
 
   async borrow(forMs: number): Promise<void> {
     const { knowledge, findings } = this.#scene;
     const computer = this.#computer;
-    const seat = knowledge.take(this.name);
+    const seat = knowledge.take(this.name, computer.name);
     const store = computer.borrowStore;
     const borrow = await this.#call('borrow', () => this.#client.borrow(feature, { store, for: forMs }), seat);
     const untilMs = knowledge.nowMs + forMs + promised.borrowMarginMs + promised.slackMs;
@@ -197,6 +208,8 @@ export class Program {
     try {
       const result = await call();
       this.#note(`has its ${name}`);
+      if (seat !== undefined && knowledge.freePredecessor(seat.computer, beganMs))
+        findings.count('seats got back after a crash');
       return result;
     } catch (error) {
       if (!isLicError(error)) throw error;
@@ -220,6 +233,7 @@ export class Program {
     for (const fact of untruthsIn(call, knowledge)) findings.report('trueAdvice', `${fact}, but ${failure}`);
     const wrongForecast = wrongForecastIn(call, knowledge);
     if (wrongForecast !== undefined) findings.report('presentStatus', `${wrongForecast}, but ${failure}`);
+    noteAnnouncedEnd(call, knowledge);
 
     if (seat === undefined) return;
     if (uplink === 'working' && unansweredCodes.has(error.code)) knowledge.abandon(seat, 'unansweredCall');

@@ -12,6 +12,7 @@ export interface TeamSettings {
 }
 
 const tickMs = 1_000;
+const verifiedStates = new Set<Seat['state']>(['recentQuit', 'crashedProgram']);
 const numbered = (name: string, count: number): string[] => Array.from({ length: count }, (_, at) => name + (at + 1));
 
 /** A dozen people, three runners of CI jobs, and an administrator who looks at the status. */
@@ -22,7 +23,7 @@ export class Team {
   readonly #administrator: Computer;
   /** What each computer is busy with. */
   readonly #activities = new Map<Computer, Promise<void>>();
-  /** The seats that were given back, and that the administrator has looked for. */
+  /** The seats that must be free, and that the administrator has looked for. */
   readonly #verified = new WeakSet<Seat>();
 
   constructor(scene: Scene, { directory, variables }: TeamSettings) {
@@ -103,7 +104,7 @@ export class Team {
     await Promise.all(this.#people.map((computer) => new Habits(this.#scene, computer).leave()));
     // A server does not count a skip towards a hold, since it takes the skip for a stall of its own.
     await timeline.pass(promised.freeAfterQuitMs + promised.slackMs);
-    while (knowledge.heldSeats.length > 0) await timeline.pass(tickMs);
+    while (knowledge.isHoldRunning) await timeline.pass(tickMs);
   }
 
   /** The first request after the quiet hours meets servers that have been idle. */
@@ -150,14 +151,14 @@ export class Team {
     }
   }
 
-  /** The administrator looks at the status as soon as a seat that was given back must be free. */
+  /** The administrator looks at the status as soon as the seat of a quit or a crash must be free. */
   #verifyQuits(): void {
     const { knowledge } = this.#scene;
     const { nowMs, serverDown, moving, hasLapsed } = knowledge;
     if (serverDown.isOn || moving.isOn || hasLapsed || this.#activities.has(this.#administrator)) return;
     const due = knowledge
       .seatsSince(nowMs - knowledge.holdMs)
-      .filter((seat) => seat.state === 'recentQuit' && seat.untilMs <= nowMs && !this.#verified.has(seat));
+      .filter((seat) => verifiedStates.has(seat.state) && seat.untilMs <= nowMs && !this.#verified.has(seat));
     for (const seat of due) this.#verified.add(seat);
     if (due.length > 0) this.#occupy(this.#administrator, this.showStatus());
   }

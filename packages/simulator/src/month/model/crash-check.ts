@@ -1,0 +1,65 @@
+// What the model expects after a crash (guarantee L11 Crashed processes).
+import type { FailedCall } from './call-check.ts';
+import { type Knowledge, promised, type Seat } from './knowledge.ts';
+
+const earlierProgramAdvice = /An earlier program of this user .* the seat is free in about (\d+) s/;
+
+/** Whether the present leader has seen the connection of the seat's crashed program end. */
+export function isCrashKnown({ crashSeenMs = -Infinity }: Seat, knowledge: Knowledge): boolean {
+  return crashSeenMs > knowledge.unsteadyMs;
+}
+
+/** Whether the servers must still keep the seat of a crashed program. */
+export function isSurelyHeld(seat: Seat, knowledge: Knowledge): boolean {
+  const { crashSeenMs = -Infinity, owner } = seat;
+  const mayBeReclaimed = knowledge.reportedEnds.some(({ program }) => program === owner);
+  const mayHaveEnded = Math.max(knowledge.moving.lastMs, knowledge.revivedAtMs) >= crashSeenMs;
+  return !mayBeReclaimed && !mayHaveEnded && knowledge.nowMs < earliestEndOf(seat, knowledge);
+}
+
+/** The seat of a crashed program that the servers had to free for this call, if there is one. */
+export function freeableSeatOf(call: FailedCall, knowledge: Knowledge): Seat | undefined {
+  // A tenth of the team's pool is less than a seat, so the budget is one session for each hold.
+  const mayBudgetBeSpent = knowledge.reportedEnds.some(({ computer, atMs }) => {
+    const isOfThisCall = computer === call.seat?.computer && atMs >= call.beganMs;
+    return !isOfThisCall && atMs + knowledge.holdMs + promised.slackMs > call.beganMs;
+  });
+  return mayBudgetBeSpent ? undefined : earlierSeatsOf(call, knowledge).find((seat) => isCrashKnown(seat, knowledge));
+}
+
+/** What is wrong with what a denial says about an earlier program of its user, if anything is. */
+export function wrongEarlierProgramIn(call: FailedCall, knowledge: Knowledge): string | undefined {
+  if (call.error.code !== 'NO_SEATS') return undefined;
+  const seats = earlierSeatsOf(call, knowledge);
+  const saidMs = announcedEndIn(call, knowledge);
+  if (saidMs === undefined)
+    return seats.some((seat) => isSurelyHeld(seat, knowledge)) ? "the user's crashed program holds a seat" : undefined;
+  if (seats.length === 0) return 'no earlier program of the user has a seat';
+  if (seats.every(({ untilMs }) => untilMs + promised.slackMs < saidMs)) return 'that seat will be free sooner';
+  return seats.every((seat) => saidMs < earliestEndOf(seat, knowledge)) ? 'that seat will be free later' : undefined;
+}
+
+/** Holds the servers to the time that a denial has announced for the seat of a crashed program. */
+export function noteAnnouncedEnd(call: FailedCall, knowledge: Knowledge): void {
+  const [seat, ...others] = earlierSeatsOf(call, knowledge);
+  const saidMs = announcedEndIn(call, knowledge);
+  if (saidMs === undefined || seat?.state !== 'crashedProgram' || others.length > 0) return;
+  seat.untilMs = Math.min(seat.untilMs, saidMs + promised.slackMs);
+}
+
+/** The hold has begun with the last heartbeat, which may be a quarter of a lease older than the crash. */
+function earliestEndOf({ crashSeenMs = -Infinity }: Seat, { holdMs }: Knowledge): number {
+  return crashSeenMs + (holdMs * 3) / 4;
+}
+
+/** The seats that other programs of the caller's computer may have had during the call. */
+function earlierSeatsOf({ seat, beganMs }: FailedCall, knowledge: Knowledge): Seat[] {
+  const isEarlier = (other: Seat): boolean => other !== seat && other.computer === seat?.computer;
+  return knowledge.seatsSince(beganMs).filter((other) => isEarlier(other) && !other.state.startsWith('borrow'));
+}
+
+function announcedEndIn({ error }: FailedCall, { nowMs }: Knowledge): number | undefined {
+  const [, seconds] = earlierProgramAdvice.exec(error.message) ?? [];
+  if (seconds === undefined) return undefined;
+  return nowMs + Number(seconds) * 1_000;
+}
