@@ -44,6 +44,8 @@ struct session {
   /** The connection that messages go to; NULL if there is none. */
   struct link *link;
   bool is_bound;
+  /** The last refusal was BUSY. */
+  bool is_busy;
   struct sent resume;
   struct sent heartbeat;
   double last_id;
@@ -66,8 +68,6 @@ struct session {
   /** The backoff after a refusal. */
   int64_t pause_ms;
   int64_t paused_until_ms;
-  /** The last refusal was BUSY. */
-  bool is_busy;
   /** How long all clients need to reconnect, by the leader's estimate. */
   int64_t return_over_ms;
   /** The interval over which clients that only hold seats spread their reconnects. */
