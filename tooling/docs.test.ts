@@ -14,8 +14,10 @@ function headingsOf(page: string): readonly string[] {
 
 it.each(documents)('%s has no dead link', (document) => {
   const text = readFileSync(join(root, document), 'utf8');
+  // A changeset's text ends up in the changelog at the root.
+  const directory = document.startsWith('.changeset/') ? root : join(root, dirname(document));
   const dead = [...text.matchAll(linkPattern)].filter(([, target = '', anchor]) => {
-    const path = target === '' ? join(root, document) : join(root, dirname(document), target);
+    const path = target === '' ? join(root, document) : join(directory, target);
     if (!existsSync(path)) return true;
     return anchor !== undefined && path.endsWith('.md') && !headingsOf(path).map(anchorOf).includes(anchor);
   });

@@ -100,7 +100,7 @@ async function take(feature: string, options: BorrowCliOptions): Promise<void> {
 
 function clockWarning(aheadMs: number, leftMs: number): string {
   const difference = `${left(Math.abs(aheadMs) + 30_000)} ${aheadMs > 0 ? 'ahead of' : 'behind'}`;
-  return `This machine's clock is ${difference} the license servers'. The borrow has ${left(leftMs)} left. Correct the clock.`;
+  return `This machine's clock is ${difference} the license servers'. The borrow has ${left(leftMs)} left. Correct the clock if it is wrong.`;
 }
 
 async function present(feature: string, options: BorrowCliOptions): Promise<void> {
