@@ -56,8 +56,6 @@ export class HostedSource implements HostedSeats {
   /** Until when calls wait for a refresh that is due, monotonic ms. */
   #waitUntilMs = -Infinity;
   #verdict: Verdict = { isNew: false, error: undefined };
-  /** Whether this client has made a request of its own to the service. */
-  #hasAsked = false;
   #isClosed = false;
 
   constructor(key: HostedKey, parts: HostedSourceParts) {
@@ -143,7 +141,6 @@ export class HostedSource implements HostedSeats {
     const done = this.#key.refresh(cause).then((verdict) => {
       this.#flight = undefined;
       this.#verdict = verdict;
-      this.#hasAsked ||= verdict.isNew;
       this.update();
     });
     this.#flight = { cause, done };
@@ -161,8 +158,6 @@ export class HostedSource implements HostedSeats {
   /** Anybody on the way can forge a refusal. So calls keep trying, unless the vendor's service confirms it. */
   async #onRefused(): Promise<void> {
     await this.#askWhy();
-    // The pause of an earlier process's outage must not hide a move that has begun since.
-    if (!this.#hasAsked && this.#verdict.error === undefined) await this.#refresh('wanted');
     const refusal = refusalOf(this.#key, this.#verdict) ?? pauseOf(this.#key, this.#verdict);
     if (refusal === undefined) return;
     for (const { stop, refuse } of this.#visits) {
