@@ -1,5 +1,6 @@
-import { type FailedCall, hasHit } from './call-check.ts';
+import { hasHit } from './call-check.ts';
 import { isCrashKnown, isSurelyHeld, wrongEarlierProgramIn } from './crash-check.ts';
+import type { FailedCall } from './failed-call.ts';
 import { type Knowledge, promised } from './knowledge.ts';
 
 /** A rule returns what is untrue about an error, if anything is. */

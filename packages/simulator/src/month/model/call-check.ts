@@ -1,19 +1,7 @@
-import type { LicError } from '@lic/interfaces';
-import type { Uplink } from '../world/internet.ts';
 import { freeableSeatOf } from './crash-check.ts';
+import type { FailedCall } from './failed-call.ts';
 import type { ExceptionName } from './findings.ts';
-import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
-
-/** A call of a program that has failed. The computer's network has stayed the same during it. */
-export interface FailedCall {
-  readonly beganMs: number;
-  readonly uplink: Uplink;
-  /** Whether only the office can tell the program where the seats are. */
-  readonly needsOffice: boolean;
-  /** The seat that the call has asked for. */
-  readonly seat: Seat | undefined;
-  readonly error: LicError;
-}
+import { type Knowledge, promised, whyFull } from './knowledge.ts';
 
 /** An outage that ends this early in a call must not make it fail. */
 const bridgedMs = 2_000;

@@ -1,5 +1,5 @@
 // What the model expects after a crash (guarantee L11 Crashed processes).
-import type { FailedCall } from './call-check.ts';
+import type { FailedCall } from './failed-call.ts';
 import { type Knowledge, promised, type Seat } from './knowledge.ts';
 
 const earlierProgramAdvice = /An earlier program of this user .* the seat is free in about (\d+) s/;

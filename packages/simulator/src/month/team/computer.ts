@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { VirtualRuntime } from '@lic/testkit';
 import { borrowStore } from '../../cluster/borrow-store.ts';
 import { Machine } from '../../workload/machine.ts';
 import type { Findings } from '../model/findings.ts';
@@ -7,7 +8,6 @@ import type { Knowledge, Seat } from '../model/knowledge.ts';
 import { Period } from '../model/period.ts';
 import type { Surroundings } from '../world/hosting-process.ts';
 import type { Uplink } from '../world/internet.ts';
-import type { Program } from './program.ts';
 
 /** Everything that the team's people and programs deal with. */
 export interface Scene extends Surroundings {
@@ -23,8 +23,15 @@ interface ComputerOptions {
   readonly variables: Readonly<Record<string, string>>;
 }
 
+/** What a computer does to the programs that run on it. */
+interface Running {
+  readonly process: VirtualRuntime;
+  silence(): void;
+  suspend(): void;
+}
+
 /** A person's computer, or a runner of CI jobs. */
-export class Computer {
+export class Computer<Program extends Running> {
   readonly name: string;
   readonly kind: ComputerOptions['kind'];
   readonly environment: Readonly<Record<string, string>>;

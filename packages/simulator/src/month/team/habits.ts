@@ -8,10 +8,10 @@ import { Program } from './program.ts';
 /** The things that a person does at a computer, one at a time. */
 export class Habits {
   readonly #scene: Scene;
-  readonly #computer: Computer;
+  readonly #computer: Computer<Program>;
   readonly #random: SeededRandom;
 
-  constructor(scene: Scene, computer: Computer) {
+  constructor(scene: Scene, computer: Computer<Program>) {
     this.#scene = scene;
     this.#computer = computer;
     this.#random = scene.timeline.world.random;

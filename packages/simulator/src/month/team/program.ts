@@ -4,8 +4,9 @@ import { isLicError } from '@lic/interfaces';
 import type { VirtualRuntime } from '@lic/testkit';
 import { vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { untruthsIn, wrongForecastIn } from '../model/advice-check.ts';
-import { excuseOf, type FailedCall } from '../model/call-check.ts';
+import { excuseOf } from '../model/call-check.ts';
 import { noteAnnouncedEnd } from '../model/crash-check.ts';
+import type { FailedCall } from '../model/failed-call.ts';
 import { HolderWatch } from '../model/holder-watch.ts';
 import { promised, type Seat } from '../model/knowledge.ts';
 import { borrowIdOf, checkStatus } from '../model/status-check.ts';
@@ -30,7 +31,7 @@ export class Program {
   readonly name: string;
   readonly process: VirtualRuntime;
   readonly #scene: Scene;
-  readonly #computer: Computer;
+  readonly #computer: Computer<Program>;
   readonly #client: ActivatingClient;
   readonly #retakes: boolean;
   readonly #readsHolds: boolean;
@@ -40,7 +41,7 @@ export class Program {
   /** When a server has last granted or resumed its seat. */
   #connectedMs = -Infinity;
 
-  private constructor(scene: Scene, computer: Computer) {
+  private constructor(scene: Scene, computer: Computer<Program>) {
     const { timeline, internet, vendor } = scene;
     this.#scene = scene;
     this.#computer = computer;
@@ -67,7 +68,7 @@ export class Program {
     this.#note(`starts${this.#retakes ? ', with retake' : ''}${this.#readsHolds ? ', reading holds' : ''}`);
   }
 
-  static async start(scene: Scene, computer: Computer): Promise<Program> {
+  static async start(scene: Scene, computer: Computer<Program>): Promise<Program> {
     // A client reads the environment in the event that creates it, so no two programs may start in the same one.
     await scene.timeline.pass(1);
     return new Program(scene, computer);

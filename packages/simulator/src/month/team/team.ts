@@ -18,17 +18,21 @@ const numbered = (name: string, count: number): string[] => Array.from({ length:
 /** A dozen people, three runners of CI jobs, and an administrator who looks at the status. */
 export class Team {
   readonly #scene: Scene;
-  readonly #people: readonly Computer[];
-  readonly #runners: readonly Computer[];
-  readonly #administrator: Computer;
+  readonly #people: readonly Computer<Program>[];
+  readonly #runners: readonly Computer<Program>[];
+  readonly #administrator: Computer<Program>;
   /** What each computer is busy with. */
-  readonly #activities = new Map<Computer, Promise<void>>();
+  readonly #activities = new Map<Computer<Program>, Promise<void>>();
   /** The seats that must be free, and that the administrator has looked for. */
   readonly #verified = new WeakSet<Seat>();
 
   constructor(scene: Scene, { directory, variables }: TeamSettings) {
-    const computers = (kind: Computer['kind'], names: string[], role: keyof typeof variables): Computer[] =>
-      names.map((name) => new Computer(scene, { name, kind, directory, variables: variables[role] }));
+    const computers = (
+      kind: Computer<Program>['kind'],
+      names: string[],
+      role: keyof typeof variables,
+    ): Computer<Program>[] =>
+      names.map((name) => new Computer<Program>(scene, { name, kind, directory, variables: variables[role] }));
     this.#scene = scene;
     this.#people = [
       ...computers('laptop', numbered('laptop', 9), 'people'),
@@ -36,7 +40,7 @@ export class Team {
     ];
     this.#runners = computers('runner', numbered('runner', 3), 'runners');
     const administrator = { name: 'admin', kind: 'desktop', directory, variables: variables.administrator } as const;
-    this.#administrator = new Computer(scene, administrator);
+    this.#administrator = new Computer<Program>(scene, administrator);
   }
 
   get processes(): VirtualRuntime[] {
@@ -118,21 +122,21 @@ export class Team {
   }
 
   /** Most of what happens, happens to those who have a program open. */
-  #candidates(): readonly Computer[] {
+  #candidates(): readonly Computer<Program>[] {
     const { random } = this.#scene.timeline.world;
     if (random.chance(0.1)) return this.#runners;
     const working = this.#people.filter((one) => one.programs.size > 0 && !this.#activities.has(one));
     return working.length > 0 && random.chance(0.7) ? working : this.#people;
   }
 
-  #begin(candidates: readonly Computer[], activity: (habits: Habits) => Promise<void>): void {
+  #begin(candidates: readonly Computer<Program>[], activity: (habits: Habits) => Promise<void>): void {
     const idle = candidates.filter((computer) => !this.#activities.has(computer));
     if (idle.length === 0) return;
     const computer = this.#scene.timeline.world.random.pick(idle);
     this.#occupy(computer, activity(new Habits(this.#scene, computer)));
   }
 
-  #occupy(computer: Computer, activity: Promise<void>): void {
+  #occupy(computer: Computer<Program>, activity: Promise<void>): void {
     this.#activities.set(computer, activity);
     // An activity that has failed stays in the map, so that the end of the episode throws its error.
     activity.then(
