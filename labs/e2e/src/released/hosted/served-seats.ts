@@ -68,6 +68,9 @@ export class ServedSeats {
     const read = (name: string): Promise<string> => readFile(copy.at(name), 'utf8');
     const answers: HostedAnswers = JSON.parse(await read('answers.json'));
     vi.useFakeTimers({ toFake: ['Date'], now: answers.atMs + outageMs, shouldAdvanceTime: true });
+    // The fake date falls behind on a busy machine, which a client would take for a sleep.
+    const originMs = Date.now() - performance.now();
+    vi.spyOn(Date, 'now').mockImplementation(() => Math.floor(originMs + performance.now()));
     vi.stubEnv('LIC_OFFICE_SECRET', copy.at('office.secret'));
 
     const office = await openStore(copy, 'office', 'inPlace');
