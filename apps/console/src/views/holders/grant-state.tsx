@@ -13,7 +13,7 @@ const leftMsOf = (until: string) => Date.parse(until) - nowMs.value;
 export function GrantState({ grant }: { readonly grant: Grant }) {
   const { state, until, silentMs, takes, share, inGrace, overdraft, count, booked, fromBooking } = grant;
   const notes = [
-    state === 'ending' && (until ?? silentMs) !== undefined && 'ending',
+    state === 'ending' && until === undefined && silentMs !== undefined && 'ending',
     state !== 'ending' && until && `${elapsedText(leftMsOf(until))} left`,
     takes && `${takes.count} from ${takes.feature}`,
     booked !== undefined && `${count} of ${booked} unused`,

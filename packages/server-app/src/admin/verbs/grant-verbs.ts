@@ -1,5 +1,5 @@
 import { ledgerLimits } from '@lic/core';
-import { LicError } from '@lic/interfaces';
+import { hourMs, LicError, minuteMs } from '@lic/interfaces';
 import { notInForce } from '../../sessions/session-commands.ts';
 import { grantsOf, holderText } from './holder.ts';
 import type { Verb, VerbContext } from './verbs.ts';
@@ -37,9 +37,15 @@ export const remove: Verb<'remove'> = async (context, { holder, reason }) => {
 
 function whenFree({ ledger, freeInMs }: VerbContext, ids: readonly string[]): string {
   const grants = ids.flatMap((id) => ledger.grant(id) ?? []);
-  const seconds = Math.ceil(grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0) / 1000);
-  if (seconds === 0) return 'The seats are free.';
-  return `The seats are free when the client stops, and at the latest in about ${seconds} s, once its lease has run out.`;
+  const waitMs = grants.reduce((longestMs, grant) => Math.max(longestMs, freeInMs(grant)), 0);
+  if (waitMs === 0) return 'The seats are free.';
+  return `The seats are free when the client stops, and at the latest in about ${roundedUpText(waitMs)}, once its lease has run out.`;
+}
+
+/** A time in the largest unit of which it has at least two. */
+export function roundedUpText(ms: number): string {
+  if (ms < 2 * minuteMs) return `${Math.ceil(ms / 1000)} s`;
+  return ms < 2 * hourMs ? `${Math.ceil(ms / minuteMs)} min` : `${Math.ceil(ms / hourMs)} h`;
 }
 
 /** Gives a borrow back without its client, which can't be notified and may use the seats until the borrow expires. */
