@@ -54,6 +54,7 @@ class HostedServers:
         self.choices = {one: choose_proxy(one, ways.named) for one in addresses}
         self.outcomes = dict.fromkeys(addresses, Outcome.UNREACHED)
         self.dials: set[_Dial] = set()
+        self.failed_dials: set[Address] = set()
 
     def dialler(self, general: Dialler) -> Dialler:
         dialler = general._replace(connect=partial(_Dial, self, general), prove=self._prove)
@@ -80,7 +81,8 @@ class HostedServers:
     def advice(self, has_fresh_record: bool) -> str:
         """What could help a call that has found no server, or an empty text."""
         refused = self._first_with(Outcome.REFUSED) if has_fresh_record else None
-        silent = None if self.is_refused else next((one.address for one in self.dials if one.is_silent), None)
+        suspects = (one.address for one in self.dials if one.is_silent and not one.may_be_back)
+        silent = None if self.is_refused else next(suspects, None)
         if address := self._first_with(Outcome.CUT) or silent:
             return f"{SIGN_IN_ADVICE} {inspection_advice(_domain_of(address))}"
         if refused:
@@ -115,6 +117,8 @@ class _Dial:
         self._legs: list[_Leg] = []
         self._winner: _Leg | None = None
         self._has_message = False
+        # It is the first connection after a failed dial, so a restarted server may be answering it.
+        self.may_be_back = False
         servers.dials.add(self)
         self._try_next()
 
@@ -134,8 +138,9 @@ class _Dial:
         self._untried.clear()
         for leg in self._legs:
             leg.close(is_orderly)
-        # A connection that the client ends just before its next refusal says nothing new.
-        if self.is_silent and (self.link.failure or not self._servers.is_refused):
+        # A connection that the client ends just before its next refusal, or its first welcome, says nothing new.
+        may_answer = self._servers.is_refused or self.may_be_back
+        if self.is_silent and (self.link.failure or not may_answer):
             self._servers.outcomes[self.address] = Outcome.CUT
 
     def poll(self, now: float) -> None:
@@ -150,6 +155,8 @@ class _Dial:
 
     def opened(self, winner: _Leg, certificate_sha256: str | None) -> None:
         self._winner = winner
+        self.may_be_back = self.address in self._servers.failed_dials
+        self._servers.failed_dials.discard(self.address)
         if self._has_two_ways:
             # Until a welcome says otherwise, this way may lead to a proxy that inspects TLS.
             self._servers.ways.prefers_direct = winner.proxy is not None
@@ -179,6 +186,8 @@ class _Dial:
 
     def _note(self, error: Exception) -> None:
         outcomes = self._servers.outcomes
+        if self._winner is None:
+            self._servers.failed_dials.add(self.address)
         if isinstance(error, LicenseError) and error.code == "ACCESS_REFUSED":
             self._servers.note_refusal(self.address)
         else:

@@ -143,19 +143,23 @@ static void note_state(struct network *network, struct connection *connection, c
   int64_t now_ms = link->clock->now.monotonic_ms;
   if (connection->route.proxy != NULL || has_stage(connection, CHANNEL_CONNECTED)) network->ways.got_out_ms = now_ms;
   if (secure_channel(connection) == NULL || link->has_spoken || has_trusted_link(network)) return;
+  // A restarted server may be answering the first connection after its outage.
+  bool has_failed = link->failure.at_ms > connection->began_ms;
+  if (connection->follows_failed_dial && !has_failed) return;
   network->ways.silent_ms = now_ms;
   network->ways.silent = link->address;
 }
 
 static void close_connection(struct network *network, struct connection *connection, struct link *link) {
   const struct channel *secure = secure_channel(connection);
+  bool has_dial_failed = secure == NULL && channel_has_failed(&connection->channels[0]);
   note_state(network, connection, link);
   // A connection that has only lost against another says nothing about its way.
   if (secure != NULL && connection->route.has_fallback && !connection->is_verified && !has_trusted_link(network))
     network->ways.settings->prefers_direct = secure->proxy != NULL;
   if (!link->has_carried_session) flush(connection, link);
   for (size_t i = 0; i < CHANNEL_COUNT; i++) channel_close(&connection->channels[i], link->has_carried_session);
-  *connection = (struct connection){0};
+  *connection = (struct connection){.follows_failed_dial = has_dial_failed};
   link_closed(link);
   clock_step_again(link->clock);
 }

@@ -16,6 +16,8 @@ struct connection {
   int64_t began_ms;
   /** It has brought a verified welcome. */
   bool is_verified;
+  /** The link's last connection has failed before the end of its TLS handshake. */
+  bool follows_failed_dial;
 };
 
 struct network {

@@ -212,7 +212,7 @@ final class HostedConnection implements Connection {
       causes.add(hasTwoWays && proxy == null ? why + " (directly)" : why);
       dialNext();
       if (dialling.isEmpty()) {
-        ways.note(address, isAccepted ? Outcome.REACHED : Outcome.UNREACHED);
+        ways.dialFailed(address, isAccepted);
         report(causes.toString());
       }
     }

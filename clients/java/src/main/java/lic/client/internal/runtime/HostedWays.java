@@ -3,6 +3,7 @@ package lic.client.internal.runtime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -21,6 +22,8 @@ public final class HostedWays {
     REACHED,
     /** It has finished the TLS handshake, and has brought no message of the protocol. */
     SILENT,
+    /** Likewise, but it is the first after a failed dial, so a server may be answering it. */
+    RETURNING,
     REFUSED
   }
 
@@ -32,6 +35,7 @@ public final class HostedWays {
   private final Runnable onRefused;
   private final Map<Address, Outcome> outcomes = new ConcurrentHashMap<>();
   private final Map<Address, ProxyChoice> choices = new ConcurrentHashMap<>();
+  private final Set<Address> failedDials = ConcurrentHashMap.newKeySet();
 
   /** {@code access} is read for each hello. It and {@code onRefused} must not block. */
   public HostedWays(
@@ -92,11 +96,19 @@ public final class HostedWays {
     outcomes.replace(address, Outcome.UNREACHED, Outcome.REACHED);
   }
 
+  void dialFailed(Address address, boolean wasAccepted) {
+    failedDials.add(address);
+    note(address, wasAccepted ? Outcome.REACHED : Outcome.UNREACHED);
+  }
+
   void secured(Address address) {
-    outcomes.replace(address, Outcome.REACHED, Outcome.SILENT);
+    outcomes.replace(address, Outcome.RETURNING, Outcome.SILENT);
+    Outcome outcome = failedDials.remove(address) ? Outcome.RETURNING : Outcome.SILENT;
+    outcomes.replace(address, Outcome.REACHED, outcome);
   }
 
   void received(Address address) {
+    outcomes.replace(address, Outcome.RETURNING, Outcome.REACHED);
     outcomes.replace(address, Outcome.SILENT, Outcome.REACHED);
   }
 

@@ -19,4 +19,16 @@ class HostedWaysTest {
     ways.verified(new Address("tls", "second", 443));
     assertEquals(Optional.empty(), ways.find(Outcome.REFUSED));
   }
+
+  @Test
+  void suspectsNotTheFirstConnectionAfterAnOutageButTheSecond() {
+    var ways = new HostedWays(null, new AtomicBoolean(), () -> null, () -> {});
+    var address = new Address("tls", "first", 443);
+    ways.dialFailed(address, false);
+    ways.accepted(address);
+    ways.secured(address);
+    assertEquals(Optional.empty(), ways.find(Outcome.SILENT));
+    ways.secured(address);
+    assertEquals(Optional.of(address), ways.find(Outcome.SILENT));
+  }
 }
