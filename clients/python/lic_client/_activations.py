@@ -127,7 +127,7 @@ class Activations:
         except LicenseError as error:
             with self.hosted.lock:
                 if (failure := self._failed(old, request, error)) and self.hosted.is_current(old):
-                    self.records.attempts.write(old.id, failure)
+                    self._note_hosted(old, failure)
             raise
         with self.hosted.lock:
             if self.hosted.is_current(old):
@@ -135,7 +135,12 @@ class Activations:
                     self.hosted.save(new, old)
                 except LicenseError as error:
                     self._log(error.message)
-                self.records.attempts.write(old.id, {"atMs": request["atMs"]})
+                self._note_hosted(old, {"atMs": request["atMs"]})
+
+    def _note_hosted(self, record: HostedRecord, attempt: Message) -> None:
+        """Carries over only the pause of the last hour. That of an outage long ago must not start again."""
+        last = Attempt(self.records.attempts.read(record.id), record.fields, self._clock().wall_ms)
+        self.records.attempts.write(record.id, attempt if last.has_hour else {"pauseMs": None, **attempt})
 
     def _activate_desktop(self, record: Record) -> Activation:
         self.records.attempts.forget(record.id)

@@ -168,6 +168,8 @@ class ActivatedKey(HostedKey):
             claim["pauseMs"] = next_pause_ms(attempt)
         else:
             is_free = self.is_due and not attempt.has_hour
+            # The last attempt is an hour old, so its pause is not carried over.
+            claim["pauseMs"] = None
         if not (is_free and self._attempts.write(self._id, claim, attempt.whole)):
             return False
         # The attempt has the error.
@@ -205,6 +207,8 @@ class VariableKey(HostedKey):
         self._asked_ms = now_ms
         if is_outdated:
             self._pause_ms = next_pause_ms(last)
+        elif not last.has_hour:
+            self._pause_ms = 0
         try:
             self.record, self.error = self._parts.activations.redeem(self._key, self._patience()), None
         except LicenseError as error:

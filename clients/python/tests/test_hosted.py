@@ -16,9 +16,10 @@ from typing import Any
 from unittest import mock
 
 from lic_client import Client, LicenseError
+from lic_client._addresses import Address
 from lic_client._encoding import Message
 from lic_client._hosted_records import parse_hosted_record
-from lic_client._hosted_servers import access_proof
+from lic_client._hosted_servers import HostedServers, Ways, _Dial, access_proof
 from lic_client._lease import Instant
 from lic_client._refresh_attempts import Attempt, next_pause_ms
 
@@ -240,6 +241,15 @@ class Refreshes(HostedCase):
             pauses = {next_pause_ms(Attempt({"atMs": 0, "pauseMs": pause_ms}, {}, age_ms)) for _ in range(50)}
             self.assertTrue(0.8 * expected_ms <= min(pauses) < max(pauses) <= expected_ms, pauses)
 
+    def test_a_refresh_keeps_only_the_pause_of_the_last_hour(self) -> None:
+        (client := self.activated()).refresh()
+        [file] = [one for one in self.saved() if one.suffix == ".attempt"]
+        for age_s, expected_ms in ((300, 300_000), (3601, None)):
+            file.write_text(json.dumps({"atMs": int(self.clock().wall_ms), "pauseMs": 300_000}))
+            self.ahead_s += age_s
+            client.refresh()
+            self.assertEqual(json.loads(file.read_text()).get("pauseMs"), expected_ms, age_s)
+
 
 class Proxies(HostedCase):
     def setUp(self) -> None:
@@ -274,6 +284,19 @@ class Proxies(HostedCase):
         self.inspect()
         del self.ports[HOST]
         self.assertIn(f"{SIGN_IN} {INSPECTION}", self.fails("NO_SERVER", self.activated(timeout=0.5)))
+
+    def test_the_first_connection_after_an_outage_is_suspected_only_if_it_fails(self) -> None:
+        address, general = Address("tls", HOST, 443), mock.Mock(clock=self.clock)
+        for failure, advice in ((None, ""), (TimeoutError(), f"{SIGN_IN} {INSPECTION}")):
+            servers = HostedServers(mock.Mock(), [address], self.access, Ways(None))
+            _Dial(servers, general, address, mock.Mock())
+            for _way in ("proxy", "direct"):
+                general.connect_through.call_args.args[2].fail(ConnectionRefusedError())
+            dial = _Dial(servers, general, address, mock.Mock(failure=failure))
+            general.connect_through.call_args.args[2].opened(self.certificate)
+            self.assertEqual(servers.advice(has_fresh_record=True), "")
+            dial.close(is_orderly=True)
+            self.assertEqual(servers.advice(has_fresh_record=True), advice)
 
     def test_an_inspecting_proxy_is_passed_by_if_the_network_allows(self) -> None:
         self.inspect()

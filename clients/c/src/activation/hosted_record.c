@@ -6,7 +6,7 @@
 #include "json/write.h"
 #include "license/license.h"
 
-enum { PAUSE_MS_MIN = 10000, PAUSE_MS_MAX = 300000, PAUSE_IS_KEPT_MS = 3600000 };
+enum { PAUSE_MS_MIN = 10000, PAUSE_MS_MAX = 300000 };
 
 static const struct field shape[] = {
     {"licensee", FIELD_TEXT, FIELD_REQUIRED, NULL},     {"token", FIELD_TEXT, FIELD_REQUIRED, NULL},
@@ -64,10 +64,13 @@ void hosted_record_write(struct buffer *text, const struct record *record, const
 
 static int64_t with_jitter(int64_t pause_ms) { return pause_ms - crypto_random_up_to(pause_ms / 5); }
 
+int64_t hosted_record_kept_pause_ms(const struct last_attempt *last, int64_t wall_ms) {
+  return last_attempt_takes_hour(last, wall_ms) ? last->pause_ms : 0;
+}
+
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms) {
-  bool is_recent = last->at_ms <= wall_ms && wall_ms <= last->at_ms + PAUSE_IS_KEPT_MS;
-  if (!is_recent || hosted_record_is_moving(last)) return with_jitter(PAUSE_MS_MIN);
-  return with_jitter(lesser(greater(2 * last->pause_ms, PAUSE_MS_MIN), PAUSE_MS_MAX));
+  if (hosted_record_is_moving(last)) return with_jitter(PAUSE_MS_MIN);
+  return with_jitter(lesser(greater(2 * hosted_record_kept_pause_ms(last, wall_ms), PAUSE_MS_MIN), PAUSE_MS_MAX));
 }
 
 bool hosted_record_is_moving(const struct last_attempt *last) { return text_equal(last->code, "NEEDS_CLERK"); }

@@ -22,6 +22,9 @@ struct access hosted_record_access(const struct record *record);
 /** Writes the text of the file: the known fields, and the service for the `lic` command. */
 void hosted_record_write(struct buffer *text, const struct record *record, const char *url, const char *vendor_keys);
 
+/** The pause that a request carries over. That of an outage long ago must not start again. */
+int64_t hosted_record_kept_pause_ms(const struct last_attempt *last, int64_t wall_ms);
+
 /** The pause that a request writes if it is made because the record may be outdated. */
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms);
 

@@ -39,9 +39,10 @@ static bool await_turn(const struct refresh_claim *claim, struct store_lock *loc
   }
 }
 
-/** A new attempt, which keeps the last one's pause and final refusal. */
+/** A new attempt, which keeps the last one's final refusal, and its pause as far as that is carried over. */
 static struct last_attempt follow(const struct refresh_claim *claim, const struct last_attempt *last) {
   struct last_attempt next = {.at_ms = claim->at_ms, .pause_ms = last->pause_ms, .is_unsuccessful = true};
+  if (claim->record->is_hosted) next.pause_ms = hosted_record_kept_pause_ms(last, system_now().wall_ms);
   text_copy(next.refusal, sizeof next.refusal, last->refusal);
   return next;
 }
@@ -75,7 +76,7 @@ void refresh_claim_finish(const struct refresh_claim *claim, const struct record
   struct last_attempt next = follow(claim, &last);
   if (fresh != NULL) {
     bool ends_pause = !fresh->is_hosted && !record_has_same_features(claim->record, fresh);
-    next = (struct last_attempt){.at_ms = claim->at_ms, .pause_ms = ends_pause ? 0 : last.pause_ms};
+    next = (struct last_attempt){.at_ms = claim->at_ms, .pause_ms = ends_pause ? 0 : next.pause_ms};
   } else if (failure->status == LIC_CANCELLED) {
     if (last.process_id[0] == '\0' || !text_equal(last.process_id, claim->process_id) || last.at_ms != claim->at_ms)
       return;

@@ -85,7 +85,8 @@ static bool may_post_variable(const struct hosted_key *key, bool is_outdated, in
 static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is_outdated) {
   int64_t wall_ms = client->clock.now.wall_ms;
   if (!may_post_variable(key, is_outdated, wall_ms)) return false;
-  int64_t pause_ms = is_outdated ? hosted_record_next_pause_ms(&key->last, wall_ms) : key->last.pause_ms;
+  int64_t pause_ms =
+      is_outdated ? hosted_record_next_pause_ms(&key->last, wall_ms) : hosted_record_kept_pause_ms(&key->last, wall_ms);
   key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
   enum repeats repeats = key->has_record ? REPEATS_NEVER : REPEATS_UNTIL_REACHED;
   lic_error error;

@@ -108,6 +108,17 @@ static void threads_share_a_refresh_whose_pause_doubles(void) {
   deactivate_and_close(client);
 }
 
+static void a_refresh_keeps_only_the_pause_of_the_last_hour(void) {
+  struct service service = {0};
+  lic_client *client = open_with(&service);
+  CHECK(lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  expect_outage(client);
+  int64_t pause_ms = let_pass(client, 300000);
+  CHECK(pause_ms > 0 && lic_refresh(client, NULL, NULL) == LIC_OK && let_pass(client, 3600001) == pause_ms);
+  CHECK(lic_refresh(client, NULL, NULL) == LIC_OK && let_pass(client, 0) == 0);
+  deactivate_and_close(client);
+}
+
 static void follows_a_move_and_explains_refusals(void) {
   struct service service = {0};
   lic_client *client = open_with(&service);
@@ -220,6 +231,7 @@ void test_hosted(void) {
   a_cancellation_cuts_the_pause_before_a_repeat_short();
   saves_the_known_fields();
   threads_share_a_refresh_whose_pause_doubles();
+  a_refresh_keeps_only_the_pause_of_the_last_hour();
   follows_a_move_and_explains_refusals();
   takes_the_key_in_the_variable();
 }

@@ -57,8 +57,8 @@ static void expect_pause(int64_t last_ms, int64_t age_ms, int64_t longest_ms) {
 static void doubles_the_pause(void) {
   expect_pause(0, 0, 10000);
   expect_pause(9000, 9000, 18000);
-  expect_pause(290000, 3600000, 300000);
-  expect_pause(290000, 3600001, 10000);
+  expect_pause(290000, 3599999, 300000);
+  expect_pause(290000, 3600000, 10000);
 }
 
 static void keeps_the_first_pause_during_a_move(void) {
@@ -141,7 +141,46 @@ static void asks_the_system_again_after_a_failure(void) {
   scene_free(scene);
 }
 
+static bool suggests_inspection(struct network *network) {
+  lic_error error;
+  fail(&error, "NO_SERVER", "No address has answered.");
+  network_advise(network, 0, &error);
+  return strstr(error.message, "inspects TLS") != NULL;
+}
+
+/** The network only closes connections, so nothing is dialled. */
+static void suspects_the_first_connection_after_an_outage_only_if_it_fails(bool fails) {
+  static struct network network;
+  struct scene *scene = scene_new();
+  struct proxy_settings proxies = {0};
+  struct way_settings settings = {.for_hosted = &proxies};
+  struct address_list list = {0};
+  struct log log = {0};
+  struct link *link = engine_link(&scene->engine, 0);
+  struct channel *channel = &network.connections[0].channels[0];
+  scene->engine.access = (struct access){"id", "secret"};
+  network_init(&network, &scene->engine, (struct waker){NO_SOCKET, NO_SOCKET}, &settings, &list, &log);
+  link_dial(link);
+  channel_fail(channel, "refused");
+  link_fail(link, "NO_SERVER", "refused");
+  network_act(&network);
+  scene->clock.now.monotonic_ms += 1000;
+  link_dial(link);
+  network.connections[0].began_ms = scene->clock.now.monotonic_ms++;
+  channel->is_secure = true;
+  CHECK(!suggests_inspection(&network));
+  if (fails) link_fail(link, "NO_SERVER", "no welcome");
+  // The engine closes the links as soon as the last call has given up.
+  link_close(link);
+  network_act(&network);
+  CHECK(suggests_inspection(&network) == fails);
+  names_free(&network.names);
+  scene_free(scene);
+}
+
 void test_hosted(void) {
+  suspects_the_first_connection_after_an_outage_only_if_it_fails(false);
+  suspects_the_first_connection_after_an_outage_only_if_it_fails(true);
   asks_the_system_again_after_a_failure();
   checks_records();
   doubles_the_pause();

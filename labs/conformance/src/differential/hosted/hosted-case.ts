@@ -15,6 +15,7 @@ import { HostedSite, hostedAddresses, type Place } from './hosted-site.ts';
 import {
   type Bounds,
   firstPause,
+  keptPauseOf,
   moving,
   type Plan,
   pauseEndOf,
@@ -231,7 +232,7 @@ class Performance {
     expectEqual('the number of requests', this.#requestsWith(token), Number(token !== undefined));
     const pauseMs = this.#begin().attempt?.pauseMs;
     if (codeOf(result) === moving) expectWithin('the pause', pauseMs, firstPause);
-    else expectEqual('the pause', pauseMs, world.attempt?.pauseMs);
+    else expectEqual('the pause', pauseMs, keptPauseOf(world));
   }
 
   async #deactivate(process: number): Promise<void> {
@@ -292,7 +293,7 @@ class Performance {
     for (const [at, error] of errors.entries()) this.#expectAdvice(error, plan, processes[at]!);
     expectWithin("the activation's requests", this.#requestsWith(token), plan.requests.ann);
     expectWithin("the variable's requests", this.#requestsWith(keyInVariable), plan.requests.job);
-    if (plan.pauseMs !== undefined) expectWithin('the pause', this.#attempt()?.pauseMs, plan.pauseMs);
+    if (plan.pauseMs !== undefined) expectWithin('the pause', this.#attempt()?.pauseMs ?? 0, plan.pauseMs);
     if (world.record?.place === 'own') expectEqual("the proxy's connections for own servers", this.#hosting.proxied, 0);
   }
 

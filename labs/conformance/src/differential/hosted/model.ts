@@ -54,7 +54,7 @@ export interface Plan {
   readonly requests: Readonly<Record<Buyer, Bounds>>;
   /** The activation's record is due, so the call waits a second for the next. */
   readonly isDue: boolean;
-  /** The pause that it writes, if it certainly does. */
+  /** The pause that it leaves, if that is certain. 0 stands for none. */
   readonly pauseMs: Bounds | undefined;
   /** How many sources try for all of `controlWaitMs` in vain. */
   readonly waitsOut: number;
@@ -94,10 +94,15 @@ export function verdictOn({ isReplaced, hasEnded, isMoving }: Sale, isServiceUp:
 export const pauseEndOf = (attempt: AttemptFile | undefined): number =>
   attempt?.pauseMs === undefined ? -Infinity : attempt.atMs + attempt.pauseMs;
 
+/** The pause that a request carries over from the last attempt. */
+export const keptPauseOf = ({ attempt, nowMs }: World): number | undefined =>
+  attempt !== undefined && nowMs < attempt.atMs + hourMs ? attempt.pauseMs : undefined;
+
 /** The file has the last pause without the part by which it was shortened, and a client may double either. */
-function nextPause({ attempt, nowMs }: World, answer: string | undefined): Bounds {
-  if (answer === moving || attempt?.pauseMs === undefined || nowMs > attempt.atMs + hourMs) return firstPause;
-  const doubled = 2 * attempt.pauseMs;
+function nextPause(world: World, answer: string | undefined): Bounds {
+  const keptMs = keptPauseOf(world);
+  if (answer === moving || keptMs === undefined) return firstPause;
+  const doubled = 2 * keptMs;
   return [Math.floor(0.8 * Math.min(doubled, pauseMsMax)), Math.ceil(Math.min(doubled / 0.8, pauseMsMax))];
 }
 
@@ -137,7 +142,9 @@ function tryActivation(world: World, call: Call, record: NonNullable<World['reco
   const place = isDue && answer === undefined ? hosting.place : record.place;
   const first = tryAt(world, call, 'ann', place, mayAsk ? answer : remembered);
   const part = { tries: [first], isDue, pauseMs: undefined };
-  if (first.needsAnswer) return { ...part, requests: isDue ? ([1, 1] as const) : none };
+  if (first.needsAnswer && !isDue) return { ...part, requests: none };
+  // The last attempt of a record that is due is an hour old, so its pause is dropped.
+  if (first.needsAnswer) return { ...part, pauseMs: answer === moving ? undefined : none, requests: [1, 1] as const };
   // A request for a record that is due writes no pause, so the failure may cause another.
   if (isDue) return { ...part, requests: [1, 2] as const };
   if (!mayAsk) return { ...part, requests: none };

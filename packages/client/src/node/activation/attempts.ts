@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { errorCode, errorMessage, type Runtime } from '@lic/interfaces';
+import { errorCode, errorMessage, hourMs, type Runtime } from '@lic/interfaces';
 import { thisMachine } from '../this-machine.ts';
 import { type ActivationRecord, fieldsIn } from './record.ts';
 import { type RecordStore, textOf } from './record-store.ts';
@@ -56,7 +56,7 @@ export class Attempts {
 
   async read(record: Refreshed): Promise<Attempt> {
     const path = this.#pathOf(record);
-    return parseAttempt(this.#unwritten.get(record.licenseId) ?? (path ? await textOf(path) : ''), record);
+    return this.#parse(this.#unwritten.get(record.licenseId) ?? (path ? await textOf(path) : ''), record);
   }
 
   /** Whether an attempt has begun within the last `ms`. A time in the future does not count. */
@@ -97,7 +97,7 @@ export class Attempts {
     );
   }
 
-  /** Records how a request has ended. `changed` is a success that also ends the pause. An error may shorten it. */
+  /** Records how a request has ended. `changed` is a success that also ends the pause. An error may set a shorter one. */
   async end(
     record: Refreshed,
     atMs: number,
@@ -109,10 +109,10 @@ export class Attempts {
       const unanswered = { atMs, pauseMs, issuedAtMs: record.issuedAtMs, refusal };
       if (result === 'cutShort') return unanswered;
       const [code, message] = [errorCode(result.error), errorMessage(result.error)];
-      const shortened = pauseMs && Math.min(pauseMs, result.pauseMsMax ?? Infinity);
+      const { pauseMsMax } = result;
       return {
         ...unanswered,
-        pauseMs: shortened,
+        pauseMs: pauseMsMax === undefined ? pauseMs : Math.min(pauseMs ?? Infinity, pauseMsMax),
         code,
         message,
         ...(isFinalRefusal(result.error) && { refusal: code }),
@@ -120,12 +120,19 @@ export class Attempts {
     });
   }
 
+  /** A hosted record's pause is dropped after an hour, or else the next request would start it again. */
+  #parse(text: string, record: Refreshed): Attempt {
+    const attempt = parseAttempt(text, record);
+    const isHosted = 'addresses' in record;
+    return isHosted && !this.isWithin(attempt, hourMs) ? { ...attempt, pauseMs: undefined } : attempt;
+  }
+
   /** Replaces the attempt, unless `change` returns none. Returns whether it did. */
   async #update(record: Refreshed, change: (last: Attempt) => Attempt | undefined): Promise<boolean> {
     const path = this.#pathOf(record);
     const declined = new Error('declined');
     const next = (text = ''): string => {
-      const attempt = change(parseAttempt(text, record));
+      const attempt = change(this.#parse(text, record));
       if (attempt === undefined) throw declined;
       return JSON.stringify(attempt);
     };

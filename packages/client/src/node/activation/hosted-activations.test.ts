@@ -15,7 +15,7 @@ import { licenseDirectories } from '../setting-locations.ts';
 import { createClient } from '../sources/node-client.ts';
 import { thisMachine } from '../this-machine.ts';
 import { Activations } from './activations.ts';
-import { hostedTiming } from './hosted-key.ts';
+import { hostedTiming, VariableKey } from './hosted-key.ts';
 import { listHostedActivations, presentRecord } from './hosted-lookup.ts';
 import { hostedAddressesMax, parseHostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
@@ -124,6 +124,39 @@ test("a user's processes share one pause between the refreshes of an outdated re
 
   service.answer = { error: { code: 'NEEDS_CLERK', message: 'The seats are moving.' } };
   expect(await pauseAfter(pauseMsMax, pauseMsMax)).toBeLessThanOrEqual(pauseMsMin);
+});
+
+test("a refresh keeps the pause of the last hour, and does not start an older outage's pause again", async () => {
+  const { service, activation, directory } = await desk();
+  const product = { vendor, vendorKey, revoked: {}, localLicenses: true, url: activation };
+  const machine = { directories: [directory, testDirectory()], identity: thisMachine.identity() };
+  const activations = new Activations({ ...product, ...machine, runtime, logger: silentLogger });
+  await activations.hosted.activate(JSON.stringify(record), [directory]);
+  const [key] = await activations.hosted.keys();
+  const path = join(directory, `activated-H-1.${keyIdOf(vendorKey)}.attempt`);
+  const { pauseMsMin, pauseMsMax } = hostedTiming;
+  const pauseAfter = async (agoMs: number, refresh: () => Promise<unknown>): Promise<number | undefined> => {
+    writeFileSync(path, JSON.stringify({ atMs: runtime.now() - agoMs, pauseMs: pauseMsMax }));
+    await refresh();
+    return (JSON.parse(readFileSync(path, 'utf8')) as { pauseMs?: number }).pauseMs;
+  };
+  const longAgoMs = 2 * refreshTiming.hourMs;
+  expect(await pauseAfter(pauseMsMax, () => activations.refresh())).toBe(pauseMsMax);
+  expect(await pauseAfter(longAgoMs, () => activations.refresh())).toBeUndefined();
+  expect(await pauseAfter(longAgoMs, () => key!.refresh('due'))).toBeUndefined();
+
+  service.answer = { error: { code: 'NEEDS_CLERK', message: 'The seats are moving.' } };
+  expect(await pauseAfter(longAgoMs, () => key!.refresh('due'))).toBeLessThanOrEqual(pauseMsMin);
+});
+
+test("the key in a variable does not start an old outage's pause again", async () => {
+  let nowMs = 0;
+  const fetch = () => Promise.resolve(parseHostedRecord(JSON.stringify(record))!);
+  const key = new VariableKey('KEY', { ...runtime, monotonic: () => nowMs }, fetch);
+  await key.refresh('outdated');
+  nowMs += 2 * refreshTiming.hourMs;
+  expect(await key.refresh('due')).toMatchObject({ isNew: true });
+  expect(await key.refresh('outdated')).toMatchObject({ isNew: true });
 });
 
 test("an activation and a variable's first request outlast a bad gateway, and a refresh does not", async () => {

@@ -146,8 +146,7 @@ export class HostedActivations {
       cause === 'outdated' ? !attempts.isPaused(last) : !attempts.isWithin(last, restMs[cause]);
     const pauseAfter = (last: Attempt): number | undefined => {
       if (cause !== 'outdated') return last.pauseMs;
-      const doubles = attempts.isWithin(last, refreshTiming.hourMs) && !isMoving(last);
-      return nextPauseMs(doubles ? (last.pauseMs ?? 0) : 0, runtime);
+      return nextPauseMs(isMoving(last) ? 0 : (last.pauseMs ?? 0), runtime);
     };
     const isNew = isFree(await attempts.read(record)) && (await attempts.claim(record, atMs, isFree, pauseAfter));
     // The attempt has the error.

@@ -86,8 +86,8 @@ export class VariableKey implements HostedKey {
   async refresh(cause: RefreshCause): Promise<Verdict> {
     const nowMs = this.#runtime.monotonic();
     if (nowMs < this.#freeAtMs(cause)) return { isNew: false, error: this.#error };
-    const doubles = nowMs < this.#beganMs + refreshTiming.hourMs && !isMoving(this.#error);
-    if (cause === 'outdated') this.#pauseMs = nextPauseMs(doubles ? this.#pauseMs : 0, this.#runtime);
+    if (nowMs >= this.#beganMs + refreshTiming.hourMs) this.#pauseMs = 0;
+    if (cause === 'outdated') this.#pauseMs = nextPauseMs(isMoving(this.#error) ? 0 : this.#pauseMs, this.#runtime);
     this.#beganMs = nowMs;
     try {
       this.record = await this.#fetch(this.record === undefined ? 'first' : 'refresh');

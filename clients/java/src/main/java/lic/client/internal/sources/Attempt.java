@@ -54,6 +54,11 @@ record Attempt(JsonObject fields) {
                 .with("pauseMs", fields.value("pauseMs")));
   }
 
+  /** For hosted seats: drops the pause after an hour, or else the next request would restart it. */
+  Attempt withoutOldPause(double nowMs) {
+    return takesHour(nowMs) ? this : new Attempt(fields.without("pauseMs"));
+  }
+
   /** Returns an attempt that has succeeded. It keeps the pause. */
   Attempt succeeded(double atMs) {
     return new Attempt(at(atMs).fields.with("pauseMs", fields.value("pauseMs")));
@@ -71,7 +76,7 @@ record Attempt(JsonObject fields) {
 
   /** Likewise for a failure of hosted seats. {@code random} is from 0 to 1. */
   Attempt pausedForOutage(double nowMs, double random) {
-    double lastMs = takesHour(nowMs) && !needsClerk() ? pauseMs(nowMs) : 0;
+    double lastMs = needsClerk() ? 0 : pauseMs(nowMs);
     // The last pause has its own jitter, which must not add up with this one.
     double fullMs = OUTAGE_PAUSE_MS_MIN;
     while (fullMs < 2 * lastMs && fullMs < OUTAGE_PAUSE_MS_MAX) {

@@ -35,7 +35,8 @@ final class Attempts {
     Attempt saved = Attempt.parse(VendorService.objectIn(text));
     Attempt own = unsaved.getOrDefault(record.id(), saved);
     boolean isOutdated = own.atMs() < saved.atMs() && saved.atMs() <= clocks.now().wallMs();
-    return (isOutdated ? saved : own).of(record);
+    Attempt last = (isOutdated ? saved : own).of(record);
+    return record instanceof HostedRecord ? last.withoutOldPause(clocks.now().wallMs()) : last;
   }
 
   /**

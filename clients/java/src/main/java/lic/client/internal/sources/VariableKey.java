@@ -55,9 +55,10 @@ final class VariableKey implements HostedKey {
     if (!isFree.test(last)) {
       return;
     }
+    double nowMs = clocks.now().wallMs();
     // The pause after a failed first request must not delay a refresh of the record.
-    Attempt kept = record == null ? Attempt.at(0) : pause.apply(last);
-    last = kept.succeeded(clocks.now().wallMs());
+    Attempt kept = record == null ? Attempt.at(0) : pause.apply(last.withoutOldPause(nowMs));
+    last = kept.succeeded(nowMs);
     try {
       newest = post.apply(record == null ? firstRepeats : Repeats.NONE);
     } catch (LicenseException cause) {

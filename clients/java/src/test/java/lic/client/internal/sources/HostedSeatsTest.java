@@ -162,6 +162,19 @@ class HostedSeatsTest extends ActivatedDesktop {
   }
 
   @Test
+  void keepsOnlyThePauseOfTheLastHour() throws IOException {
+    activate(recordAt(addressOfNobody()));
+    JsonObject outage = Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", 300_000);
+    Files.writeString(attemptFile, outage.toString());
+    clocks.shiftWall(300_000);
+    sources.activations().refresh();
+    assertEquals(300_000, attempt().number("pauseMs"));
+    clocks.shiftWall(3_600_001);
+    sources.activations().refresh();
+    assertFalse(attempt().has("pauseMs"));
+  }
+
+  @Test
   void asksAgainForTheKeyInTheVariableUnlessItWasRefused() {
     desktop.env.put("ACME_LICENSE_KEY", "KEY");
     restart();
