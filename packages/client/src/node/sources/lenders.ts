@@ -72,7 +72,7 @@ export class Lenders {
   async #send(body: SessionlessRequest, server: string | undefined): Promise<void> {
     const sources = await this.#parts.sources();
     const failures: Failure[] = [];
-    for (const source of [...sources.filter(isHosted), ...sources.filter((one) => !isHosted(one))]) {
+    for (const source of this.#inOrder(sources)) {
       try {
         const isLender = await this.#parts.at(source, (client) => borrowings.get(client)!.sendAbout(body, server));
         if (isLender) return;
@@ -88,6 +88,16 @@ export class Lenders {
     const [, error] = missed ?? failures[0]!;
     this.#misses.add(error);
     throw error;
+  }
+
+  /** Hosted keys come first, and servers that have just failed come last, as for any other call. */
+  #inOrder(sources: readonly Source[]): readonly Source[] {
+    const nowMs = this.#parts.runtime.monotonic();
+    const rankOf = (source: Source): number => {
+      if (nowMs < (source.servers?.outage?.untilMs ?? -Infinity)) return 2;
+      return isHosted(source) ? 0 : 1;
+    };
+    return [...sources].sort((one, other) => rankOf(one) - rankOf(other));
   }
 
   /** Whether a source that has failed could take the borrow back on another day. */
