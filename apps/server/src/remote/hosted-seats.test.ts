@@ -4,14 +4,9 @@ import type { AddressInfo } from 'node:net';
 import { vendor } from '@lic/support/fake-server';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { printError } from '../output/print.ts';
+import { printedBy } from '../testing/printed.ts';
 import { saveProfile } from './hosted-profiles.ts';
 import { findHostedSeats } from './hosted-seats.ts';
-
-vi.mock(import('../output/print.ts'), async (original) => ({
-  ...(await original()),
-  printError: vi.fn<typeof printError>(),
-}));
 
 /** The URL of a service that says that the seats are being moved. */
 async function movingService(): Promise<string> {
@@ -42,8 +37,7 @@ it('a command that fails during a move says that the seats are paused', { tags: 
   expect(await seats?.route()).toMatchObject({ servers: record.addresses });
   const atExit = process.listeners('exit').at(-1)!;
   process.off('exit', atExit);
-  atExit(0);
-  expect(printError).not.toHaveBeenCalled();
-  atExit(1);
-  expect(printError).toHaveBeenCalledWith('The hosted seats of your profile are paused. The seats are being moved.');
+  expect((await printedBy(() => atExit(0))).stderr).toBe('');
+  const { stderr } = await printedBy(() => atExit(1));
+  expect(stderr).toBe('The hosted seats of your profile are paused. The seats are being moved.\n');
 });
