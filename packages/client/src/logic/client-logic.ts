@@ -27,6 +27,9 @@ export interface LogicOptions extends Servers {
   readonly booking?: string | undefined;
 }
 
+/** The inputs with which the product begins to wait for a server. */
+const callKinds: ReadonlySet<Input['kind']> = new Set(['checkout', 'checkin', 'ask', 'close']);
+
 /**
  * The behaviour of a client as a pure function of its inputs (docs/internals/architecture.md, Rules that make it
  * testable): which servers to dial, where to bind the session, which requests to repeat, and which events to emit.
@@ -153,6 +156,7 @@ export class ClientLogic {
 
   #handle(input: Exclude<Input, { kind: 'entropy' }>): void {
     const nowMs = this.#clocks.monotonicMs;
+    if (callKinds.has(input.kind)) this.#beforeCall(nowMs);
     switch (input.kind) {
       case 'wake':
         break;
@@ -186,6 +190,13 @@ export class ClientLogic {
     this.#leaveIdleSession();
     this.#checkouts.begin(checkout, this.#session, nowMs, this.#options.timing.controlWaitMs);
     this.#resetBackoffIfUnserved();
+  }
+
+  /** The network may work again by now. Later calls leave the first one's dials alone, so that these can time out. */
+  #beforeCall(nowMs: number): void {
+    if (this.#links.hasAnswering) return;
+    const need = this.#need();
+    if (need === 'none' || need === 'lost') this.#links.replaceSwallowedDials(nowMs);
   }
 
   /** A session stays bound to a silent connection until another one answers, while its dials back off. */

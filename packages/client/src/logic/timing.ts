@@ -38,6 +38,8 @@ export const hurriedSilenceMsMin = 1_000;
 export const closeSilenceMs = 1_000;
 /** The longest silence after a sleep, ms. It leaves time for a new connection before `lost` is reported. */
 export const sleptSilenceMsMax = 2_000;
+/** The age from which a dial that no machine has accepted is replaced for a new call, ms. */
+export const swallowedDialMsMin = 1_000;
 /** The longest time between two dials of an address while a seat is lost, ms. */
 export const lostRedialMsMax = 10_000;
 /** How long an accepted dial gets for its handshake before another server is dialled for a waiting call, ms. */

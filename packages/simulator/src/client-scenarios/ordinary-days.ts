@@ -64,7 +64,33 @@ const lostScenarios = deadEnds.map(
   }),
 );
 
+/** What a product does just after its network works again, and the message that shows it. */
+const firstCalls = [
+  ['a close', call('close'), 'goodbye'],
+  ['a checkin', checkin('a'), 'checkin'],
+  ['a checkout', checkout('b'), 'checkout'],
+] as const;
+
+const swallowedDialScenarios = firstCalls.map(
+  ([what, step, t]): Scenario => ({
+    name: `${what} replaces the dials that a dead network has swallowed`,
+    guarantees: ['F4', 'D2'],
+    steps: [
+      holding(),
+      [1, 2, 3].map((server) => listen(server, 'ignore')),
+      reset(1),
+      expect({ t: 'dial', server: 1 }, { withinMs: 15_000 }),
+      wait(1_200),
+      resumes(1, [grant(1)]),
+      listen(1, 'accept'),
+      step,
+      expect({ t, epoch: 2 }, { withinMs: 500 }),
+    ],
+  }),
+);
+
 export const ordinaryDayScenarios: readonly Scenario[] = [
+  ...swallowedDialScenarios,
   {
     name: 'a checkout outlasts a silent connection',
     guarantees: ['F4'],

@@ -99,6 +99,16 @@ export class Dials {
     return endpoint;
   }
 
+  /** Dials again at once where no machine has accepted a dial for `afterMs`. */
+  replaceUnaccepted(nowMs: number, afterMs: number): void {
+    for (const [link, endpoint] of [...this.#pending.entries()]) {
+      if (nowMs < this.#replacedAtMs(link, endpoint, { redialMsMax: afterMs })) continue;
+      this.#cancel(link);
+      endpoint.nextDialMs = nowMs;
+      endpoint.isUrgent = true;
+    }
+  }
+
   cancelAll(): void {
     for (const link of [...this.#pending.keys()]) this.#cancel(link);
     this.reviewSecond();
@@ -115,7 +125,11 @@ export class Dials {
    * When a new dial replaces one that no machine has accepted, monotonic ms. An accepted dial keeps its place at a busy
    * server, and a new dial would wait for the same resolver.
    */
-  #replacedAtMs(link: LinkId, { acceptedMs, dialledMs }: Endpoint, { redialMsMax }: DialTiming): number {
+  #replacedAtMs(
+    link: LinkId,
+    { acceptedMs, dialledMs }: Endpoint,
+    { redialMsMax }: Pick<DialTiming, 'redialMsMax'>,
+  ): number {
     if (acceptedMs !== null) return Infinity;
     return Math.max(dialledMs, this.#parts.lookups.endMsOf(link)) + redialMsMax;
   }

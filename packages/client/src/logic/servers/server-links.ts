@@ -3,6 +3,7 @@ import type { ControlHint, ServerMessage, ServerState, WelcomeMessage } from '@l
 import type { KnownLicenses } from '../grants/known-license.ts';
 import type { Clocks, Input, LinkFailure, LinkId, Servers } from '../inputs.ts';
 import type { Emit } from '../outputs.ts';
+import { swallowedDialMsMin } from '../timing.ts';
 import { AddressBook, type AddressBookParts, byPreference, isNetworkFailure } from './address-book.ts';
 import { Dials, type DialTiming } from './dials.ts';
 import { Lookups } from './lookups.ts';
@@ -175,6 +176,11 @@ export class ServerLinks {
   /** Prepares for a new call, which earlier failures must neither delay nor fail. */
   resetBackoff(nowMs: number): void {
     this.#addresses.resetBackoff(nowMs);
+  }
+
+  /** Replaces the dials that an earlier network may have swallowed. */
+  replaceSwallowedDials(nowMs: number): void {
+    this.#dials.replaceUnaccepted(nowMs, swallowedDialMsMin);
   }
 
   /** Starts afresh after a sleep, which dials and other connections than `keep` are unlikely to have survived. */
