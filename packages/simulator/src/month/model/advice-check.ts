@@ -75,7 +75,10 @@ export function wrongForecastIn({ error, beganMs }: FailedCall, knowledge: Knowl
     return nowMs + Number(leftMs) <= knowledge.opensAtMs ? undefined : 'checkouts open sooner';
   if (error.code !== 'NO_SEATS') return undefined;
 
-  const crashed = knowledge.heldSeats.filter((seat) => isCrashKnown(seat, knowledge) && isSurelyHeld(seat, knowledge));
+  // A crash during the call may have come after the server's decision.
+  const crashed = knowledge.heldSeats
+    .filter(({ crashSeenMs = Infinity }) => crashSeenMs < beganMs)
+    .filter((seat) => isCrashKnown(seat, knowledge) && isSurelyHeld(seat, knowledge));
   const freeByMs = Math.min(...(knowledge.place === 'hosted' ? crashed : []).map(({ untilMs }) => untilMs));
   if (typeof earliestMs !== 'number') return freeByMs < Infinity ? "a crashed program's seat will be free" : undefined;
   if (earliestMs > freeByMs) return "a crashed program's seat will be free sooner";
