@@ -24,6 +24,8 @@ HANDSHAKE_S_MAX = 60
 LOOKUP_S_MAX = 30
 # A quicker lookup gives a call no further time.
 SLOW_LOOKUP_S = 0.5
+# A dial that no machine has accepted for this long may have gone into a dead network.
+SWALLOWED_S = 1
 # Further processes in a question of the leader are ignored.
 PROCESSES_MAX = 32
 
@@ -110,6 +112,9 @@ class Link:
     @property
     def is_in_control(self) -> bool:
         return self.view.get("state") == "in-control"
+
+    def is_swallowed(self, now: float) -> bool:
+        return self.accepted_at is None and not self.is_looking_up and now >= self.dialled_at + SWALLOWED_S
 
     def send(self, *messages: Message) -> None:
         self._connection.send(json.dumps(message, separators=(",", ":")).encode() for message in messages)

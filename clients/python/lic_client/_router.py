@@ -100,7 +100,7 @@ class Router:
             return
         for triad in self._triads.values():
             if triad.calls.holdings.by_id.get(seat.grant["id"]) is seat:
-                triad.calls.release(seat, call)
+                triad.release(seat, call)
                 return
         call.report({})
 

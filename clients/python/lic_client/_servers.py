@@ -77,6 +77,15 @@ class _Server:
         elif second is not None and second.failure:
             self.close_second()
 
+    def cancel_swallowed_dials(self, now: float) -> None:
+        if self.link is None or not self.link.is_swallowed(now):
+            return
+        if self.second is not None and self.second.is_swallowed(now):
+            self.close_second()
+        self._close_first()
+        self.link, self.second = self.second, None
+        self.pause_s = 0
+
     def note_answer(self) -> None:
         self.failure, self.pause_s, self.failed_at = None, 0, -math.inf
         self.has_other_protocol = self.may_be_frozen = False
@@ -185,6 +194,11 @@ class Servers:
     def reset_backoff(self) -> None:
         for server in self._servers.values():
             server.pause_s = 0
+
+    def cancel_swallowed_dials(self, now: float) -> None:
+        """The search dials their addresses again, since the network may work by now."""
+        for server in self._servers.values():
+            server.cancel_swallowed_dials(now)
 
     def detach(self, link: Link) -> None:
         """Leaves an open link to the caller. Its address counts as not connected, and is dialled again."""

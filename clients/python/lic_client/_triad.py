@@ -14,6 +14,7 @@ from ._held import SERVER
 from ._issuer import License
 from ._link import Dialler, Link
 from ._log import INFO
+from ._seat import Holding
 from ._servers import Servers
 from ._session import Session
 from ._silence import Silence
@@ -92,7 +93,12 @@ class Triad:
     def add(self, call: Call) -> None:
         if self._given_up is not None:
             self._servers.reset_backoff()
+        self._cancel_swallowed_dials()
         self.calls.add(call)
+
+    def release(self, holding: Holding, call: Call) -> None:
+        self._cancel_swallowed_dials()
+        self.calls.release(holding, call)
 
     def poll(self, now: float) -> None:
         """Gives the calls their results."""
@@ -123,6 +129,7 @@ class Triad:
         if self._session.is_bound or self._session.needs_server:
             self._silence.note_close()
             self._servers.reset_backoff()
+            self._cancel_swallowed_dials()
             self.calls.add(goodbye)
         else:
             self.calls.finish(goodbye, {})
@@ -144,6 +151,11 @@ class Triad:
         if self._link is not None:
             self._link.has_carried_session = False
         self.disconnect()
+
+    def _cancel_swallowed_dials(self) -> None:
+        """Only the first of several calls does this, so that a slow network can complete a dial."""
+        if not self.has_working_link and not self.calls.awaited:
+            self._servers.cancel_swallowed_dials(self._clock().monotonic)
 
     def _failure(self) -> LicenseError:
         return self._servers.failure(silent=self._link if self._silence.is_silent else None)
