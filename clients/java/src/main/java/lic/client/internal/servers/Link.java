@@ -26,6 +26,9 @@ public final class Link implements Connection.Listener {
   /** A quicker lookup gives a call no further time. */
   private static final double SLOW_LOOKUP_MS = 500;
 
+  /** A dial that no machine has accepted for this long may have gone into a dead network. */
+  private static final double SWALLOWED_MS = 1000;
+
   /** Messages pile up only while a license is fetched. */
   private static final int INBOX_MAX = 1024;
 
@@ -254,6 +257,10 @@ public final class Link implements Connection.Listener {
 
   boolean isAccepted() {
     return isAccepted;
+  }
+
+  boolean isSwallowed(double nowMs) {
+    return !isAccepted && !isLookingUp && nowMs >= dialled.monotonicMs() + SWALLOWED_MS;
   }
 
   /** The question is no part of a session, so it neither waits for one nor uses the link up. */

@@ -83,6 +83,15 @@ public final class Servers {
     }
   }
 
+  /** Lets the search repeat the dials that a dead network may have swallowed. */
+  public void cancelSwallowedDials(double nowMs) {
+    for (Server server : servers.values()) {
+      if (server.link != null && server.link.isSwallowed(nowMs)) {
+        server.drop();
+      }
+    }
+  }
+
   /** Takes note of what has happened on the links. Only {@code current} keeps its messages. */
   public void poll(Step step, Link current) {
     pollDetached(current);

@@ -76,6 +76,10 @@ public final class ClientLogic {
   public void begin(Call call) {
     if (!isConnected()) {
       servers.hurry(Double.NEGATIVE_INFINITY);
+      // Only the first of several calls does this, so that a slow network can complete a dial.
+      if (!calls.isAwaited()) {
+        servers.cancelSwallowedDials(clocks.now().monotonicMs());
+      }
     }
     calls.begin(call, clocks.now());
   }
