@@ -150,10 +150,10 @@ static bool is_answered(const lic_client *client, const void *call) {
   return client->is_stopping || ((const struct call *)call)->has_result;
 }
 
-static void give_back(lic_client *client, struct calls *calls, struct holding *holding, bool waits) {
+static void give_back(lic_client *client, struct engine *engine, struct holding *holding, bool waits) {
   holding->awaits_product = false;
-  calls_release(calls, holding);
-  struct call *call = waits ? calls_releasing(calls, holding->id) : NULL;
+  engine_release(engine, holding);
+  struct call *call = waits ? calls_releasing(&engine->calls, holding->id) : NULL;
   if (call == NULL || call->has_caller) return;
   call->has_caller = true;
   client_await_release(client, is_answered, call);
@@ -176,7 +176,7 @@ static bool withdraw(lic_seat *seat, bool waits, void (*on_freed)(void *context)
   refresher_cancel_unused(client);
   if (waits) client_await(client, is_outside_callback, seat, NEVER_MS);
   if ((seat->local != NULL || seat->borrowed != NULL) && waits) disk_await(client);
-  if (seat->triad != NULL) give_back(client, &seat->triad->engine.calls, seat->holding, waits);
+  if (seat->triad != NULL) give_back(client, &seat->triad->engine, seat->holding, waits);
   seat->is_abandoned = !is_outside_callback(client, seat);
   return !seat->is_abandoned;
 }

@@ -47,9 +47,22 @@ struct link *engine_link(struct engine *engine, size_t index) {
   return index == 0 ? &engine->issuer.fetch_link : &engine->servers.links[index - 1];
 }
 
+/** Only the first of several calls does this, so that a slow network can complete a dial. */
+static void hurry_search(struct engine *engine) {
+  if (calls_are_urgent(&engine->calls)) return;
+  servers_end_pauses(&engine->servers);
+  const struct link *link = engine->session.link;
+  if (link == NULL || link->role == LINK_GIVEN_UP) servers_cancel_swallowed_dials(&engine->servers);
+}
+
 void engine_begin(struct engine *engine, struct call *call) {
-  if (!calls_are_urgent(&engine->calls)) servers_end_pauses(&engine->servers);
+  hurry_search(engine);
   calls_add(&engine->calls, call);
+}
+
+void engine_release(struct engine *engine, struct holding *holding) {
+  if (holding->is_live) hurry_search(engine);
+  calls_release(&engine->calls, holding);
 }
 
 void engine_move(struct engine *engine, const struct address_list *addresses) {
@@ -320,6 +333,7 @@ void engine_say_goodbye(struct engine *engine) {
   struct call *goodbye = needs_goodbye ? call_new(CALL_GOODBYE, 0) : NULL;
   if (goodbye == NULL) return;
   servers_end_pauses(&engine->servers);
+  hurry_search(engine);
   calls_add(&engine->calls, goodbye);
 }
 

@@ -54,6 +54,9 @@ struct link *engine_link(struct engine *engine, size_t index);
 /** Takes a call of the product. */
 void engine_begin(struct engine *engine, struct call *call);
 
+/** Takes a checkin of the product. */
+void engine_release(struct engine *engine, struct holding *holding);
+
 /** The session and its calls go to these addresses, once they have no working connection. */
 void engine_move(struct engine *engine, const struct address_list *addresses);
 

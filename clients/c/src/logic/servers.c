@@ -8,6 +8,8 @@ enum {
   LOST_REDIAL_MS = 9500,
   /** A server whose welcome came late gets this long to become the session's relay. */
   USE_WITHIN_MS = 3000,
+  /** A dial that no machine has accepted for this long may have gone into a dead network. */
+  SWALLOWED_MS = 1000,
 };
 
 /** NULL if there is no room. */
@@ -237,6 +239,14 @@ void servers_close_all_but(struct servers *servers, const struct link *kept) {
 
 void servers_end_pauses(struct servers *servers) {
   for (size_t i = 0; i < servers->count; i++) servers->links[i].pause_ms = 0;
+}
+
+void servers_cancel_swallowed_dials(struct servers *servers) {
+  for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
+    if (!servers_list(servers, link) || link->stage != LINK_DIALING || link->is_looking_up) continue;
+    int64_t age_ms = servers->clock->now.monotonic_ms - greater(link->stage_since_ms, link->resolved_ms);
+    if (age_ms >= SWALLOWED_MS) link_close(link);
+  }
 }
 
 static bool has_failed_for_good(const struct link *link) {
