@@ -7,6 +7,8 @@ describe("the search of a team's month", () => {
     { seed: 13, kind: 'single', has: 'renewals' },
     { seed: 3, kind: 'hosted', has: 'restarts of a server' },
     { seed: 46, kind: 'hosted', has: 'moves' },
+    // A laptop has no network during the move, and its requests to the service are swallowed.
+    { seed: 919423991, kind: 'hosted', has: 'moves' },
   ])('finds no broken promise with $has on the kind $kind, seed $seed', async ({ seed, kind, has }) => {
     const { violations, plan, counts } = await playMonth(seed);
     expect(violations).toEqual([]);

@@ -11,9 +11,10 @@ import { thisMachine } from '../this-machine.ts';
 import type { Activation, ActivationCalls } from './activation.ts';
 import { Attempts, isFinalRefusal } from './attempts.ts';
 import { HostedActivations } from './hosted-activations.ts';
+import { hostedTiming, type KeyPurpose } from './hosted-key.ts';
 import { HostedStore, type StoredHostedRecord } from './hosted-store.ts';
 import { postToVendor } from './post-to-vendor.ts';
-import { fieldsIn, haveSameFeatures, pathOf } from './record.ts';
+import { answerBytesMax, fieldsIn, haveSameFeatures, pathOf } from './record.ts';
 import { type CheckedRecord, RecordStore, type RecordStoreParts, type StoredRecord } from './record-store.ts';
 import { isSpent, RefreshSchedule, refreshTiming } from './refresh-schedule.ts';
 import { canRemove } from './removal.ts';
@@ -24,6 +25,9 @@ const keyBytesMax = 200;
 type AnyRecord = StoredRecord | StoredHostedRecord;
 
 const isHosted = (record: AnyRecord): record is StoredHostedRecord => 'addresses' in record;
+
+const limitsFor = (purpose: KeyPurpose): VendorRequest['limits'] =>
+  purpose === 'lost' ? { requestMsMax: hostedTiming.lostRequestMsMax, answerBytesMax } : undefined;
 
 interface ActivationsParts extends RecordStoreParts {
   readonly url: string;
@@ -71,12 +75,16 @@ export class Activations implements ActivationCalls {
       attempts: this.attempts,
       userDirectory: this.#store.userDirectory,
       closed: this.#closing.signal,
-      postToken: (token, keepAlive) =>
-        this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, { keepAlive }),
+      postToken: (token, keepAlive, cause) =>
+        this.#post('/v1/refresh', { token, vendorKeys: this.#vendorKeys }, { keepAlive, limits: limitsFor(cause) }),
       // A call that waits for the answer keeps the process alive.
       postKey: (key, purpose) => {
         const repeats = purpose === 'first' ? { withinMs: controlWaitMs, afterRefusedConnection: true } : undefined;
-        return this.#post('/v1/activate', this.#request(key), { keepAlive: false, repeats });
+        return this.#post('/v1/activate', this.#request(key), {
+          keepAlive: false,
+          repeats,
+          limits: limitsFor(purpose),
+        });
       },
     });
   }
@@ -241,7 +249,7 @@ export class Activations implements ActivationCalls {
     return this.#post(path, body, { repeats: { withinMs: this.#parts.controlWaitMs } });
   }
 
-  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'repeats'>): Promise<string> {
+  #post(path: string, body: object, how: Pick<VendorRequest, 'keepAlive' | 'repeats' | 'limits'>): Promise<string> {
     const { url, proxy, runtime } = this.#parts;
     return postToVendor({ url, path, body, proxy, runtime, ...how, signal: this.#closing.signal });
   }

@@ -1,11 +1,13 @@
-import { errorMessage, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { runSerially } from '../../run-serially.ts';
 import type { Activation } from './activation.ts';
 import type { Attempt, Attempts } from './attempts.ts';
 import {
   type HostedKey,
+  hasPause,
   isMoving,
   type KeyPurpose,
+  keepsFirstPause,
   keyVariable,
   nextPauseMs,
   type RefreshCause,
@@ -31,7 +33,7 @@ interface HostedParts {
   /** The signal aborts when the client closes. */
   readonly closed: AbortSignal;
   /** Posts to `/v1/refresh`. */
-  readonly postToken: (token: string, keepAlive: boolean) => Promise<string>;
+  readonly postToken: (token: string, keepAlive: boolean, cause: RefreshCause) => Promise<string>;
   /** Posts to `/v1/activate`, without a host id. */
   readonly postKey: (key: string, purpose: KeyPurpose) => Promise<string>;
 }
@@ -79,7 +81,12 @@ export class HostedActivations {
   }
 
   /** Fetches and saves the present record, and notes the attempt. A failure removes nothing. */
-  async refresh(old: StoredHostedRecord, atMs: number, keepAlive: boolean): Promise<void> {
+  async refresh(
+    old: StoredHostedRecord,
+    atMs: number,
+    keepAlive: boolean,
+    cause: RefreshCause = 'wanted',
+  ): Promise<void> {
     const { store, attempts, userDirectory, logger, closed, postToken, runtime } = this.#parts;
     const { licenseId, token, directory } = old;
     // Meanwhile, the user may have removed the activation, or typed a new key.
@@ -88,14 +95,14 @@ export class HostedActivations {
         if ((await store.read()).some((one) => one.licenseId === licenseId && one.token === token)) await act();
       });
     try {
-      const record = this.#accepted(await postToken(token, keepAlive), licenseId);
+      const record = this.#accepted(await postToken(token, keepAlive, cause), licenseId);
       await unlessReplaced(async () => {
         const reason = await store.save(record, [directory, userDirectory]);
         if (reason !== undefined) logger.warn('a refreshed activation is kept only in memory', { reason });
         await attempts.end(old, atMs, 'refreshed');
       });
     } catch (error) {
-      const pauseMsMax = isLicError(error) && isMoving(error) ? nextPauseMs(0, runtime) : undefined;
+      const pauseMsMax = keepsFirstPause(error, cause) ? nextPauseMs(0, runtime) : undefined;
       await unlessReplaced(() => attempts.end(old, atMs, closed.aborted ? 'cutShort' : { error, pauseMsMax }));
       closed.throwIfAborted();
       logger.warn('an activation could not be refreshed', { licenseId, reason: errorMessage(error) });
@@ -143,15 +150,15 @@ export class HostedActivations {
     const { record } = key;
     const atMs = Math.floor(runtime.now());
     const isFree = (last: Attempt): boolean =>
-      cause === 'outdated' ? !attempts.isPaused(last) : !attempts.isWithin(last, restMs[cause]);
+      hasPause(cause) ? !attempts.isPaused(last) : !attempts.isWithin(last, restMs[cause]);
     const pauseAfter = (last: Attempt): number | undefined => {
-      if (cause !== 'outdated') return last.pauseMs;
+      if (!hasPause(cause)) return last.pauseMs;
       return nextPauseMs(isMoving(last) ? 0 : (last.pauseMs ?? 0), runtime);
     };
     const isNew = isFree(await attempts.read(record)) && (await attempts.claim(record, atMs, isFree, pauseAfter));
     // The attempt has the error.
-    if (isNew) await this.refresh(record, atMs, false).catch(() => {});
-    else if (cause === 'outdated')
+    if (isNew) await this.refresh(record, atMs, false, cause).catch(() => {});
+    else if (hasPause(cause))
       while (!closed.aborted && attempts.isRunning(await attempts.read(record)))
         await new Promise<void>((resolve) => runtime.setTimer(refreshTiming.pollMs, resolve, { keepAlive: false }));
     await this.keys();

@@ -1,4 +1,4 @@
-import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError, type Runtime } from '@lic/interfaces';
 import { serversVariable } from '@lic/protocol';
 import { ClientError } from '../../errors.ts';
 import type { HostedRecord } from './hosted-record.ts';
@@ -11,15 +11,20 @@ export const hostedTiming = {
   firstWaitMs: Infinity,
   /** The wait of a call that has failed at every source. */
   outageWaitMs: 5000,
+  /** The time for a request while a seat is lost. The network may have swallowed it, and be back soon. */
+  lostRequestMsMax: 10_000,
   pauseMsMin: 10_000,
   pauseMsMax: 300_000,
 } as const;
 
 /**
- * Why a record is refreshed: its time has come, its servers are of no use, or somebody needs the present one, as a
- * command does, and a key that has none.
+ * Why a record is refreshed: its time has come, its servers are of no use, a seat is lost, or somebody needs the present
+ * one, as a command does, and a key that has none.
  */
-export type RefreshCause = 'due' | 'outdated' | 'wanted';
+export type RefreshCause = 'due' | 'outdated' | 'lost' | 'wanted';
+
+/** Whether requests with this cause obey the pause, and set the next one. */
+export const hasPause = (cause: RefreshCause): cause is 'outdated' | 'lost' => cause === 'outdated' || cause === 'lost';
 
 /** For how long the last request of any cause rules out another, ms. An outdated record has its pause instead. */
 export const restMs = { due: refreshTiming.hourMs, wanted: hostedTiming.pauseMsMin } as const;
@@ -35,6 +40,12 @@ export function nextPauseMs(lastMs: number, runtime: Runtime): number {
 /** Whether the service's answer says that the seats are being moved. The pause then does not double. */
 export const isMoving = (answer: { readonly code?: string | undefined } | undefined): boolean =>
   answer?.code === 'NEEDS_CLERK';
+
+/** Whether a failed request leaves the first pause, because its program should find the new servers soon. */
+export function keepsFirstPause(error: unknown, cause: RefreshCause): boolean {
+  if (!isLicError(error)) return false;
+  return isMoving(error) || (cause === 'lost' && error.code === 'ACTIVATION_UNAVAILABLE');
+}
 
 /** What the vendor's service has last said about a key. */
 export interface Verdict {
@@ -62,8 +73,8 @@ export function verdictError(code: string, message: string): LicError {
   return new LicError(code, message, { retryable: code === 'ACTIVATION_UNAVAILABLE' });
 }
 
-/** Whether the key in a variable is sent for its first record, or for a newer one. */
-export type KeyPurpose = 'first' | 'refresh';
+/** Whether the key in a variable is sent for its first record, or else why it needs a newer one. */
+export type KeyPurpose = 'first' | RefreshCause;
 
 /** The key in a variable. Its record stays in memory. */
 export class VariableKey implements HostedKey {
@@ -87,14 +98,14 @@ export class VariableKey implements HostedKey {
     const nowMs = this.#runtime.monotonic();
     if (nowMs < this.#freeAtMs(cause)) return { isNew: false, error: this.#error };
     if (nowMs >= this.#beganMs + refreshTiming.hourMs) this.#pauseMs = 0;
-    if (cause === 'outdated') this.#pauseMs = nextPauseMs(isMoving(this.#error) ? 0 : this.#pauseMs, this.#runtime);
+    if (hasPause(cause)) this.#pauseMs = nextPauseMs(isMoving(this.#error) ? 0 : this.#pauseMs, this.#runtime);
     this.#beganMs = nowMs;
     try {
-      this.record = await this.#fetch(this.record === undefined ? 'first' : 'refresh');
+      this.record = await this.#fetch(this.record === undefined ? 'first' : cause);
       this.#error = undefined;
     } catch (error) {
       this.#error = verdictError(errorCode(error), errorMessage(error));
-      if (isMoving(this.#error)) this.#pauseMs = Math.min(this.#pauseMs, nextPauseMs(0, this.#runtime));
+      if (keepsFirstPause(this.#error, cause)) this.#pauseMs = Math.min(this.#pauseMs, nextPauseMs(0, this.#runtime));
     }
     this.#endedMs = this.#runtime.monotonic();
     return { isNew: true, error: this.#error };
@@ -102,7 +113,7 @@ export class VariableKey implements HostedKey {
 
   /** From when a request with this cause may be made, monotonic ms. */
   #freeAtMs(cause: RefreshCause): number {
-    if (cause === 'outdated') return this.#beganMs + this.#pauseMs;
+    if (hasPause(cause)) return this.#beganMs + this.#pauseMs;
     const mayPass = this.#error?.code === 'ACTIVATION_UNAVAILABLE' || isMoving(this.#error);
     return this.record === undefined && mayPass ? -Infinity : this.#endedMs + restMs[cause];
   }

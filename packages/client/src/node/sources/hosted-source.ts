@@ -183,7 +183,7 @@ export class HostedSource implements HostedSeats {
     const route = redirects.get(client)!;
     // The key makes a request only when its pause has ended, and also finds the new record of another process.
     route.pollWhileLost(() => {
-      if (!this.#isClosed) void this.#refresh('outdated');
+      if (!this.#isClosed) void this.#refresh('lost');
     });
     // A checkin goes on in the background, so even the service's refusal is only an outage for it.
     route.explainCheckins((error) => new ClientError('NO_SERVER', this.#explained(error).message, error.details));
