@@ -156,7 +156,9 @@ export class Program {
     if (borrow.clockAheadMs !== undefined) findings.report('trueAdvice', `${this.name} is told that its clock is off`);
     // A borrow first returns the one that is in its store.
     if (computer.borrowed !== undefined) knowledge.giveBack(computer.borrowed);
-    computer.borrowed = Object.assign(seat, { id: borrowIdOf(borrow.sinceMs), state: 'borrowed', untilMs });
+    // The user is told the end, which is earlier than asked if the servers' license ends earlier.
+    const freeByMs = Math.min(untilMs, borrow.untilMs + promised.borrowMarginMs + promised.slackMs);
+    computer.borrowed = Object.assign(seat, { id: borrowIdOf(borrow.sinceMs), state: 'borrowed', untilMs: freeByMs });
   }
 
   async returnBorrow(): Promise<void> {
