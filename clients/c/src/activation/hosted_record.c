@@ -75,6 +75,7 @@ int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wal
 
 bool hosted_record_is_moving(const struct last_attempt *last) { return text_equal(last->code, "NEEDS_CLERK"); }
 
-void hosted_record_note_failure(struct last_attempt *last) {
-  if (hosted_record_is_moving(last)) last->pause_ms = with_jitter(PAUSE_MS_MIN);
+void hosted_record_note_failure(struct last_attempt *last, bool has_lost_seat) {
+  bool is_cut_off = has_lost_seat && text_equal(last->code, "ACTIVATION_UNAVAILABLE");
+  if (is_cut_off || hosted_record_is_moving(last)) last->pause_ms = with_jitter(PAUSE_MS_MIN);
 }

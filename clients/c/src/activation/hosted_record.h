@@ -31,7 +31,10 @@ int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wal
 /** Whether the service has said that the sale is being moved to the customer's own servers. */
 bool hosted_record_is_moving(const struct last_attempt *last);
 
-/** For an attempt that has its error. During a move the pause stays short, so that programs soon find their servers. */
-void hosted_record_note_failure(struct last_attempt *last);
+/**
+ * For an attempt that has its error. The pause stays short during a move, and while a seat is lost and the service is
+ * out of reach, so that programs soon find their servers.
+ */
+void hosted_record_note_failure(struct last_attempt *last, bool has_lost_seat);
 
 #endif

@@ -84,7 +84,7 @@ void refresh_claim_finish(const struct refresh_claim *claim, const struct record
     text_copy(next.code, sizeof next.code, failure->code);
     text_copy(next.message, sizeof next.message, failure->message);
     if (service_is_final_refusal(failure)) text_copy(next.refusal, sizeof next.refusal, failure->code);
-    if (claim->record->is_hosted) hosted_record_note_failure(&next);
+    if (claim->record->is_hosted) hosted_record_note_failure(&next, claim->has_lost_seat);
   }
   activations_save_attempt(claim->activations, claim->record, &next);
 }

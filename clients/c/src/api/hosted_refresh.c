@@ -56,10 +56,18 @@ bool hosted_refresh_check_refusal(const lic_client *client, const struct hosted_
   return false;
 }
 
+static bool has_lost_seat(const lic_client *client, const struct hosted_key *key) {
+  for (const struct triad *triad = client->triads; triad != NULL; triad = triad->next) {
+    if (triad->key == key && triad->engine.lost_since_ms != NEVER_MS) return true;
+  }
+  return false;
+}
+
 /** Without the lock. NULL after a failure. */
 static struct record *post_variable(lic_client *client, const struct hosted_key *key, enum repeats repeats,
-                                    lic_error *error) {
-  struct exchange exchange = {.path = "/v1/activate", .canceller = &key->canceller, .repeats = repeats};
+                                    bool is_hurried, lic_error *error) {
+  struct exchange exchange = {
+      .path = "/v1/activate", .canceller = &key->canceller, .repeats = repeats, .is_hurried = is_hurried};
   if (!activations_begin_request(&client->activations, client->hosted.variable.bytes, client->identity.host,
                                  &exchange.body, error)) {
     return NULL;
@@ -89,9 +97,10 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is
       is_outdated ? hosted_record_next_pause_ms(&key->last, wall_ms) : hosted_record_kept_pause_ms(&key->last, wall_ms);
   key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
   enum repeats repeats = key->has_record ? REPEATS_NEVER : REPEATS_UNTIL_REACHED;
+  bool is_lost = has_lost_seat(client, key);
   lic_error error;
   monitor_unlock(&client->monitor);
-  struct record *record = post_variable(client, key, repeats, &error);
+  struct record *record = post_variable(client, key, repeats, is_lost, &error);
   client_lock(client);
   bool is_done = record != NULL && (hosted_key_adopt(client, key, record) || fail_without_memory(&error));
   records_free(record);
@@ -103,7 +112,7 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is
   if (error.status == LIC_CANCELLED) return false;
   text_copy(key->last.code, sizeof key->last.code, error.code);
   text_copy(key->last.message, sizeof key->last.message, error.message);
-  hosted_record_note_failure(&key->last);
+  hosted_record_note_failure(&key->last, is_lost);
   return true;
 }
 
@@ -135,6 +144,7 @@ static bool refresh_activation(lic_client *client, struct hosted_key *key, bool 
   claim.context = &key->canceller;
   claim.at_ms = client->clock.now.wall_ms;
   claim.is_outdated = is_outdated;
+  claim.has_lost_seat = has_lost_seat(client, key);
   // Until the result is read, an earlier refusal must not pass for this request's.
   if (is_outdated) key->last = (struct last_attempt){.at_ms = claim.at_ms, .is_unsuccessful = true};
   lic_error ignored;

@@ -8,7 +8,7 @@
 #include "system/forks.h"
 #include "system/machine.h"
 
-enum { REQUEST_MS = 30000, HTTP_OK = 200, HTTP_PROXY_REFUSAL = 407 };
+enum { REQUEST_MS = 30000, HURRIED_REQUEST_MS = 10000, HTTP_OK = 200, HTTP_PROXY_REFUSAL = 407 };
 
 /** One way to the service, and its result. */
 struct leg {
@@ -223,6 +223,10 @@ static bool fail_with_advice(const char *url, const struct leg *leg, const struc
   return false;
 }
 
+static int64_t limit_ms(const struct exchange *exchange) {
+  return exchange->is_hurried ? HURRIED_REQUEST_MS : REQUEST_MS;
+}
+
 /** With the lock. */
 static bool await_answer(lic_client *client, struct exchange *exchange, const struct route *route, struct leg *leg,
                          lic_error *error) {
@@ -230,7 +234,7 @@ static bool await_answer(lic_client *client, struct exchange *exchange, const st
   if (client->site.is_offline) return service_fail(url, "the product has opened its client offline", error);
   int64_t until_ms = leg->until_ms;
   leg->proxy = route->proxy;
-  if (route->has_fallback) leg->until_ms -= REQUEST_MS / 2;
+  if (route->has_fallback) leg->until_ms -= limit_ms(exchange) / 2;
   if (!travel(client, exchange, leg, error)) return false;
   if (!route->has_fallback || (leg->outcome.status > 0 && leg->outcome.status != HTTP_PROXY_REFUSAL))
     return leg->cause[0] == '\0' || fail_with_advice(url, leg, route, error);
@@ -250,7 +254,7 @@ static bool await_answer(lic_client *client, struct exchange *exchange, const st
 
 static bool post_once(lic_client *client, struct exchange *exchange, struct post_outcome *outcome, lic_error *error) {
   const struct poster *poster = &client->poster;
-  struct leg leg = {.until_ms = system_now().monotonic_ms + REQUEST_MS};
+  struct leg leg = {.until_ms = system_now().monotonic_ms + limit_ms(exchange)};
   struct proxy of_system = {0};
   if (!client->site.is_offline && route_needs_system(&poster->proxies, &poster->service))
     route_ask_system(&poster->proxies, client->activations.url.bytes, &of_system);

@@ -64,8 +64,22 @@ static void doubles_the_pause(void) {
 static void keeps_the_first_pause_during_a_move(void) {
   struct last_attempt last = {.pause_ms = 160000, .code = "NEEDS_CLERK"};
   CHECK(hosted_record_next_pause_ms(&last, 1) <= 10000);
-  hosted_record_note_failure(&last);
+  hosted_record_note_failure(&last, false);
   CHECK(last.pause_ms >= 8000 && last.pause_ms <= 10000);
+}
+
+static int64_t pause_after_ms(struct last_attempt last, bool has_lost_seat) {
+  hosted_record_note_failure(&last, has_lost_seat);
+  return last.pause_ms;
+}
+
+static void keeps_the_first_pause_while_a_lost_seat_gets_no_answer(void) {
+  const struct last_attempt unanswered = {.pause_ms = 160000, .code = "ACTIVATION_UNAVAILABLE"};
+  const struct last_attempt refused = {.pause_ms = 160000, .code = "SALE_ENDED"};
+  int64_t pause_ms = pause_after_ms(unanswered, true);
+  CHECK(pause_ms >= 8000 && pause_ms <= 10000);
+  CHECK(pause_after_ms(unanswered, false) == 160000);
+  CHECK(pause_after_ms(refused, true) == 160000);
 }
 
 static void repeats_only_after_short_faults(void) {
@@ -185,6 +199,7 @@ void test_hosted(void) {
   checks_records();
   doubles_the_pause();
   keeps_the_first_pause_during_a_move();
+  keeps_the_first_pause_while_a_lost_seat_gets_no_answer();
   repeats_only_after_short_faults();
   pauses_between_repeats();
   learns_addresses_only_without_access(false);
