@@ -7,6 +7,9 @@ public final class Repeats {
   /** For a refresh, which has its own pauses. */
   public static final Repeats NONE = new Repeats(Set.of(), 0);
 
+  /** For a refresh while a seat is lost. It has less time, since a dead network may swallow it. */
+  public static final Repeats HURRIED = new Repeats(Set.of(), 0);
+
   private static final double PAUSE_MS_MIN = 250;
   private static final double PAUSE_MS_MAX = 2000;
 
@@ -34,6 +37,11 @@ public final class Repeats {
   /** The pause after so many earlier repeats. {@code random} is from 0 to 1. */
   static double pauseMs(int repeats, double random) {
     return Math.min(Math.scalb(PAUSE_MS_MIN, repeats), PAUSE_MS_MAX) * (1 + JITTER * random);
+  }
+
+  /** Whether the request is a refresh for a lost seat. */
+  public boolean isHurried() {
+    return this == HURRIED;
   }
 
   /** Whether a repeat may begin so long after the first request. */

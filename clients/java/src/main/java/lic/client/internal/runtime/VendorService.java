@@ -31,6 +31,7 @@ public final class VendorService {
   static final String USER_AGENT = "lic-java";
 
   private static final int REQUEST_MS_MAX = 30_000;
+  private static final int HURRIED_REQUEST_MS_MAX = 10_000;
   private static final int TARGET_CHARS_MAX = 200;
   private static final Pattern URL =
       Pattern.compile("(?i)(https?)://([\\w.-]+|\\[[\\da-f:.]+])(?::(\\d{1,5}))?(/[^?#]*)?");
@@ -129,9 +130,10 @@ public final class VendorService {
   public String post(String path, JsonObject body, Repeats repeats) {
     long sinceNanos = System.nanoTime();
     String request = requestOf(path, body.toString());
+    int limitMs = repeats.isHurried() ? HURRIED_REQUEST_MS_MAX : requestMsMax;
     for (int failures = 0; ; failures++) {
       try {
-        return textOf(exchange(request));
+        return textOf(exchange(request, limitMs));
       } catch (Setback setback) {
         double jitter = ThreadLocalRandom.current().nextDouble();
         double pauseMs = Math.max(Repeats.pauseMs(failures, jitter), setback.retryAfterMs);
@@ -206,13 +208,13 @@ public final class VendorService {
   }
 
   /** The site's proxy gets half of the time to lead to the service. */
-  private HttpAnswer exchange(String request) throws Setback {
+  private HttpAnswer exchange(String request, int limitMs) throws Setback {
     long sinceNanos = System.nanoTime();
     ProxyChoice choice = chooseProxy();
     HttpProxy proxy = choice.proxy();
     var first = new HttpPost(address, proxy, request);
     try {
-      return send(first, choice.hasFallback() ? requestMsMax / 2 : requestMsMax, requestMsMax);
+      return send(first, choice.hasFallback() ? limitMs / 2 : limitMs, limitMs);
     } catch (IOException cause) {
       String why = cause.getMessage();
       if (!choice.hasFallback() || first.hasConnected()) {
@@ -220,7 +222,7 @@ public final class VendorService {
         String advice = adviceOnSignIn(first) + choice.advice();
         throw new Setback(unavailable(why + way, advice), first.breakdown(), 0);
       }
-      long leftMs = requestMsMax - HttpPost.msSince(sinceNanos);
+      long leftMs = limitMs - HttpPost.msSince(sinceNanos);
       var second = new HttpPost(address, null, request);
       try {
         return send(second, leftMs, leftMs);

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -98,7 +99,8 @@ public final class Activations {
   /** Refreshes each activation, and then throws the first error that counts. */
   public List<Activation> refresh() {
     List<Activated> all = chosen(null);
-    List<LicenseException> errors = errorsOf(all, one -> refreshOne(one, clocks.now().wallMs()));
+    List<LicenseException> errors =
+        errorsOf(all, one -> refreshOne(one, clocks.now().wallMs(), Repeats.NONE));
     if (errors.size() < all.size()) {
       errors.removeIf(Attempt::isFinalRefusal);
     }
@@ -133,7 +135,8 @@ public final class Activations {
    *
    * @param pause gives the last attempt the pause that follows this request
    */
-  boolean requestIf(Activated old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
+  boolean requestIf(
+      Activated old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause, Repeats ofRefresh) {
     double atMs = clocks.now().wallMs();
     if (!attempts.update(
         old,
@@ -141,7 +144,7 @@ public final class Activations {
       return false;
     }
     try {
-      refreshOne(old, atMs);
+      refreshOne(old, atMs, ofRefresh);
     } catch (LicenseException cause) {
       if (isCutShort(cause)) {
         attempts.update(
@@ -153,13 +156,15 @@ public final class Activations {
   }
 
   /** Makes the request, and writes its result as the attempt that began at {@code atMs}. */
-  private void refreshOne(Activated old, double atMs) {
+  private void refreshOne(Activated old, double atMs, Repeats ofRefresh) {
     Activated record;
     try {
-      record = fetchNext(old);
+      record = fetchNext(old, ofRefresh);
     } catch (LicenseException cause) {
       if (!isCutShort(cause)) {
-        attempts.update(old, last -> last.failed(old, atMs, cause));
+        double jitter = ThreadLocalRandom.current().nextDouble();
+        attempts.update(
+            old, last -> last.failed(old, atMs, cause).pausedIfCutOff(ofRefresh, jitter));
         options.log().write("refresh failed", "licenseId", old.id(), "reason", cause);
       }
       throw cause;
@@ -179,11 +184,11 @@ public final class Activations {
     attempts.update(record, last -> endsPause ? Attempt.at(atMs) : last.succeeded(atMs));
   }
 
-  private Activated fetchNext(Activated old) {
+  private Activated fetchNext(Activated old, Repeats ofRefresh) {
     JsonObject body = tokenOf(old).with("vendorKeys", vendorKeys());
     Activated record;
     if (old instanceof HostedRecord) {
-      record = hostedIn(service.post("/v1/refresh", body));
+      record = hostedIn(service.post("/v1/refresh", body, ofRefresh));
     } else {
       var machine = new Machine(options.site());
       String answer =

@@ -6,6 +6,7 @@ import java.util.stream.Stream;
 import lic.client.LicenseException;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.local.Processes;
+import lic.client.internal.runtime.Repeats;
 
 /** A user's last refresh of one activation (docs/reference/activation.md, The last attempt). */
 record Attempt(JsonObject fields) {
@@ -98,6 +99,15 @@ record Attempt(JsonObject fields) {
     double pauseMs = fields.number("pauseMs", 0);
     boolean isFirstPause = pauseMs > 0 && pauseMs <= OUTAGE_PAUSE_MS_MIN;
     return needsClerk() && !isFirstPause ? paused(OUTAGE_PAUSE_MS_MIN) : this;
+  }
+
+  /**
+   * Returns this failed attempt with the first pause of an outage if it was hurried for a lost seat
+   * and has got no answer, so that the seat is back soon after the network.
+   */
+  Attempt pausedIfCutOff(Repeats repeats, double random) {
+    boolean isCutOff = repeats.isHurried() && fields.has("code", "ACTIVATION_UNAVAILABLE");
+    return isCutOff ? paused(OUTAGE_PAUSE_MS_MIN * (1 - JITTER * random)) : this;
   }
 
   /** The error of the request, if it has failed. */

@@ -3,6 +3,7 @@ package lic.client.internal.sources;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
+import lic.client.internal.runtime.Repeats;
 
 /** A customer's right to hosted seats: an activation, or the key in the vendor's variable. */
 interface HostedKey {
@@ -20,8 +21,13 @@ interface HostedKey {
    *
    * @param record null if the key has none yet
    * @param pause gives the last attempt the pause that follows this request
+   * @param repeats applies if the key has a record
    */
-  void requestIf(HostedRecord record, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause);
+  void requestIf(
+      HostedRecord record,
+      Predicate<Attempt> isFree,
+      UnaryOperator<Attempt> pause,
+      Repeats repeats);
 
   /** A key that was typed. All processes of a user share its record and its attempts. */
   record OfActivation(String id, Activations activations) implements HostedKey {
@@ -42,8 +48,11 @@ interface HostedKey {
 
     @Override
     public void requestIf(
-        HostedRecord record, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
-      activations.requestIf(record, isFree, pause);
+        HostedRecord record,
+        Predicate<Attempt> isFree,
+        UnaryOperator<Attempt> pause,
+        Repeats repeats) {
+      activations.requestIf(record, isFree, pause, repeats);
     }
   }
 }

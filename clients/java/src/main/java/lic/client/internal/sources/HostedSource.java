@@ -14,6 +14,7 @@ import lic.client.LicenseException;
 import lic.client.Seat;
 import lic.client.internal.runtime.Engine;
 import lic.client.internal.runtime.HostedWays;
+import lic.client.internal.runtime.Repeats;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.servers.Access;
 import lic.client.internal.servers.Address;
@@ -96,7 +97,7 @@ final class HostedSource {
     boolean isDue = wallMs() >= record.timeMs("refreshAtMs");
     Predicate<Attempt> isFree = last -> !last.takesHour(wallMs());
     if (isDue && isFree.test(key.attempt(record))) {
-      refresh(() -> key.requestIf(record, isFree, UnaryOperator.identity()));
+      refresh(() -> key.requestIf(record, isFree, UnaryOperator.identity(), repeats()));
     }
     return isDue;
   }
@@ -109,7 +110,8 @@ final class HostedSource {
           key.requestIf(
               key.read().orElse(record),
               last -> last.isFree(wallMs()),
-              last -> last.pausedForOutage(wallMs(), jitter));
+              last -> last.pausedForOutage(wallMs(), jitter),
+              repeats());
           // The request of another process serves this one too.
           boolean isOpen = true;
           while (isOpen && key.attempt(record).isRunning(wallMs())) {
@@ -219,6 +221,11 @@ final class HostedSource {
     HostedWays ways = servers.ways();
     boolean isShutOut = ways != null && ways.find(HostedWays.Outcome.REFUSED).isPresent();
     return held.stream().anyMatch(one -> isShutOut || one.reported() == Seat.State.LOST);
+  }
+
+  private Repeats repeats() {
+    boolean hasLostSeat = held.stream().anyMatch(one -> one.reported() == Seat.State.LOST);
+    return hasLostSeat ? Repeats.HURRIED : Repeats.NONE;
   }
 
   private void refresh(Runnable request) {

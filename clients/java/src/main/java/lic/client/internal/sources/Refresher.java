@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import lic.client.LicenseException;
+import lic.client.internal.runtime.Repeats;
 import lic.client.internal.runtime.Threads;
 import lic.client.internal.time.Clocks;
 
@@ -143,7 +144,7 @@ final class Refresher {
 
   private boolean requestIf(
       ActivationRecord old, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
-    boolean isMade = activations.requestIf(old, isFree, pause);
+    boolean isMade = activations.requestIf(old, isFree, pause, Repeats.NONE);
     if (isMade) {
       endedAtMs.put(old.id(), clocks.now().monotonicMs());
     }

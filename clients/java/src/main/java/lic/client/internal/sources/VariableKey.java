@@ -2,6 +2,7 @@ package lic.client.internal.sources;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -51,7 +52,10 @@ final class VariableKey implements HostedKey {
 
   @Override
   public void requestIf(
-      HostedRecord record, Predicate<Attempt> isFree, UnaryOperator<Attempt> pause) {
+      HostedRecord record,
+      Predicate<Attempt> isFree,
+      UnaryOperator<Attempt> pause,
+      Repeats repeats) {
     if (!isFree.test(last)) {
       return;
     }
@@ -60,12 +64,15 @@ final class VariableKey implements HostedKey {
     Attempt kept = record == null ? Attempt.at(0) : pause.apply(last.withoutOldPause(nowMs));
     last = kept.succeeded(nowMs);
     try {
-      newest = post.apply(record == null ? firstRepeats : Repeats.NONE);
+      newest = post.apply(record == null ? firstRepeats : repeats);
     } catch (LicenseException cause) {
+      double jitter = ThreadLocalRandom.current().nextDouble();
       last =
           record == null
               ? firstFailure(cause)
-              : new Attempt(last.fields().with(Attempt.failure(cause))).pausedIfMoving();
+              : new Attempt(last.fields().with(Attempt.failure(cause)))
+                  .pausedIfMoving()
+                  .pausedIfCutOff(repeats, jitter);
     }
   }
 

@@ -20,6 +20,7 @@ import lic.client.Source;
 import lic.client.internal.Log;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
+import lic.client.internal.runtime.Repeats;
 import lic.client.internal.servers.Access;
 import lic.client.testing.Certificates;
 import lic.client.testing.FakeService;
@@ -159,6 +160,20 @@ class HostedSeatsTest extends ActivatedDesktop {
       assertTrue(attempt().number("pauseMs") <= 10_000);
       clocks.shiftWall(10_000);
     }
+  }
+
+  @Test
+  void keepsTheFirstPauseWhileALostSeatGetsNoAnswer() throws IOException {
+    activate(recordAt(addressOfNobody()));
+    var key = new HostedKey.OfActivation(ID, sources.activations());
+    JsonObject outage = Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", 300_000);
+    Files.writeString(attemptFile, outage.toString());
+    service.answer = FakeService.sending("<html>");
+    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.NONE);
+    assertEquals(300_000, attempt().number("pauseMs"));
+    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.HURRIED);
+    double pauseMs = attempt().number("pauseMs");
+    assertTrue(pauseMs >= 8000 && pauseMs <= 10_000, "pause " + pauseMs);
   }
 
   @Test
