@@ -15,7 +15,7 @@ from ._host_ids import built_in
 from ._hosted_records import HostedRecord, HostedRecords, parse_hosted_record
 from ._lease import Clock
 from ._record_files import may_remove
-from ._refresh_attempts import MESSAGE_CHARACTERS_MAX, Attempt, first_pause_ms, request_for
+from ._refresh_attempts import MESSAGE_CHARACTERS_MAX, Attempt, first_pause_ms, leaves_first_pause, request_for
 from ._repeats import NO_REPEATS, Patience
 from ._terms import utc_time
 from ._vendor_service import VendorService, object_in
@@ -121,12 +121,14 @@ class Activations:
         ended_pause = {} if new.purchased == old.purchased else {"pauseMs": None}
         self.records.note(old.id, {"atMs": request["atMs"], **ended_pause})
 
-    def refresh_hosted(self, old: HostedRecord, request: Message) -> None:
+    def refresh_hosted(self, old: HostedRecord, request: Message, patience: Patience = NO_REPEATS) -> None:
         try:
-            new = self._accepted_hosted(self._post_token(old), old.id)
+            new = self._accepted_hosted(self._post_token(old, patience), old.id)
         except LicenseError as error:
             with self.hosted.lock:
                 if (failure := self._failed(old, request, error)) and self.hosted.is_current(old):
+                    if leaves_first_pause(error, patience.is_hurried):
+                        failure["pauseMs"] = first_pause_ms()
                     self._note_hosted(old, failure)
             raise
         with self.hosted.lock:
@@ -174,8 +176,6 @@ class Activations:
             return None
         self._log(f"the refresh of {old.id} failed: {error}")
         failure: Message = {**request, "code": error.code, "message": error.message[:MESSAGE_CHARACTERS_MAX]}
-        if isinstance(old, HostedRecord) and error.code == "NEEDS_CLERK":
-            failure["pauseMs"] = first_pause_ms()
         return {**failure, "refusal": error.code} if error.code in FINAL_REFUSALS else failure
 
     def _request(self, key: str) -> Message:
@@ -185,12 +185,12 @@ class Activations:
             raise Denied("LICENSE_KEY_INVALID", f"A license key has 1 to {KEY_BYTES_MAX} bytes. Check what was typed.")
         return {"licActivation": 1, "key": key, **self._product, "hosted": True}
 
-    def _post_token(self, record: AnyRecord) -> bytes:
+    def _post_token(self, record: AnyRecord, patience: Patience = NO_REPEATS) -> bytes:
         body = {"token": record.fields["token"], "vendorKeys": self._product["vendorKeys"]}
         if isinstance(record, Record):
             with suppress(LicenseError):
                 body.update(_machine())
-        return self.service.post("/v1/refresh", body)
+        return self.service.post("/v1/refresh", body, patience)
 
     def _accepted(self, answer: bytes) -> Record:
         """The record's license is usable, or has a term that this client does not support."""

@@ -15,8 +15,16 @@ from ._encoding import Message
 from ._hosted_records import HostedRecord
 from ._hosted_servers import HostedServers, Ways
 from ._lease import Clock
-from ._refresh_attempts import LOOK_S, PAUSE_MS_MIN, Attempt, first_pause_ms, next_pause_ms, request_for
-from ._repeats import NO_REPEATS, Fault, Patience
+from ._refresh_attempts import (
+    LOOK_S,
+    PAUSE_MS_MIN,
+    Attempt,
+    first_pause_ms,
+    leaves_first_pause,
+    next_pause_ms,
+    request_for,
+)
+from ._repeats import HURRIED, NO_REPEATS, Fault, Patience
 from ._settings import key_variable
 from ._shared_file import process_id
 from ._threads import no_resources
@@ -49,6 +57,7 @@ class HostedKey(ABC):
         # Why the service has sent no record when it was last asked.
         self.error: LicenseError | None = None
         self.is_refreshing = False
+        self.has_lost_seat = False
         # When the last refresh began, monotonic.
         self.refreshed_at = -math.inf
         # The route at which a call has last found an outage, until when that counts, and the call's error.
@@ -131,6 +140,9 @@ class HostedKey(ABC):
             raise
         self._run()
 
+    def _patience(self) -> Patience:
+        return HURRIED if self.has_lost_seat else NO_REPEATS
+
     @abstractmethod
     def _refresh(self, is_outdated: bool) -> bool:
         """Sets `record` and `error`. Returns whether it has asked the service, which a pause or the hour prevents."""
@@ -174,7 +186,7 @@ class ActivatedKey(HostedKey):
             return False
         # The attempt has the error.
         with suppress(LicenseError):
-            self._parts.activations.refresh_hosted(record, request)
+            self._parts.activations.refresh_hosted(record, request, self._patience())
         return True
 
     def _read(self) -> tuple[HostedRecord | None, Attempt]:
@@ -209,13 +221,14 @@ class VariableKey(HostedKey):
             self._pause_ms = next_pause_ms(last)
         elif not last.has_hour:
             self._pause_ms = 0
+        patience = self._patience()
         try:
-            self.record, self.error = self._parts.activations.redeem(self._key, self._patience()), None
+            self.record, self.error = self._parts.activations.redeem(self._key, patience), None
         except LicenseError as error:
             # A new error has no traceback, whose frames have the key.
             self.error = type(error)(error.code, error.message)
             self._error_until = self._parts.clock().monotonic + PAUSE_MS_MIN / 1000
-            if error.code == "NEEDS_CLERK" and self.record is not None:
+            if leaves_first_pause(error, patience.is_hurried) and self.record is not None:
                 self._pause_ms = first_pause_ms()
         if self.record is None:
             # The rest after a refusal begins with the answer.
@@ -224,7 +237,7 @@ class VariableKey(HostedKey):
 
     def _patience(self) -> Patience:
         if self.record is not None:
-            return NO_REPEATS
+            return super()._patience()
         return Patience(self._parts.timeout_s, lambda: bool(self.waiting), (Fault.PASSING, Fault.CONNECTION_REFUSED))
 
 

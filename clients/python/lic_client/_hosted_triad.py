@@ -34,6 +34,7 @@ class HostedTriad(Triad):
         if self.hosted is not None:
             self.hosted.poll(now)
         super().poll(now)
+        self._key.has_lost_seat = bool(self.calls.holdings.lost)
         # Most sleeps end with a quick confirmation, which needs no request to the service.
         if now >= self._look_at and any(one.skew_grace_s() == 0 for one in self.calls.holdings.lost):
             self._look_at = now + LOOK_S

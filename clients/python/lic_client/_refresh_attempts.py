@@ -71,6 +71,11 @@ def first_pause_ms() -> int:
     return _shortened(PAUSE_MS_MIN)
 
 
+def leaves_first_pause(error: LicenseError, is_hurried: bool) -> bool:
+    """Whether a hosted record is soon asked for again: during a move, or if a lost seat has got no answer."""
+    return error.code == "NEEDS_CLERK" or (is_hurried and error.code == "ACTIVATION_UNAVAILABLE")
+
+
 def next_pause_ms(last: Attempt) -> int:
     """The pause does not double during a move, so that programs soon find the new servers."""
     if not last.has_hour or last.whole.get("code") == "NEEDS_CLERK":

@@ -35,6 +35,8 @@ class Patience(NamedTuple):
     limit_s: float
     is_wanted: Callable[[], bool] = lambda: True
     faults: tuple[Fault, ...] = (Fault.PASSING,)
+    # A seat is lost, so a request that a dead network has swallowed must soon make way for the next.
+    is_hurried: bool = False
 
     def pause_s(self, failure: Failure, repeats: int, elapsed_s: float) -> float | None:
         """The pause before the next request, after so many `repeats`. None if the failure stands."""
@@ -45,3 +47,4 @@ class Patience(NamedTuple):
 
 
 NO_REPEATS = Patience(0, faults=())
+HURRIED = Patience(0, faults=(), is_hurried=True)

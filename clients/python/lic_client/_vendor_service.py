@@ -28,6 +28,7 @@ from ._repeats import NO_REPEATS, PASSING_STATUSES, Failure, Fault, Patience
 from .errors import Denied, Unavailable
 
 REQUEST_S_MAX, SITE_PROXY_S_MAX, ANSWER_BYTES_MAX, TARGET_CHARACTERS_MAX = 30, 15, 4 * 1024 * 1024, 200
+HURRIED_REQUEST_S_MAX = 10
 # A request that waits for the network notices this soon that the client is closed.
 POLL_S = 0.02
 REFUSALS = (
@@ -71,8 +72,9 @@ class VendorService:
     def post(self, path: str, body: Message, patience: Patience = NO_REPEATS) -> bytes:
         """Returns an answer with status 200. Raises the service's refusal, or `ACTIVATION_UNAVAILABLE`."""
         began_at, repeats = time.monotonic(), itertools.count()
+        request_s = HURRIED_REQUEST_S_MAX if patience.is_hurried else REQUEST_S_MAX
         while True:
-            stream = _Stream(self._names, self._guard, self.closed)
+            stream = _Stream(self._names, self._guard, self.closed, request_s)
             if isinstance(result := self._request(stream, path, body), bytes):
                 return result
             pause_s = patience.pause_s(result, next(repeats), time.monotonic() - began_at)
@@ -106,12 +108,12 @@ class VendorService:
             with closing(stream.sockets):
                 if way.variable is not None:
                     try:
-                        stream.reach(self._address, way.proxy, SITE_PROXY_S_MAX)
+                        stream.reach(self._address, way.proxy, min(SITE_PROXY_S_MAX, stream.request_s / 2))
                     except (OSError, UnicodeError) as error:
                         at_proxy = _failure_of(error)
-                        stream.reach(self._address, None, REQUEST_S_MAX)
+                        stream.reach(self._address, None, stream.request_s)
                 else:
-                    stream.reach(self._address, way.proxy, REQUEST_S_MAX)
+                    stream.reach(self._address, way.proxy, stream.request_s)
                 result = self._exchange(stream, path, json.dumps(body).encode())
         except OSError as error:
             result = _failure_of(error)
@@ -167,13 +169,14 @@ def _failure_of(error: Exception) -> Failure:
 class _Stream(io.RawIOBase):
     """The socket of `http.client`. It has one deadline for all calls, and is never inside OpenSSL during a fork."""
 
-    def __init__(self, names: Names, guard: ForkGuard, closed: threading.Event) -> None:
+    def __init__(self, names: Names, guard: ForkGuard, closed: threading.Event, request_s: float) -> None:
         self._names, self._guard, self._client_closed = names, guard, closed
-        self._began_at, self._limit_s = time.monotonic(), REQUEST_S_MAX
+        self._began_at = time.monotonic()
+        self.request_s = self._limit_s = request_s
         self.sockets = ExitStack()
         self.has_answer = self.has_ended = False
 
-    def reach(self, address: Address, proxy: Proxy | None, limit_s: int) -> None:
+    def reach(self, address: Address, proxy: Proxy | None, limit_s: float) -> None:
         """Reaches the service within `limit_s` of the request's beginning, in place of an earlier connection."""
         self.sockets.close()
         self._limit_s = limit_s
@@ -184,7 +187,7 @@ class _Stream(io.RawIOBase):
             proxy.connect(address, self._dial)
         if address.scheme == "https":
             self._secure(address.host)
-        self._limit_s = REQUEST_S_MAX
+        self._limit_s = self.request_s
 
     def _dial(self, address: Address) -> _Stream:
         targets = self._names.targets_of(address, self._check, self._began_at + self._limit_s - time.monotonic())
@@ -238,4 +241,4 @@ class _Stream(io.RawIOBase):
         if self._client_closed.is_set():
             raise OSError("the client is closed")
         if time.monotonic() >= self._began_at + self._limit_s:
-            raise OSError(f"it did not answer within {self._limit_s} s")
+            raise OSError(f"it did not answer within {self._limit_s:g} s")

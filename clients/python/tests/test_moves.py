@@ -60,6 +60,19 @@ class Moves(MoveCase):
         self.ahead_s += 10
         self.own.next("resume")
 
+    def test_the_pause_of_a_lost_seat_does_not_double_while_the_service_is_of_no_use(self) -> None:
+        self.cleanups.enter_context(mock.patch("lic_client._hosted_triad.LOOK_S", 0))
+        self.activated().seat("compare")
+        self.service.ends.get()
+        self.service.answer = refusing("NO_REFUSAL_OF_THE_SERVICE")
+        self.server.close()
+        for _ in range(6):
+            self.ahead_s += 61
+            self.service.ends.get(timeout=BOUND_S)
+        self.finish_move()
+        self.ahead_s += 10
+        self.own.next("resume")
+
     def test_a_seat_that_the_new_servers_do_not_know_is_taken_again(self) -> None:
         self.activated(retake=True).seat("compare")
         self.finish_move()
