@@ -15,7 +15,7 @@ static struct holding *new_holding(const struct local_seats *seats, const struct
       .wanted = *item->wanted,
       .offer = {.count = item->grant.count, .until_ms = local_end_ms(pool, time->first_use_ms)},
       .is_in_grace = time->at_ms >= expiry_ms,
-      .lease = {LONG_AGO_MS, ANY_OFFSET},
+      .lease = {.start_ms = LONG_AGO_MS, .clock_offset_ms = ANY_OFFSET},
   };
   holding->cover.terms = (struct covered){
       .license_id = json_text(seats->source->file, "id"),
