@@ -12,7 +12,7 @@ import type { HostedSale } from './world/vendor.ts';
 
 /** A triad needs at most this long for an election, or to hand control back to its primary. */
 const electionMs = 10_000;
-const failbackMs = 60_000;
+const failbackMs = 60_000 + electionMs;
 
 const hostsOf = (count: number): string[] => ['lic1', 'lic2', 'lic3'].slice(0, count);
 const lastDayBefore = (untilMs: number): string => new Date(untilMs - dayMs).toISOString().slice(0, 10);

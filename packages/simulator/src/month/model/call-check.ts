@@ -24,8 +24,7 @@ export function excuseOf(call: FailedCall, knowledge: Knowledge): 'justified' | 
   if (knowledge.moving.lastMs >= beganMs) return 'moving';
   if (hasHit(knowledge.serverDown.lastMs, call, nowMs)) return 'serverDown';
   if (call.needsOffice && hasHit(knowledge.officeDown.lastMs, call, nowMs)) return 'officeDown';
-  const isRevivalNew = knowledge.revivedAtMs === knowledge.orderedAtMs && knowledge.mayLackOrder(beganMs);
-  return isRevivalNew ? 'newOrder' : undefined;
+  return knowledge.mayLackRevival(beganMs) ? 'newOrder' : undefined;
 }
 
 function excuseOfFullPool(call: FailedCall, knowledge: Knowledge): ReturnType<typeof excuseOf> {

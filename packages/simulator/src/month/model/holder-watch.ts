@@ -91,7 +91,7 @@ export class HolderWatch {
     if (knowledge.moving.isOn) return 'moving';
     if (!isLost) return undefined;
     if (place === 'movedOut' && knowledge.officeDown.isOn) return 'officeDown';
-    if (knowledge.revivedAtMs === knowledge.orderedAtMs && knowledge.mayLackOrder(nowMs)) return 'newOrder';
+    if (knowledge.mayLackRevival(nowMs)) return 'newOrder';
     if (!retakes) return undefined;
     if (nowMs <= knowledge.opensAtMs) return 'moving';
     const others = knowledge.seatsSince(nowMs - promised.slackMs).filter((other) => other !== seat);

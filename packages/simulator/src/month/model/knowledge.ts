@@ -92,10 +92,15 @@ export class Knowledge {
     return Math.max(this.serverDown.lastMs, this.failover.lastMs, this.moving.lastMs);
   }
 
-  /** Whether the hosted server may have lacked the last order at this time. */
-  mayLackOrder(atMs: number): boolean {
-    if (this.place !== 'hosted' || atMs > this.orderedAtMs + promised.orderReachesStatusMs) return false;
-    return atMs <= Math.max(this.orderedAtMs, this.officeDown.lastMs) + promised.orderReachesCallsMs + promised.slackMs;
+  /** Whether the hosted server may have lacked the renewal that has ended a lapse at this time. */
+  mayLackRevival(atMs: number): boolean {
+    return this.mayLackOrder(atMs, this.revivedAtMs);
+  }
+
+  /** Whether the hosted server may have lacked an order, by default the last one, at this time. */
+  mayLackOrder(atMs: number, orderedAtMs = this.orderedAtMs): boolean {
+    if (this.place !== 'hosted' || atMs > orderedAtMs + promised.orderReachesStatusMs) return false;
+    return atMs <= Math.max(orderedAtMs, this.officeDown.lastMs) + promised.orderReachesCallsMs + promised.slackMs;
   }
 
   /** Notes that somebody asks for a seat. */
