@@ -96,8 +96,10 @@ export class AddressBook {
     return Math.min(...this.#endpoints.map(({ unreachableMs }) => unreachableMs));
   }
 
-  get areAllStrangers(): boolean {
-    return this.#endpoints.every(({ isStranger }) => isStranger);
+  /** Whether strangers have answered at all addresses, apart from those that have a connection from before. */
+  areAllStrangers(isOpen: (link: LinkId) => boolean): boolean {
+    const dialled = this.#endpoints.filter(({ link }) => link === null || !isOpen(link));
+    return dialled.length > 0 && dialled.every(({ isStranger }) => isStranger);
   }
 
   /** Whether every address failed with `code`. */

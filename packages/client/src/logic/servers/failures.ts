@@ -22,8 +22,10 @@ export function noLeaderFailure(links: ServerLinks, waitedMs: number, kind: Serv
   const permanent = permanentFailure(links);
   if (permanent !== undefined) return permanent;
   const servers = links.all();
-  if (kind === 'hosted' || servers.every(({ isStale }) => isStale))
-    return noServerFailure(links, ` within ${waitedMs / 1000} s`);
+  // Stand-bys owe no answer, so nothing shows that a change of networks has ended their connections too.
+  const hasSilentLeader = servers.some(({ isStale, state }) => isStale && state === 'in-control');
+  const isCutOff = servers.every(({ isStale, state }) => isStale || (hasSilentLeader && state === 'standby'));
+  if (kind === 'hosted' || isCutOff) return noServerFailure(links, ` within ${waitedMs / 1000} s`);
   const states = servers.map(({ server, state, isStale }) => `${server.name} is ${isStale ? 'silent' : state}`);
   return {
     code: 'NO_QUORUM',

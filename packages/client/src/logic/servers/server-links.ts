@@ -129,9 +129,9 @@ export class ServerLinks {
     return !this.hasOpen && this.#addresses.haveAllFailedWith(code);
   }
 
-  /** Whether something other than a license server has answered at every address. */
+  /** Whether something other than a license server has answered the last dial of every unconnected address. */
   get areAllStrangers(): boolean {
-    return this.#addresses.areAllStrangers;
+    return this.#addresses.areAllStrangers((link) => this.#open.has(link));
   }
 
   /** Returns the best link to a leader: one that is not stale, then the highest term, then the newest connection. */
