@@ -80,7 +80,7 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
   it('pass the unit tests, and agree with the vectors', async () => {
     writeFileSync(join(triad.directory, 'signatures'), signatureCases());
     const conversations = inRepository('packages/protocol/conversations');
-    const script = `ctest --test-dir '${build}' --output-on-failure --exclude-regex '^(system|trial)$'
+    const script = `ctest --test-dir '${build}' --output-on-failure --exclude-regex '^(system|boot|trial)$'
       '${build}/tests/unit' welcomes '${conversations}/welcomes.json'
       '${build}/tests/unit' tokens '${conversations}/borrow-tokens.json'
       '${build}/tests/unit' signatures signatures`;

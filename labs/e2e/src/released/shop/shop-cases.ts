@@ -88,7 +88,7 @@ export function testShopSample(serve: () => Promise<ServedSample>): void {
     for (const name of Object.keys(keys)) expect(await sample.customer(name)).toMatchObject(customers[name]!);
     expect(await sample.orders()).toMatchObject(withLaterNotes(orders));
 
-    const changed = { ...periods['in_desktops_2'], machines: 9 };
+    const changed = { ...periods['in_desktops_2'], until: '2097-12-31' };
     expect(await sample.order(changed)).toMatchObject({ error: { code: 'REFERENCE_USED' } });
     const next = { ...periods['in_desktops_3'], reference: 'in_desktops_4', until: '2098-12-31' };
     expect(await sample.order(next)).toEqual(recorded);

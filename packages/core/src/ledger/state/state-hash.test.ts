@@ -248,6 +248,7 @@ function variantsOf(record: LedgerRecord): LedgerRecord[] {
       'leaseMs',
       'holdMs',
       'endsOnDisconnect',
+      'awaitsLease',
       'inUse',
       'grants',
       'waiting',
