@@ -19,7 +19,7 @@ export const hostedTiming = {
 
 /**
  * Why a record is refreshed: its time has come, its servers are of no use, a seat is lost, or somebody needs the present
- * one, as a command does, and a key that has none.
+ * one: a command, a key that has none, or a call that was refused.
  */
 export type RefreshCause = 'due' | 'outdated' | 'lost' | 'wanted';
 

@@ -13,15 +13,21 @@ interface Findings {
   readonly advice: string | undefined;
 }
 
+/** The first address whose server has refused the proof of a failed call. */
+export function refusingAddressIn({ details }: LicError): string | undefined {
+  const failures = (details['servers'] ?? []) as readonly (LinkFailure & { readonly address: string })[];
+  return failures.find(({ code }) => code === 'ACCESS_REFUSED')?.address;
+}
+
 /** Words the error of a call that has reached no server of a hosted key. */
-export function explainOutage({ message, details }: LicError, { key, verdict, advice }: Findings): LicError {
+export function explainOutage(error: LicError, { key, verdict, advice }: Findings): LicError {
+  const { message, details } = error;
   const refusal = verdict && refusalOf(key, verdict);
   if (refusal !== undefined) return refusal;
   const outage = (...sentences: readonly (string | undefined)[]): LicError =>
     new ClientError('NO_SERVER', sentences.filter((one) => one !== undefined).join(' '), details);
-  const failures = (details['servers'] ?? []) as readonly (LinkFailure & { readonly address: string })[];
-  const refusing = failures.find(({ code }) => code === 'ACCESS_REFUSED');
-  if (refusing === undefined) {
+  const refusingAddress = refusingAddressIn(error);
+  if (refusingAddress === undefined) {
     const hasMovedOut = key.record?.access === undefined;
     if (hasMovedOut) return outage(message);
     // The client's own message may have the advice to sign in too.
@@ -39,6 +45,6 @@ export function explainOutage({ message, details }: LicError, { key, verdict, ad
     );
   return outage(
     `${refused} although the vendor's service has not refused it. Try again in a minute, and tell the vendor if this lasts.`,
-    key.record?.access && inspectionAdvice(refusing.address),
+    key.record?.access && inspectionAdvice(refusingAddress),
   );
 }

@@ -218,13 +218,40 @@ test('a call that has spent its second at another source does not wait for a ref
   expect(vendor.requests).toBe(1);
 });
 
-test('lasting refusals ask the service ever more rarely', async () => {
-  const { checkout, vendor, runtime } = await hosted();
-  vendor.valid = second;
+/** Repeats a failing checkout for as long as the longest pause. */
+async function failForLong({ checkout, runtime }: Awaited<ReturnType<typeof hosted>>) {
   const untilMs = runtime.monotonic() + hostedTiming.pauseMsMax;
   while (runtime.monotonic() < untilMs) expect(await checkout().catch(errorCode)).toBe('NO_SERVER');
-  expect(vendor.requests).toBeGreaterThan(2);
-  expect(vendor.requests).toBeLessThan(7);
+}
+
+test('a lasting outage asks the service ever more rarely', async () => {
+  const setUp = await hosted();
+  setUp.served.kill(1);
+  await failForLong(setUp);
+  expect(setUp.vendor.requests).toBeGreaterThan(2);
+  expect(setUp.vendor.requests).toBeLessThan(7);
+});
+
+test('refused calls ask the service at most once in the first pause, apart from the pauses that end', async () => {
+  const setUp = await hosted();
+  setUp.vendor.valid = second;
+  await failForLong(setUp);
+  expect(setUp.vendor.requests).toBeLessThan(7 + hostedTiming.pauseMsMax / hostedTiming.pauseMsMin);
+});
+
+test.each([
+  ['SALE_ENDED', 'have ended'],
+  ['NEEDS_CLERK', 'are paused'],
+])('a call that is refused during the pause of an outage learns of %s', async (code, text) => {
+  const setUp = await hosted();
+  const { checkout, vendor, key, record } = setUp;
+  key.record = { ...record, addresses: ['mem://gone:1'] };
+  vendor.answer = failing('ACTIVATION_UNAVAILABLE');
+  await failForLong(setUp);
+  key.record = record;
+  vendor.valid = second;
+  vendor.answer = failing(code);
+  await expect(checkout()).rejects.toThrow(text);
 });
 
 test('the key in a variable needs the service once', async () => {

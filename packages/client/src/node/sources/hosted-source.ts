@@ -13,7 +13,7 @@ import {
 } from '../activation/hosted-key.ts';
 import type { HostedRecord } from '../activation/hosted-record.ts';
 import { waitAtMost } from '../activation/wait-at-most.ts';
-import { explainOutage } from './hosted-outage.ts';
+import { explainOutage, refusingAddressIn } from './hosted-outage.ts';
 import { HostedWays } from './hosted-ways.ts';
 import type { CallLimits, HostedSeats, SecondTry, ServersState, Source } from './source.ts';
 import type { SourceListParts } from './source-list-parts.ts';
@@ -78,7 +78,7 @@ export class HostedSource implements HostedSeats {
         const verdict = this.#settledVerdict();
         throw (verdict && pauseOf(this.#key, verdict)) ?? this.#explained(error);
       };
-      offer({ refreshed: this.#askWhy(), run });
+      offer({ refreshed: this.#askWhyCallFailed(error), run });
     });
   }
 
@@ -153,6 +153,12 @@ export class HostedSource implements HostedSeats {
     await this.#refresh('outdated');
     // A refresh that was only due makes no request if its hour is taken.
     if (running?.cause === 'due' && !this.#verdict.isNew) await this.#refresh('outdated');
+  }
+
+  /** A server that refuses a call can be reached, so the pause of an earlier outage must not hide the present reason. */
+  async #askWhyCallFailed(error: LicError): Promise<void> {
+    await this.#askWhy();
+    if (!this.#verdict.isNew && refusingAddressIn(error) !== undefined) await this.#refresh('wanted');
   }
 
   /** Anybody on the way can forge a refusal. So calls keep trying, unless the vendor's service confirms it. */
