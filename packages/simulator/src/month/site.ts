@@ -130,6 +130,7 @@ export class Site {
         timeline.note('the move is called off');
         await move.callOff();
         knowledge.calledOffAtMs = knowledge.nowMs;
+        knowledge.mayWakeUntilMs = knowledge.nowMs + promised.orderReachesCallsMs + knowledge.holdMs;
         return timeline.pass(promised.orderReachesCallsMs);
       }
       const signed = await move.obtainLicense(backup);

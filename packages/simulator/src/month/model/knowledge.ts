@@ -54,7 +54,7 @@ export class Knowledge {
   calledOffAtMs = -Infinity;
   /** When the servers of a move open for checkouts. */
   opensAtMs = -Infinity;
-  /** After a restart, the hosted server wakes and restarts its holds at the first connection within one hold. */
+  /** After a restart or a call-off, the hosted server wakes and restarts its holds at the first connection within one hold. */
   mayWakeUntilMs = -Infinity;
   place: 'own' | 'hosted' | 'movedOut' = 'own';
   seatsBought = 0;
