@@ -2,19 +2,26 @@
 
 #include "base/failure.h"
 
-static const char *code_of(const struct link *link, bool is_hosted) {
+/** A stand-by owes no answer, so nothing shows that a change of networks has ended its connection with the leader's. */
+static bool may_be_cut_off(const struct link *link, int64_t gave_up_ms) {
+  return text_equal(link->view.state, "standby") && link->stage_since_ms <= gave_up_ms;
+}
+
+static const char *code_of(const struct link *link, bool is_hosted, int64_t gave_up_ms) {
   if (link->stage != LINK_TRUSTED) return link->failure.code;
+  if (may_be_cut_off(link, gave_up_ms)) return "NO_SERVER";
   if (link_is_in_control(link)) return "TIMEOUT";
   return is_hosted ? "NO_SERVER" : "NO_QUORUM";
 }
 
-static const char *state_of(const struct link *link, bool is_hosted) {
+static const char *state_of(const struct link *link, bool is_hosted, int64_t gave_up_ms) {
   if (link->stage != LINK_TRUSTED) return link->failure.code[0] == '\0' ? link_silence(link) : link->failure.message;
+  if (may_be_cut_off(link, gave_up_ms)) return "the server has not served the request";
   if (!is_hosted) return link->view.state;
   return link_is_in_control(link) ? "no answer" : "the server is not ready";
 }
 
-void outage_explain(const struct servers *servers, const struct access *access, lic_error *error) {
+void outage_explain(const struct servers *servers, const struct access *access, int64_t gave_up_ms, lic_error *error) {
   static const struct {
     const char *code;
     const char *sentence;
@@ -31,10 +38,10 @@ void outage_explain(const struct servers *servers, const struct access *access, 
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link)) continue;
     for (size_t i = 0; i < first; i++) {
-      if (text_equal(causes[i].code, code_of(link, is_hosted))) first = i;
+      if (text_equal(causes[i].code, code_of(link, is_hosted, gave_up_ms))) first = i;
     }
     BUFFER_JOIN(&states, states.length == 0 ? " " : "; ", address_format(&link->address).text, ": ",
-                state_of(link, is_hosted));
+                state_of(link, is_hosted, gave_up_ms));
   }
   fail(error, causes[first].code, "%s%s", causes[first].sentence, buffer_text(&states));
   buffer_free(&states);

@@ -5,7 +5,10 @@
 #include "logic/access.h"
 #include "logic/servers.h"
 
-/** Names the state of each address. The users of hosted seats run no servers, so they learn nothing of quorums. */
-void outage_explain(const struct servers *servers, const struct access *access, lic_error *error);
+/**
+ * Names the state of each address. The users of hosted seats run no servers, so they learn nothing of quorums.
+ * `gave_up_ms` is when the session last gave up a silent connection, monotonic.
+ */
+void outage_explain(const struct servers *servers, const struct access *access, int64_t gave_up_ms, lic_error *error);
 
 #endif

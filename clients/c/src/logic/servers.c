@@ -300,7 +300,7 @@ bool servers_are_resolving(const struct servers *servers, int64_t within_ms) {
 bool servers_use_other_protocol(const struct servers *servers) {
   bool has_answer = false;
   for (const struct link *link = servers->links; link < servers->links + servers->count; link++) {
-    if (!servers_list(servers, link)) continue;
+    if (!servers_list(servers, link) || link->stage == LINK_TRUSTED) continue;
     if (!link->failure.is_other_protocol) return false;
     has_answer = true;
   }

@@ -86,7 +86,7 @@ bool servers_are_welcoming(const struct servers *servers, int64_t within_ms);
 /** Whether an address that has not failed waits for the resolver, or a slow lookup has ended within this time. */
 bool servers_are_resolving(const struct servers *servers, int64_t within_ms);
 
-/** Whether every address has last answered with something other than this protocol. */
+/** Whether every address without a connection from before has last answered with something other than this protocol. */
 bool servers_use_other_protocol(const struct servers *servers);
 
 #endif

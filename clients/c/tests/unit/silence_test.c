@@ -41,6 +41,43 @@ static void a_call_with_a_short_timeout_blames_no_quorum_for_silence(struct scen
   CHECK_FOR(call->error.message, failure_is(&call->error, "NO_SERVER"));
 }
 
+/** The leader leaves a call unanswered, while another server has a connection and this state. */
+static const struct call *call_beside(struct scene *scene, const char *state) {
+  take_seat(scene, 0);
+  struct address_list list = {{scene_link(scene)->address, {"lic2.example.com", 7411}}, 2};
+  engine_move(&scene->engine, &list);
+  const struct call *call = scene_call(scene, CALL_CHECKOUT, "mesh", 0);
+  scene_stay_awake(scene, 500);
+  struct link *other = scene_dialling(scene);
+  CHECK(other != NULL && address_equal(&other->address, &list.addresses[1]));
+  other->stage = LINK_TRUSTED;
+  other->stage_until_ms = NEVER_MS;
+  text_copy(other->view.state, sizeof other->view.state, state);
+  scene_stay_awake(scene, 9500);
+  CHECK(call->has_result && other->stage == LINK_TRUSTED);
+  return call;
+}
+
+static void a_standby_beside_a_silent_leader_lacks_no_quorum(struct scene *scene) {
+  const struct call *call = call_beside(scene, "standby");
+  CHECK_FOR(call->error.message, failure_is(&call->error, "NO_SERVER"));
+}
+
+static void a_server_beside_a_silent_leader_may_report_that_it_lacks_a_quorum(struct scene *scene) {
+  const struct call *call = call_beside(scene, "no-quorum");
+  CHECK_FOR(call->error.message, failure_is(&call->error, "NO_QUORUM"));
+}
+
+static void an_old_connection_hides_no_login_page(struct scene *scene) {
+  call_beside(scene, "standby");
+  CHECK(!servers_use_other_protocol(&scene->engine.servers));
+  link_close(scene_link(scene));
+  link_closed(scene_link(scene));
+  link_dial(scene_link(scene));
+  link_fail_for_protocol(scene_link(scene), "it is a login page");
+  CHECK(servers_use_other_protocol(&scene->engine.servers));
+}
+
 /** The monotonic clock continues during a sleep, so the clocks don't diverge. */
 static void a_step_that_is_late_counts_as_a_sleep(struct scene *scene) {
   take_seat(scene, 0);
@@ -116,6 +153,9 @@ void test_silence(void) {
   static void (*const tests[])(struct scene *) = {
       a_slow_server_gets_four_response_times_and_keeps_its_connection,
       a_call_with_a_short_timeout_blames_no_quorum_for_silence,
+      a_standby_beside_a_silent_leader_lacks_no_quorum,
+      a_server_beside_a_silent_leader_may_report_that_it_lacks_a_quorum,
+      an_old_connection_hides_no_login_page,
       a_step_that_is_late_counts_as_a_sleep,
       a_lost_client_dials_beside_a_resume_that_gets_no_answer,
       a_lost_client_dials_a_server_without_control_again,
