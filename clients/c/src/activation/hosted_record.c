@@ -68,8 +68,14 @@ int64_t hosted_record_kept_pause_ms(const struct last_attempt *last, int64_t wal
   return last_attempt_takes_hour(last, wall_ms) ? last->pause_ms : 0;
 }
 
+bool hosted_record_is_paused(const struct last_attempt *last, bool has_refused_call, int64_t wall_ms) {
+  if (has_refused_call && wall_ms >= last->at_ms + PAUSE_MS_MIN) return false;
+  return last_attempt_is_paused(last, wall_ms);
+}
+
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms) {
   if (hosted_record_is_moving(last)) return with_jitter(PAUSE_MS_MIN);
+  if (last_attempt_is_paused(last, wall_ms)) return last->pause_ms;
   return with_jitter(lesser(greater(2 * hosted_record_kept_pause_ms(last, wall_ms), PAUSE_MS_MIN), PAUSE_MS_MAX));
 }
 

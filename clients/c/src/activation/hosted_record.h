@@ -25,7 +25,13 @@ void hosted_record_write(struct buffer *text, const struct record *record, const
 /** The pause that a request carries over. That of an outage long ago must not start again. */
 int64_t hosted_record_kept_pause_ms(const struct last_attempt *last, int64_t wall_ms);
 
-/** The pause that a request writes if it is made because the record may be outdated. */
+/**
+ * Whether the pause rules out a request for a record that may be outdated. A call that the server has refused needs the
+ * present reason, so it obeys only the length of the first pause.
+ */
+bool hosted_record_is_paused(const struct last_attempt *last, bool has_refused_call, int64_t wall_ms);
+
+/** The pause that a request writes if it is made because the record may be outdated. One during a pause keeps it. */
 int64_t hosted_record_next_pause_ms(const struct last_attempt *last, int64_t wall_ms);
 
 /** Whether the service has said that the sale is being moved to the customer's own servers. */

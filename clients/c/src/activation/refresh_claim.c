@@ -18,7 +18,9 @@ static bool try_lock(struct store_lock *lock) {
 /** Whether the last attempt spares a request that no denied call waits for. */
 static bool is_spared(const struct refresh_claim *claim, const struct last_attempt *last, int64_t wall_ms) {
   if (!claim->is_outdated) return last_attempt_takes_hour(last, wall_ms);
-  return last_attempt_is_paused(last, wall_ms) || last_attempt_is_running(last, claim->process_id, wall_ms);
+  if (last_attempt_is_running(last, claim->process_id, wall_ms)) return true;
+  if (claim->record->is_hosted) return hosted_record_is_paused(last, claim->has_refused_call, wall_ms);
+  return last_attempt_is_paused(last, wall_ms);
 }
 
 static bool await_turn(const struct refresh_claim *claim, struct store_lock *lock) {

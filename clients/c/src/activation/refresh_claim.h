@@ -16,6 +16,8 @@ struct refresh_claim {
    * and writes the next one.
    */
   bool is_outdated;
+  /** With `is_outdated`: a call has failed after the hosted server refused its proof. */
+  bool has_refused_call;
   /** A hosted seat is lost, so the request has less time, and the pause stays short if it gets no answer. */
   bool has_lost_seat;
   /** Sleeps, and returns false if the claim should be given up. */

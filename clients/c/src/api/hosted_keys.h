@@ -6,6 +6,17 @@
 #include "activation/last_attempt.h"
 #include "api/waiting.h"
 
+/** Why a record is refreshed. Of several causes, the last one in this list counts. */
+enum hosted_cause {
+  HOSTED_NO_CAUSE,
+  /** The record is due, or the key in the variable has none. */
+  HOSTED_DUE,
+  /** The record's servers are of no use. */
+  HOSTED_OUTDATED,
+  /** The same, and a call has failed after a server refused its proof. */
+  HOSTED_REFUSED,
+};
+
 /** An activation, or the key in the vendor's variable. It stays until the client is freed. Times are monotonic. */
 struct hosted_key {
   // These never change.
@@ -35,9 +46,8 @@ struct hosted_key {
   /** Each key adds a thread to a pool, so a slow request delays no other. */
   struct worker_thread worker;
   struct lic_canceller canceller;
-  /** Why a refresh is wanted. The thread that begins it clears both. */
-  bool is_due;
-  bool is_outdated;
+  /** Why a refresh is wanted. The thread that begins it clears this. */
+  enum hosted_cause cause;
   bool is_running;
   /** Until when calls wait for a refresh that is due. */
   int64_t awaited_until_ms;

@@ -17,22 +17,25 @@ enum {
   LOST_LOOK_MS_MAX = 10000,
 };
 
-bool hosted_refresh_is_busy(const struct hosted_key *key) { return key->is_due || key->is_outdated || key->is_running; }
+bool hosted_refresh_is_busy(const struct hosted_key *key) { return key->cause != HOSTED_NO_CAUSE || key->is_running; }
+
+/** Returns whether the key's thread will see the cause. */
+static bool queue(lic_client *client, struct hosted_key *key, enum hosted_cause cause) {
+  if (!key->worker.has_thread || !refresher_is_in_use(client)) return false;
+  if (cause > key->cause) key->cause = cause;
+  client_wake_waiters(client);
+  return true;
+}
 
 void hosted_refresh_due(lic_client *client, struct hosted_key *key) {
   // A request that the end of an earlier call has cancelled will bring no record.
   if (hosted_refresh_is_busy(key) && !atomic_get(&key->canceller.is_cancelled)) return;
-  if (!key->worker.has_thread || !refresher_is_in_use(client)) return;
-  key->is_due = true;
-  key->awaited_until_ms = client->clock.now.monotonic_ms + HOSTED_DUE_WAIT_MS;
-  client_wake_waiters(client);
+  if (queue(client, key, HOSTED_DUE)) key->awaited_until_ms = client->clock.now.monotonic_ms + HOSTED_DUE_WAIT_MS;
 }
 
-void hosted_refresh_outdated(lic_client *client, struct hosted_key *key) {
-  if (!key->worker.has_thread || !refresher_is_in_use(client)) return;
-  key->is_outdated = true;
-  client_wake_waiters(client);
-}
+void hosted_refresh_outdated(lic_client *client, struct hosted_key *key) { queue(client, key, HOSTED_OUTDATED); }
+
+void hosted_refresh_refused(lic_client *client, struct hosted_key *key) { queue(client, key, HOSTED_REFUSED); }
 
 bool hosted_refresh_fail_paused(const struct hosted_key *key, lic_error *error) {
   return fail(error, "NO_SERVER", "The hosted seats of %s are paused. %s", key->name, key->last.message);
@@ -82,19 +85,20 @@ static struct record *post_variable(lic_client *client, const struct hosted_key 
   return NULL;
 }
 
-static bool may_post_variable(const struct hosted_key *key, bool is_outdated, int64_t wall_ms) {
+static bool may_post_variable(const struct hosted_key *key, enum hosted_cause cause, int64_t wall_ms) {
   const struct last_attempt *last = &key->last;
   if (!key->has_record && text_is_among(last->code, "ACTIVATION_UNAVAILABLE NEEDS_CLERK")) return true;
   if (!key->has_record) return wall_ms < last->at_ms || wall_ms >= last->at_ms + FIRST_RECORD_PAUSE_MS;
-  return is_outdated ? !last_attempt_is_paused(last, wall_ms) : !last_attempt_takes_hour(last, wall_ms);
+  if (cause == HOSTED_DUE) return !last_attempt_takes_hour(last, wall_ms);
+  return !hosted_record_is_paused(last, cause == HOSTED_REFUSED, wall_ms);
 }
 
 /** Releases the lock meanwhile. Returns whether it has made a request. */
-static bool refresh_variable(lic_client *client, struct hosted_key *key, bool is_outdated) {
+static bool refresh_variable(lic_client *client, struct hosted_key *key, enum hosted_cause cause) {
   int64_t wall_ms = client->clock.now.wall_ms;
-  if (!may_post_variable(key, is_outdated, wall_ms)) return false;
-  int64_t pause_ms =
-      is_outdated ? hosted_record_next_pause_ms(&key->last, wall_ms) : hosted_record_kept_pause_ms(&key->last, wall_ms);
+  if (!may_post_variable(key, cause, wall_ms)) return false;
+  int64_t pause_ms = cause == HOSTED_DUE ? hosted_record_kept_pause_ms(&key->last, wall_ms)
+                                         : hosted_record_next_pause_ms(&key->last, wall_ms);
   key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
   enum repeats repeats = key->has_record ? REPEATS_NEVER : REPEATS_UNTIL_REACHED;
   bool is_lost = has_lost_seat(client, key);
@@ -139,11 +143,13 @@ static void read_result(lic_client *client, struct hosted_key *key) {
 }
 
 /** Releases the lock meanwhile. Returns whether it has made a request. */
-static bool refresh_activation(lic_client *client, struct hosted_key *key, bool is_outdated) {
+static bool refresh_activation(lic_client *client, struct hosted_key *key, enum hosted_cause cause) {
+  bool is_outdated = cause != HOSTED_DUE;
   struct refresh_claim claim = {.activations = &client->activations, .pause = refresher_pause};
   claim.context = &key->canceller;
   claim.at_ms = client->clock.now.wall_ms;
   claim.is_outdated = is_outdated;
+  claim.has_refused_call = cause == HOSTED_REFUSED;
   claim.has_lost_seat = has_lost_seat(client, key);
   // Until the result is read, an earlier refusal must not pass for this request's.
   if (is_outdated) key->last = (struct last_attempt){.at_ms = claim.at_ms, .is_unsuccessful = true};
@@ -186,13 +192,13 @@ static bool has_work(const lic_client *client) { return first_queued(client) != 
 
 static void work(lic_client *client) {
   struct hosted_key *key = first_queued(client);
-  bool is_outdated = key->is_outdated;
-  key->is_due = key->is_outdated = false;
+  enum hosted_cause cause = key->cause;
+  key->cause = HOSTED_NO_CAUSE;
   key->is_running = true;
   atomic_set(&key->canceller.is_cancelled, false);
-  bool has_asked = (hosted_key_is_variable(key) ? refresh_variable : refresh_activation)(client, key, is_outdated);
+  bool has_asked = (hosted_key_is_variable(key) ? refresh_variable : refresh_activation)(client, key, cause);
   // The answer also serves those who have wanted one meanwhile.
-  if (has_asked) key->is_due = key->is_outdated = false;
+  if (has_asked) key->cause = HOSTED_NO_CAUSE;
   key->is_running = false;
   key->next_look_ms = next_look_ms(&key->last, client->clock.now);
   end_refused_calls(client, key->triad);
@@ -225,7 +231,7 @@ void hosted_refresh_step(lic_client *client) {
 void hosted_refresh_cancel(lic_client *client) {
   for (struct hosted_key *key = client->hosted.first; key != NULL; key = key->next) {
     if (!hosted_refresh_is_busy(key)) continue;
-    key->is_due = key->is_outdated = false;
+    key->cause = HOSTED_NO_CAUSE;
     if (!atomic_set(&key->canceller.is_cancelled, true)) client->poster.cancelled_ms = client->clock.now.monotonic_ms;
     client_wake_waiters(client);
   }

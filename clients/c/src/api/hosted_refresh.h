@@ -17,6 +17,9 @@ void hosted_refresh_due(lic_client *client, struct hosted_key *key);
 /** The record may be outdated, because its servers are of no use. */
 void hosted_refresh_outdated(lic_client *client, struct hosted_key *key);
 
+/** The same for a call that has failed after a server refused its proof. It does not wait for a long pause to end. */
+void hosted_refresh_refused(lic_client *client, struct hosted_key *key);
+
 bool hosted_refresh_is_busy(const struct hosted_key *key);
 
 /** Fails with the service's reason why the key has no seats, and what the user can do. Returns true if there is none.

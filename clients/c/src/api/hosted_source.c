@@ -103,13 +103,16 @@ static void explain_refused_proof(const struct hosted_key *key, const struct tri
   ways_advise_on_inspection(&triad->addresses.addresses[0], error);
 }
 
+/** With the lock. */
+static bool was_refused(const struct attempt *attempt) { return attempt->triad->refused_ms >= attempt->asked_ms; }
+
 /** With the lock: replaces NO_SERVER by what the servers and the service have said. */
 static void explain(const lic_client *client, struct attempt *attempt) {
   const struct hosted_key *key = attempt->key;
   const struct triad *triad = attempt->triad;
   // The refusal of an earlier call may be over, as after a renewal, so it counts once the refresh has confirmed it.
   if (!hosted_refresh_is_busy(key) && !hosted_refresh_check_refusal(client, key, &attempt->error)) return;
-  if (triad->refused_ms >= attempt->asked_ms) {
+  if (was_refused(attempt)) {
     explain_refused_proof(key, triad, &attempt->error);
     return;
   }
@@ -119,11 +122,17 @@ static void explain(const lic_client *client, struct attempt *attempt) {
        text_equal(strrchr(states, '.'), ".") ? "" : ".", key->name);
 }
 
-void hosted_source_conclude(lic_client *client, struct attempt *attempt) {
+void hosted_source_conclude(const struct order *order, struct attempt *attempt) {
+  lic_client *client = order->client;
   client_lock(client);
   attempt->awaits_refresh = failure_is(&attempt->error, "NO_SERVER");
   if (attempt->awaits_refresh) {
-    hosted_refresh_outdated(client, attempt->key);
+    // The polls of a waiting checkout obey the whole pause.
+    if (was_refused(attempt) && !order->is_repeated) {
+      hosted_refresh_refused(client, attempt->key);
+    } else {
+      hosted_refresh_outdated(client, attempt->key);
+    }
     explain(client, attempt);
   }
   // The failure of an earlier record says nothing about the present one.

@@ -18,7 +18,7 @@ bool hosted_source_prepare(const struct order *order, struct attempt *attempt);
 bool hosted_source_has_changed(lic_client *client, const struct attempt *attempt);
 
 /** After the servers were asked: starts a refresh if they were of no use, and explains and remembers that. */
-void hosted_source_conclude(lic_client *client, struct attempt *attempt);
+void hosted_source_conclude(const struct order *order, struct attempt *attempt);
 
 /**
  * Waits for the refresh that the attempt has started, at most until a monotonic time, and explains its failure anew.

@@ -44,7 +44,7 @@ static bool ask_hosted(const struct order *order, struct attempt *attempt) {
   attempt->awaits_refresh = false;
   if (!hosted_source_prepare(order, attempt)) return attempt->error.status == LIC_CANCELLED;
   bool is_final = ask_usable(order, attempt);
-  hosted_source_conclude(order->client, attempt);
+  hosted_source_conclude(order, attempt);
   return is_final;
 }
 

@@ -1,10 +1,11 @@
 // The records and threads of hosted seats, while their address is out of reach. The conformance suite has a server.
 #include "api.h"
 #include "api/client.h"
+#include "api/hosted_keys.h"
 #include "api/lender.h"
 #include "hosted_service.h"
 
-enum { THREADS = 3 };
+enum { THREADS = 3, LONG_PAUSE_MS = 100000 };
 
 struct service {
   char record[SENTENCE_SIZE];
@@ -144,6 +145,56 @@ static void follows_a_move_and_explains_refusals(void) {
   deactivate_and_close(client);
 }
 
+/** The last request has failed so long ago, and has begun a long pause. */
+static void pause_since(lic_client *client, int64_t age_ms) {
+  struct last_attempt last = {.at_ms = system_now().wall_ms - age_ms,
+                              .pause_ms = LONG_PAUSE_MS,
+                              .is_unsuccessful = true,
+                              .code = "ACTIVATION_UNAVAILABLE",
+                              .message = "It was down."};
+  struct record *record = activations_read_hosted(&client->activations);
+  if (record != NULL) activations_save_attempt(&client->activations, record, &last);
+  records_free(record);
+  client_lock(client);
+  client->hosted.first->last = last;
+  client_unlock(client);
+}
+
+/** Each call from here on counts as one during which the server has refused the proof. */
+static void refuse_proofs(lic_client *client) {
+  client_lock(client);
+  client->hosted.first->triad->refused_ms = NEVER_MS;
+  client_unlock(client);
+}
+
+static int64_t known_pause_ms(lic_client *client) {
+  client_lock(client);
+  int64_t pause_ms = client->hosted.first->last.pause_ms;
+  client_unlock(client);
+  return pause_ms;
+}
+
+static void a_refused_call_asks_during_the_pause(bool has_variable) {
+  struct service service = {0};
+  set_key_variable(has_variable ? "KEY" : "");
+  lic_client *client = open_with(&service);
+  set_key_variable("");
+  CHECK(has_variable || lic_activate(client, "KEY", NULL, NULL, NULL, NULL) == LIC_OK);
+  expect_outage(client);
+  service.refusal = "SALE_ENDED";
+  pause_since(client, 10000);
+  expect_outage(client);
+  refuse_proofs(client);
+  pause_since(client, 0);
+  expect_failure(client, "NO_SERVER", "could not say why. It was down.");
+  CHECK(atomic_get(&service.requests) == 2);
+  pause_since(client, 10000);
+  expect_failure(client, "SALE_ENDED", "have ended. No.");
+  CHECK(atomic_get(&service.requests) == 3 && known_pause_ms(client) == LONG_PAUSE_MS);
+  CHECK(has_variable || lic_deactivate(client, NULL, NULL, NULL) == LIC_OK);
+  lic_close(client);
+}
+
 static void takes_the_key_in_the_variable(void) {
   struct service service = {0};
   struct service refusing = {.refusal = "LICENSE_KEY_WRONG_KIND"};
@@ -233,5 +284,7 @@ void test_hosted(void) {
   threads_share_a_refresh_whose_pause_doubles();
   a_refresh_keeps_only_the_pause_of_the_last_hour();
   follows_a_move_and_explains_refusals();
+  a_refused_call_asks_during_the_pause(false);
+  a_refused_call_asks_during_the_pause(true);
   takes_the_key_in_the_variable();
 }
