@@ -69,8 +69,8 @@ const sessionHandlers: Handlers<SessionRequest, SessionService> = {
   checkin: (sessions, link, message) => sessions.request(link, message),
   acknowledge: (sessions, link, message) => sessions.request(link, message),
   goodbye: (sessions, link, message) => sessions.request(link, message),
-  return: (sessions, link, message) => sessions.borrowed(link, message),
-  present: (sessions, link, message) => sessions.borrowed(link, message),
+  return: (sessions, link, message) => sessions.borrowRequests.answer(link, message),
+  present: (sessions, link, message) => sessions.borrowRequests.answer(link, message),
 };
 
 /** The messages whose answer may give seats or units to the client. */
