@@ -1,4 +1,3 @@
-import type { EndReason } from '@lic/core';
 import type { Identity } from '../options/options.ts';
 import { CallDeadlines } from './calls/call-deadlines.ts';
 import { Checkins } from './calls/checkins.ts';
@@ -11,13 +10,14 @@ import { LicenseFetches } from './grants/license-fetches.ts';
 import type { CallId, Clocks, Input, LinkId, Servers, ServersKind } from './inputs.ts';
 import { LinkInputs } from './link-inputs.ts';
 import type { HandlerContext } from './message-handlers.ts';
+import { beatDueMs, isCallPending, isSessionWanted, needOf } from './needs.ts';
 import type { Output } from './outputs.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
 import { ServerLinks } from './servers/server-links.ts';
-import type { Need } from './servers/silence.ts';
 import { isHealthy, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
 import { Session } from './session.ts';
-import { idleSessionFraction, type LogicTiming, leaseMsDefault, movingMsMax, repeatAfterMsDefault } from './timing.ts';
+import { SessionEnds } from './session-ends.ts';
+import { type LogicTiming, leaseMsDefault, movingMsMax, repeatAfterMsDefault } from './timing.ts';
 
 /** Options of a client's logic. */
 export interface LogicOptions extends Servers {
@@ -52,6 +52,7 @@ export class ClientLogic {
   readonly #deadlines: CallDeadlines;
   readonly #fetches: LicenseFetches;
   readonly #linkInputs: LinkInputs;
+  readonly #sessionEnds: SessionEnds;
   #session: Session;
   #clocks: Clocks = { monotonicMs: 0, wallMs: 0 };
   #settings = { repeatAfterMs: repeatAfterMsDefault, leaseMs: leaseMsDefault };
@@ -62,8 +63,6 @@ export class ClientLogic {
   #closing: Closing | null = null;
   #serversKind: ServersKind;
   #isClosed = false;
-  /** Since when the session has had only requests that it can't deliver, monotonic ms. */
-  #leftoverSinceMs: number | null = null;
 
   constructor(options: LogicOptions, entropy: Uint8Array) {
     this.#options = options;
@@ -84,6 +83,9 @@ export class ClientLogic {
     });
     this.#session = this.#newSession();
     this.#context = this.#newContext();
+    this.#sessionEnds = new SessionEnds(this.#context, () => {
+      this.#session = this.#context.session = this.#newSession();
+    });
     this.#fetches = new LicenseFetches(this.#context, emit);
     this.#linkInputs = new LinkInputs({
       context: this.#context,
@@ -129,9 +131,9 @@ export class ClientLogic {
       this.#deadlines.nextMs,
       this.#fetches.nextMs,
       session.bound === null && session.binding?.isOpening !== true ? Infinity : session.requests.nextRepeatMs(),
-      this.#beatDueMs(),
+      beatDueMs(this.#context, this.#settings.leaseMs),
       this.#moving?.untilMs ?? Infinity,
-      this.#sessionDeadlineMs(),
+      this.#sessionEnds.deadlineMs(this.#settings.leaseMs),
       this.#closing?.untilMs ?? Infinity,
     );
   }
@@ -187,7 +189,7 @@ export class ClientLogic {
   }
 
   #checkout(checkout: CheckoutCall, nowMs: number): void {
-    this.#leaveIdleSession();
+    this.#sessionEnds.leaveIdle(this.#settings.leaseMs);
     this.#checkouts.begin(checkout, this.#session, nowMs, this.#options.timing.controlWaitMs);
     this.#resetBackoffIfUnserved();
   }
@@ -195,7 +197,7 @@ export class ClientLogic {
   /** The network may work again by now. Later calls leave the first one's dials alone, so that these can time out. */
   #beforeCall(nowMs: number): void {
     if (this.#links.hasAnswering) return;
-    const need = this.#need();
+    const need = needOf(this.#context, this.#closing);
     if (need === 'none' || need === 'lost') this.#links.replaceSwallowedDials(nowMs);
   }
 
@@ -257,9 +259,10 @@ export class ClientLogic {
     const view = this.#view();
     steer(view, nowMs);
     if (this.#closing !== null && this.#links.all().some(({ isStale }) => isStale)) this.#closing.extend();
-    this.#noteHealth(view, nowMs);
+    this.#deadlines.noteHealth(isSessionWanted(this.#context) && !isHealthy(view, nowMs), nowMs);
+    this.#sessionEnds.noteLeftover();
     this.#session.flush(nowMs);
-    if (nowMs >= this.#beatDueMs()) this.#session.beat(nowMs);
+    if (nowMs >= beatDueMs(this.#context, this.#settings.leaseMs)) this.#session.beat(nowMs);
     this.#sessionless.flush(this.#links, nowMs);
     if (this.#links.searchSinceMs !== null) this.#links.dialDue(nowMs, searchTiming(this.#view()));
     this.#keepAlive();
@@ -275,37 +278,15 @@ export class ClientLogic {
   #expire(nowMs: number): void {
     if (this.#checkouts.hasPostponed) for (const due of this.#checkouts.takeDue(nowMs)) this.#checkout(due, nowMs);
     this.#deadlines.expire(nowMs, this.#session);
-    if (nowMs >= this.#sessionDeadlineMs()) {
+    if (nowMs >= this.#sessionEnds.deadlineMs(this.#settings.leaseMs)) {
       // The checkins were not confirmed: the seats become free when their hold has passed.
       this.#checkins.failAll(this.#deadlines.noLeader());
       // The session may still be opened there, and the result of a queued checkout names no session.
       for (const { id, hasBindingOut } of this.#links.all())
         if (hasBindingOut || id === this.#session.binding?.link) this.#linkInputs.drop(id, 'no answer within a lease');
-      this.#sessionOver('reclaimed');
+      this.#context.sessionOver('reclaimed');
     }
     if (this.#closing !== null && nowMs >= this.#closing.untilMs) this.#finishClose();
-  }
-
-  #noteHealth(view: SteeringView, nowMs: number): void {
-    const isWanted = this.#isWanted();
-    this.#deadlines.noteHealth(isWanted && !isHealthy(view, nowMs), nowMs);
-    const isLeftover = !isWanted && !this.#session.requests.isEmpty && this.#session.bound === null;
-    this.#leftoverSinceMs = isLeftover ? (this.#leftoverSinceMs ?? nowMs) : null;
-  }
-
-  /** Whether a grant or a call needs the session. */
-  #isWanted(): boolean {
-    return this.#session.holdings.size > 0 || this.#checkouts.wantedCount > 0;
-  }
-
-  #need(): Need {
-    const { holdings } = this.#session;
-    const isLost = holdings.hasLost(this.#clocks.monotonicMs);
-    if (this.#closing !== null) return 'close';
-    if (holdings.size > 0 && holdings.isSkewed && !isLost) return 'sleep';
-    if (this.#checkins.size > 0) return 'checkin';
-    if (this.#checkouts.wantedCount > 0 || this.#sessionless.size > 0) return 'call';
-    return isLost ? 'lost' : 'none';
   }
 
   #view(): SteeringView {
@@ -314,10 +295,10 @@ export class ClientLogic {
       links: this.#links,
       session: this.#session,
       repeatAfterMs: this.#settings.repeatAfterMs,
-      isNeeded: this.#isWanted() || !this.#session.requests.isEmpty,
+      isNeeded: isSessionWanted(this.#context) || !this.#session.requests.isEmpty,
       hasSessionless: this.#sessionless.size > 0,
       isMoving: this.#moving !== null,
-      need: this.#need(),
+      need: needOf(this.#context, this.#closing),
       isLost: holdings.hasLost(this.#clocks.monotonicMs),
       controlWaitMs: this.#options.timing.controlWaitMs,
       lease: holdings.lease ?? { lengthMs: this.#settings.leaseMs, untilMs: Infinity },
@@ -326,59 +307,11 @@ export class ClientLogic {
     };
   }
 
-  /**
-   * When to abandon a session whose requests can't be delivered, monotonic ms. The servers may have ended and forgotten
-   * it by then, and a repeated request must not open it a second time (guarantee Q1 Session).
-   */
-  #sessionDeadlineMs(): number {
-    return Math.min(this.#leftoverSinceMs ?? Infinity, this.#session.requests.openingSinceMs) + this.#settings.leaseMs;
-  }
-
-  #beatDueMs(): number {
-    const session = this.#session;
-    if (session.bound === null) return Infinity;
-    let leaseMs = session.holdings.shortestLeaseMs;
-    if (this.#checkouts.queuedCount > 0)
-      leaseMs = Math.min(leaseMs, session.heartbeats.reportedLeaseMs ?? this.#settings.leaseMs);
-    if (leaseMs === Infinity) return Infinity;
-    // A confirmed command replaces a heartbeat, except that it does not report idle times.
-    const confirmedMs = session.holdings.hasActivity ? -Infinity : session.holdings.confirmedMs;
-    return session.heartbeats.dueMs(leaseMs, confirmedMs, session.noQuorumSinceMs < Infinity);
-  }
-
   #keepAlive(): void {
-    const isPending = this.#checkouts.hasPostponed || this.#checkins.size > 0 || this.#sessionless.size > 0;
-    const on = this.#isWanted() || isPending || this.#closing !== null;
+    const on = isSessionWanted(this.#context) || isCallPending(this.#context) || this.#closing !== null;
     if (on === this.#isKeptAlive) return;
     this.#isKeptAlive = on;
     this.#outputs.push({ kind: 'keepAlive', on });
-  }
-
-  /** Replaces a session without grants that the servers may have ended. Opening a new one is cheaper than a resume. */
-  #leaveIdleSession(): void {
-    const session = this.#session;
-    if (this.#isWanted() || !session.requests.isEmpty || session.requests.isUnused) return;
-    const idleMs = this.#clocks.monotonicMs - session.holdings.confirmedMs;
-    if (session.bound === null || idleMs > idleSessionFraction * this.#settings.leaseMs) this.#replaceSession();
-  }
-
-  #sessionOver(reason: EndReason): void {
-    const { holdings, requests } = this.#session;
-    for (const holding of holdings.all()) holdings.end(holding, reason);
-    for (const { body, call } of requests.all()) {
-      if (body.t !== 'checkin' || call === null) continue;
-      if (reason === 'superseded') this.#checkins.unknown(call);
-      else this.#checkins.done(call);
-    }
-    this.#replaceSession();
-    const nowMs = this.#clocks.monotonicMs;
-    for (const borrow of this.#checkouts.moveTo(this.#session, nowMs))
-      this.#sessionless.sendAndForget({ t: 'return', borrow }, nowMs);
-    this.#finishClose();
-  }
-
-  #replaceSession(): void {
-    this.#session = this.#context.session = this.#newSession();
   }
 
   #newSession(): Session {
@@ -398,7 +331,10 @@ export class ClientLogic {
       clocks: this.#clocks,
       session: this.#session,
       repeatAfterMs: this.#settings.repeatAfterMs,
-      sessionOver: (reason) => this.#sessionOver(reason),
+      sessionOver: (reason) => {
+        this.#sessionEnds.end(reason);
+        this.#finishClose();
+      },
       goodbyeDone: () => this.#finishClose(),
       moving: (reason, to) => {
         this.#moving = { from: this.#session.bound?.link, untilMs: this.#clocks.monotonicMs + movingMsMax };
