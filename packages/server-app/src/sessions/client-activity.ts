@@ -3,6 +3,7 @@ import { activityLimits } from '@lic/protocol';
 import type { Binding, Bindings } from './bindings.ts';
 import type { HoldTimers } from './hold-timers.ts';
 import type { IdleTimes } from './idle-monitor.ts';
+import type { RequestsInFlight } from './requests-in-flight.ts';
 
 /** The sessions that are silent and the grants that are idle, each with the duration of that state, ms. */
 export interface Activity {
@@ -21,6 +22,7 @@ export interface ClientActivityParts {
   >;
   readonly bindings: Pick<Bindings, 'get' | 'isSettled'>;
   readonly holds: Pick<HoldTimers, 'silentMs' | 'endingLeftMs'>;
+  readonly inFlight: Pick<RequestsInFlight, 'has'>;
 }
 
 /**
@@ -70,7 +72,9 @@ export class ClientActivity {
 
   /** Whether the session has lost its connection, or is late with its heartbeats. */
   hasStoppedResponding(session: string): boolean {
-    const { bindings, holds } = this.#parts;
+    const { bindings, holds, inFlight } = this.#parts;
+    // A session is bound only with the answer to its first request or resume.
+    if (inFlight.has(session)) return false;
     return !bindings.isSettled(session) || holds.silentMs(session) > this.#normalSilenceMs(session);
   }
 

@@ -8,6 +8,7 @@ import { decideEarlyReclaim, type EarlyReclaim, type FreedSeats } from './early-
 import type { HoldTimers } from './hold-timers.ts';
 import type { LeaseExtender } from './lease-extender.ts';
 import { ProcessQuestions } from './process-questions.ts';
+import type { RequestsInFlight } from './requests-in-flight.ts';
 import type { SeatAssigner } from './seat-assigner.ts';
 
 interface CrashedProcessesParts extends Pick<MemberContext, 'runtime' | 'ledger'> {
@@ -16,6 +17,7 @@ interface CrashedProcessesParts extends Pick<MemberContext, 'runtime' | 'ledger'
   readonly holds: Pick<HoldTimers, 'isReclaiming' | 'reclaimEarly'>;
   readonly queue: Pick<SeatAssigner, 'linkBeingServed'>;
   readonly leases: Pick<LeaseExtender, 'isChanging'>;
+  readonly inFlight: Pick<RequestsInFlight, 'has'>;
 }
 
 /** A session that has lost its connection, with the process that this connection had named. */
@@ -40,8 +42,6 @@ export class CrashedProcesses {
   readonly #parts: CrashedProcessesParts;
   readonly #bySession = new Map<string, Disconnected>();
   readonly #byOwner = new Map<string, Set<Disconnected>>();
-  /** The number of each session's requests and resumes that are proposed, and not yet applied. */
-  readonly #inFlight = new Map<string, number>();
   #freed: readonly FreedSeats[] = [];
 
   constructor(parts: CrashedProcessesParts) {
@@ -73,16 +73,6 @@ export class CrashedProcesses {
     const records = this.#byOwner.get(record.owner);
     records?.delete(record);
     if (records?.size === 0) this.#byOwner.delete(record.owner);
-  }
-
-  requestBegan(session: string): void {
-    this.#inFlight.set(session, (this.#inFlight.get(session) ?? 0) + 1);
-  }
-
-  requestEnded(session: string): void {
-    const left = (this.#inFlight.get(session) ?? 0) - 1;
-    if (left > 0) this.#inFlight.set(session, left);
-    else this.#inFlight.delete(session);
   }
 
   /** Whether a disconnected session has this user, and the machine of this connection. */
@@ -127,10 +117,10 @@ export class CrashedProcesses {
 
   /** Whether the session still has the same process, and no command in flight could change what its reclaim ends. */
   #isUnchanged(record: Disconnected): boolean {
-    const { bindings, holds, queue, leases } = this.#parts;
+    const { bindings, holds, queue, leases, inFlight } = this.#parts;
     const { session } = record;
     if (this.#bySession.get(session) !== record || bindings.has(session)) return false;
-    const isServed = this.#inFlight.has(session) || queue.linkBeingServed(session) !== undefined;
+    const isServed = inFlight.has(session) || queue.linkBeingServed(session) !== undefined;
     return !isServed && !holds.isReclaiming(session) && !leases.isChanging;
   }
 

@@ -64,7 +64,7 @@ export class SessionService {
   }
 
   async #serve(link: ClientLink, message: SessionMessage): Promise<void> {
-    const { shares, holds, crashes, proposer, disconnects } = this.#components;
+    const { shares, holds, inFlight, proposer, disconnects } = this.#components;
     const isOpening = mayOpen(message);
     if (!isOpening && !this.#isBound(link, message)) return;
     // A repeated first request does not count against the address's limit again.
@@ -77,11 +77,11 @@ export class SessionService {
     const { id, seq, session } = message;
     holds.received(session);
     let reply: LedgerReply | undefined;
-    crashes.requestBegan(session);
+    inFlight.began(session);
     try {
       reply = (await proposer.proposeRequest(link, message))?.reply;
     } finally {
-      crashes.requestEnded(session);
+      inFlight.ended(session);
     }
     if (reply === undefined || this.#withholds(link, id, reply)) return;
     // Another checkout with this key may have been in flight.
@@ -121,15 +121,15 @@ export class SessionService {
 
   /** Binds a session to the connection that asks for it. A resume never takes a seat (I6). */
   async resume(link: ClientLink, message: ResumeMessage): Promise<void> {
-    const { holds, queue, crashes, proposer, shares, storm } = this.#components;
+    const { holds, queue, inFlight, crashes, proposer, shares, storm } = this.#components;
     const { id, session } = message;
     // A reclaim that is in flight comes first in the log: the answer lists what the reclaim has left.
     holds.received(session);
     const features = this.#parts.ledger.queueOf(session).map((entry) => entry.feature);
     for (const feature of features) queue.entering(feature);
-    crashes.requestBegan(session);
+    inFlight.began(session);
     const result = await proposer.propose(link, id, resumeCommand(message));
-    crashes.requestEnded(session);
+    inFlight.ended(session);
     // Another process may have the session now, even if it is not bound below.
     if (result?.reply.kind !== 'refused') crashes.forget(session);
     for (const feature of features) queue.entered(feature);

@@ -16,6 +16,7 @@ import { IdleMonitor } from './idle-monitor.ts';
 import { LeaseExtender } from './lease-extender.ts';
 import { ReceiptSigner } from './receipts.ts';
 import { RequestProposer } from './request-proposer.ts';
+import { RequestsInFlight } from './requests-in-flight.ts';
 import { ReturnEstimate } from './return-estimate.ts';
 import { SeatAssigner } from './seat-assigner.ts';
 import { SessionEvents } from './session-events.ts';
@@ -61,7 +62,8 @@ export function createTermComponents(parts: SessionServiceParts) {
   const queue = new SeatAssigner({ bindings, runtime, logger, ledger, signerGuard, isOverloaded, propose, isHalted });
   const deadlines = new DeadlineScheduler({ runtime, logger, ledger, clock, propose, isHosted });
   const endings = new EndingGrants(ledger.endingGrants());
-  const activity = new ClientActivity({ ledger, bindings, holds });
+  const inFlight = new RequestsInFlight();
+  const activity = new ClientActivity({ ledger, bindings, holds, inFlight });
   const shares = new AddressShares(ledger, options);
   const disconnects = new Disconnects({ logger, ledger, propose });
   // Absent sessions raise no extension, since they may be dead. The one in force outlasts their return.
@@ -69,7 +71,16 @@ export function createTermComponents(parts: SessionServiceParts) {
   // A host would pay for this timer thousands of times, so its servers check when they answer.
   if (!isHosted) leases.start();
   const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted });
-  const crashes = new CrashedProcesses({ runtime, ledger, clock: activeClock, bindings, holds, queue, leases });
+  const crashes = new CrashedProcesses({
+    runtime,
+    ledger,
+    clock: activeClock,
+    bindings,
+    holds,
+    queue,
+    leases,
+    inFlight,
+  });
   const withTimes = (denial: Denial, request: TimedRequest): Denial =>
     timedDenial({ options, ledger, clock, activity, holds }, denial, request);
   const events = new SessionEvents({
@@ -93,6 +104,7 @@ export function createTermComponents(parts: SessionServiceParts) {
     queue,
     deadlines,
     endings,
+    inFlight,
     activity,
     shares,
     disconnects,

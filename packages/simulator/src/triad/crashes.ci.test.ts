@@ -344,6 +344,15 @@ describe('a denial', () => {
     await (await desk.program(7)).hold();
     expect(JSON.stringify(await desk.ask(await desk.program(8)))).not.toMatch(earlier);
   });
+
+  it('does not say that of a program whose first checkout is committed together with the denied one', async () => {
+    const desk = await Desk.start([compare()], { latency: { minMs: 2, maxMs: 2 } });
+    const first = await desk.program(7);
+    const second = await desk.program(8);
+    first.link.send(first.checkoutMessage({ waitMs: 5_000 }));
+    const answer = await second.checkout();
+    expect(answer).toMatchObject({ denial: { code: 'NO_SEATS', message: expect.not.stringMatching(earlier) } });
+  });
 });
 
 it('a removal says when the seats are free, and every server lists that time', async () => {
