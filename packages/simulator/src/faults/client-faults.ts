@@ -1,9 +1,10 @@
 import type { SeededRandom } from '@lic/testkit';
 import type { Plan } from '../simulation/plan.ts';
+import type { Product } from '../workload/product.ts';
 import { type FaultInjector, type FaultTools, type Injected, leaderOf, longEnoughMs, someProduct } from './fault.ts';
 import { partition } from './network-faults.ts';
 
-type ClientFault = 'cutClient' | 'clientDeath' | 'clientPause';
+type ClientFault = 'cutClient' | 'clientDeath' | 'clientPause' | 'feignedCrash';
 
 /** Faults of clients. */
 export function clientFaults(tools: FaultTools): Record<ClientFault, FaultInjector> {
@@ -42,7 +43,24 @@ export function clientFaults(tools: FaultTools): Record<ClientFault, FaultInject
         ...(random.chance(0.5) ? untilReclaim(plan, random) : {}),
       };
     },
+    feignedCrash: ({ random }) => {
+      const holders = holdersWithSibling(tools);
+      if (holders.length === 0) return undefined;
+      const { runtime, name } = random.pick(holders);
+      runtime.pause();
+      tools.network.resetAll(name);
+      return { what: name, disturbs: { hosts: [name] }, undo: () => runtime.resume() };
+    },
   };
+}
+
+/** The products that hold a seat, and share their machine with a running product that the leader could ask about them. */
+function holdersWithSibling({ servers, products }: FaultTools): readonly Product[] {
+  const grants = [...(leaderOf(servers)?.server.inspect().ledger.grants() ?? [])];
+  const running = products().filter(({ runtime }) => !runtime.isPaused);
+  const hasSibling = (product: Product): boolean =>
+    running.some((other) => other !== product && other.machine === product.machine);
+  return running.filter((product) => hasSibling(product) && grants.some(({ host }) => host === product.name));
 }
 
 /** Often resets the connections of a living client on a shared machine, so that the leader asks its siblings about it. */

@@ -48,8 +48,8 @@ export const floodFaultKinds = [
 /** One of {@link floodFaultKinds}. */
 export type FloodFault = (typeof floodFaultKinds)[number];
 
-/** All kinds of fault in a run. */
-export const faultKinds = [...usualFaults, ...floodFaultKinds] as const;
+/** All kinds of fault in a run. `feignedCrash` occurs only where products share machines. */
+export const faultKinds = [...usualFaults, 'feignedCrash', ...floodFaultKinds] as const;
 
 /** One of {@link faultKinds}. */
 export type FaultKind = (typeof faultKinds)[number];

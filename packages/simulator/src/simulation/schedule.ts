@@ -53,6 +53,15 @@ const accountActionEvery = { minMs: 100, maxMs: 900 };
 const firstAccountActionId = 2_000_000;
 
 /**
+ * Share of the seeds with faults and shared machines in which living products look crashed, the time between those
+ * faults, their duration, and the number of the first.
+ */
+const feignedCrashShare = 0.5;
+const feignedCrashEvery = { minMs: 1_000, maxMs: 4_000 };
+const feignedCrashLasts = { minMs: 500, maxMs: 3_000 };
+const firstFeignedCrashId = 1_000_000;
+
+/**
  * Share of the seeds in which all clients together take about 2 s to reconnect, so that leases of 2 s are extended by a
  * few seconds.
  */
@@ -87,16 +96,21 @@ export function generateSchedule(seed: number, seconds: number): Schedule {
     seconds,
     plan: withSufficientLog({ ...plan, jobs }, profile.clients),
     clients: Array.from({ length: profile.clients }, (_, at) => at + 1),
-    faults: timesUntil(seconds, faults.length === 0 ? undefined : faultEvery, random.fork('fault times')).map(
-      (atMs, at) => ({
-        id: at + 1,
-        atMs,
-        kind: forFaults.pick(faults),
-        server: generateServer(forFaults, plan.servers),
-        // Some faults are very short, because a quick restart leaves the most work in flight.
-        lastsMs: Math.round(forFaults.chance(0.2) ? forFaults.float() * 20 : pickMs(forFaults, faultLasts)),
-      }),
-    ),
+    faults: [
+      ...timesUntil(seconds, faults.length === 0 ? undefined : faultEvery, random.fork('fault times')).map(
+        (atMs, at) => ({
+          id: at + 1,
+          atMs,
+          kind: forFaults.pick(faults),
+          server: generateServer(forFaults, plan.servers),
+          // Some faults are very short, because a quick restart leaves the most work in flight.
+          lastsMs: Math.round(forFaults.chance(0.2) ? forFaults.float() * 20 : pickMs(forFaults, faultLasts)),
+        }),
+      ),
+      ...(plan.machines > 0 && faults.length > 0
+        ? generateFeignedCrashes(random.fork('feigned crashes'), seconds)
+        : []),
+    ].sort((a, b) => a.atMs - b.atMs),
     actions: [
       ...generateExchange(random.fork('exchange'), plan.servers, seconds),
       ...timesUntil(seconds, actions.length === 0 ? undefined : actionEvery, random.fork('deed times')).map(
@@ -117,6 +131,18 @@ function withEarlyBusy(plan: Plan, clients: number): Plan {
   const { appendEntriesMax = Infinity } = plan.raft;
   if (clients <= fewClientsMax || appendEntriesMax > tinyBatchMax) return plan;
   return { ...plan, raft: { ...plan.raft, inFlightMax: busyFrom } };
+}
+
+/** The usual faults seldom disconnect a holder just while another product of its machine is short of its seats. */
+function generateFeignedCrashes(random: SeededRandom, seconds: number): ScheduledFault[] {
+  if (!random.chance(feignedCrashShare)) return [];
+  return timesUntil(seconds, feignedCrashEvery, random.fork('times')).map((atMs, at) => ({
+    id: firstFeignedCrashId + at,
+    atMs,
+    kind: 'feignedCrash',
+    server: 'in-control',
+    lastsMs: Math.round(pickMs(random, feignedCrashLasts)),
+  }));
 }
 
 /** In some runs one machine is exchanged for another. */

@@ -107,6 +107,10 @@ export class Product {
     return this.#parts.slot;
   }
 
+  get machine(): Machine {
+    return this.#parts.machine;
+  }
+
   start(): void {
     for (let at = 0; at < this.#parts.plan.grantsPerClient; at++) void this.#work();
   }
