@@ -48,6 +48,8 @@ class _Server:
         self.has_other_protocol = False
         # Its last connection was given up as silent.
         self.may_be_frozen = False
+        # The term in which it was the leader when that happened.
+        self.silent_term: int | None = None
 
     @property
     def trusted(self) -> Link | None:
@@ -89,6 +91,7 @@ class _Server:
     def note_answer(self) -> None:
         self.failure, self.pause_s, self.failed_at = None, 0, -math.inf
         self.has_other_protocol = self.may_be_frozen = False
+        self.silent_term = None
 
     def fail(self, link: Link, error: Exception, now: float) -> None:
         self._close_first()
@@ -206,6 +209,7 @@ class Servers:
         server.link = None
         server.close()
         server.may_be_frozen = True
+        server.silent_term = link.view["term"] if link.is_in_control else None
 
     def attach(self, link: Link) -> None:
         """Takes back a detached link that has answered after all."""
@@ -263,10 +267,9 @@ class Servers:
     def failure(self, silent: Link | None = None) -> LicenseError:
         """Why a call has no answer, with the state of each address. The `silent` link says nothing about its server."""
         is_hosted = self._dialler.prove is not None
-        answering = [link for link in self.links if link is not silent]
+        answering = self._answering(silent)
         states = {str(server.address): _state_of(server, is_hosted) for server in self._servers.values()}
-        if silent is not None and silent in self.links:
-            states[str(silent.address)] = "no answer"
+        states.update({str(link.address): "no answer" for link in self.links if link not in answering})
         tried = "; ".join(f"{address}: {state}" for address, state in states.items())
         details: Message = {"servers": states}
         if answering and is_hosted:
@@ -282,9 +285,21 @@ class Servers:
         for server in self._servers.values():
             if server.failure is not None and server.failure.code in PERMANENT_FAILURES:
                 return type(server.failure)(server.failure.code, f"{server.address}: {server.failure.message}", details)
-        if self._servers and all(server.has_other_protocol for server in self._servers.values()):
+        unconnected = [server for server in self._servers.values() if server.trusted is None]
+        if unconnected and all(server.has_other_protocol for server in unconnected):
             tried += f". {SIGN_IN_ADVICE}"
         return Unavailable("NO_SERVER", f"No license server could be reached. {tried}", details)
+
+    def _answering(self, silent: Link | None) -> list[Link]:
+        """Stand-bys owe no answer, so the connections to those of a silent leader may be dead too."""
+        silent_terms = {server.silent_term for server in self._servers.values()}
+        if silent is not None and silent.is_in_control:
+            silent_terms.add(silent.view["term"])
+
+        def may_be_dead(link: Link) -> bool:
+            return link is silent or (link.view["state"] == "standby" and link.view["term"] in silent_terms)
+
+        return [link for link in self.links if not may_be_dead(link)]
 
     def _read(self, server: _Server, link: Link, message: Message) -> None:
         if link is server.link:

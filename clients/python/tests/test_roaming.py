@@ -30,6 +30,7 @@ class OnVirtualTime(unittest.TestCase):
         file = json.loads((SCENARIOS / "sessions.json").read_text("utf-8"))
         cleanups = ExitStack()
         self.addCleanup(cleanups.close)
+        self.values = file["values"]
         self.player = player = Player(file["setup"], file["values"], cleanups)
         player.do_listen(1, "accept")
         player.do_answer(1, "hello", file["values"]["leader1"])
@@ -68,7 +69,26 @@ class OnVirtualTime(unittest.TestCase):
         self.player.call_checkout("b", feature="compare")
         self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 10_100)
 
-    def test_so_does_a_call_whose_resume_has_no_answer_yet(self) -> None:
+    def call_beside(self, state: str) -> None:
+        """The second server announces this state while the leader is silent, and then no dial gets through."""
+        player = self.player
+        player.do_listen(1, "ignore")
+        player.do_listen(2, "accept")
+        player.do_answer(2, "hello", self.values["standby2"])
+        player.call_checkout("b", feature="compare")
+        player.do_expect({"t": "hello", "server": 2}, 1000, "other")
+        player.do_send("$other.link", {"t": "control", "state": state, "term": 1, "control": None})
+        player.do_listen(2, "ignore")
+
+    def test_a_stand_by_of_the_silent_leader_is_no_reason_to_blame_the_quorum(self) -> None:
+        self.call_beside("standby")
+        self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 10_100)
+
+    def test_a_candidate_beside_the_silent_leader_shows_a_lost_quorum(self) -> None:
+        self.call_beside("candidate")
+        self.player.do_expect({"t": "result", "code": "NO_QUORUM"}, 10_100)
+
+    def test_a_call_whose_resume_has_no_answer_yet_finds_no_server(self) -> None:
         self.player.call_checkout("b", feature="compare")
         self.player.do_expect({"t": "result", "code": "NO_SERVER"}, 30_100)
 

@@ -33,6 +33,9 @@ final class Server {
   /** When this was last known as an address of a connected leader. */
   double ledAtMs = -Double.MAX_VALUE;
 
+  /** Its last word on its state, if it has gone silent and has not answered since. Else null. */
+  Body.Control beforeSilence;
+
   /** The pause before the address is dialled again. */
   double pauseMs;
 
@@ -45,6 +48,15 @@ final class Server {
 
   boolean isReady() {
     return link != null && link.isReady();
+  }
+
+  /** Whether this connected server is a stand-by of the other, which has gone silent. */
+  boolean followsSilent(Server other) {
+    Body.Control leader = other.beforeSilence;
+    return leader != null
+        && leader.isLeader()
+        && link.control().term() == leader.term()
+        && link.control().state().equals("standby");
   }
 
   /** Whether an address that has not failed waits for the resolver. */

@@ -67,6 +67,7 @@ public final class Servers {
     for (Server server : servers.values()) {
       if (server.link == current) {
         server.link = null;
+        server.beforeSilence = current.control();
         server.pauseMs = 0;
         server.ledAtMs = nowMs;
       }
@@ -277,6 +278,7 @@ public final class Servers {
   private void heard(Server server, double nowMs) {
     server.seen = server.link.control();
     server.failure = null;
+    server.beforeSilence = null;
     learn(server.link.welcome().addresses());
     dialer.prefetch(servers.values().stream().map(one -> one.address).toList());
     List<Server> named = learn(server.seen.leader());

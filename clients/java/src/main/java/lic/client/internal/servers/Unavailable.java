@@ -23,21 +23,24 @@ public final class Unavailable {
 
   /** The error with the state of each address. */
   static LicenseException of(Collection<Server> servers, boolean isHosted) {
+    List<Server> answering = servers.stream().filter(one -> isAnswering(one, servers)).toList();
     var states = new LinkedHashMap<String, Object>();
-    servers.forEach(server -> states.put(server.address.toString(), stateOf(server, isHosted)));
+    for (Server server : servers) {
+      String state = answering.contains(server) ? stateOf(server, isHosted) : problemOf(server);
+      states.put(server.address.toString(), state);
+    }
     String tried =
         states.entrySet().stream()
             .map(one -> one.getKey() + ": " + one.getValue())
             .collect(Collectors.joining("; ", " Tried ", ""));
     Map<String, Object> details = Map.of("servers", states);
-    List<Server> ready = servers.stream().filter(Server::isReady).toList();
-    if (ready.stream().anyMatch(server -> server.link.control().isLeader())) {
+    if (answering.stream().anyMatch(server -> server.link.control().isLeader())) {
       return new LicenseException(
           "TIMEOUT", "The license server did not answer in time. Try again." + tried, details);
-    } else if (!ready.isEmpty() && isHosted) {
+    } else if (!answering.isEmpty() && isHosted) {
       return new LicenseException(
           "NO_SERVER", "Their server is not ready. Try again later." + tried, details);
-    } else if (!ready.isEmpty()) {
+    } else if (!answering.isEmpty()) {
       return new LicenseException(
           "NO_QUORUM",
           "No license server is in control. New seats are granted once the servers have a quorum."
@@ -49,16 +52,22 @@ public final class Unavailable {
       Server first = refused.get(0);
       return new LicenseException(
           first.failure.code(),
-          first.address + ": " + stateOf(first, isHosted),
+          first.address + ": " + problemOf(first),
           Map.of("servers", states, "vendors", claimedVendors(refused)));
     }
-    boolean areForeign = servers.stream().allMatch(one -> one.failure != null && one.isForeign);
+    List<Server> unconnected = servers.stream().filter(one -> !one.isReady()).toList();
+    boolean areForeign = unconnected.stream().allMatch(one -> one.failure != null && one.isForeign);
     return new LicenseException(
         "NO_SERVER",
         "No license server could be reached. Check the addresses and the network."
             + (areForeign ? SIGN_IN : "")
             + tried,
         details);
+  }
+
+  /** Stand-bys owe no answer, so the connections to those of a silent leader may be dead too. */
+  private static boolean isAnswering(Server server, Collection<Server> all) {
+    return server.isReady() && all.stream().noneMatch(server::followsSilent);
   }
 
   /** The vendor that each refused server has named in its welcome, or an empty text. */
@@ -69,9 +78,11 @@ public final class Unavailable {
   }
 
   private static String stateOf(Server server, boolean isHosted) {
-    if (server.isReady()) {
-      return isHosted ? "connected" : server.link.control().state();
-    } else if (server.awaitsResolver()) {
+    return isHosted ? "connected" : server.link.control().state();
+  }
+
+  private static String problemOf(Server server) {
+    if (server.awaitsResolver()) {
       return "the DNS resolver has not answered; check this machine's name servers";
     }
     return server.failure == null ? "no answer" : server.failure.getMessage();

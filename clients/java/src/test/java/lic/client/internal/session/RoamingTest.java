@@ -84,6 +84,31 @@ class RoamingTest {
     assertEquals("NO_SERVER", failedCheckout().code());
   }
 
+  /** A second server announces this state while the leader is silent, and then no dial works. */
+  private String codeBeside(String state) {
+    var addresses = List.of(new Address("tls", "lic1", 7411), new Address("tls", "lic2", 7411));
+    server.client.moveTo(addresses, server);
+    hold();
+    server.roam();
+    server.extras = JsonObject.EMPTY.with("state", state);
+    Call call = checkout(3000);
+    assertEquals(List.of("lic1", "lic2"), server.dialledHosts);
+    server.roam();
+    server.isDown = true;
+    server.run(3 * Call.TIMEOUT_MS_DEFAULT);
+    return assertInstanceOf(Call.Failed.class, call.updates().poll()).error().code();
+  }
+
+  @Test
+  void blamesNoQuorumBesideTheStandByOfASilentLeader() {
+    assertEquals("NO_SERVER", codeBeside("standby"));
+  }
+
+  @Test
+  void blamesTheQuorumBesideACandidate() {
+    assertEquals("NO_QUORUM", codeBeside("candidate"));
+  }
+
   @Test
   void closesAfterAnOverdueCheckinOverASlowNewConnection() {
     Holding holding = hold();
