@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Iterable
 
 from ._advice import SIGN_IN_ADVICE
 from ._failures import OUTAGES
+from ._refresh_cause import Cause
 from ._triad import OUTAGE_S
 from .errors import LicenseError, Unavailable
 
@@ -48,7 +49,7 @@ class HostedCall:
         if key.record is None and not is_poll:
             yield from self._await_first_record(key)
         elif key.record is not None and key.is_due:
-            key.refresh(is_outdated=False)
+            key.refresh(Cause.DUE)
             self._due_until = min(self._due_until, self._now() + DUE_WAIT_S)
             until = min(self._due_until, key.refreshed_at + DUE_WAIT_S)
             yield from self._await([key], -math.inf if is_poll else until)
@@ -60,7 +61,8 @@ class HostedCall:
         if result.code == "NO_SERVER" and not self._is_explained:
             self._unreached[key] = record, result, self._route.attempt.was_sent
             if not is_poll:
-                key.refresh(is_outdated=True)
+                servers = self._parts.triad_of(key).hosted
+                key.refresh(Cause.WANTED if servers is not None and servers.is_refused else Cause.OUTDATED)
             result = self._explained(key, result)
         return self._noted(key, record, result)
 
@@ -87,7 +89,7 @@ class HostedCall:
     def _await_first_record(self, key: HostedKey) -> Steps[None]:
         key.waiting.add(self)
         self._route.abandon = partial(key.waiting.discard, self)
-        key.refresh(is_outdated=False)
+        key.refresh(Cause.DUE)
         yield from self._await([key], self._now() + self._route.call.timeout_s + FIRST_WAIT_S)
         key.waiting.discard(self)
 

@@ -24,6 +24,7 @@ from ._refresh_attempts import (
     next_pause_ms,
     request_for,
 )
+from ._refresh_cause import Cause
 from ._repeats import HURRIED, NO_REPEATS, Fault, Patience
 from ._settings import key_variable
 from ._shared_file import process_id
@@ -69,7 +70,7 @@ class HostedKey(ABC):
         # The end of the pause that follows `error`, monotonic.
         self._error_until = -math.inf
         self._lock = threading.Lock()
-        self._is_outdated = False
+        self._cause = Cause.DUE
 
     @property
     def is_due(self) -> bool:
@@ -113,10 +114,10 @@ class HostedKey(ABC):
             return None
         return HostedServers(self, self.addresses_in(record), record.access, self._parts.ways)
 
-    def refresh(self, is_outdated: bool) -> None:
+    def refresh(self, cause: Cause) -> None:
         """Begins a refresh of a record that is due or may be outdated, unless one is running."""
         with self._lock:
-            self._is_outdated |= is_outdated
+            self._cause = max(self._cause, cause)
             if self.is_refreshing:
                 return
             self.is_refreshing, self.refreshed_at = True, self._parts.clock().monotonic
@@ -124,27 +125,33 @@ class HostedKey(ABC):
             self._parts.in_thread(self._run)
         except OSError as error:
             self.error = Unavailable("ACTIVATION_UNAVAILABLE", no_resources(error).message)
-            self.is_refreshing = self._is_outdated = False
+            self._end_refresh()
 
     def _run(self) -> None:
         try:
-            was_outdated = self._is_outdated
-            is_settled = self._refresh(was_outdated) or was_outdated
+            cause = self._cause
+            has_asked = self._refresh(min(cause, Cause.OUTDATED))
+            if cause is Cause.WANTED and not has_asked:
+                has_asked = self._refresh(cause)
             with self._lock:
-                # The servers may have failed while the hour of a due record was being looked at.
-                if is_settled or not self._is_outdated:
-                    self.is_refreshing = self._is_outdated = False
+                # A stronger cause may have arrived while the last attempt was being looked at.
+                if has_asked or self._cause is cause:
+                    self._end_refresh()
                     return
         except BaseException:
             self.is_refreshing = False
             raise
         self._run()
 
+    def _end_refresh(self) -> None:
+        self._cause = Cause.DUE
+        self.is_refreshing = False
+
     def _patience(self) -> Patience:
         return HURRIED if self.has_lost_seat else NO_REPEATS
 
     @abstractmethod
-    def _refresh(self, is_outdated: bool) -> bool:
+    def _refresh(self, cause: Cause) -> bool:
         """Sets `record` and `error`. Returns whether it has asked the service, which a pause or the hour prevents."""
 
 
@@ -156,10 +163,11 @@ class ActivatedKey(HostedKey):
         self._id, self._records = id, parts.activations.hosted
         self._attempts = parts.activations.records.attempts
 
-    def _refresh(self, is_outdated: bool) -> bool:
-        has_asked = self._ask(is_outdated)
+    def _refresh(self, cause: Cause) -> bool:
+        has_asked = self._ask(cause)
         record, attempt = self._read()
-        while is_outdated and attempt.is_running and not self._parts.activations.service.closed.wait(LOOK_S):
+        closed = self._parts.activations.service.closed
+        while cause is not Cause.DUE and attempt.is_running and not closed.wait(LOOK_S):
             record, attempt = self._read()
         self.error = None
         if record is None or attempt:
@@ -169,15 +177,17 @@ class ActivatedKey(HostedKey):
         self._error_until = self._parts.clock().monotonic + left_ms / 1000
         return has_asked
 
-    def _ask(self, is_outdated: bool) -> bool:
+    def _ask(self, cause: Cause) -> bool:
         record, attempt = self._read()
         if record is None:
             return False
         request = request_for(record.fields, self._parts.clock())
         claim: Message = {**request, "processId": process_id()}
-        if is_outdated:
+        if cause is Cause.OUTDATED:
             is_free = not (attempt.is_paused or attempt.is_running)
             claim["pauseMs"] = next_pause_ms(attempt)
+        elif cause is Cause.WANTED:
+            is_free = not (attempt.is_recent or attempt.is_running)
         else:
             is_free = self.is_due and not attempt.has_hour
             # The last attempt is an hour old, so its pause is not carried over.
@@ -206,18 +216,14 @@ class VariableKey(HostedKey):
         self._key = key
         self._asked_ms, self._pause_ms = -math.inf, 0
 
-    def _refresh(self, is_outdated: bool) -> bool:
+    def _refresh(self, cause: Cause) -> bool:
         now_ms = 1000 * self._parts.clock().monotonic
         code = self.error and self.error.code
         last = Attempt({"atMs": self._asked_ms, "pauseMs": self._pause_ms, "code": code}, {}, now_ms)
-        if self.record is None:
-            is_free = code in PASSING_CODES or last.age_ms >= PAUSE_MS_MIN
-        else:
-            is_free = not (last.is_paused if is_outdated else last.has_hour)
-        if not is_free:
+        if not self._is_free(cause, last):
             return False
         self._asked_ms = now_ms
-        if is_outdated:
+        if cause is Cause.OUTDATED:
             self._pause_ms = next_pause_ms(last)
         elif not last.has_hour:
             self._pause_ms = 0
@@ -234,6 +240,15 @@ class VariableKey(HostedKey):
             # The rest after a refusal begins with the answer.
             self._asked_ms = 1000 * self._parts.clock().monotonic
         return True
+
+    def _is_free(self, cause: Cause, last: Attempt) -> bool:
+        if self.record is None:
+            return last.whole["code"] in PASSING_CODES or not last.is_recent
+        if cause is Cause.OUTDATED:
+            return not last.is_paused
+        if cause is Cause.WANTED:
+            return not last.is_recent
+        return not last.has_hour
 
     def _patience(self) -> Patience:
         if self.record is not None:

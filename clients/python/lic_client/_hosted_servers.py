@@ -13,6 +13,7 @@ from ._advice import SIGN_IN_ADVICE, inspection_advice
 from ._encoding import Message, to_base64url
 from ._link import Connection, Dialler, Link
 from ._proxy import Proxy, choose_proxy
+from ._refresh_cause import Cause
 from ._servers import as_failure
 from .errors import LicenseError
 
@@ -69,7 +70,7 @@ class HostedServers:
     def note_refusal(self, address: Address) -> None:
         self.outcomes[address] = Outcome.REFUSED
         self._key.refusals += 1
-        self._key.refresh(is_outdated=True)
+        self._key.refresh(Cause.OUTDATED)
 
     @property
     def is_refused(self) -> bool:

@@ -6,6 +6,7 @@ import math
 from typing import TYPE_CHECKING
 
 from ._link import Dialler
+from ._refresh_cause import Cause
 from ._session import Session
 from ._triad import Triad
 
@@ -38,7 +39,7 @@ class HostedTriad(Triad):
         # Most sleeps end with a quick confirmation, which needs no request to the service.
         if now >= self._look_at and any(one.skew_grace_s() == 0 for one in self.calls.holdings.lost):
             self._look_at = now + LOOK_S
-            self._key.refresh(is_outdated=True)
+            self._key.refresh(Cause.OUTDATED)
 
     def _follow_record(self) -> None:
         record = self._key.record

@@ -57,6 +57,10 @@ class Attempt(dict[str, Any]):
         return 0 <= self.age_ms < self.pause_ms
 
     @property
+    def is_recent(self) -> bool:
+        return 0 <= self.age_ms < PAUSE_MS_MIN
+
+    @property
     def is_running(self) -> bool:
         return "processId" in self and 0 <= self.age_ms < RUNNING_MS and not has_ended(self["processId"])
 

@@ -206,6 +206,29 @@ class Refreshes(HostedCase):
         self.service.answer, self.ahead_s = sending(b"", 503), 10
         self.assertRegex(self.fails("NO_SERVER", self.product(timeout=1)), r"could not say why.*status 503\.$")
 
+    def be_refused_in_a_long_pause(self, client: Client) -> None:
+        """The service has failed before the pause, and knows that the sale has ended."""
+        self.replace_secret()
+        self.service.answer = sending(b"", 503)
+        with mock.patch("lic_client._hosted_keys.next_pause_ms", return_value=300_000):
+            self.assertIn("status 503", self.fails("NO_SERVER", client))
+        self.service.answer = refusing("SALE_ENDED")
+        self.assertIn("status 503", self.fails("NO_SERVER", client))
+        self.ahead_s += 10
+        self.assertIn("have ended", self.fails("SALE_ENDED", client))
+
+    def test_a_refused_call_asks_again_after_ten_seconds_and_keeps_the_pause(self) -> None:
+        self.be_refused_in_a_long_pause(self.activated(timeout=1))
+        [file] = [one for one in self.saved() if one.suffix == ".attempt"]
+        self.assertEqual((json.loads(file.read_text())["pauseMs"], self.service.heads.qsize()), (300_000, 2))
+
+    def test_so_does_a_refused_call_with_the_key_in_a_variable(self) -> None:
+        os.environ["ACME_LICENSE_KEY"] = "KEY"
+        (job := self.product(timeout=1)).seat("compare").checkin()
+        self.server.disconnect()
+        self.be_refused_in_a_long_pause(job)
+        self.assertEqual(self.service.heads.qsize(), 3)
+
     def test_a_call_follows_seats_that_have_moved(self) -> None:
         self.serve_record("old.test")
         client = self.activated(timeout=1)

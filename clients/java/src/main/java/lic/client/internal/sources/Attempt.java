@@ -70,6 +70,12 @@ record Attempt(JsonObject fields) {
     return nowMs >= atMs() + pauseMs(nowMs) && !isRunning(nowMs) || atMs() > nowMs;
   }
 
+  /** Whether a call that the hosted server has refused may cause a request during the pause. */
+  boolean isFreeForRefusedCall(double nowMs) {
+    boolean isRecent = atMs() <= nowMs && nowMs < atMs() + OUTAGE_PAUSE_MS_MIN;
+    return !isRecent && !isRunning(nowMs);
+  }
+
   /** Returns this attempt with the pause after the next request for a desktop's denial. */
   Attempt pausedForDenial(double nowMs) {
     return paused(Math.min(Math.max(2 * pauseMs(nowMs), DENIAL_PAUSE_MS_MIN), HOUR_MS));

@@ -17,13 +17,14 @@ interface HostedKey {
   Attempt attempt(HostedRecord record);
 
   /**
-   * Asks the service for the present record, if the last attempt allows that.
+   * Asks the service for the present record, if the last attempt allows that. Returns whether it
+   * has asked.
    *
    * @param record null if the key has none yet
    * @param pause gives the last attempt the pause that follows this request
    * @param repeats applies if the key has a record
    */
-  void requestIf(
+  boolean requestIf(
       HostedRecord record,
       Predicate<Attempt> isFree,
       UnaryOperator<Attempt> pause,
@@ -47,12 +48,12 @@ interface HostedKey {
     }
 
     @Override
-    public void requestIf(
+    public boolean requestIf(
         HostedRecord record,
         Predicate<Attempt> isFree,
         UnaryOperator<Attempt> pause,
         Repeats repeats) {
-      activations.requestIf(record, isFree, pause, repeats);
+      return activations.requestIf(record, isFree, pause, repeats);
     }
   }
 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -46,6 +47,9 @@ final class HostedSource {
 
   /** Whether a server has refused the proof since the last refresh ended. */
   private final AtomicBoolean isRefused = new AtomicBoolean();
+
+  /** Whether a call has failed after a refusal, and no refresh has taken note of that yet. */
+  private final AtomicBoolean isWanted = new AtomicBoolean();
 
   private volatile HostedRecord record;
 
@@ -107,17 +111,37 @@ final class HostedSource {
     double jitter = ThreadLocalRandom.current().nextDouble();
     refresh(
         () -> {
-          key.requestIf(
-              key.read().orElse(record),
-              last -> last.isFree(wallMs()),
-              last -> last.pausedForOutage(wallMs(), jitter),
-              repeats());
+          boolean hasAsked =
+              key.requestIf(
+                  key.read().orElse(record),
+                  last -> last.isFree(wallMs()),
+                  last -> last.pausedForOutage(wallMs(), jitter),
+                  repeats());
           // The request of another process serves this one too.
           boolean isOpen = true;
           while (isOpen && key.attempt(record).isRunning(wallMs())) {
             isOpen = flights.isOpenAfter(Flights.POLL_MS);
           }
+          return hasAsked;
         });
+  }
+
+  /** Begins the refresh for a call that has missed the servers. A refusal overrides the pause. */
+  void refreshAfterMiss() {
+    if (isShutOut()) {
+      isWanted.set(true);
+    }
+    refreshIfFree();
+  }
+
+  /** Waits for {@link #refreshAfterMiss} until a monotonic time. */
+  void awaitRefresh(double untilMs) {
+    flights.await(key.name(), untilMs);
+    // The refresh that was running may have been about to end.
+    if (isWanted.get()) {
+      refreshIfFree();
+      flights.await(key.name(), untilMs);
+    }
   }
 
   /** Why the service has sent no record in the last attempt. */
@@ -218,9 +242,13 @@ final class HostedSource {
   }
 
   private boolean isCutOff() {
-    HostedWays ways = servers.ways();
-    boolean isShutOut = ways != null && ways.find(HostedWays.Outcome.REFUSED).isPresent();
+    boolean isShutOut = isShutOut();
     return held.stream().anyMatch(one -> isShutOut || one.reported() == Seat.State.LOST);
+  }
+
+  private boolean isShutOut() {
+    HostedWays ways = servers.ways();
+    return ways != null && ways.find(HostedWays.Outcome.REFUSED).isPresent();
   }
 
   private Repeats repeats() {
@@ -228,18 +256,28 @@ final class HostedSource {
     return hasLostSeat ? Repeats.HURRIED : Repeats.NONE;
   }
 
-  private void refresh(Runnable request) {
+  /** {@code request} returns whether it has asked the service. */
+  private void refresh(BooleanSupplier request) {
     flights.begin(
         key.name(),
         DUE_WAIT_MS,
         () -> {
-          request.run();
+          boolean hasAsked = request.getAsBoolean();
+          if (isWanted.getAndSet(false) && !hasAsked) {
+            requestDespitePause();
+          }
           key.read().ifPresent(this::update);
           // Anybody on the way can forge a refusal, so calls keep trying unless the service agrees.
           if (isRefused.getAndSet(false)) {
             calls.forEach((call, engine) -> verdict().ifPresent(error -> engine.fail(call, error)));
           }
         });
+  }
+
+  /** The last answer of the service may be older than the reason for the refusal. */
+  private void requestDespitePause() {
+    Predicate<Attempt> isFree = last -> last.isFreeForRefusedCall(wallMs());
+    key.requestIf(key.read().orElse(record), isFree, UnaryOperator.identity(), repeats());
   }
 
   private double wallMs() {

@@ -49,7 +49,7 @@ final class HostedVisit extends ServerSource {
       }
       miss = new Miss(record, servers.ways(), call.wasSent(), servers.explained(cause));
       if (mayRefresh) {
-        source.refreshIfFree();
+        source.refreshAfterMiss();
       }
       // A final refusal may be outdated, so it counts only once the refresh has ended.
       throw source
@@ -82,7 +82,7 @@ final class HostedVisit extends ServerSource {
     if (miss == null) {
       return false;
     }
-    flights.await(key.name(), untilMs);
+    source.awaitRefresh(untilMs);
     // A server that has got the call may have carried it out.
     return !miss.wasSent && !source.record().leadsLike(miss.record);
   }

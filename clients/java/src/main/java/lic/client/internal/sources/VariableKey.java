@@ -51,13 +51,13 @@ final class VariableKey implements HostedKey {
   }
 
   @Override
-  public void requestIf(
+  public boolean requestIf(
       HostedRecord record,
       Predicate<Attempt> isFree,
       UnaryOperator<Attempt> pause,
       Repeats repeats) {
     if (!isFree.test(last)) {
-      return;
+      return false;
     }
     double nowMs = clocks.now().wallMs();
     // The pause after a failed first request must not delay a refresh of the record.
@@ -74,6 +74,7 @@ final class VariableKey implements HostedKey {
                   .pausedIfMoving()
                   .pausedIfCutOff(repeats, jitter);
     }
+    return true;
   }
 
   private Attempt firstFailure(LicenseException cause) {

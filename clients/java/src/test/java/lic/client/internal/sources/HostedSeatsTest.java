@@ -177,6 +177,20 @@ class HostedSeatsTest extends ActivatedDesktop {
   }
 
   @Test
+  void asksForARefusedCallAfterTenSecondsAndKeepsThePause() throws IOException {
+    desktop.controlWaitMs = 1000;
+    activate(recordAt(hosting.at("tls://127.0.0.1")));
+    JsonObject outage = Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", 300_000);
+    Files.writeString(attemptFile, outage.toString());
+    service.answer = refusing("SALE_ENDED");
+    assertFails("NO_SERVER", this::checkout);
+    clocks.shiftWall(10_000);
+    assertDenied("SALE_ENDED", "have ended");
+    assertEquals(1, service.heads.size());
+    assertEquals(300_000, attempt().number("pauseMs"));
+  }
+
+  @Test
   void keepsOnlyThePauseOfTheLastHour() throws IOException {
     activate(recordAt(addressOfNobody()));
     JsonObject outage = Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", 300_000);
