@@ -54,7 +54,7 @@ it('a held seat survives a move to PostgreSQL and back, and a restored backup wa
     hosting(0, 'time', 'accept', '--customer', label, '--data', database),
     hosting(1, 'erase', label, '--yes', '--data', database),
   ]);
-  expect(time).toContain("The customer's last entry");
+  expect(time).toContain("The customer's license time");
   expect(erasure).toContain('SALE_NOT_ENDED');
 
   await moveTo(database, vendor.data);
