@@ -1,4 +1,3 @@
-import { hasHit } from './call-check.ts';
 import { isCrashKnown, isSurelyHeld, wrongEarlierProgramIn } from './crash-check.ts';
 import type { FailedCall } from './failed-call.ts';
 import { type Knowledge, promised } from './knowledge.ts';
@@ -41,13 +40,14 @@ const namesMove: AdviceRule = ({ error, beganMs, uplink }, { pausedSinceMs }) =>
 
 const tellsWhatIsPaid: AdviceRule = (call, knowledge) => {
   const { error, beganMs, uplink } = call;
-  const { nowMs, hasLapsed, unsteadyMs, officeDown } = knowledge;
+  const { hasLapsed, unsteadyMs, officeDown } = knowledge;
   if (error.code === 'UNKNOWN_FEATURE' && !hasLapsed) return 'the feature is licensed';
   if (lapseCodes.has(error.code) || /have ended/.test(error.message)) {
     const mayBeUnknown = knowledge.revivedAtMs >= beganMs || knowledge.mayLackOrder(beganMs) || uplink !== 'working';
     return hasLapsed || mayBeUnknown ? undefined : 'the seats are paid';
   }
-  const isAnswered = uplink === 'working' && unsteadyMs < beganMs && !hasHit(officeDown.lastMs, call, nowMs);
+  // If the office was down during the call, the error may rightly say that it gave no reason.
+  const isAnswered = uplink === 'working' && Math.max(unsteadyMs, officeDown.lastMs) < beganMs;
   return hasLapsed && isAnswered ? 'the license has lapsed' : undefined;
 };
 

@@ -7,7 +7,7 @@ import { type Knowledge, promised, whyFull } from './knowledge.ts';
 const bridgedMs = 2_000;
 
 /** Whether an outage has lasted into the call, for longer than the call has to bridge. */
-export function hasHit(outageLastMs: number, { beganMs }: FailedCall, nowMs: number): boolean {
+function hasHit(outageLastMs: number, { beganMs }: FailedCall, nowMs: number): boolean {
   return outageLastMs >= Math.min(beganMs + bridgedMs, nowMs);
 }
 
