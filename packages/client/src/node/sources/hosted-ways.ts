@@ -2,6 +2,7 @@ import {
   type Connection,
   type DialOptions,
   errorMessage,
+  isLicError,
   LicError,
   type Runtime,
   type Transport,
@@ -35,7 +36,7 @@ interface Seen {
   connection: Connection | undefined;
   /** Whether the last dial that has ended has failed. */
   hasFailed: boolean;
-  /** Whether `connection` is the first after a failed dial, and still open. A restarted server may be answering it. */
+  /** Whether `connection` is the first after a failed dial, and has not failed itself. A restarted server may be answering it. */
   mayBeBack: boolean;
 }
 
@@ -117,7 +118,7 @@ export class HostedWays {
       });
     try {
       const dialled = await firstReady(ways, dialOne, runtime, options.signal);
-      noteConnection(seen, dialled.connection);
+      noteConnection(seen, dialled.connection, options.signal);
       if (ways.length > 1) this.#remember(dialled);
       return dialled.connection;
     } catch (error) {
@@ -152,11 +153,13 @@ export class HostedWays {
   }
 }
 
-function noteConnection(seen: Seen, connection: Connection): void {
+function noteConnection(seen: Seen, connection: Connection, signal: AbortSignal | undefined): void {
   Object.assign(seen, { connection, wasAccepted: true, mayBeBack: seen.hasFailed, hasFailed: false });
   if (!seen.mayBeBack) return;
   connection.onClose(() => {
-    if (seen.connection === connection) seen.mayBeBack = false;
+    // A client that holds no seat ends the connection itself when its call gives up.
+    const isGivenUp = signal?.aborted === true && !isLicError(signal.reason, 'TIMEOUT');
+    if (seen.connection === connection && !isGivenUp) seen.mayBeBack = false;
   });
 }
 
