@@ -1,6 +1,6 @@
 // A laptop changes networks, sleeps, meets a hotel's gateway, or has a wrong date for a while.
 import { dayMs } from '@lic/interfaces';
-import { grant, granted, heartbeatAnswer, holding, reply, resumes, start } from './servers.ts';
+import { cutOff, grant, granted, heartbeatAnswer, holding, reply, resumes, start } from './servers.ts';
 import {
   allowAllBut,
   answer,
@@ -89,6 +89,15 @@ const swallowedDialScenarios = firstCalls.map(
   }),
 );
 
+/** The leader goes silent during a checkout, and the client asks the second server about it. */
+const askSecond = (welcome: 'follower2' | 'candidate2'): Steps => [
+  holding('distant1'),
+  cutOff(1),
+  start(welcome),
+  checkout('b'),
+  expect({ t: 'hello', server: 2 }, { withinMs: halfWaitMs }),
+];
+
 export const ordinaryDayScenarios: readonly Scenario[] = [
   ...swallowedDialScenarios,
   {
@@ -147,6 +156,16 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
       checkout('b'),
       result('b', 'NO_SERVER', 2 * halfWaitMs),
     ],
+  },
+  {
+    name: 'a call blames no quorum for a quiet stand-by beside a silent leader',
+    guarantees: ['D4'],
+    steps: [askSecond('follower2'), cutOff(2), result('b', 'NO_SERVER', 2 * halfWaitMs)],
+  },
+  {
+    name: 'a call blames the quorum for a candidate beside a silent leader',
+    guarantees: ['D4', 'F1'],
+    steps: [askSecond('candidate2'), result('b', 'NO_QUORUM', 2 * halfWaitMs)],
   },
   {
     name: 'a checkin is repeated on a new connection after a second of silence',

@@ -72,6 +72,7 @@ export const welcomes = {
   leader3: await welcome(3, 3),
   standby1: await welcome(1, 3),
   standby2: await welcome(2, 3),
+  follower2: await welcome(2, 1),
   relay2: await welcome(2, 1, { relays: true }),
   candidate2: await welcome(2, 1, { state: 'candidate', control: null }),
   isolated1: await welcome(1, 1, { state: 'isolated', control: null }),
