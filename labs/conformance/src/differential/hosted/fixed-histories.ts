@@ -48,6 +48,15 @@ export const fixedHostedCases = {
     ['replace', 'ann'],
     checkout(0),
   ]),
+  'hosted: a call that is refused during the pause of an outage learns that the sale has ended': played([
+    ['activate', 0],
+    ['hosting', 'down'],
+    ...[12, 22, 12].flatMap((seconds): Step[] => [checkout(0), ['pass', seconds]]),
+    ['hosting', 'up'],
+    ['cancel', 'ann'],
+    checkout(0),
+    checkout(1),
+  ]),
   'hosted: a job learns of a move, and a replaced key only that it was replaced': played(
     [['begin a move', 'job'], checkout(1), ['replace', 'job'], checkout(1), ['update the variable'], checkout(1)],
     1,

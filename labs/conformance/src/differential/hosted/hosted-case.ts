@@ -18,7 +18,7 @@ import {
   keptPauseOf,
   moving,
   type Plan,
-  pauseEndOf,
+  pauseEndsOf,
   planOf,
   refreshResult,
   verdictOn,
@@ -41,6 +41,7 @@ const sale = { products: { cad: 9 }, for: `${saleDays}d`, machines: undefined, h
 const marginMs = 6_000;
 /** The values of `controlWaitMs`: for a call that waits in vain, for one that also needs an answer, and for any other. */
 const controlWaits = { inVain: 100, mixed: 300, ample: 20_000 } as const;
+const outOfReach = 'NO_SERVER: The hosted seats are out of reach.';
 
 /** The case ends with the first deviation from the model. */
 export function hostedCase(vendor: string, history: History, logins: readonly Login[]): Case {
@@ -57,9 +58,9 @@ export function hostedCase(vendor: string, history: History, logins: readonly Lo
   };
 }
 
-function controlWaitOf({ waitsOut, needsAnswer }: Plan): number {
+function controlWaitOf({ waitsOut, needsAnswer, needsRefusal }: Plan): number {
   if (waitsOut === 0) return controlWaits.ample;
-  return needsAnswer ? controlWaits.mixed : controlWaits.inVain;
+  return needsAnswer || needsRefusal ? controlWaits.mixed : controlWaits.inVain;
 }
 
 /** The time after which a call may have met a limit that the plan counts on not meeting, as on a busy machine. */
@@ -250,7 +251,7 @@ class Performance {
     const plans = processes.map((process) => planOf(world, { process, feature: 'cad' }));
     const plan = plans[0]!;
     const alike = processes.filter((_, at) => JSON.stringify(plans[at]) === JSON.stringify(plan));
-    const isRace = plan.isDue || plan.requests.ann[0] !== plan.requests.ann[1];
+    const isRace = plan.isDue || plan.needsRefusal || plan.requests.ann[0] !== plan.requests.ann[1];
     return this.#checkout(isRace ? alike.slice(0, 1) : alike, 'cad', 'slow');
   }
 
@@ -282,8 +283,9 @@ class Performance {
     const limitMs = plan.waitsOut === 0 ? controlWaits.ample : tooLongMs;
     expectThat(tookMs < limitMs, `The call has waited until it gave up, with ${results.join(', ')}.`);
     // On a busy machine a timer can overtake the plan. The next plan begins with what is on the disk.
-    const pauseEndMs = pauseEndOf(world.attempt);
-    if (tookMs >= timeForPlan(plan, world) || (world.nowMs < pauseEndMs && ann.nowMs() >= pauseEndMs)) return;
+    const hasPauseEnded = pauseEndsOf(world.attempt).some((endMs) => world.nowMs < endMs && ann.nowMs() >= endMs);
+    const isRefusalLate = plan.needsRefusal && errors.some(({ message }) => message.includes(outOfReach));
+    if (tookMs >= timeForPlan(plan, world) || hasPauseEnded || isRefusalLate) return;
 
     const messages = errors.map(({ message }) => ` ${message}`).join('');
     expectThat(
@@ -304,7 +306,7 @@ class Performance {
     expectThat(!/quorum/i.test(error.message), `The message is meant for a triad. ${error.message}`);
     if (isPaused) expectThat(!/proxy/i.test(error.message), `The message blames a proxy. ${error.message}`);
     if (!isOutOfReach) return;
-    expectMessage(error, 'NO_SERVER: The hosted seats are out of reach.');
+    expectMessage(error, outOfReach);
     expectEqual(
       `"the advice on proxies is given" in ${error.message}`,
       error.message.includes(proxyAdvice),
@@ -324,8 +326,10 @@ class Performance {
   #begin(): World {
     const ann = this.#ann;
     const attempt = this.#attempt();
-    const pauseLeftMs = pauseEndOf(attempt) - ann.nowMs();
-    if (pauseLeftMs > 0 && pauseLeftMs < marginMs) ann.pass(marginMs / dayMs);
+    for (const endMs of pauseEndsOf(attempt)) {
+      const leftMs = endMs - ann.nowMs();
+      if (leftMs > 0 && leftMs < marginMs) ann.pass(marginMs / dayMs);
+    }
     const stored = this.#record();
     const { place, isUp } = this.#hosting;
     return {

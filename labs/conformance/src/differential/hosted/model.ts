@@ -59,6 +59,8 @@ export interface Plan {
   /** How many sources try for all of `controlWaitMs` in vain. */
   readonly waitsOut: number;
   readonly needsAnswer: boolean;
+  /** It asks the service during the pause, but only if the server's refusal arrives within `controlWaitMs`. */
+  readonly needsRefusal: boolean;
 }
 
 const unavailable = 'ACTIVATION_UNAVAILABLE';
@@ -68,6 +70,7 @@ const none: Bounds = [0, 0];
 export const moving = 'NEEDS_CLERK';
 export const firstPause: Bounds = [8_000, 10_000];
 const pauseMsMax = 5 * minuteMs;
+const restMs = 10_000;
 
 const failed = (result: string): Try => ({
   result,
@@ -91,8 +94,15 @@ export function verdictOn({ isReplaced, hasEnded, isMoving }: Sale, isServiceUp:
 }
 
 /** When a failure of hosted seats may cause a request again. */
-export const pauseEndOf = (attempt: AttemptFile | undefined): number =>
+const pauseEndOf = (attempt: AttemptFile | undefined): number =>
   attempt?.pauseMs === undefined ? -Infinity : attempt.atMs + attempt.pauseMs;
+
+/** When a call that the server has refused may cause a request, although the pause lasts. */
+const restEndOf = (attempt: AttemptFile | undefined): number =>
+  Math.min((attempt?.atMs ?? -Infinity) + restMs, pauseEndOf(attempt));
+
+/** The times at which the plan of a call changes, the earlier one first. */
+export const pauseEndsOf = (attempt: AttemptFile | undefined): number[] => [restEndOf(attempt), pauseEndOf(attempt)];
 
 /** The pause that a request carries over from the last attempt. */
 export const keptPauseOf = ({ attempt, nowMs }: World): number | undefined =>
@@ -133,7 +143,24 @@ function tryVariable(world: World, call: Call): Try {
 }
 
 /** The activation's tries, and its part of the plan. */
-function tryActivation(world: World, call: Call, record: NonNullable<World['record']>) {
+interface ActivationPart extends Pick<Plan, 'isDue' | 'pauseMs' | 'needsRefusal'> {
+  readonly tries: readonly Try[];
+  readonly requests: Bounds;
+}
+
+/** A call that was refused for all of its wait asks the service during the pause, and leaves the pause's length. */
+function askAfterRefusal(world: World, call: Call, place: Place): ActivationPart {
+  const answer = verdictOn(world.sales.ann, world.isServiceUp);
+  const tries = [{ ...tryAt(world, call, 'ann', place, answer), waitsOut: true }];
+  const part = { tries, isDue: false, needsRefusal: true };
+  // The result of another source does not show whether the refusal has arrived in time.
+  if (world.hasTrialBegun || call.process === world.history.job)
+    return { ...part, pauseMs: undefined, requests: [0, 1] };
+  const keptMs = keptPauseOf(world) ?? 0;
+  return { ...part, pauseMs: answer === moving ? firstPause : [keptMs, keptMs], requests: [1, 1] };
+}
+
+function tryActivation(world: World, call: Call, record: NonNullable<World['record']>): ActivationPart {
   const { nowMs, attempt, hosting } = world;
   const answer = verdictOn(world.sales.ann, world.isServiceUp);
   const isDue = nowMs >= record.refreshAtMs && (attempt === undefined || nowMs >= attempt.atMs + hourMs);
@@ -141,18 +168,20 @@ function tryActivation(world: World, call: Call, record: NonNullable<World['reco
   const remembered = attempt?.issuedAtMs === record.issuedAtMs ? attempt.code : undefined;
   const place = isDue && answer === undefined ? hosting.place : record.place;
   const first = tryAt(world, call, 'ann', place, mayAsk ? answer : remembered);
-  const part = { tries: [first], isDue, pauseMs: undefined };
+  const part = { tries: [first], isDue, pauseMs: undefined, needsRefusal: false };
   if (first.needsAnswer && !isDue) return { ...part, requests: none };
   // The last attempt of a record that is due is an hour old, so its pause is dropped.
-  if (first.needsAnswer) return { ...part, pauseMs: answer === moving ? undefined : none, requests: [1, 1] as const };
+  if (first.needsAnswer) return { ...part, pauseMs: answer === moving ? undefined : none, requests: [1, 1] };
   // A request for a record that is due writes no pause, so the failure may cause another.
-  if (isDue) return { ...part, requests: [1, 2] as const };
+  if (isDue) return { ...part, requests: [1, 2] };
+  const isUnexplained = first.waitsOut && !first.isOutOfReach && first.result === 'NO_SERVER' && !first.isPaused;
+  if (!mayAsk && isUnexplained && nowMs >= restEndOf(attempt)) return askAfterRefusal(world, call, place);
   if (!mayAsk) return { ...part, requests: none };
   // The call does not wait if the trial serves it, so closing may cut the request short.
-  if (world.hasTrialBegun) return { ...part, requests: [0, 1] as const };
+  if (world.hasTrialBegun) return { ...part, requests: [0, 1] };
   const hasMoved = answer === undefined && place !== hosting.place;
   const tries = hasMoved ? [first, tryAt(world, call, 'ann', hosting.place)] : [first];
-  return { tries, isDue, pauseMs: nextPause(world, answer), requests: [1, 1] as const };
+  return { ...part, tries, pauseMs: nextPause(world, answer), requests: [1, 1] };
 }
 
 /** The result if no hosted source has granted. `failures` has the last try of each. */
@@ -181,6 +210,7 @@ export function planOf(world: World, call: Call): Plan {
     pauseMs: activation?.pauseMs,
     waitsOut: tries.filter(({ waitsOut }) => waitsOut).length,
     needsAnswer: tries.some(({ needsAnswer }) => needsAnswer),
+    needsRefusal: activation?.needsRefusal ?? false,
     isOutOfReach: false,
     isPaused: false,
   };
