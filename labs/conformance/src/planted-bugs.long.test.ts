@@ -6,6 +6,7 @@ import { javascriptClient } from './clients/javascript.ts';
 import { caseNames } from './differential/job.ts';
 import { missingForSearch, search } from './differential/search.ts';
 import { runSuite } from './runner/run-suite.ts';
+import { hostedScenarios } from './scenarios/hosted/scenarios.ts';
 import { scenarios } from './scenarios/scenarios.ts';
 
 /** A bug in `@lic/client` or its driver: an edit of a file, the scenario that notices it, and what that reports. */
@@ -78,6 +79,42 @@ const plantedBugs: readonly PlantedBug[] = [
     reason: 'for another "version"',
   },
   {
+    name: 'takes a restarted hosted server for a proxy',
+    edit: ['hosted-ways.ts', '!mayBeBack && ', ''],
+    scenario: 'hosted seats: ordinary day: a hosted server that has just restarted',
+    reason: 'blames the network',
+  },
+  {
+    name: 'waits long for the service while a seat is lost',
+    edit: ['hosted-key.ts', 'lostRequestMsMax: 10_000', 'lostRequestMsMax: 30_000'],
+    scenario: 'hosted seats: ordinary day: a laptop that was offline',
+    reason: 'for a swallowed request',
+  },
+  {
+    name: 'revives the pause of an old outage',
+    edit: ['attempts.ts', 'return isHosted &&', 'return false &&'],
+    scenario: 'hosted seats: ordinary day: a refresh does not revive',
+    reason: 'the pause',
+  },
+  {
+    name: 'explains a refusal with an old outage',
+    edit: ['hosted-source.ts', 'refusingAddressIn(error) !== undefined', 'false'],
+    scenario: 'hosted seats: ordinary day: a call that is refused during the pause',
+    reason: 'have not caused a refresh',
+  },
+  {
+    name: 'words the checkin of a hosted seat as for a triad',
+    edit: ['route.ts', 'this.#explain(outage)', 'outage'],
+    scenario: 'hosted seats: ordinary day: a checkin during a move',
+    reason: 'meant for a triad',
+  },
+  {
+    name: 'lets a quiet connection hide a login page',
+    edit: ['address-book.ts', 'link === null || !isOpen(link)', 'true'],
+    scenario: 'ordinary day: a quiet connection',
+    reason: 'have not caused the advice',
+  },
+  {
     name: 'has a driver that ignores unknown fields',
     edit: ['driver-protocol.ts', 'z.strictObject({ do:', 'z.object({ do:'],
     scenario: 'the driver refuses a field',
@@ -104,7 +141,7 @@ it.for(plantedBugs)('the suite notices a client that $name', async ({ edit, scen
   await using directory = await TemporaryDirectory.make();
   const results = await runSuite({
     clients: [javascriptClient(directory.path, [planting(edit)])],
-    scenarios: scenarios.filter(({ name }) => name.startsWith(scenario)),
+    scenarios: [...scenarios, ...hostedScenarios].filter(({ name }) => name.startsWith(scenario)),
   });
   const verdicts = results.map((result) => `${result.outcome}: ${result.reason}`);
   expect(verdicts).toEqual([expect.stringMatching(/^failed: /)]);

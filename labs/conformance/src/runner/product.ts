@@ -1,7 +1,7 @@
 import { sleep } from '@lic/support/waiting';
 import type { ActivationFacts, Answer, Command, DriverEvent, Fields, SeatFacts } from '../driver-protocol.ts';
 import type { Call, Driver } from './driver.ts';
-import { expectEqual, expectThat, Refusal } from './expectations.ts';
+import { expectEqual, expectThat, Refusal, repeatUntil } from './expectations.ts';
 import type { Trace } from './trace.ts';
 
 /** The seats of one feature that a product asks for. */
@@ -137,6 +137,20 @@ export class Product {
   checkout(feature: string, options: Omit<SeatRequest, 'feature'> & CheckoutFields = {}): Promise<Seat> {
     const { waitMs, orBorrowed, ...request } = options;
     return Seat.of(this.#channel, this.#checkout([{ feature, ...request }], { waitMs, orBorrowed }));
+  }
+
+  /** A checkout of a product with a short wait, which is repeated if a busy machine has let it run out of time. */
+  async checkoutPatiently(feature: string): Promise<Seat> {
+    const seats: Seat[] = [];
+    const checkout = async (): Promise<void> => {
+      try {
+        seats.push(await this.checkout(feature));
+      } catch (error) {
+        if (!(error instanceof Refusal && ['NO_SERVER', 'NO_QUORUM'].includes(error.code))) throw error;
+      }
+    };
+    await repeatUntil('a grant', () => seats.length > 0, checkout);
+    return seats[0]!;
   }
 
   checkoutAll(requests: readonly SeatRequest[]): Promise<readonly Seat[]> {

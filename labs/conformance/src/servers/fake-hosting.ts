@@ -22,8 +22,8 @@ interface ServiceRequest {
   readonly body: unknown;
 }
 
-/** What the service answers: the record, a refusal, or the page of a reverse proxy whose service is down. */
-type ServiceAnswer = 'record' | 'LICENSE_KEY_UNKNOWN' | 'SALE_ENDED' | 'NEEDS_CLERK' | 'outage';
+/** What the service answers: the record, a refusal, the page of a reverse proxy whose service is down, or nothing. */
+type ServiceAnswer = 'record' | 'LICENSE_KEY_UNKNOWN' | 'SALE_ENDED' | 'NEEDS_CLERK' | 'outage' | 'silence';
 
 /** The message of each refusal of the service. */
 export const serviceMessage = 'The service refuses.';
@@ -136,6 +136,7 @@ export class FakeHosting implements Target, AsyncDisposable {
     this.requests.push({ path: request.url, body: await json(request) });
     const { answer } = this;
     this.#trace.note(`the service answers ${request.url} with: ${answer}`);
+    if (answer === 'silence') return;
     if (answer === 'outage') return void response.writeHead(503).end('Service Unavailable');
     const body = answer === 'record' ? this.#record() : { error: { code: answer, message: serviceMessage } };
     response.writeHead(answer === 'record' ? 200 : 403, { 'content-type': 'application/json' });

@@ -15,6 +15,8 @@ export class Gate implements AsyncDisposable {
   isBlocked = false;
   /** If set, the gate ends TLS with this certificate, and opens another TLS connection to the server. */
   terminator: TlsTerminator | undefined;
+  /** If set, it gets the new connections in place of the server. */
+  interceptor: ((socket: Socket) => void) | undefined;
   readonly #links = new Set<Link>();
   readonly #port: number;
   #listener: Listener | undefined;
@@ -26,7 +28,7 @@ export class Gate implements AsyncDisposable {
   /** Listens in front of the server at this address on loopback. */
   static async before(address: string): Promise<Gate> {
     const gate = new Gate(Number(new URL(address).port));
-    gate.#listener = await listen((socket) => gate.#forward(socket));
+    gate.#listener = await listen((socket) => (gate.interceptor ? gate.interceptor(socket) : gate.#forward(socket)));
     return gate;
   }
 

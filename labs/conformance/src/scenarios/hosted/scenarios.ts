@@ -2,6 +2,7 @@ import type { HostedScenario, Scenario } from '../../runner/scenario.ts';
 import { lastDayOfSale } from '../../servers/hosted-server.ts';
 import { lenderScenarios } from '../ordinary-day/lenders.ts';
 import { moveScenarios } from '../ordinary-day/moves.ts';
+import { outageScenarios } from '../ordinary-day/outages.ts';
 import { serviceScenarios } from '../ordinary-day/service.ts';
 import { scenarios } from '../scenarios.ts';
 import { recordScenarios } from './records.ts';
@@ -30,6 +31,7 @@ export const hostedScenarios: readonly Scenario[] = [
   ...serviceScenarios,
   ...sharedScenarios,
   ...moveScenarios,
+  ...outageScenarios,
   ...lenderScenarios,
   ...recordScenarios,
 ].map((scenario) => ({ ...scenario, name: `hosted seats: ${scenario.name}` }));

@@ -5,9 +5,13 @@ import { Workstation } from '../../runner/workstation.ts';
 import { serviceMessage } from '../../servers/fake-hosting.ts';
 import type { TlsFake } from '../../servers/tls-fake.ts';
 import { type Customer, customerScenario } from '../hosted/customer.ts';
+import { longestPauseMs, rememberOutage } from '../hosted/last-attempt.ts';
 import { features } from '../terms.ts';
+import { shortWait } from './defaults.ts';
 
 const pausedSeats = /The hosted seats of .+ are paused\. /;
+/** The time of a request to the service, unless a seat is lost. */
+const usualRequestMs = 30_000;
 
 const scenario = (name: string, play: (customer: Customer) => Promise<void>, hasVariable = false): FakeScenario =>
   customerScenario(`ordinary day: ${name}`, play, hasVariable);
@@ -49,6 +53,23 @@ async function checkoutAfterCallOff(product: Product): Promise<void> {
 
 /** A customer moves from hosted seats to its own servers. labs/e2e has such a move with real servers. */
 export const moveScenarios: readonly FakeScenario[] = [
+  scenario('a laptop that was offline during a move finds the new servers soon', async (customer) => {
+    const { player, hosting, server } = customer;
+    const own = await restoredServer(customer, { leaseMs: 3_000 });
+    const seat = await (await customer.activated()).checkout('compare');
+    await rememberOutage(customer, longestPauseMs);
+    hosting.answer = 'silence';
+    server.goDown();
+    await player.trace.until('a refresh', () => hosting.requests.length > 1);
+    const swallowedMs = performance.now();
+    hosting.finishMove(own);
+    await player.trace.until('another refresh', () => hosting.requests.length > 2);
+    const waitedMs = Math.round(performance.now() - swallowedMs);
+    expectThat(waitedMs < 0.9 * usualRequestMs, `The client has waited ${waitedMs} ms for a swallowed request.`);
+    await expectResumedAt(own, server);
+    await seat.untilHolds(true);
+  }),
+
   scenario('a running program follows a move out of hosting, and keeps its seat', async (customer) => {
     const { hosting, server } = customer;
     const own = await restoredServer(customer);
@@ -118,10 +139,27 @@ export const moveScenarios: readonly FakeScenario[] = [
     for (const product of [onLaptop, job]) await checkoutAfterCallOff(product);
   }),
 
+  scenario('a checkin during a move blames no address or quorum, and goes on in the background', async (customer) => {
+    const { hosting, server } = customer;
+    const product = await customer.activated(shortWait);
+    const seat = await product.checkoutPatiently('compare');
+    await beginMove(customer);
+    const checkins = server.all('checkin').length;
+    // A client need not report that a checkin is still pending.
+    await seat.checkin().catch((error: unknown) => {
+      if (!(error instanceof Refusal && error.code === 'NO_SERVER')) throw error;
+      const isTrue = /The hosted (seats|server) /.test(error.message) && !/quorum/i.test(error.message);
+      expectThat(isTrue, `The message is meant for a triad: ${error.message}`);
+    });
+    hosting.callOffMove();
+    await product.checkoutPatiently('merge');
+    await server.untilHeard('checkin', checkins + 1);
+  }),
+
   scenario('a hosted server that is not in control is out of reach, and lacks no quorum', async (customer) => {
     const { server } = customer;
     server.options = { features, welcome: { state: 'isolated' } };
-    const product = await customer.activated({ controlWaitMs: 1_500 });
+    const product = await customer.activated(shortWait);
     const fail = async (): Promise<void> => {
       const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
       expectThat(message.includes('The hosted seats are out of reach.'), `The message has another cause: ${message}`);

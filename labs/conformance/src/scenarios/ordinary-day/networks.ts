@@ -1,16 +1,33 @@
 import type { Socket } from 'node:net';
 import { vendor } from '@lic/support/fake-server';
-import { expectFailure } from '../../runner/expectations.ts';
+import { expectError, expectFailure, repeatUntil } from '../../runner/expectations.ts';
+import type { Player } from '../../runner/player.ts';
 import type { FakeScenario } from '../../runner/scenario.ts';
 import { answersWithLineFeeds, listenAsProxy } from '../../servers/http-proxy.ts';
 import { listen, tlsTerminator } from '../../servers/listener.ts';
 import { signInAdvice } from '../hosted/advice.ts';
 import { features } from '../terms.ts';
-import { usualWait } from './defaults.ts';
+import { shortWait, usualWait } from './defaults.ts';
 
 /** Answers the first bytes as a hotel's gateway does. */
 function showLoginPage(socket: Socket): void {
   socket.once('data', () => socket.end('HTTP/1.1 302 Found\r\nLocation: /login\r\nContent-Length: 0\r\n\r\n'));
+}
+
+/**
+ * The error of a call that gets a hotel's page in place of the leader. The stand-by's connection stays open and quiet,
+ * as does one that a change of networks has ended.
+ */
+async function messageAtHotel(player: Player): Promise<string> {
+  const leader = await player.fake({ features, welcome: { settings: { repeatAfterMs: 250, leaseMs: 60_000 } } });
+  const standBy = await player.fake({ features, welcome: { state: 'standby' } });
+  const gate = await player.gate(leader.address);
+  const target = { addresses: [gate.address, standBy.address], vendorKeys: leader.vendorKeys };
+  const product = await player.open(target, shortWait);
+  await product.checkoutPatiently('compare');
+  gate.interceptor = showLoginPage;
+  gate.roam();
+  return (await expectError(product.checkout('merge'), ['NO_SERVER', 'NO_QUORUM'])).message;
 }
 
 /** What stands between a client and license servers in other people's networks. */
@@ -43,6 +60,19 @@ export const networkScenarios: readonly FakeScenario[] = [
         const product = await player.open(target, { controlWaitMs: 1_000 });
         await expectFailure(() => product.checkout('compare'), 'NO_SERVER', signInAdvice);
       }
+    },
+  },
+  {
+    name: "ordinary day: a quiet connection to a stand-by does not hide a hotel's page",
+    isSlow: true,
+    async play(player) {
+      // On a busy machine, the stand-by may answer so late that a client rightly counts it as reached.
+      let message = '';
+      const call = async (): Promise<void> => {
+        message = await messageAtHotel(player);
+      };
+      const isTrue = (): boolean => message.includes(signInAdvice) && !/quorum/i.test(message);
+      await repeatUntil('the advice to sign in, without a quorum', isTrue, call);
     },
   },
   {

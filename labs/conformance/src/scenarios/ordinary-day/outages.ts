@@ -1,0 +1,92 @@
+import type { Socket } from 'node:net';
+import { hourMs, minuteMs } from '@lic/interfaces';
+import { freeBasePort } from '@lic/support/free-ports';
+import { expectEqual, expectError, expectThat, type Refusal, repeatUntil } from '../../runner/expectations.ts';
+import type { FakeScenario } from '../../runner/scenario.ts';
+import { listen, tlsTerminator } from '../../servers/listener.ts';
+import { type Customer, customerScenario } from '../hosted/customer.ts';
+import { longestPauseMs, pauseMsOf, rememberOutage } from '../hosted/last-attempt.ts';
+import { shortWait } from './defaults.ts';
+
+/** A refused call makes no request if the last one is younger. */
+const restMs = 10_000;
+
+const scenario = (name: string, play: (customer: Customer) => Promise<void>): FakeScenario =>
+  customerScenario(`ordinary day: ${name}`, play);
+
+/** The error of a call to a server that has just restarted, and is slow. Undefined if the calls have not got that far. */
+async function errorAfterRestart({ player, hosting, activated }: Customer): Promise<Refusal | undefined> {
+  const terminator = await tlsTerminator();
+  const port = await freeBasePort();
+  hosting.served = [`tls://127.0.0.1:${port}`];
+  // Even with its extension for a pending welcome, this wait ends before a client dials a second time.
+  const product = await activated({ controlWaitMs: 700 });
+  const outage = await expectError(product.checkout('compare'), 'NO_SERVER');
+  const greeted: Socket[] = [];
+  const readHello = (socket: Socket): void => void terminator.accept(socket).once('data', () => greeted.push(socket));
+  player.own(await listen(readHello, port));
+  const error = await expectError(product.checkout('compare'), 'NO_SERVER');
+  await product.close();
+  return /refused|nobody listens/i.test(outage.message) && greeted.length === 1 ? error : undefined;
+}
+
+/** The first error after the hosted server has begun to refuse, for which the client has asked the service. */
+async function errorAfterAsking(call: () => Promise<Refusal>, { hosting }: Customer): Promise<Refusal> {
+  const before = hosting.requests.length;
+  const errors: Refusal[] = [];
+  const fail = async () => errors.push(await call());
+  await repeatUntil('a refresh', () => hosting.requests.length > before, fail);
+  return errors.at(-1)!;
+}
+
+/** What an outage of hosted seats leaves behind must not make later errors untrue. */
+export const outageScenarios: readonly FakeScenario[] = [
+  scenario('a hosted server that has just restarted is not taken for a proxy', async (customer) => {
+    let error: Refusal | undefined;
+    const call = async (): Promise<void> => {
+      error = await errorAfterRestart(customer);
+    };
+    await repeatUntil('a hello after a refused connection', () => error !== undefined, call);
+    expectThat(!/proxy|sign-in/.test(error!.message), `The message blames the network: ${error!.message}`);
+  }),
+
+  scenario('a refresh does not revive the pause of an old outage, which would hide a move', async (customer) => {
+    const { hosting } = customer;
+    const product = await customer.activated();
+    await rememberOutage(customer, 2 * hourMs);
+    await product.refresh();
+    expectEqual('the pause', await pauseMsOf(customer), undefined);
+    hosting.beginMove();
+    const { message } = await expectError(product.checkout('compare'), 'NO_SERVER');
+    expectThat(message.includes('are paused.'), `The message does not explain the move: ${message}`);
+  }),
+
+  scenario('during the pause of an outage, only a refused call asks the service', async (customer) => {
+    const { hosting, server } = customer;
+    const product = await customer.activated(shortWait);
+    const fail = () => expectError(product.checkout('compare'), ['NO_SERVER', 'SALE_ENDED']);
+    await rememberOutage(customer, minuteMs);
+    hosting.refusals = Infinity;
+    hosting.answer = 'SALE_ENDED';
+    server.goDown();
+    await fail();
+    expectEqual('the refreshes without a refusal', hosting.requests.slice(1), []);
+
+    server.comeUp();
+    const beganMs = performance.now();
+    expectEqual('the error', (await errorAfterAsking(fail, customer)).code, 'SALE_ENDED');
+    expectEqual('the pause', await pauseMsOf(customer), longestPauseMs);
+    await fail();
+    const refreshes = hosting.requests.length - 1;
+    const refreshesMax = 1 + (performance.now() - beganMs) / restMs;
+    expectThat(refreshes <= refreshesMax, `The client has refreshed ${refreshes} times.`);
+  }),
+
+  scenario('a call that is refused during the pause of an outage learns of a move', async (customer) => {
+    const product = await customer.activated(shortWait);
+    await rememberOutage(customer, minuteMs);
+    customer.hosting.beginMove();
+    const { message } = await errorAfterAsking(() => expectError(product.checkout('compare'), 'NO_SERVER'), customer);
+    expectThat(message.includes('are paused.'), `The message does not explain the move: ${message}`);
+  }),
+];
