@@ -140,7 +140,7 @@ function handleAnswer(
       checkouts.queued(message.seq, request, message.place, session, clocks.monotonicMs);
       break;
     case 'denied':
-      checkouts.denied(message.seq, request, message.denial, clocks.monotonicMs);
+      checkouts.denied({ seq: message.seq, request }, message.denial, session, clocks.monotonicMs);
       // The first request was denied, so no session exists. Later requests go to another one.
       if (request !== undefined && message.epoch === 0) context.sessionOver('sessionEnded');
       break;

@@ -31,6 +31,8 @@ interface Checkout extends CheckoutCall {
   isQueued: boolean;
   /** Whether the product has aborted the checkout. A seat that is granted afterwards is given back. */
   isAbandoned: boolean;
+  /** Whether an aborted checkout has got seats ahead of this request, which may be denied for lack of them. */
+  isDisplaced: boolean;
 }
 
 /** A client's pending checkouts. They outlive a session, and move to the next one. */
@@ -91,6 +93,7 @@ export class Checkouts {
       request,
       isQueued: false,
       isAbandoned: false,
+      isDisplaced: false,
     });
     this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, nowMs + seekMs(wanted, controlWaitMs));
   }
@@ -140,7 +143,11 @@ export class Checkouts {
     check: AnswerCheck,
   ): boolean {
     const checkout = this.#take(seq, request);
-    if (checkout === undefined || checkout.isAbandoned) return false;
+    if (checkout === undefined) return false;
+    if (checkout.isAbandoned) {
+      for (const later of this.#byCall.values()) later.isDisplaced = !later.isQueued;
+      return false;
+    }
     const { call, wanted } = checkout;
     const offers = grants.map((grant, at) => ({ grant, request: (at > 0 && wanted.more?.[at - 1]) || wanted }));
     const covered = checkOffers(offers, holdings, check);
@@ -199,11 +206,15 @@ export class Checkouts {
 
   /**
    * Fails a denied checkout. After `NOT_OPEN_YET`, a checkout that may wait long enough is postponed instead, because
-   * the servers have no queue before they open.
+   * the servers have no queue before they open. A displaced checkout is repeated, behind the checkin of those seats.
    */
-  denied(seq: number, request: Request | undefined, denial: WireDenial, nowMs: number): void {
+  denied({ seq, request }: Answered, denial: WireDenial, session: Session, nowMs: number): void {
     const checkout = this.#take(seq, request);
     if (checkout === undefined || checkout.isAbandoned) return;
+    if (checkout.isDisplaced) {
+      this.#ask(checkout, session, nowMs);
+      return;
+    }
     const { call, wanted, startedMs } = checkout;
     const opensInMs = Math.max(denial.leftMs ?? 0, openingPauseMsMin);
     if (denial.code === 'NOT_OPEN_YET' && nowMs + opensInMs < startedMs + wanted.waitMs) {
@@ -319,6 +330,7 @@ export class Checkouts {
     // A queued checkout looks for a server from now on; any other checkout keeps the start time of its call.
     if (checkout.isQueued) checkout.seekingSinceMs = nowMs;
     checkout.isQueued = false;
+    checkout.isDisplaced = false;
     checkout.request = session.requests.add(bodyOf(checkout.wanted, leftMs), checkout.call);
     this.#put(checkout);
     this.#nextDeadlineMs = -Infinity;

@@ -99,8 +99,9 @@ export class Dials {
     return endpoint;
   }
 
-  /** Dials again at once where no machine has accepted a dial for `afterMs`. */
-  replaceUnaccepted(nowMs: number, afterMs: number): void {
+  /** Dials again at once where no machine has accepted a dial for `afterMs`, and soon where one has, but is silent. */
+  replaceSwallowed(nowMs: number, afterMs: number): void {
+    this.#second.resetBackoff();
     for (const [link, endpoint] of [...this.#pending.entries()]) {
       if (nowMs < this.#replacedAtMs(link, endpoint, { redialMsMax: afterMs })) continue;
       this.#cancel(link);

@@ -180,7 +180,7 @@ export class ServerLinks {
 
   /** Replaces the dials that an earlier network may have swallowed. */
   replaceSwallowedDials(nowMs: number): void {
-    this.#dials.replaceUnaccepted(nowMs, swallowedDialMsMin);
+    this.#dials.replaceSwallowed(nowMs, swallowedDialMsMin);
   }
 
   /** Starts afresh after a sleep, which dials and other connections than `keep` are unlikely to have survived. */
