@@ -1,6 +1,6 @@
 import { isCrashKnown, isSurelyHeld, wrongEarlierProgramIn } from './crash-check.ts';
 import type { FailedCall } from './failed-call.ts';
-import { type Knowledge, promised } from './knowledge.ts';
+import { type Knowledge, promised, type Seat } from './knowledge.ts';
 
 /** A rule returns what is untrue about an error, if anything is. */
 type AdviceRule = (call: FailedCall, knowledge: Knowledge) => string | undefined;
@@ -88,6 +88,12 @@ export function wrongForecastIn({ error, beganMs }: FailedCall, knowledge: Knowl
   const saidAtMs = earliestMs - Number(seconds) * 1_000;
   if (seconds !== undefined && (saidAtMs < beganMs - slackMs || saidAtMs > nowMs + slackMs))
     return 'the message and the details differ';
-  const endsThen = knowledge.seatsSince(nowMs).some(({ untilMs }) => Math.abs(untilMs - earliestMs) <= 2 * slackMs);
+  // A return during the call may have come after the server's decision.
+  const endsThen = knowledge.seatsSince(beganMs).some((seat) => isLentUntil(seat, earliestMs));
   return endsThen || earliestMs <= nowMs + holdMs + slackMs ? undefined : 'no seat becomes free at that time';
+}
+
+function isLentUntil({ lentUntil }: Seat, atMs: number): boolean {
+  if (lentUntil === undefined) return false;
+  return lentUntil.earliestMs - promised.slackMs <= atMs && atMs <= lentUntil.latestMs + promised.slackMs;
 }

@@ -35,7 +35,9 @@ export function wrongEarlierProgramIn(call: FailedCall, knowledge: Knowledge): s
   if (saidMs === undefined)
     return seats.some((seat) => isSurelyHeld(seat, knowledge)) ? "the user's crashed program holds a seat" : undefined;
   if (seats.length === 0) return 'no earlier program of the user has a seat';
-  if (seats.every(({ untilMs }) => untilMs + promised.slackMs < saidMs)) return 'that seat will be free sooner';
+  // The call may have tried other sources after the server's answer.
+  const saidMsMin = saidMs - (knowledge.nowMs - call.beganMs);
+  if (seats.every(({ untilMs }) => untilMs + promised.slackMs < saidMsMin)) return 'that seat will be free sooner';
   return seats.every((seat) => saidMs < earliestEndOf(seat, knowledge)) ? 'that seat will be free later' : undefined;
 }
 

@@ -27,6 +27,8 @@ export interface Seat {
   untilMs: number;
   /** When its program has crashed, if its connection was surely intact, so that the server has seen that. */
   crashSeenMs?: number;
+  /** When a borrow frees its seat unless it is returned. That is a span if its answer was lost. */
+  lentUntil?: { readonly earliestMs: number; readonly latestMs: number };
 }
 
 /** A client has told a server that a program of its computer has ended. */

@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { VirtualRuntime } from '@lic/testkit';
 import { borrowStore } from '../../cluster/borrow-store.ts';
@@ -51,6 +51,7 @@ export class Computer<Program extends Running> {
   /** Whether its monotonic clock stops during a sleep, as on Linux and macOS. */
   readonly #stopsClock: boolean;
   readonly #scene: Scene;
+  readonly #home: string;
 
   constructor(scene: Scene, { name, kind, directory, variables }: ComputerOptions) {
     this.#scene = scene;
@@ -63,6 +64,7 @@ export class Computer<Program extends Running> {
     this.#stopsClock = scene.timeline.world.random.chance(0.7);
     const home = join(directory, name);
     mkdirSync(home);
+    this.#home = home;
     this.environment = { ...variables, HOME: home, USERPROFILE: home, APPDATA: home };
   }
 
@@ -81,6 +83,18 @@ export class Computer<Program extends Running> {
     if (this.#uplink === 'working' && uplink !== 'working') this.away.begin();
     if (this.#uplink !== 'working' && uplink === 'working') this.away.end();
     this.#uplink = uplink;
+  }
+
+  /**
+   * Marks the requests to the office as those of a process that has ended. A client sees that by the process id in the
+   * file of the last attempt, but all simulated programs have the id of this process.
+   */
+  endRunningRequests(): void {
+    const names = readdirSync(this.#home, { recursive: true, encoding: 'utf8' });
+    for (const name of names.filter((one) => one.endsWith('.attempt'))) {
+      const path = join(this.#home, name);
+      writeFileSync(path, readFileSync(path, 'utf8').replace(/,"processId":"[^"]*"/, ''));
+    }
   }
 
   sleep(): void {

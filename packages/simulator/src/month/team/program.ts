@@ -133,10 +133,13 @@ export class Program {
     const { knowledge, findings } = this.#scene;
     findings.count('crashes');
     this.#exit();
+    this.#computer.endRunningRequests();
     if (this.#holding === undefined) return;
     const { seat } = this.#holding;
     const isConnected = this.#connectedMs > Math.max(this.#disturbedMs, knowledge.unsteadyMs);
     if (isConnected && seat.state === 'inUse') seat.crashSeenMs = knowledge.nowMs;
+    // A program whose computer has just returned may have sent a last heartbeat.
+    if (this.hasSeat && !this.#computer.away.isOn) seat.untilMs = Infinity;
     knowledge.abandon(seat, 'crashedProgram');
   }
 
@@ -145,11 +148,14 @@ export class Program {
     const computer = this.#computer;
     const seat = knowledge.take(this.name, computer.name);
     const store = computer.borrowStore;
+    const earliestMs = knowledge.nowMs + forMs + promised.borrowMarginMs;
     const borrow = await this.#call('borrow', () => this.#client.borrow(feature, { store, for: forMs }), seat);
-    const untilMs = knowledge.nowMs + forMs + promised.borrowMarginMs + promised.slackMs;
+    const latestMs = knowledge.nowMs + forMs + promised.borrowMarginMs;
+    const untilMs = latestMs + promised.slackMs;
     if (borrow === undefined) {
       // The seat may have been lent. The user sees the file, and has to return it.
       if (seat.state !== 'unansweredCall' || store.text === undefined || computer.borrowed !== undefined) return;
+      seat.lentUntil = { earliestMs: Math.min(earliestMs, knowledge.paidUntilMs), latestMs };
       computer.borrowed = Object.assign(seat, { state: 'borrowed', untilMs });
       return;
     }
@@ -157,7 +163,9 @@ export class Program {
     // A borrow first returns the one that is in its store.
     if (computer.borrowed !== undefined) knowledge.giveBack(computer.borrowed);
     // The user is told the end, which is earlier than asked if the servers' license ends earlier.
-    const freeByMs = Math.min(untilMs, borrow.untilMs + promised.borrowMarginMs + promised.slackMs);
+    const freeAtMs = Math.min(latestMs, borrow.untilMs + promised.borrowMarginMs);
+    const freeByMs = freeAtMs + promised.slackMs;
+    seat.lentUntil = { earliestMs: freeAtMs, latestMs: freeByMs };
     computer.borrowed = Object.assign(seat, { id: borrowIdOf(borrow.sinceMs), state: 'borrowed', untilMs: freeByMs });
   }
 
@@ -189,10 +197,18 @@ export class Program {
     await givingUp;
     if (seat === undefined) return;
     if (this.#computer.away.isOn) return knowledge.abandon(seat, 'vanishedMachine');
-    const mayLackAddresses = knowledge.place === 'movedOut' && knowledge.officeDown.lastMs >= beganMs;
-    if (knowledge.unsteadyMs >= beganMs || mayLackAddresses) return knowledge.abandon(seat, 'unheardQuit');
+    if (knowledge.unsteadyMs >= beganMs || this.#mayLackAddresses(beganMs))
+      return knowledge.abandon(seat, 'unheardQuit');
     findings.count('seats given back');
     knowledge.giveBack(seat);
+  }
+
+  /** Whether the team has moved out, and the program has had no chance to learn where the new servers are. */
+  #mayLackAddresses(atMs: number): boolean {
+    const { place, officeDown, moving } = this.#scene.knowledge;
+    if (place !== 'movedOut') return false;
+    const hasJustReturned = this.#computer.away.lastMs + promised.recoveryMs >= atMs;
+    return officeDown.lastMs >= atMs || (hasJustReturned && this.#connectedMs < moving.lastMs);
   }
 
   #exit(): void {
