@@ -35,6 +35,11 @@ describe('failback', () => {
     expect(decideFailback(facts({ others: [peer(1, { healthySinceMs: 10_001 }), peer(3)] }))).toBeNull();
   });
 
+  it('waits for the best rank, since each move restarts all holds', () => {
+    const others = [peer(1, { healthySinceMs: 15_000 }), peer(2)];
+    expect(decideFailback(facts({ self: peer(3), others }))).toBeNull();
+  });
+
   it('never moves leadership to a worse rank, or away from the best', () => {
     expect(decideFailback(facts({ self: peer(1), others: [peer(2), peer(3)] }))).toBeNull();
     expect(decideFailback(facts({ others: [peer(1, { isCaughtUp: false }), peer(3)] }))).toBeNull();

@@ -53,7 +53,7 @@ export interface FailbackDecision {
 /**
  * Decides which server should become the leader; null if the leader stays (guarantee F7 Failback
  * and T3 Clock alarm). A leader that is drained or has an alarm hands over to the best server with neither. Otherwise a
- * leader hands over to a better-ranked server.
+ * leader hands over to the best-ranked server. It waits for that one, because each handover restarts all holds.
  */
 export function decideFailback(facts: FailbackFacts): FailbackDecision | null {
   const fit = facts.others
@@ -64,8 +64,8 @@ export function decideFailback(facts: FailbackFacts): FailbackDecision | null {
   if (facts.self.isDrained || facts.self.hasAlarm) return { to: best.id, why: 'away' };
   if (facts.mode === 'sticky' || facts.isSuspended) return null;
   if (facts.isOverloaded || facts.isAwaitingHolders) return null;
-  const better = fit.find((peer) => peer.rank < facts.self.rank && facts.nowMs - peer.healthySinceMs >= facts.waitMs);
-  return better === undefined ? null : { to: better.id, why: 'failback' };
+  const isDue = best.rank < facts.self.rank && facts.nowMs - best.healthySinceMs >= facts.waitMs;
+  return isDue ? { to: best.id, why: 'failback' } : null;
 }
 
 /**
