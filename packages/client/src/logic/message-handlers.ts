@@ -181,7 +181,9 @@ function handleGranted(context: HandlerContext, link: ServerLink, answered: Answ
     return;
   }
   if (session.holdings.get(grant.id) !== undefined || session.releasing.has(grant.id)) return;
-  if (!isCheckout || !checkouts.granted(answered, [grant], session, checkOf(context, link))) release(session, grant.id);
+  if (isCheckout && checkouts.granted(answered, [grant], session, checkOf(context, link))) return;
+  release(session, grant.id);
+  checkouts.displace();
 }
 
 /**
@@ -203,6 +205,7 @@ function handleGrantedAll(
     if (state === 'ending') stopEnding(context, id, ending?.reason ?? 'revoked', ending?.note);
     else if (session.holdings.get(id) === undefined && !session.releasing.has(id)) release(session, id);
   }
+  checkouts.displace();
   if (!isWhole) checkouts.again(request.seq, request, session, clocks.monotonicMs);
 }
 

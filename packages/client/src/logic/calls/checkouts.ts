@@ -143,11 +143,7 @@ export class Checkouts {
     check: AnswerCheck,
   ): boolean {
     const checkout = this.#take(seq, request);
-    if (checkout === undefined) return false;
-    if (checkout.isAbandoned) {
-      for (const later of this.#byCall.values()) later.isDisplaced = !later.isQueued;
-      return false;
-    }
+    if (checkout === undefined || checkout.isAbandoned) return false;
     const { call, wanted } = checkout;
     const offers = grants.map((grant, at) => ({ grant, request: (at > 0 && wanted.more?.[at - 1]) || wanted }));
     const covered = checkOffers(offers, holdings, check);
@@ -160,6 +156,11 @@ export class Checkouts {
     const isSingle = holding !== undefined && wanted.more === undefined;
     this.#emit(isSingle ? { kind: 'granted', call, holding } : { kind: 'grantedAll', call, holdings: held });
     return true;
+  }
+
+  /** Notes that seats which no call takes were granted ahead of all checkouts that are not queued. */
+  displace(): void {
+    for (const later of this.#byCall.values()) later.isDisplaced = !later.isQueued;
   }
 
   /** Completes a borrow. Returns whether a call took the token. */
@@ -196,6 +197,7 @@ export class Checkouts {
     if (checkout === undefined) return;
     if (!checkout.isQueued) {
       checkout.isQueued = true;
+      checkout.isDisplaced = false;
       this.#queued.set(seq, checkout);
       this.#nextDeadlineMs = Math.min(this.#nextDeadlineMs, Math.max(nowMs, waitEndMs(checkout)));
       session.heartbeats.force();
