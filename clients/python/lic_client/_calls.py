@@ -62,6 +62,8 @@ class Call:
         self.units: Use | None = None
         self.repeats = 0
         self.is_abandoned = self.is_retake = False
+        # An abandoned checkout has got seats ahead of this request, which may be denied for lack of them.
+        self.is_displaced = False
         # For a return: the key of the server that has signed the borrow, if the file has a token.
         self.lender: str | None = None
 
@@ -124,6 +126,7 @@ class Calls:
     def add(self, call: Call) -> None:
         if call.is_abandoned:
             return
+        call.is_displaced = False
         call.deadline = min(call.deadline, self._clock().monotonic + call.timeout_s)
         self.unsent.append(call)
         self.awaited[call] = None
@@ -212,6 +215,7 @@ class Calls:
             self._denied(call, answer["denial"])
         elif answer["t"] == "queued":
             self.queued[answer["seq"]] = call
+            call.is_displaced = False
             call.deadline = max(call.wait_until or 0, self._clock().monotonic) + WAIT_GRACE_S
             call.report_position(answer["place"]["position"])
             if call.is_abandoned:
@@ -289,6 +293,8 @@ class Calls:
                 call.holdings.append(by_id[grant["id"]])
         if call.is_abandoned:
             self._give_back(call)
+            for later in self.awaited.keys() - self.queued.values():
+                later.is_displaced = True
         elif len(call.holdings) < len(offers):
             self._refuse(call, NotCovered("REQUEST", "It has given the id of a grant twice."))
         elif len(offers) == len(call.items) and not any(holding.is_ending for holding in call.holdings):
@@ -363,7 +369,10 @@ class Calls:
     def _denied(self, call: Call, denial: Message) -> None:
         """The servers have no queue before checkouts open, so a checkout that may wait so long is repeated."""
         opens_at = self._clock().monotonic + max(denial.get("leftMs", 0) / 1000, OPENING_PAUSE_S_MIN)
-        if denial["code"] == "NOT_OPEN_YET" and not call.is_abandoned and opens_at < (call.wait_until or -math.inf):
+        if call.is_displaced:
+            # The repeat follows the checkin of those seats.
+            self.add(call)
+        elif denial["code"] == "NOT_OPEN_YET" and not call.is_abandoned and opens_at < (call.wait_until or -math.inf):
             call.deadline = opens_at
             self.postponed.add(call)
             call.report_position(1)

@@ -38,4 +38,7 @@ class SecondDial:
 
     def review(self, silent: Sequence[Link]) -> None:
         if not silent:
-            self._count = 0
+            self.reset_backoff()
+
+    def reset_backoff(self) -> None:
+        self._count = 0

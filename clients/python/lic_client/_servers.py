@@ -200,6 +200,7 @@ class Servers:
 
     def cancel_swallowed_dials(self, now: float) -> None:
         """The search dials their addresses again, since the network may work by now."""
+        self._second.reset_backoff()
         for server in self._servers.values():
             server.cancel_swallowed_dials(now)
 

@@ -90,6 +90,7 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
     if (item != NULL) hold_grant(calls, item, grant, &origin, &error);
   }
   call->stage = STAGE_CHECKING;
+  if (call->has_result) calls_displace(calls);
   if (error.status != LIC_OK && !call->has_result) {
     call->error = error;
     calls_abandon(calls, call);
@@ -104,6 +105,7 @@ static void take_grants(struct calls *calls, struct call *call, const struct jso
 
 static void take_place(struct calls *calls, struct call *call, const struct json *place) {
   call->stage = STAGE_QUEUED;
+  call->is_displaced = false;
   call->deadline_ms = greater(call_wait_until_ms(call), now_ms(calls)) + WAIT_GRACE_MS;
   call->position = (int32_t)lesser(greater(json_whole(place, "position"), 1), INT32_MAX);
 }
@@ -112,6 +114,9 @@ static void take_denial(struct calls *calls, struct call *call, const struct jso
   int64_t opens_at_ms = now_ms(calls) + greater(json_whole(denial, "leftMs"), OPENING_PAUSE_MS_MIN);
   if (call->has_result) {
     calls_finish(call);
+  } else if (call->is_displaced) {
+    // The repeat follows the checkin of those seats.
+    calls_repeat(calls, call);
   } else if (json_is(denial, "code", "NOT_OPEN_YET") && opens_at_ms < call_wait_until_ms(call)) {
     // The servers have no queue before checkouts open.
     call->stage = STAGE_POSTPONED;

@@ -50,6 +50,7 @@ static void send_last(struct calls *calls, struct call *call) {
   *at = call;
   call->next = NULL;
   call->stage = STAGE_UNSENT;
+  call->is_displaced = false;
   call->deadline_ms = lesser(call->deadline_ms, calls->clock->now.monotonic_ms + call->timeout_ms);
   clock_step_again(calls->clock);
 }
@@ -90,6 +91,12 @@ void calls_release(struct calls *calls, struct holding *holding) {
   holding_end(holding, "checkedIn", NULL);
   if (!holding->is_live) return;
   holding->is_live = add_own(calls, holding->is_ending ? CALL_ACKNOWLEDGE : CALL_CHECKIN, holding->id) == NULL;
+}
+
+void calls_displace(struct calls *calls) {
+  for (struct call *call = calls->first; call != NULL; call = call->next) {
+    call->is_displaced = call->stage != STAGE_QUEUED;
+  }
 }
 
 void calls_give_back(struct calls *calls, struct call *call) {

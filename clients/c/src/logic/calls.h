@@ -72,6 +72,8 @@ struct call {
   bool has_caller;
   /** `error` has the result. A call that was abandoned has its result before it is done. */
   bool has_result;
+  /** An abandoned checkout has got seats ahead of this request, which may be denied for lack of them. */
+  bool is_displaced;
   lic_error error;
   struct request request;
 
@@ -145,6 +147,9 @@ void calls_finish(struct call *call);
 
 /** Ends a call with the failure in its `error`. A request in flight is completed, since no number may be skipped. */
 void calls_abandon(struct calls *calls, struct call *call);
+
+/** Notes that an abandoned checkout has got seats ahead of all calls that are not queued. */
+void calls_displace(struct calls *calls);
 
 /** Gives back the seats or units that a call has got, or may get. */
 void calls_give_back(struct calls *calls, struct call *call);

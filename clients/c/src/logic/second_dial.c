@@ -54,6 +54,8 @@ void second_dial_if_due(struct second_dial *second, struct link *links, size_t c
   if (second->link->stage == LINK_CLOSED) dial_beside(second, first);
 }
 
+void second_dial_reset_backoff(struct second_dial *second) { second->count = 0; }
+
 void second_dial_review(struct second_dial *second, const struct link *links, size_t count) {
   if (second->first != NULL && second->first->role != LINK_LISTED) second->first = NULL;
   struct link *first = second->first;
@@ -61,8 +63,9 @@ void second_dial_review(struct second_dial *second, const struct link *links, si
     second->link->is_leaders = first->is_leaders;
     second->link = first;
   }
-  if (count_silent(second, links, count) == 0) second->count = 0;
-  if (second->count > 0 && first != NULL && is_silent(second, first)) return;
+  size_t silent = count_silent(second, links, count);
+  if (silent == 0) second_dial_reset_backoff(second);
+  if (silent > 0 && first != NULL && is_silent(second, first)) return;
   second->first = NULL;
   link_close(second->link);
 }

@@ -22,6 +22,9 @@ struct second_dial {
 /** `links` are all links, including that of the second dial. */
 void second_dial_if_due(struct second_dial *second, struct link *links, size_t count, int64_t handshake_wait_ms);
 
+/** Resets the pause to its shortest length. */
+void second_dial_reset_backoff(struct second_dial *second);
+
 /** Keeps whichever of the two connections has a welcome, and ends the second dial unless the first is still silent. */
 void second_dial_review(struct second_dial *second, const struct link *links, size_t count);
 

@@ -242,6 +242,7 @@ void servers_end_pauses(struct servers *servers) {
 }
 
 void servers_cancel_swallowed_dials(struct servers *servers) {
+  second_dial_reset_backoff(&servers->second);
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link) || link->stage != LINK_DIALING || link->is_looking_up) continue;
     int64_t age_ms = servers->clock->now.monotonic_ms - greater(link->stage_since_ms, link->resolved_ms);

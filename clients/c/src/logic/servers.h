@@ -68,7 +68,7 @@ void servers_close_all_but(struct servers *servers, const struct link *kept);
 /** Lets every address be tried again at once. */
 void servers_end_pauses(struct servers *servers);
 
-/** Lets the search repeat the dials that a dead network may have swallowed. */
+/** Lets the search repeat the dials that a dead network or a silent gateway may have swallowed. */
 void servers_cancel_swallowed_dials(struct servers *servers);
 
 /** Whether every address has failed since then; if `is_for_good`, in a way that waiting does not change. */

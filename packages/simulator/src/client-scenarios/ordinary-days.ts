@@ -9,6 +9,7 @@ import {
   checkout,
   event,
   expect,
+  type Fields,
   holds,
   jump,
   listen,
@@ -19,7 +20,7 @@ import {
   send,
   wait,
 } from './steps.ts';
-import { leaseMs } from './values.ts';
+import { leaseMs, setup } from './values.ts';
 
 const hello = { t: 'hello', server: 1 };
 /** Half of a call's default wait, and a margin. */
@@ -98,6 +99,36 @@ const askSecond = (welcome: 'follower2' | 'candidate2'): Steps => [
   expect({ t: 'hello', server: 2 }, { withinMs: halfWaitMs }),
 ];
 
+const denial = { code: 'NO_SEATS', feature: 'compare', message: 'No seat is free.', requested: 1 };
+const noSeats = { epoch: 2, denial };
+const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 3, position: 1, untilMs: setup.wallMs + dayMs };
+
+/**
+ * The checkout `b` fails on a silent connection. Its request is completed when the network works again, and takes the
+ * last seat ahead of the checkout `c`, which is the request `next`.
+ */
+const overtaken = (fields: Fields = {}): Steps => [
+  holding('distant1'),
+  roam(grant(1)),
+  [1, 2, 3].map((server) => listen(server, 'refuse')),
+  checkout('b'),
+  result('b', 'NO_SERVER', 2 * halfWaitMs),
+  listen(1, 'accept'),
+  checkout('c', fields),
+  expect({ t: 'checkout', seq: 2, epoch: 2 }, { withinMs: halfWaitMs, as: 'failed' }),
+  expect({ t: 'checkout', seq: 3, epoch: 2 }, { as: 'next' }),
+  granted('failed', grant(2), { epoch: 2 }),
+];
+
+/** The servers deny `c`. The client gives the seat back, and repeats `c` as the request `again`. */
+const displaced: Steps = [
+  overtaken(),
+  reply('next', 'denied', noSeats),
+  expect({ t: 'checkin', seq: 4, grant: 'g2' }, { as: 'back' }),
+  reply('back', 'done', { epoch: 2 }),
+  expect({ t: 'checkout', seq: 5 }, { as: 'again' }),
+];
+
 export const ordinaryDayScenarios: readonly Scenario[] = [
   ...swallowedDialScenarios,
   {
@@ -129,6 +160,43 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
       expect({ t: 'checkout' }),
       expect({ t: 'checkout' }, { withinMs: halfWaitMs, as: 'again' }),
       grantedAgain(3),
+      result('b', 'OK'),
+    ],
+  },
+  {
+    name: 'a checkout gets the last seat, which a failed checkout has taken ahead of it',
+    guarantees: ['F4'],
+    steps: [displaced, grantedAgain(5), result('c', 'OK')],
+  },
+  {
+    name: 'a checkout that a failed one has displaced is repeated only once',
+    guarantees: ['F4'],
+    steps: [displaced, reply('again', 'denied', noSeats), result('c', 'NO_SEATS')],
+  },
+  {
+    name: 'a displaced checkout that was queued is not repeated after a denial',
+    guarantees: ['F4'],
+    steps: [
+      overtaken({ waitMs: leaseMs }),
+      reply('next', 'queued', { epoch: 2, place }),
+      send({ t: 'denied', seq: 3, ...noSeats }, 'next'),
+      result('c', 'NO_SEATS'),
+    ],
+  },
+  {
+    name: 'a call is not delayed by the doubled pause behind a silent gateway',
+    guarantees: ['F4', 'D1'],
+    steps: [
+      holding(),
+      answer(1, 'hello', null),
+      reset(1),
+      Array.from({ length: 3 }, () => expect(hello, { withinMs: leaseMs })),
+      allowAllBut(300),
+      start('leader1'),
+      resumes(1, [grant(1)]),
+      checkout('b'),
+      expect({ t: 'checkout', epoch: 2 }, { withinMs: halfWaitMs, as: 'again' }),
+      grantedAgain(2),
       result('b', 'OK'),
     ],
   },

@@ -66,8 +66,13 @@ final class SecondDial {
       drop();
     }
     if (silent.isEmpty()) {
-      count = 0;
+      resetBackoff();
     }
+  }
+
+  /** Resets the pause to its shortest length. */
+  void resetBackoff() {
+    count = 0;
   }
 
   private void drop() {

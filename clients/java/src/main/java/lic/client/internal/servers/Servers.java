@@ -84,8 +84,9 @@ public final class Servers {
     }
   }
 
-  /** Lets the search repeat the dials that a dead network may have swallowed. */
+  /** Lets the search repeat the dials that a dead network or a silent gateway has swallowed. */
   public void cancelSwallowedDials(double nowMs) {
+    second.resetBackoff();
     for (Server server : servers.values()) {
       if (server.link != null && server.link.isSwallowed(nowMs)) {
         server.drop();

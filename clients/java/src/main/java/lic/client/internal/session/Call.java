@@ -92,6 +92,9 @@ public final class Call {
   boolean wasAnswered;
   boolean isAbandoned;
 
+  /** Whether an abandoned checkout has got seats ahead of this request. */
+  boolean isDisplaced;
+
   private final BlockingQueue<Update> updates = new LinkedBlockingQueue<>();
 
   private Call(

@@ -69,6 +69,7 @@ final class Calls {
   /** Makes a new request for a call, unless it is abandoned. */
   void ask(Call call, Moment now) {
     if (!call.isAbandoned) {
+      call.isDisplaced = false;
       call.deadlineMs = Math.min(call.deadlineMs, now.monotonicMs() + call.timeoutMs);
       unsent.add(call);
     }
@@ -268,6 +269,9 @@ final class Calls {
     for (Grant grant : grants) {
       isEnding |= grant.ending() != null;
     }
+    if (call.isAbandoned) {
+      displaceUnqueued();
+    }
     if (call.isAbandoned || isEnding || grants.size() != call.wanted.size()) {
       giveBackUnheld(grants);
       ask(call, now);
@@ -280,6 +284,11 @@ final class Calls {
       giveBackUnheld(grants);
       refuse(call, notCovered);
     }
+  }
+
+  private void displaceUnqueued() {
+    awaited.forEach(call -> call.isDisplaced = true);
+    queued.values().forEach(call -> call.isDisplaced = false);
   }
 
   private void endIfEnding(List<Grant> grants) {
@@ -301,6 +310,7 @@ final class Calls {
 
   private void queued(Call call, long seq, int position, Moment now) {
     queued.put(seq, call);
+    call.isDisplaced = false;
     call.deadlineMs = Math.max(call.waitEndMs(), now.monotonicMs()) + WAIT_GRACE_MS;
     call.waitsAt(position);
     if (call.isAbandoned) {
@@ -310,11 +320,16 @@ final class Calls {
 
   /**
    * The servers have no queue before checkouts open, so a checkout that may wait so long is
-   * repeated.
+   * repeated. A displaced checkout is repeated behind the checkin of those seats.
    */
   private void denied(Call call, Body.Denied denial, Moment now) {
     double opensAtMs = now.monotonicMs() + Math.max(denial.leftMs(), OPENING_PAUSE_MS_MIN);
-    if (denial.code().equals("NOT_OPEN_YET") && !call.isAbandoned && opensAtMs < call.waitEndMs()) {
+    if (call.isAbandoned) {
+      return;
+    }
+    if (call.isDisplaced) {
+      ask(call, now);
+    } else if (denial.code().equals("NOT_OPEN_YET") && opensAtMs < call.waitEndMs()) {
       call.deadlineMs = opensAtMs;
       postponed.add(call);
       call.waitsAt(1);
