@@ -86,7 +86,7 @@ const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'waits long for the service while a seat is lost',
-    edit: ['hosted-key.ts', 'lostRequestMsMax: 10_000', 'lostRequestMsMax: 30_000'],
+    edit: ['hosted-key.ts', 'backgroundRequestMsMax: 10_000', 'backgroundRequestMsMax: 30_000'],
     scenario: 'hosted seats: ordinary day: a laptop that was offline',
     reason: 'for a swallowed request',
   },

@@ -14,7 +14,7 @@ import { beatDueMs, isCallPending, isSessionWanted, needOf } from './needs.ts';
 import type { Output } from './outputs.ts';
 import { ReconnectDelay } from './servers/reconnect-delay.ts';
 import { ServerLinks } from './servers/server-links.ts';
-import { isHealthy, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
+import { isHealthy, lastTriesFromMs, nextSteerMs, type SteeringView, searchTiming, steer } from './servers/steering.ts';
 import { Session } from './session.ts';
 import { SessionEnds } from './session-ends.ts';
 import { type LogicTiming, leaseMsDefault, movingMsMax, repeatAfterMsDefault } from './timing.ts';
@@ -291,6 +291,8 @@ export class ClientLogic {
 
   #view(): SteeringView {
     const { holdings } = this.#session;
+    const nowMs = this.#clocks.monotonicMs;
+    const lease = holdings.lease ?? { lengthMs: this.#settings.leaseMs, untilMs: Infinity };
     return {
       links: this.#links,
       session: this.#session,
@@ -299,9 +301,9 @@ export class ClientLogic {
       hasSessionless: this.#sessionless.size > 0,
       isMoving: this.#moving !== null,
       need: needOf(this.#context, this.#closing),
-      isLost: holdings.hasLost(this.#clocks.monotonicMs),
+      isLostSoon: holdings.hasLost(nowMs) || nowMs >= lastTriesFromMs(lease),
       controlWaitMs: this.#options.timing.controlWaitMs,
-      lease: holdings.lease ?? { lengthMs: this.#settings.leaseMs, untilMs: Infinity },
+      lease,
       reconnectDelay: this.#reconnectDelay,
       staggerMs: this.#options.timing.staggerMs,
     };

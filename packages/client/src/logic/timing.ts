@@ -42,6 +42,8 @@ export const sleptSilenceMsMax = 2_000;
 export const swallowedDialMsMin = 1_000;
 /** The longest time between two dials of an address while a seat is lost, ms. */
 export const lostRedialMsMax = 10_000;
+/** That limit applies for this long before a lease ends too, so that a network that is back saves the seat. */
+export const lastTriesMsMax = 15_000;
 /** How long an accepted dial gets for its handshake before another server is dialled for a waiting call, ms. */
 export const handshakeWaitMsMin = 3_000;
 /** The minimum stagger and handshake wait while a call waits, as fractions of the total reconnect time. */

@@ -101,7 +101,7 @@ export class Dials {
 
   /** Dials again at once where no machine has accepted a dial for `afterMs`, and soon where one has, but is silent. */
   replaceSwallowed(nowMs: number, afterMs: number): void {
-    this.#second.resetBackoff();
+    this.#second.resetBackoff(this.isAnyAccepted);
     for (const [link, endpoint] of [...this.#pending.entries()]) {
       if (nowMs < this.#replacedAtMs(link, endpoint, { redialMsMax: afterMs })) continue;
       this.#cancel(link);

@@ -23,6 +23,8 @@ export class SecondDial {
   readonly #entropy: Entropy;
   #count = 0;
   #dialledMs = -Infinity;
+  /** Whether the next pause is the shortest, however many addresses are silent. */
+  #isHurried = false;
   /** The next pause's jitter. It is generated only when the base pause is over, which most searches never reach. */
   #jitter: number | undefined;
 
@@ -34,7 +36,8 @@ export class SecondDial {
   dueMs(silent: readonly Endpoint[], { handshakeWaitMs, redialMsMax }: Pauses): number {
     if (silent.length === 0) return Infinity;
     const sinceMs = Math.max(this.#dialledMs, ...silent.map(({ acceptedMs }) => acceptedMs ?? -Infinity));
-    const pauseMs = handshakeWaitMs * 2 ** (silent.length - 1 + this.#count) * (1 + (this.#jitter ?? 0));
+    const doublings = this.#isHurried ? 0 : silent.length - 1 + this.#count;
+    const pauseMs = handshakeWaitMs * 2 ** doublings * (1 + (this.#jitter ?? 0));
     return sinceMs + Math.min(pauseMs, redialMsMax / silent.length);
   }
 
@@ -44,12 +47,14 @@ export class SecondDial {
     this.#jitter ??= jitterFraction * this.#entropy.fraction();
     if (nowMs < this.dueMs(silent, pauses)) return undefined;
     this.#jitter = undefined;
+    this.#isHurried = false;
     this.#dialledMs = nowMs;
     return silent[this.#count++ % silent.length];
   }
 
-  /** Resets the pause to its shortest length. */
-  resetBackoff(): void {
+  /** Undoes the doubling by earlier second dials. A new call hurries the next one, since it may be on another network. */
+  resetBackoff(isHurried = false): void {
     this.#count = 0;
+    this.#isHurried = isHurried;
   }
 }

@@ -6,6 +6,7 @@ import {
   idleRedialFraction,
   idleStaggerMs,
   idleWaitMsMin,
+  lastTriesMsMax,
   lostRedialMsMax,
   stormHandshakeWaitFraction,
   stormStaggerFraction,
@@ -26,8 +27,8 @@ export interface SteeringView {
   /** Whether the bound server has announced a leadership transfer. */
   readonly isMoving: boolean;
   readonly need: Need;
-  /** Whether the lease of a seat has run out. */
-  readonly isLost: boolean;
+  /** Whether the lease of a seat has run out, or is about to. */
+  readonly isLostSoon: boolean;
   readonly controlWaitMs: number;
   readonly lease: Lease;
   readonly reconnectDelay: ReconnectDelay;
@@ -42,10 +43,15 @@ export function isHealthy(view: SteeringView, nowMs: number): boolean {
   return nowMs < session.awaitedSinceMs() + slowAfterMs(silenceFacts(view));
 }
 
+/** From when a client without a server dials as often as a lost one, monotonic ms. */
+export function lastTriesFromMs({ untilMs, lengthMs }: Lease): number {
+  return untilMs - Math.min(lengthMs / 4, lastTriesMsMax);
+}
+
 /** How long to wait for servers that make progress. */
 export function searchTiming(view: SteeringView): SearchTiming {
   const { session, need, lease, staggerMs, reconnectDelay } = view;
-  const redialMsMax = view.isLost ? lostRedialMsMax : Infinity;
+  const redialMsMax = view.isLostSoon ? lostRedialMsMax : Infinity;
   const slow = session.bound?.link ?? null;
   const notBeforeMs = session.binding?.isRelay === false ? session.binding.sentMs + view.repeatAfterMs : -Infinity;
   if (need !== 'none' && need !== 'lost')
@@ -112,6 +118,7 @@ export function nextSteerMs(view: SteeringView, nowMs: number): number {
   const mayRelay = isUnbound || links.get(target.link)?.isStale === true;
   return Math.min(
     links.searchSinceMs === null ? Infinity : nextSearchMs(view),
+    links.searchSinceMs === null ? Infinity : later(lastTriesFromMs(view.lease), nowMs),
     view.reconnectDelay.nextMs(nowMs),
     links.nextSilentMs(callSilenceMsMax(view.controlWaitMs)),
     later(awaitedMs + slowAfterMs(silence), nowMs),
@@ -128,13 +135,13 @@ function nextSearchMs(view: SteeringView): number {
 
 /**
  * When a search replaces a connection that owes no answer, monotonic ms. It is dead if another server names its server
- * as leader, and it does not report that itself. A lost client also replaces one that is merely quiet, because nothing
- * else would show that a change of network has ended it.
+ * as leader, and it does not report that itself. A client that is lost soon also replaces one that is merely quiet,
+ * because nothing else would show that a change of network has ended it.
  */
-function deadAtMs(link: ServerLink, { session, isLost, repeatAfterMs }: SteeringView): number {
+function deadAtMs(link: ServerLink, { session, isLostSoon, repeatAfterMs }: SteeringView): number {
   const doubtedMs = (link.doubtedSinceMs ?? Infinity) + repeatAfterMs;
   const isUnused = !link.isStale && link.id !== (session.bound ?? session.binding)?.link;
-  return isLost && isUnused ? Math.min(doubtedMs, link.heardMs + lostRedialMsMax) : doubtedMs;
+  return isLostSoon && isUnused ? Math.min(doubtedMs, link.heardMs + lostRedialMsMax) : doubtedMs;
 }
 
 function silenceFacts({ session, links, need, repeatAfterMs, controlWaitMs }: SteeringView): SilenceFacts {

@@ -27,7 +27,9 @@ type AnyRecord = StoredRecord | StoredHostedRecord;
 const isHosted = (record: AnyRecord): record is StoredHostedRecord => 'addresses' in record;
 
 const limitsFor = (purpose: KeyPurpose): VendorRequest['limits'] =>
-  purpose === 'lost' ? { requestMsMax: hostedTiming.lostRequestMsMax, answerBytesMax } : undefined;
+  purpose === 'first' || purpose === 'wanted'
+    ? undefined
+    : { requestMsMax: hostedTiming.backgroundRequestMsMax, answerBytesMax };
 
 interface ActivationsParts extends RecordStoreParts {
   readonly url: string;

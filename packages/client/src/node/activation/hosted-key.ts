@@ -11,8 +11,8 @@ export const hostedTiming = {
   firstWaitMs: Infinity,
   /** The wait of a call that has failed at every source. */
   outageWaitMs: 5000,
-  /** The time for a request while a seat is lost. The network may have swallowed it, and be back soon. */
-  lostRequestMsMax: 10_000,
+  /** The time for a request in the background. The network may have swallowed it, and be back soon. */
+  backgroundRequestMsMax: 10_000,
   pauseMsMin: 10_000,
   pauseMsMax: 300_000,
 } as const;
