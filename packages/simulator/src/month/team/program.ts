@@ -203,12 +203,12 @@ export class Program {
     knowledge.giveBack(seat);
   }
 
-  /** Whether the team has moved out, and the program has had no chance to learn where the new servers are. */
+  /** Whether the team has moved out, and the program may not know where the new servers are. */
   #mayLackAddresses(atMs: number): boolean {
-    const { place, officeDown, moving } = this.#scene.knowledge;
+    const { place, officeDown, moving, opensAtMs } = this.#scene.knowledge;
     if (place !== 'movedOut') return false;
-    const hasJustReturned = this.#computer.away.lastMs + promised.recoveryMs >= atMs;
-    return officeDown.lastMs >= atMs || (hasJustReturned && this.#connectedMs < moving.lastMs);
+    const isStillMoving = this.#connectedMs < moving.lastMs && atMs <= opensAtMs;
+    return officeDown.lastMs >= atMs || isStillMoving;
   }
 
   #exit(): void {
