@@ -127,7 +127,7 @@ class Activations:
         except LicenseError as error:
             with self.hosted.lock:
                 if (failure := self._failed(old, request, error)) and self.hosted.is_current(old):
-                    if leaves_first_pause(error, patience.is_hurried):
+                    if leaves_first_pause(error, patience.has_lost_seat):
                         failure["pauseMs"] = first_pause_ms()
                     self._note_hosted(old, failure)
             raise

@@ -9,6 +9,8 @@ from ._lease import LeaseSpan
 
 # The usual minimum of the wait for a welcome, and the minimum when the lease is nearly over.
 WELCOME_WAIT_S, WELCOME_WAIT_S_MIN = 3, 1
+# For this long before a lease ends, a client dials as often as a lost one.
+LAST_TRIES_S_MAX = 15
 
 
 class Crowd(NamedTuple):
@@ -30,6 +32,11 @@ class Crowd(NamedTuple):
         # That server may be frozen, so the next one gets as much of the lease.
         left_at_first_dial_s = lease.left_s + searched_s
         return min(usual_s, max(WELCOME_WAIT_S_MIN, left_at_first_dial_s / 2))
+
+
+def last_tries_in_s(lease: LeaseSpan) -> float:
+    """When a client begins to dial as often as a lost one, so that a network that is back saves the seat."""
+    return lease.left_s - min(lease.length_s / 4, LAST_TRIES_S_MAX)
 
 
 def crowd_in(announcement: Message) -> Crowd:

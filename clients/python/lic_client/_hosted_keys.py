@@ -25,7 +25,7 @@ from ._refresh_attempts import (
     request_for,
 )
 from ._refresh_cause import Cause
-from ._repeats import HURRIED, NO_REPEATS, Fault, Patience
+from ._repeats import NO_REPEATS, Fault, Patience
 from ._settings import key_variable
 from ._shared_file import process_id
 from ._threads import no_resources
@@ -147,8 +147,10 @@ class HostedKey(ABC):
         self._cause = Cause.DUE
         self.is_refreshing = False
 
-    def _patience(self) -> Patience:
-        return HURRIED if self.has_lost_seat else NO_REPEATS
+    def _patience(self, cause: Cause) -> Patience:
+        if cause is Cause.WANTED:
+            return NO_REPEATS
+        return Patience(0, faults=(), is_hurried=True, has_lost_seat=self.has_lost_seat)
 
     @abstractmethod
     def _refresh(self, cause: Cause) -> bool:
@@ -196,7 +198,7 @@ class ActivatedKey(HostedKey):
             return False
         # The attempt has the error.
         with suppress(LicenseError):
-            self._parts.activations.refresh_hosted(record, request, self._patience())
+            self._parts.activations.refresh_hosted(record, request, self._patience(cause))
         return True
 
     def _read(self) -> tuple[HostedRecord | None, Attempt]:
@@ -227,14 +229,14 @@ class VariableKey(HostedKey):
             self._pause_ms = next_pause_ms(last)
         elif not last.has_hour:
             self._pause_ms = 0
-        patience = self._patience()
+        patience = self._patience(cause)
         try:
             self.record, self.error = self._parts.activations.redeem(self._key, patience), None
         except LicenseError as error:
             # A new error has no traceback, whose frames have the key.
             self.error = type(error)(error.code, error.message)
             self._error_until = self._parts.clock().monotonic + PAUSE_MS_MIN / 1000
-            if leaves_first_pause(error, patience.is_hurried) and self.record is not None:
+            if leaves_first_pause(error, patience.has_lost_seat) and self.record is not None:
                 self._pause_ms = first_pause_ms()
         if self.record is None:
             # The rest after a refusal begins with the answer.
@@ -250,9 +252,9 @@ class VariableKey(HostedKey):
             return not last.is_recent
         return not last.has_hour
 
-    def _patience(self) -> Patience:
+    def _patience(self, cause: Cause) -> Patience:
         if self.record is not None:
-            return super()._patience()
+            return super()._patience(cause)
         return Patience(self._parts.timeout_s, lambda: bool(self.waiting), (Fault.PASSING, Fault.CONNECTION_REFUSED))
 
 

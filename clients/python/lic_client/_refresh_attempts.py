@@ -75,9 +75,9 @@ def first_pause_ms() -> int:
     return _shortened(PAUSE_MS_MIN)
 
 
-def leaves_first_pause(error: LicenseError, is_hurried: bool) -> bool:
+def leaves_first_pause(error: LicenseError, has_lost_seat: bool) -> bool:
     """Whether a hosted record is soon asked for again: during a move, or if a lost seat has got no answer."""
-    return error.code == "NEEDS_CLERK" or (is_hurried and error.code == "ACTIVATION_UNAVAILABLE")
+    return error.code == "NEEDS_CLERK" or (has_lost_seat and error.code == "ACTIVATION_UNAVAILABLE")
 
 
 def next_pause_ms(last: Attempt) -> int:

@@ -35,8 +35,9 @@ class Patience(NamedTuple):
     limit_s: float
     is_wanted: Callable[[], bool] = lambda: True
     faults: tuple[Fault, ...] = (Fault.PASSING,)
-    # A seat is lost, so a request that a dead network has swallowed must soon make way for the next.
+    # For a refresh in the background: a request that a dead network has swallowed must soon make way for the next.
     is_hurried: bool = False
+    has_lost_seat: bool = False
 
     def pause_s(self, failure: Failure, repeats: int, elapsed_s: float) -> float | None:
         """The pause before the next request, after so many `repeats`. None if the failure stands."""
@@ -47,4 +48,3 @@ class Patience(NamedTuple):
 
 
 NO_REPEATS = Patience(0, faults=())
-HURRIED = Patience(0, faults=(), is_hurried=True)

@@ -22,6 +22,8 @@ class SecondDial:
 
     def __init__(self) -> None:
         self._count = 0
+        # The next pause is the shortest, however many addresses are silent.
+        self._is_hurried = False
         self._dialled_at = -math.inf
         self._jitter = JITTER * random_fraction()
 
@@ -30,15 +32,20 @@ class SecondDial:
         if not silent:
             return None
         since = max(self._dialled_at, *(link.accepted_at or link.dialled_at for link in silent))
-        if now < since + wait_s * 2 ** (len(silent) - 1 + self._count) * (1 + self._jitter):
+        doublings = 0 if self._is_hurried else len(silent) - 1 + self._count
+        if now < since + wait_s * 2**doublings * (1 + self._jitter):
             return None
         first = silent[self._count % len(silent)]
         self._count, self._dialled_at, self._jitter = self._count + 1, now, JITTER * random_fraction()
+        self._is_hurried = False
         return first
 
     def review(self, silent: Sequence[Link]) -> None:
         if not silent:
-            self.reset_backoff()
+            self._count = 0
+            self._is_hurried = False
 
-    def reset_backoff(self) -> None:
+    def hurry(self) -> None:
+        """Makes the next pause the shortest, since a new call may be on another network."""
         self._count = 0
+        self._is_hurried = True

@@ -187,11 +187,11 @@ class Servers:
                 server.close_second()
             self._dial(self._servers[first.address], now)
 
-    def redial(self, now: float, lost_since: float, in_use: Link | None) -> None:
-        """For a client that is lost. Its earlier dials may have gone into a network that it has left since."""
+    def redial(self, now: float, since: float, in_use: Link | None) -> None:
+        """For a client that is lost, or will be soon. Its earlier dials may have gone into a network that it left."""
         for server in self._servers.values():
             is_in_use = server.link is not None and server.link is in_use
-            if now >= max(server.dialled_at, lost_since) + LOST_REDIAL_S and not is_in_use:
+            if now >= max(server.dialled_at, since) + LOST_REDIAL_S and not is_in_use:
                 self._dial(server, now)
 
     def reset_backoff(self) -> None:
@@ -200,7 +200,7 @@ class Servers:
 
     def cancel_swallowed_dials(self, now: float) -> None:
         """The search dials their addresses again, since the network may work by now."""
-        self._second.reset_backoff()
+        self._second.hurry()
         for server in self._servers.values():
             server.cancel_swallowed_dials(now)
 

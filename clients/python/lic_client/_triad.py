@@ -7,7 +7,7 @@ from typing import Callable, NamedTuple
 
 from ._addresses import Address
 from ._calls import Call
-from ._crowd import Crowd, crowd_in
+from ._crowd import Crowd, crowd_in, last_tries_in_s
 from ._encoding import Message
 from ._features import Feature, features_of
 from ._held import SERVER
@@ -15,7 +15,7 @@ from ._issuer import License
 from ._link import Dialler, Link
 from ._log import INFO
 from ._seat import Holding
-from ._servers import Servers
+from ._servers import LOST_REDIAL_S, Servers
 from ._session import Session
 from ._silence import Silence
 from .errors import LicenseError
@@ -247,7 +247,9 @@ class Triad:
         if now >= self._search_from and not (leader is not None and self._servers.is_confirmed(leader)):
             calm_s = self._crowd.welcome_wait_s(self._session.lease_span, searched_s=now - self._search_from)
             self._servers.search(now, is_urgent, min(HANDSHAKE_WAIT_S_URGENT, calm_s) if is_urgent else calm_s)
-            self._servers.redial(now, self._lost_since, link)
+            # The first redial is due when the last tries begin, unless the search has only just begun.
+            since = max(self._search_from, now + last_tries_in_s(self._session.lease_span) - LOST_REDIAL_S)
+            self._servers.redial(now, min(since, self._lost_since), link)
 
     def _answer_due_at(self) -> float:
         """Infinite while the server owes no answer."""

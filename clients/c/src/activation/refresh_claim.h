@@ -18,8 +18,10 @@ struct refresh_claim {
   bool is_outdated;
   /** With `is_outdated`: a call has failed after the hosted server refused its proof. */
   bool has_refused_call;
-  /** A hosted seat is lost, so the request has less time, and the pause stays short if it gets no answer. */
+  /** A hosted seat is lost, so the pause stays short if the request gets no answer. */
   bool has_lost_seat;
+  /** The request has less time. */
+  bool is_hurried;
   /** Sleeps, and returns false if the claim should be given up. */
   bool (*pause)(void *context, int64_t pause_ms);
   void *context;

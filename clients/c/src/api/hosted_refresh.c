@@ -66,6 +66,11 @@ static bool has_lost_seat(const lic_client *client, const struct hosted_key *key
   return false;
 }
 
+/** Only the requests for a first record and for a refused call get the full time. */
+static bool is_in_background(const struct hosted_key *key, enum hosted_cause cause) {
+  return key->has_record && cause != HOSTED_REFUSED;
+}
+
 /** Without the lock. NULL after a failure. */
 static struct record *post_variable(lic_client *client, const struct hosted_key *key, enum repeats repeats,
                                     bool is_hurried, lic_error *error) {
@@ -102,9 +107,10 @@ static bool refresh_variable(lic_client *client, struct hosted_key *key, enum ho
   key->last = (struct last_attempt){.at_ms = wall_ms, .pause_ms = pause_ms, .is_unsuccessful = true};
   enum repeats repeats = key->has_record ? REPEATS_NEVER : REPEATS_UNTIL_REACHED;
   bool is_lost = has_lost_seat(client, key);
+  bool is_hurried = is_lost || is_in_background(key, cause);
   lic_error error;
   monitor_unlock(&client->monitor);
-  struct record *record = post_variable(client, key, repeats, is_lost, &error);
+  struct record *record = post_variable(client, key, repeats, is_hurried, &error);
   client_lock(client);
   bool is_done = record != NULL && (hosted_key_adopt(client, key, record) || fail_without_memory(&error));
   records_free(record);
@@ -151,6 +157,7 @@ static bool refresh_activation(lic_client *client, struct hosted_key *key, enum 
   claim.is_outdated = is_outdated;
   claim.has_refused_call = cause == HOSTED_REFUSED;
   claim.has_lost_seat = has_lost_seat(client, key);
+  claim.is_hurried = claim.has_lost_seat || is_in_background(key, cause);
   // Until the result is read, an earlier refusal must not pass for this request's.
   if (is_outdated) key->last = (struct last_attempt){.at_ms = claim.at_ms, .is_unsuccessful = true};
   lic_error ignored;

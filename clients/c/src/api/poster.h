@@ -33,7 +33,7 @@ struct exchange {
   /** May be NULL. */
   const lic_canceller *canceller;
   enum repeats repeats;
-  /** A seat is lost, so a request that a dead network has swallowed must soon make way for the next. */
+  /** For a refresh in the background: a request that a dead network has swallowed must soon make way for the next. */
   bool is_hurried;
   struct buffer body;
   /** The body of an answer with the status 200. The caller frees it. */

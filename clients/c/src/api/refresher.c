@@ -73,7 +73,7 @@ struct record *refresher_accept(lic_client *client, const struct buffer *answer,
 bool refresher_request(lic_client *client, const struct refresh_claim *claim, const lic_canceller *canceller,
                        lic_error *error) {
   const struct record *old = claim->record;
-  struct exchange exchange = {.path = "/v1/refresh", .canceller = canceller, .is_hurried = claim->has_lost_seat};
+  struct exchange exchange = {.path = "/v1/refresh", .canceller = canceller, .is_hurried = claim->is_hurried};
   json_open(&exchange.body, NULL, '{');
   json_put_text(&exchange.body, "token", json_text(&old->fields, "token"));
   service_put_key_ids(&exchange.body, client->trust.vendor_keys);

@@ -270,12 +270,18 @@ static int64_t latest_search_ms(const struct engine *engine) {
   return greater(storm_delay_limit_ms(&engine->session), now_ms);
 }
 
+/** The first of these dials is due when the last tries begin, unless the search has only just begun. */
+static int64_t redials_since_ms(const struct engine *engine) {
+  int64_t since_ms = greater(engine->search_from_ms, storm_last_tries_from_ms(&engine->session) - LOST_REDIAL_MS);
+  return lesser(since_ms, engine->lost_since_ms);
+}
+
 static struct search search_for(const struct engine *engine, bool is_urgent) {
   return (struct search){
       .is_urgent = is_urgent,
       .is_patient = !is_urgent || engine->session.link != NULL,
       .handshake_wait_ms = handshake_wait_ms(engine, is_urgent),
-      .lost_since_ms = engine->lost_since_ms,
+      .redials_since_ms = redials_since_ms(engine),
       .current = engine->session.link,
   };
 }

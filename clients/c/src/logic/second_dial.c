@@ -24,6 +24,7 @@ static void dial_beside(struct second_dial *second, struct link *first) {
   struct link *link = second->link;
   second->first = first;
   second->count++;
+  second->is_hurried = false;
   second->dialled_ms = link->clock->now.monotonic_ms;
   second->jitter_per_mille = -1;
   link->address = first->address;
@@ -46,7 +47,8 @@ void second_dial_if_due(struct second_dial *second, struct link *links, size_t c
   }
   if (second->jitter_per_mille < 0) second->jitter_per_mille = crypto_random_up_to(JITTER_PER_MILLE_MAX);
   int64_t pause_ms = handshake_wait_ms;
-  for (size_t i = 1; i < silent + second->count && i <= DOUBLINGS_MAX; i++) pause_ms *= 2;
+  size_t doublings = second->is_hurried ? 0 : silent - 1 + second->count;
+  for (size_t i = 0; i < doublings && i < DOUBLINGS_MAX; i++) pause_ms *= 2;
   pause_ms += pause_ms * second->jitter_per_mille / 1000;
   if (first == NULL || !clock_reached(first->clock, since_ms + pause_ms)) return;
   // The link can be dialled once the network layer has closed it.
@@ -54,7 +56,10 @@ void second_dial_if_due(struct second_dial *second, struct link *links, size_t c
   if (second->link->stage == LINK_CLOSED) dial_beside(second, first);
 }
 
-void second_dial_reset_backoff(struct second_dial *second) { second->count = 0; }
+void second_dial_reset_backoff(struct second_dial *second, bool is_hurried) {
+  second->count = 0;
+  second->is_hurried = is_hurried;
+}
 
 void second_dial_review(struct second_dial *second, const struct link *links, size_t count) {
   if (second->first != NULL && second->first->role != LINK_LISTED) second->first = NULL;
@@ -64,7 +69,7 @@ void second_dial_review(struct second_dial *second, const struct link *links, si
     second->link = first;
   }
   size_t silent = count_silent(second, links, count);
-  if (silent == 0) second_dial_reset_backoff(second);
+  if (silent == 0) second_dial_reset_backoff(second, false);
   if (silent > 0 && first != NULL && is_silent(second, first)) return;
   second->first = NULL;
   link_close(second->link);

@@ -13,6 +13,8 @@ struct second_dial {
   /** The silent link to the same address, or NULL. */
   struct link *first;
   size_t count;
+  /** The next pause is the shortest, however many addresses are silent. */
+  bool is_hurried;
   /** Monotonic. */
   int64_t dialled_ms;
   /** Makes the next pause longer. Negative until it is generated. */
@@ -22,8 +24,8 @@ struct second_dial {
 /** `links` are all links, including that of the second dial. */
 void second_dial_if_due(struct second_dial *second, struct link *links, size_t count, int64_t handshake_wait_ms);
 
-/** Resets the pause to its shortest length. */
-void second_dial_reset_backoff(struct second_dial *second);
+/** Undoes the doubling by earlier second dials. A new call hurries the next one, since it may be on another network. */
+void second_dial_reset_backoff(struct second_dial *second, bool is_hurried);
 
 /** Keeps whichever of the two connections has a welcome, and ends the second dial unless the first is still silent. */
 void second_dial_review(struct second_dial *second, const struct link *links, size_t count);

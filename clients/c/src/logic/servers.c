@@ -4,8 +4,6 @@ enum {
   /** The delay before the next server is dialled, while a dial is not accepted yet. */
   STAGGER_MS = 50,
   URGENT_PAUSE_MS_MAX = 1000,
-  /** Keeps the dials of a lost client within 10 s of each other, with a margin for its thread. */
-  LOST_REDIAL_MS = 9500,
   /** A server whose welcome came late gets this long to become the session's relay. */
   USE_WITHIN_MS = 3000,
   /** A dial that no machine has accepted for this long may have gone into a dead network. */
@@ -166,8 +164,8 @@ static int64_t delays_others_until_ms(const struct link *link, const struct sear
   return is_greeting || will_name_leader ? link->stage_since_ms + search->handshake_wait_ms : LONG_AGO_MS;
 }
 
-int64_t servers_redial_at_ms(const struct link *link, int64_t lost_since_ms) {
-  return greater(link->dialled_ms, lost_since_ms) + LOST_REDIAL_MS;
+int64_t servers_redial_at_ms(const struct link *link, int64_t since_ms) {
+  return greater(link->dialled_ms, since_ms) + LOST_REDIAL_MS;
 }
 
 static int64_t due_ms(const struct servers *servers, const struct link *link, const struct search *search) {
@@ -177,7 +175,7 @@ static int64_t due_ms(const struct servers *servers, const struct link *link, co
     // The leader is worth a connection as soon as it is known.
     if (!link->is_leaders || other->is_leaders) at_ms = greater(at_ms, delays_others_until_ms(other, search));
   }
-  return lesser(at_ms, servers_redial_at_ms(link, search->lost_since_ms));
+  return lesser(at_ms, servers_redial_at_ms(link, search->redials_since_ms));
 }
 
 static bool comes_before(const struct link *one, const struct link *other) {
@@ -196,7 +194,7 @@ static bool has_given_up(const struct servers *servers, const struct address *ad
 static void replace_silent_dials(struct servers *servers, const struct search *search) {
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link) || !link_awaits_welcome(link)) continue;
-    if (!clock_reached(servers->clock, servers_redial_at_ms(link, search->lost_since_ms))) continue;
+    if (!clock_reached(servers->clock, servers_redial_at_ms(link, search->redials_since_ms))) continue;
     if (has_given_up(servers, &link->address)) {
       link_fail(link, "NO_SERVER", "no answer");
     } else {
@@ -209,7 +207,7 @@ static void replace_silent_dials(struct servers *servers, const struct search *s
 static void replace_unused_connections(struct servers *servers, const struct search *search) {
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (link->stage != LINK_TRUSTED || link == search->current) continue;
-    int64_t at_ms = greater(servers_redial_at_ms(link, search->lost_since_ms), link->stage_since_ms + USE_WITHIN_MS);
+    int64_t at_ms = greater(servers_redial_at_ms(link, search->redials_since_ms), link->stage_since_ms + USE_WITHIN_MS);
     if (clock_reached(servers->clock, at_ms)) link_close(link);
   }
 }
@@ -242,7 +240,7 @@ void servers_end_pauses(struct servers *servers) {
 }
 
 void servers_cancel_swallowed_dials(struct servers *servers) {
-  second_dial_reset_backoff(&servers->second);
+  second_dial_reset_backoff(&servers->second, true);
   for (struct link *link = servers->links; link < servers->links + servers->count; link++) {
     if (!servers_list(servers, link) || link->stage != LINK_DIALING || link->is_looking_up) continue;
     int64_t age_ms = servers->clock->now.monotonic_ms - greater(link->stage_since_ms, link->resolved_ms);

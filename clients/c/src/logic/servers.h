@@ -43,6 +43,9 @@ void servers_learn(struct servers *servers, const struct json *message);
 /** The leader with the highest term, or else a stand-by that relays to it. NULL if there is neither. */
 struct link *servers_best(struct servers *servers, const struct link *current, int64_t searching_since_ms);
 
+/** Keeps the dials of a lost client within 10 s of each other, with a margin for its thread. */
+enum { LOST_REDIAL_MS = 9500 };
+
 struct search {
   /** A call is waiting, so pauses are short. */
   bool is_urgent;
@@ -50,14 +53,14 @@ struct search {
   bool is_patient;
   /** How long a server that has accepted the connection gets before another is tried. */
   int64_t handshake_wait_ms;
-  /** Since when a seat is lost; NEVER_MS if none is. From then on, each address is dialled at least every 10 s. */
-  int64_t lost_since_ms;
+  /** From then on, each address is dialled at least every 10 s, since a seat is lost or will be soon. */
+  int64_t redials_since_ms;
   /** The session's link, or NULL. */
   const struct link *current;
 };
 
-/** When a client that is lost since that time dials the link's address again, at the latest. */
-int64_t servers_redial_at_ms(const struct link *link, int64_t lost_since_ms);
+/** When a client that dials every 10 s since that time dials the link's address again, at the latest. */
+int64_t servers_redial_at_ms(const struct link *link, int64_t since_ms);
 
 /** Dials the next address, if that is due. */
 void servers_search(struct servers *servers, const struct search *search);

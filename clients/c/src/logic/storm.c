@@ -5,6 +5,7 @@ enum {
   LEASE_MS_MIN = 10000,
   IDLE_WAIT_MS_MAX = 10000,
   WAIT_MS_MIN = 1000,
+  LAST_TRIES_MS_MAX = 15000,
 };
 
 static int64_t lease_ms(const struct session *session) {
@@ -21,6 +22,10 @@ int64_t storm_pick_delay_ms(const struct session *session) {
 
 int64_t storm_delay_limit_ms(const struct session *session) {
   return holdings_first_expiry_ms(session->calls->holdings) - lease_ms(session) / 2;
+}
+
+int64_t storm_last_tries_from_ms(const struct session *session) {
+  return holdings_first_expiry_ms(session->calls->holdings) - lesser(lease_ms(session) / 4, LAST_TRIES_MS_MAX);
 }
 
 int64_t storm_idle_wait_ms(const struct session *session) { return lesser(IDLE_WAIT_MS_MAX, lease_ms(session) / 6); }

@@ -14,6 +14,9 @@ int64_t storm_pick_delay_ms(const struct session *session);
 /** When that delay ends at the latest, monotonic: once half of the lease is left. */
 int64_t storm_delay_limit_ms(const struct session *session);
 
+/** From when a client dials as often as a lost one, so that a network that is back saves the seat. Monotonic. */
+int64_t storm_last_tries_from_ms(const struct session *session);
+
 /** How long a server that has accepted the connection gets for its handshake while no call waits. */
 int64_t storm_idle_wait_ms(const struct session *session);
 

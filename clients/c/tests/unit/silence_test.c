@@ -103,10 +103,10 @@ static void a_lost_client_dials_beside_a_resume_that_gets_no_answer(struct scene
 }
 
 /** The client expects no answer from such a server, so nothing would show that the connection has died. */
-static void a_lost_client_dials_a_server_without_control_again(struct scene *scene) {
+static void a_client_that_is_lost_soon_dials_a_server_without_control_again(struct scene *scene) {
   take_seat(scene, 0);
   scene_say(scene, "{'t':'control','state':'no-quorum','term':1}");
-  scene_stay_awake(scene, 69000);
+  scene_stay_awake(scene, 44500);
   CHECK(scene_dialling(scene) == NULL);
   scene_stay_awake(scene, 1000);
   CHECK(scene_dialling(scene) != NULL);
@@ -158,7 +158,7 @@ void test_silence(void) {
       an_old_connection_hides_no_login_page,
       a_step_that_is_late_counts_as_a_sleep,
       a_lost_client_dials_beside_a_resume_that_gets_no_answer,
-      a_lost_client_dials_a_server_without_control_again,
+      a_client_that_is_lost_soon_dials_a_server_without_control_again,
       hosted_seats_lack_no_quorum,
       a_closing_waits_longer_only_for_the_successor_of_a_silent_connection,
       a_session_moves_once_its_connection_ends,

@@ -99,6 +99,14 @@ const askSecond = (welcome: 'follower2' | 'candidate2'): Steps => [
   expect({ t: 'hello', server: 2 }, { withinMs: halfWaitMs }),
 ];
 
+/** A holder's connection ends, and a gateway accepts its dials of all addresses in silence. */
+const behindSilentGateway: Steps = [
+  holding(),
+  [1, 2, 3].map((server) => listen(server, 'accept')),
+  answer(1, 'hello', null),
+  reset(1),
+];
+
 const denial = { code: 'NO_SEATS', feature: 'compare', message: 'No seat is free.', requested: 1 };
 const noSeats = { epoch: 2, denial };
 const place = { id: 'q1', feature: 'compare', count: 1, checkoutSeq: 3, position: 1, untilMs: setup.wallMs + dayMs };
@@ -198,6 +206,30 @@ export const ordinaryDayScenarios: readonly Scenario[] = [
       expect({ t: 'checkout', epoch: 2 }, { withinMs: halfWaitMs, as: 'again' }),
       grantedAgain(2),
       result('b', 'OK'),
+    ],
+  },
+  {
+    name: 'a call dials again soon when a silent gateway has accepted all addresses',
+    guarantees: ['F4', 'D1'],
+    steps: [
+      behindSilentGateway,
+      Array.from({ length: 3 }, () => expect({ t: 'hello' }, { withinMs: leaseMs })),
+      wait(300),
+      checkout('b'),
+      expect({ t: 'hello' }, { withinMs: halfWaitMs }),
+    ],
+  },
+  {
+    name: 'a holder keeps its seat when it leaves a silent gateway before the lease ends',
+    guarantees: ['F4', 'L4'],
+    steps: [
+      behindSilentGateway,
+      wait(leaseMs - 18_000),
+      start('leader1'),
+      resumes(1, [grant(1)]),
+      expect({ t: 'resume' }, { withinMs: 15_000 }),
+      wait(10_000),
+      holds('a', true),
     ],
   },
   {

@@ -10,7 +10,7 @@ import { features } from '../terms.ts';
 import { shortWait } from './defaults.ts';
 
 const pausedSeats = /The hosted seats of .+ are paused\. /;
-/** The time of a request to the service, unless a seat is lost. */
+/** The time of a request to the service, unless it is a refresh in the background. */
 const usualRequestMs = 30_000;
 
 const scenario = (name: string, play: (customer: Customer) => Promise<void>, hasVariable = false): FakeScenario =>
@@ -68,6 +68,22 @@ export const moveScenarios: readonly FakeScenario[] = [
     expectThat(waitedMs < 0.9 * usualRequestMs, `The client has waited ${waitedMs} ms for a swallowed request.`);
     await expectResumedAt(own, server);
     await seat.untilHolds(true);
+  }),
+
+  scenario('a refresh that the network has swallowed soon makes way for the next', async (customer) => {
+    const { player, hosting, server } = customer;
+    const product = await customer.activated(shortWait);
+    const fail = () => expectError(product.checkout('compare'), 'NO_SERVER');
+    hosting.answer = 'silence';
+    server.goDown();
+    await fail();
+    await player.trace.until('a refresh', () => hosting.requests.length > 1);
+    const swallowedMs = performance.now();
+    while (hosting.requests.length === 2) {
+      await fail();
+      const waitedMs = Math.round(performance.now() - swallowedMs);
+      expectThat(waitedMs < 0.9 * usualRequestMs, `The client has waited ${waitedMs} ms for a swallowed request.`);
+    }
   }),
 
   scenario('a running program follows a move out of hosting, and keeps its seat', async (customer) => {

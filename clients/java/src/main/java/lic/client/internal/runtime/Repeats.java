@@ -7,8 +7,11 @@ public final class Repeats {
   /** For a refresh, which has its own pauses. */
   public static final Repeats NONE = new Repeats(Set.of(), 0);
 
-  /** For a refresh while a seat is lost. It has less time, since a dead network may swallow it. */
+  /** For a hosted refresh in the background. It has less time, since a network may swallow it. */
   public static final Repeats HURRIED = new Repeats(Set.of(), 0);
+
+  /** For such a refresh while a seat is lost. Without an answer, it leaves a short pause. */
+  public static final Repeats FOR_LOST_SEAT = new Repeats(Set.of(), 0);
 
   private static final double PAUSE_MS_MIN = 250;
   private static final double PAUSE_MS_MAX = 2000;
@@ -39,9 +42,9 @@ public final class Repeats {
     return Math.min(Math.scalb(PAUSE_MS_MIN, repeats), PAUSE_MS_MAX) * (1 + JITTER * random);
   }
 
-  /** Whether the request is a refresh for a lost seat. */
+  /** Whether the request has less time. */
   public boolean isHurried() {
-    return this == HURRIED;
+    return this == HURRIED || this == FOR_LOST_SEAT;
   }
 
   /** Whether a repeat may begin so long after the first request. */

@@ -25,6 +25,9 @@ final class SecondDial {
   private double dialledMs = Double.NEGATIVE_INFINITY;
   private double jitter;
 
+  /** Whether the next pause is the shortest, however many addresses are silent. */
+  private boolean isHurried;
+
   SecondDial(Dialer dialer, Random random) {
     this.dialer = dialer;
     this.random = random;
@@ -37,12 +40,14 @@ final class SecondDial {
     for (Link one : silent) {
       sinceMs = Math.max(sinceMs, one.dialled().monotonicMs());
     }
-    double pauseMs = Math.scalb(handshakeWaitMs, silent.size() - 1 + count) * (1 + jitter);
+    int doublings = isHurried ? 0 : silent.size() - 1 + count;
+    double pauseMs = Math.scalb(handshakeWaitMs, doublings) * (1 + jitter);
     if (silent.isEmpty() || !step.reached(sinceMs + pauseMs)) {
       return;
     }
     drop();
     first = silent.get(count++ % silent.size());
+    isHurried = false;
     dialledMs = step.nowMs();
     jitter = JITTER * random.nextDouble();
     link = dialer.dial(first.address());
@@ -66,13 +71,15 @@ final class SecondDial {
       drop();
     }
     if (silent.isEmpty()) {
-      resetBackoff();
+      count = 0;
+      isHurried = false;
     }
   }
 
-  /** Resets the pause to its shortest length. */
-  void resetBackoff() {
+  /** Makes the next pause the shortest, since a new call may be on another network. */
+  void hurry() {
     count = 0;
+    isHurried = true;
   }
 
   private void drop() {

@@ -86,7 +86,7 @@ public final class Servers {
 
   /** Lets the search repeat the dials that a dead network or a silent gateway has swallowed. */
   public void cancelSwallowedDials(double nowMs) {
-    second.resetBackoff();
+    second.hurry();
     for (Server server : servers.values()) {
       if (server.link != null && server.link.isSwallowed(nowMs)) {
         server.drop();

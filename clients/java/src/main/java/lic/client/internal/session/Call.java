@@ -6,11 +6,13 @@ import java.util.Locale;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import lic.client.LicenseException;
+import lic.client.Seat;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.license.Claim;
 import lic.client.internal.license.License;
 import lic.client.internal.license.Use;
 import lic.client.internal.servers.Connection;
+import lic.client.internal.time.Moment;
 import lic.client.internal.wire.Body;
 
 /** A request, from the moment that it is wanted until its result. Times are monotonic. */
@@ -187,6 +189,19 @@ public final class Call {
   /** For the caller's thread. */
   public BlockingQueue<Update> updates() {
     return updates;
+  }
+
+  /**
+   * Whether the call has grants, and none is lost. A grant from the queue may arrive when the
+   * session's last confirmation is older than the grant's lease.
+   */
+  boolean isConfirmed(Moment now) {
+    for (Holding holding : holdings) {
+      if (holding.state(now) == Seat.State.LOST) {
+        return false;
+      }
+    }
+    return !holdings.isEmpty();
   }
 
   /** The deadline while a server is slow to welcome. */

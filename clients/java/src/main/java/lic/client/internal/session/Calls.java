@@ -168,7 +168,7 @@ final class Calls {
   void poll(Step step, boolean isBound, Progress progress, Supplier<LicenseException> unavailable) {
     for (Call call : List.copyOf(awaited)) {
       call.othersAnswered(answeredMs);
-      if (isConfirmed(call.holdings, step.now())) {
+      if (call.isConfirmed(step.now())) {
         finish(call, new Body.Empty());
       } else if (isOverdue(call, progress, step)) {
         overdue(call, isBound, unavailable, step.now());
@@ -389,18 +389,5 @@ final class Calls {
   private void fail(Call call, LicenseException error) {
     refuse(call, error);
     abandon(call);
-  }
-
-  /**
-   * A grant from the queue may arrive when the session's last confirmation is older than the
-   * grant's lease.
-   */
-  private static boolean isConfirmed(List<Holding> granted, Moment now) {
-    for (Holding holding : granted) {
-      if (holding.state(now) == Seat.State.LOST) {
-        return false;
-      }
-    }
-    return !granted.isEmpty();
   }
 }

@@ -276,7 +276,7 @@ public final class ClientLogic {
       servers.keepOnly(link);
     } else if (timing.isDue(step) && !(hasLeader && servers.isConfirmed(link))) {
       servers.search(step, timing.pace(step.now()));
-      if (calls.holdings.isAnyLost()) {
+      if (timing.isLostSoon(step)) {
         servers.redial(step, Patience.LOST_REDIAL_MS, link);
       }
     }

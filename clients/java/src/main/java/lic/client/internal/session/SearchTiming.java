@@ -24,6 +24,9 @@ final class SearchTiming {
   /** While a call waits, no address is paused for longer. */
   private static final double PAUSE_MS_MAX_URGENT = 1000;
 
+  /** For this long before a lease ends, a client dials as often as a lost one. */
+  private static final double LAST_TRIES_MS_MAX = 15_000;
+
   private final Session session;
   private final Holdings holdings;
   private final Random random;
@@ -93,6 +96,14 @@ final class SearchTiming {
         Math.min(staggerMs, waitMsMax),
         Math.min(Math.max(HANDSHAKE_WAIT_MS_MIN, spareMs), waitMsMax),
         Math.max(PAUSE_MS_MAX_URGENT, leaseMs / 6));
+  }
+
+  /** Whether a seat is lost, or is about to be although the search has had time for its dials. */
+  boolean isLostSoon(Step step) {
+    double lastTriesMs = Math.min(holdings.extendedLeaseMs() / 4, LAST_TRIES_MS_MAX);
+    double lastTriesFromMs = holdings.heldUntilMs(step.now()) - lastTriesMs;
+    return holdings.isAnyLost()
+        || step.reached(Math.max(lastTriesFromMs, fromMs + Patience.LOST_REDIAL_MS));
   }
 
   /** Whether the client only holds seats, and has at least half of their lease left. */

@@ -112,7 +112,8 @@ record Attempt(JsonObject fields) {
    * and has got no answer, so that the seat is back soon after the network.
    */
   Attempt pausedIfCutOff(Repeats repeats, double random) {
-    boolean isCutOff = repeats.isHurried() && fields.has("code", "ACTIVATION_UNAVAILABLE");
+    boolean isCutOff =
+        repeats == Repeats.FOR_LOST_SEAT && fields.has("code", "ACTIVATION_UNAVAILABLE");
     return isCutOff ? paused(OUTAGE_PAUSE_MS_MIN * (1 - JITTER * random)) : this;
   }
 

@@ -253,7 +253,7 @@ final class HostedSource {
 
   private Repeats repeats() {
     boolean hasLostSeat = held.stream().anyMatch(one -> one.reported() == Seat.State.LOST);
-    return hasLostSeat ? Repeats.HURRIED : Repeats.NONE;
+    return hasLostSeat ? Repeats.FOR_LOST_SEAT : Repeats.HURRIED;
   }
 
   /** {@code request} returns whether it has asked the service. */
@@ -277,7 +277,7 @@ final class HostedSource {
   /** The last answer of the service may be older than the reason for the refusal. */
   private void requestDespitePause() {
     Predicate<Attempt> isFree = last -> last.isFreeForRefusedCall(wallMs());
-    key.requestIf(key.read().orElse(record), isFree, UnaryOperator.identity(), repeats());
+    key.requestIf(key.read().orElse(record), isFree, UnaryOperator.identity(), Repeats.NONE);
   }
 
   private double wallMs() {

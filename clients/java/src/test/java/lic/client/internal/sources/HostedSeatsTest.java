@@ -169,9 +169,9 @@ class HostedSeatsTest extends ActivatedDesktop {
     JsonObject outage = Attempt.at(clocks.now().wallMs()).fields().with("pauseMs", 300_000);
     Files.writeString(attemptFile, outage.toString());
     service.answer = FakeService.sending("<html>");
-    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.NONE);
-    assertEquals(300_000, attempt().number("pauseMs"));
     key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.HURRIED);
+    assertEquals(300_000, attempt().number("pauseMs"));
+    key.requestIf(key.read().orElseThrow(), last -> true, last -> last, Repeats.FOR_LOST_SEAT);
     double pauseMs = attempt().number("pauseMs");
     assertTrue(pauseMs >= 8000 && pauseMs <= 10_000, "pause " + pauseMs);
   }
