@@ -77,6 +77,33 @@ it('is built locally and marked stale if the answer of the leader is unreadable'
   expect(await reports.report(true)).toMatchObject({ stale: true, quorum: false, inControl: null });
 });
 
+it('is made by the next leader if the last one has gone silent', async () => {
+  const world = createVirtualWorld({ seed: 1 });
+  let present = status('standby', 'b');
+  let onChange = () => {};
+  const reports = reportsBeside(null, {
+    runtime: world.runtime('a'),
+    calls: {
+      handle() {},
+      call: (_peer, method) => (method === 'status.report' ? new Promise(() => {}) : Promise.resolve(facts)),
+    },
+    status: {
+      ...present,
+      view: () => present.view(),
+      onChange(listener) {
+        onChange = listener;
+      },
+    },
+  });
+  const answers: boolean[] = [];
+  void reports.report(true).then(({ stale }) => answers.push(stale));
+  await world.run({ forMs: 500 });
+  present = status('in-control', 'a');
+  onChange();
+  await world.run({ forMs: 500 });
+  expect(answers).toEqual([false]);
+});
+
 it('is refused by a hosted server that can not confirm it, which has no quorum to speak of', async () => {
   const more = { isHosted: true, status: status('fenced', 'b') };
   await expect(reportsBeside(null, more).report(true)).rejects.toMatchObject({ code: 'NOT_READY' });

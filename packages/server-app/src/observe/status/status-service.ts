@@ -79,12 +79,17 @@ export class StatusService {
   /** When the applied state was last known to be up to date, wall time. */
   #freshMs: number;
   #loggedDifferenceIndex = 0;
+  /** Belongs to the last request for the leader's report. Only one runs at a time. */
+  #onStatusChange: (() => void) | undefined;
 
   constructor(parts: StatusServiceParts) {
     this.#parts = parts;
     this.#freshMs = parts.runtime.now();
     const { runtime } = parts;
-    parts.status.onChange(() => this.#noteLeader());
+    parts.status.onChange(() => {
+      this.#noteLeader();
+      this.#onStatusChange?.();
+    });
     this.#reports = new SharedWork(
       runtime,
       statusLimits.everyMs,
@@ -135,17 +140,33 @@ export class StatusService {
   }
 
   async #report(): Promise<StatusReport> {
-    const { status, peers, calls, timing } = this.#parts;
+    const { status, peers } = this.#parts;
     const { state, leader } = status.view();
     if (state === 'in-control') return this.#ownReports.next();
-    if (leader !== null && leader !== peers.self) {
-      try {
-        return statusReportSchema.parse(await calls.call(leader, 'status.report', null, leaderWaitMs(timing)));
-      } catch {
-        // The leader does not answer, or can't be understood: a stale report is made here.
-      }
-    }
-    return this.#build(false);
+    if (leader === null || leader === peers.self) return this.#build(false);
+    const report = await this.#reportOf(leader);
+    if (report !== undefined) return report;
+    return status.view().leader === leader ? this.#build(false) : this.#report();
+  }
+
+  /**
+   * Undefined if the leader does not answer, or can't be understood. A leader that is deposed gets only one more round,
+   * because a borrow waits for the report.
+   */
+  #reportOf(leader: PeerId): Promise<StatusReport | undefined> {
+    const { runtime, status, calls, timing } = this.#parts;
+    return new Promise((resolve) => {
+      const giveUp = (): void => resolve(undefined);
+      this.#onStatusChange = () => {
+        if (status.view().leader === leader) return;
+        this.#onStatusChange = undefined;
+        runtime.setTimer(timing.roundMs, giveUp, { keepAlive: false });
+      };
+      calls
+        .call(leader, 'status.report', null, leaderWaitMs(timing))
+        .then((answer) => resolve(statusReportSchema.parse(answer)))
+        .catch(giveUp);
+    });
   }
 
   async #own(hasSeats = true): Promise<StatusReport> {
