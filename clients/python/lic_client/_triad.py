@@ -20,7 +20,7 @@ from ._session import Session
 from ._silence import Silence
 from .errors import LicenseError
 
-# How often the clocks are read while the session is not served, and while it is served through a relay.
+# How often the clocks are read during a search or a resume, and while the session is served through a relay.
 TICK_S, RELAY_TICK_S = 0.05, 1
 # A stand-by is used as a relay once the search for the leader has taken this long.
 RELAY_AFTER_S = 1
@@ -265,8 +265,17 @@ class Triad:
             return TICK_S
         if not self._session.needs_server:
             return math.inf
+        is_unanswered = self._link is None or self._silence.is_silent
+        if is_unanswered and self._search_from is not None and now < self._search_from:
+            return self._pause_before_search_s(now, self._search_from)
         if self._link is None or self._given_up is not None or not self._session.is_bound:
             return TICK_S
         search_s = math.inf if self._link.is_in_control else RELAY_TICK_S
         silence_s = min(self._answer_due_at(), self._give_up_at()) - now
         return max(TICK_S, min(search_s, silence_s, self._session.due_in_s()))
+
+    def _pause_before_search_s(self, now: float, search_from: float) -> float:
+        """The clocks are read as often as in an idle client, so that a sleep of the machine is noticed as soon."""
+        give_up_at = self._give_up_at() if self.has_working_link else math.inf
+        due_in_s = min(give_up_at - now, self._session.heartbeat_s, self.calls.holdings.due_in_s())
+        return max(TICK_S, min(search_from - now, due_in_s))

@@ -69,6 +69,33 @@ class LongestDelays(unittest.TestCase):
         self.hold(leaseExtensionMs=120_000)
         self.beat(leaseExtensionMs=120_000)
 
+    def steps_within(self, ms: int) -> int:
+        """How often the client's thread wakes in a time without dials."""
+        router = self.player._router
+        with mock.patch.object(router, "step", wraps=router.step) as step:
+            self.player.do_wait(ms, [{"t": "dial"}])
+        return step.call_count
+
+    def test_the_thread_sleeps_during_the_delay(self) -> None:
+        self.hold(**SLOW)
+        self.lose_server()
+        self.assertLess(self.steps_within(14_000), 5)
+        self.dials_after(1000)
+
+    def test_the_thread_sleeps_during_the_delay_behind_a_frozen_leader(self) -> None:
+        player = self.hold(**SLOW)
+        player.do_answer(1, "heartbeat", None)
+        self.assertLess(self.steps_within(29_000), 10)
+        self.dials_after(1000, server=2)
+
+    def test_the_delay_hides_a_sleep_of_the_machine_no_longer_than_a_heartbeat_interval(self) -> None:
+        player = self.hold(**SLOW, leaseExtensionMs=120_000)
+        self.lose_server()
+        player.do_wait(1000, [{"t": "dial"}])
+        player.do_jump(0, 3_600_000)
+        self.assertLessEqual(player._due_ms - player._monotonic_ms, 15_000)
+        player.do_expect({"t": "dial"}, 0)
+
     def test_a_call_ends_the_delay(self) -> None:
         player = self.hold(**SLOW)
         self.lose_server()
