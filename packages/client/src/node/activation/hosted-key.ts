@@ -114,8 +114,9 @@ export class VariableKey implements HostedKey {
   /** From when a request with this cause may be made, monotonic ms. */
   #freeAtMs(cause: RefreshCause): number {
     if (hasPause(cause)) return this.#beganMs + this.#pauseMs;
+    if (this.record !== undefined) return this.#beganMs + restMs[cause];
     const mayPass = this.#error?.code === 'ACTIVATION_UNAVAILABLE' || isMoving(this.#error);
-    return this.record === undefined && mayPass ? -Infinity : this.#endedMs + restMs[cause];
+    return mayPass ? -Infinity : this.#endedMs + restMs[cause];
   }
 }
 

@@ -365,3 +365,13 @@ test("an outage of the customer's own servers is not called one of hosted seats"
   vendor.answer = failing('ACTIVATION_UNAVAILABLE');
   await expect(checkout()).rejects.toThrow(/^No license server could be reached/);
 });
+
+test('a swallowed request for the key in a variable does not delay the next one further', async () => {
+  const { served, vendor, key, runtime } = await hosted();
+  vendor.answer = () =>
+    new Promise((resolve) => runtime.setTimer(hostedTiming.backgroundRequestMsMax, () => resolve(undefined))).then(
+      failing('ACTIVATION_UNAVAILABLE'),
+    );
+  await served.run(key.refresh('outdated'));
+  expect(await served.run(key.refresh('wanted'))).toMatchObject({ isNew: true });
+});
