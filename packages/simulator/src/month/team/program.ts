@@ -197,18 +197,18 @@ export class Program {
     await givingUp;
     if (seat === undefined) return;
     if (this.#computer.away.isOn) return knowledge.abandon(seat, 'vanishedMachine');
-    if (knowledge.unsteadyMs >= beganMs || this.#mayLackAddresses(beganMs))
+    const hasMovedOut = knowledge.place === 'movedOut';
+    const mayLackAddresses = hasMovedOut && knowledge.officeDown.lastMs >= beganMs;
+    if (knowledge.unsteadyMs >= beganMs || mayLackAddresses) return knowledge.abandon(seat, 'unheardQuit');
+    const hasReachedNewServers = this.#connectedMs >= knowledge.moving.lastMs;
+    if (hasMovedOut && !hasReachedNewServers && beganMs <= knowledge.opensAtMs) {
+      // Its hold has begun when the new servers last started.
+      const endOfHoldMs = Math.max(knowledge.opensAtMs, knowledge.unsteadyMs + knowledge.holdMs);
+      seat.untilMs = Math.min(seat.untilMs, endOfHoldMs + promised.slackMs);
       return knowledge.abandon(seat, 'unheardQuit');
+    }
     findings.count('seats given back');
     knowledge.giveBack(seat);
-  }
-
-  /** Whether the team has moved out, and the program may not know where the new servers are. */
-  #mayLackAddresses(atMs: number): boolean {
-    const { place, officeDown, moving, opensAtMs } = this.#scene.knowledge;
-    if (place !== 'movedOut') return false;
-    const isStillMoving = this.#connectedMs < moving.lastMs && atMs <= opensAtMs;
-    return officeDown.lastMs >= atMs || isStillMoving;
   }
 
   #exit(): void {
