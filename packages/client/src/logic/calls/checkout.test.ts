@@ -166,6 +166,21 @@ describe('an aborted checkout', () => {
     expect(world.triad.ledger.summary().queued).toBe(0);
   });
 
+  test('leaves the last seat to the next checkout if the queue had just granted it', () => {
+    const world = serving(seats(1));
+    const [ann, bob] = [world.client('ann'), world.client('bob')];
+    const grant = ann.hold();
+    const queued = bob.checkout({ waitMs: 60_000 });
+    world.run(100);
+    ann.checkin(grant);
+    world.runUntil(() => world.triad.ledger.summary().queued === 0);
+    expect(bob.outcomes.has(queued)).toBe(false);
+    bob.abandon(queued);
+    const next = bob.checkout();
+    world.run(100);
+    expect(bob.outcomes.get(next)?.kind).toBe('granted');
+  });
+
   test('completes and returns its seat if it was in flight', () => {
     const world = serving();
     const client = world.client();

@@ -93,6 +93,17 @@ test('a replaced key is the problem of its activation, until the new one is type
   expect(await presentRecord(choice!, undefined)).toMatchObject({ token: 'token-2' });
 });
 
+test('only one of the processes that claim a request at once gets it', async () => {
+  const { activation, directory } = await desk();
+  const product = { vendor, vendorKey, revoked: {}, localLicenses: true, url: activation };
+  const machine = { directories: [directory, testDirectory()], identity: thisMachine.identity() };
+  const claim = (): Promise<boolean> => {
+    const { attempts } = new Activations({ ...product, ...machine, runtime, logger: silentLogger });
+    return attempts.claim(record, runtime.now(), (last) => last.atMs === undefined);
+  };
+  expect((await Promise.all([claim(), claim()])).filter(Boolean)).toHaveLength(1);
+});
+
 test("a user's processes share one pause between the refreshes of an outdated record", async () => {
   const { service, open, activation, directory } = await desk();
   await using client = open();

@@ -244,13 +244,13 @@ test.each([
   ['NEEDS_CLERK', 'are paused'],
 ])('a call that is refused during the pause of an outage learns of %s', async (code, text) => {
   const setUp = await hosted();
-  const { checkout, vendor, key, record } = setUp;
+  const { checkout, vendor, key, record, runtime } = setUp;
   key.record = { ...record, addresses: ['mem://gone:1'] };
   vendor.answer = failing('ACTIVATION_UNAVAILABLE');
   await failForLong(setUp);
   key.record = record;
   vendor.valid = second;
-  vendor.answer = failing(code);
+  vendor.answer = () => new Promise<void>((resolve) => runtime.setTimer(500, resolve)).then(failing(code));
   await expect(checkout()).rejects.toThrow(text);
 });
 
