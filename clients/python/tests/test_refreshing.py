@@ -138,22 +138,26 @@ class Rule(RefreshCase):
         self.assertEqual(states.get(timeout=BOUND_S), "lost")
         return seat, states
 
+    def advance_to_next(self, events: SimpleQueue[str]) -> str:
+        """The client's threads may put their work off by some seconds, so its clock must run until the event."""
+        deadline = time.monotonic() + BOUND_S
+        while events.empty() and time.monotonic() < deadline:
+            self.advance(1)
+            self.sleeper.activations()
+        return events.get_nowait()
+
     def test_retake_outlasts_an_outage(self) -> None:
         self.service.answer = sending(b"", 503)
         _, states = self.sleep_past_the_file()
-        self.service.heads.get(timeout=BOUND_S)
+        self.advance_to_next(self.service.heads)
         self.fails("EXPIRED", self.sleeper)
         self.service.answer = sending(record(35))
-        deadline = time.monotonic() + BOUND_S
-        while self.service.heads.empty() and time.monotonic() < deadline:
-            self.advance(1)
-            self.sleeper.activations()
-        self.assertEqual(states.get(timeout=BOUND_S), "holding")
+        self.assertEqual(self.advance_to_next(states), "holding")
 
     def test_retake_ends_at_a_final_refusal(self) -> None:
         self.service.answer = refusing("SALE_ENDED")
         seat, states = self.sleep_past_the_file()
-        self.assertEqual((states.get(timeout=BOUND_S), seat.ended), ("ended", "expired"))
+        self.assertEqual((self.advance_to_next(states), seat.ended), ("ended", "expired"))
 
     def test_a_refunded_activation_does_not_trouble_the_new_one(self) -> None:
         answers = [refusing("SALE_ENDED"), sending(new := record(25, licenseId="L2", license=local(id="L2")))]
