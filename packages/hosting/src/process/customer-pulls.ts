@@ -2,7 +2,7 @@ import { encodeBase64url } from '@lic/core';
 import type { HostedFigures, HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
 import type { Logger, Runtime, Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
-import type { StoredCustomer } from '../storage/hosting-storage.ts';
+import type { CustomerStorage, StoredCustomer } from '../storage/hosting-storage.ts';
 import {
   type CustomerRecord,
   decodeRecord,
@@ -11,14 +11,17 @@ import {
   isReported,
   openMoveIn,
   overlooksMove,
+  remainsOf,
   withAnswer,
   withReported,
   withStored,
 } from './customer-record.ts';
+import { fencedMoveOf } from './customer-state.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
 import { namesOtherKey } from './licensed-key.ts';
 import type { OfficeLink, PullKind } from './office-link.ts';
+import type { StateMachine } from './state-machine.ts';
 
 export const recordName = 'sale.json';
 const startIdBytes = 18;
@@ -33,8 +36,8 @@ interface CustomerPullsParts {
   readonly label: string;
   /** The public identity key of the customer's server. */
   readonly identity: string;
-  /** The move for which the customer's server is closed in all processes. */
-  readonly closedFor: () => string | undefined;
+  /** It is told of each record that was read or stored. */
+  readonly state: StateMachine;
   /** The figures of the customer's server, if it runs in this process. */
   readonly figures: () => HostedFigures | undefined;
   /** Puts the record into force after an answer was stored. Never rejects. */
@@ -79,10 +82,12 @@ export class CustomerPulls {
       logger.error("the office's stored answer is damaged, so the customer needs the office to start");
 
     const isCopiedClaim = stored?.start !== undefined && stored.start.lossNoticedAtMs !== lossNoticedAtMs;
-    if (stored !== undefined && !isCopiedClaim) return new CustomerPulls(parts, stored);
-
-    const pulls = new CustomerPulls(parts, { sale: stored?.sale });
-    if (await storage.hasLog()) return pulls;
+    const isIntact = stored !== undefined && !isCopiedClaim;
+    const pulls = new CustomerPulls(parts, isIntact ? stored : { sale: stored?.sale });
+    if (isIntact || (await storage.hasLog())) {
+      pulls.#adopt(pulls.record);
+      return pulls;
+    }
     // The id is stored before the office sees it, so that a pull after a crash or a lost answer repeats it.
     const start = { id: encodeBase64url(runtime.random(startIdBytes)), lossNoticedAtMs, isConfirmed: false };
     await pulls.#update((record) => ({ ...record, start: record.start ?? start }));
@@ -92,17 +97,6 @@ export class CustomerPulls {
   /** The record as it is stored. */
   get record(): CustomerRecord {
     return this.#record;
-  }
-
-  /** Whether the record's file belongs to another generation of the hosting secret, so that no server can start with it. */
-  get hasForeignFile(): boolean {
-    return namesOtherKey(this.#record, this.#parts.identity);
-  }
-
-  /** Whether the office has not answered since the storage was restored, and so may know of a move that the record lacks. */
-  get isFromBeforeLoss(): boolean {
-    const { sale } = this.#record;
-    return sale !== undefined && sale.askedAfterLossMs !== this.#parts.lossNoticedAtMs();
   }
 
   /** Whether a pull would be allowed now, so that forgetting this object lifts no limit. */
@@ -124,7 +118,7 @@ export class CustomerPulls {
       startId: start?.id,
       figures,
       knownMove,
-      closedFor: this.#parts.closedFor(),
+      closedFor: fencedMoveOf(this.#parts.state.sale),
     });
     if (answer === undefined) return noPull;
 
@@ -200,6 +194,18 @@ export class CustomerPulls {
     return this.#update(({ sale, start }) => ({ sale: sale && { ...sale, askedAfterLossMs: undefined }, start }));
   }
 
+  /** Removes the customer's data. The record in memory goes too, or its next change would store all of it again. */
+  erase(storage: CustomerStorage): Promise<void> {
+    return this.#writes.run(async () => {
+      const remains = remainsOf(this.#record);
+      this.#adopt(remains ?? {});
+      this.#nextAllowedAtMs = Number.NEGATIVE_INFINITY;
+      this.#lastFigures = undefined;
+      await storage.erase();
+      if (remains !== undefined) await storage.write(recordName, encodeRecord(remains));
+    });
+  }
+
   /** Resolves once no pull writes to the storage. */
   async settled(): Promise<void> {
     await this.#inFlight?.ended;
@@ -243,8 +249,14 @@ export class CustomerPulls {
         const bytes = encodeRecord(record);
         return stored !== undefined && Buffer.compare(bytes, stored) === 0 ? undefined : bytes;
       });
-      this.#record = record;
+      this.#adopt(record);
     });
+  }
+
+  #adopt(record: CustomerRecord): void {
+    const { state, identity } = this.#parts;
+    this.#record = record;
+    state.apply({ kind: 'record', record, hasForeignFile: namesOtherKey(record, identity) });
   }
 
   #joinedWith(bytes: Uint8Array | undefined): CustomerRecord {

@@ -137,14 +137,3 @@ export function remainsOf({ sale }: CustomerRecord): CustomerRecord | undefined 
   const move = signedMoveOf(sale);
   return sale && move && { sale: { revision: sale.revision, accessIds: [], hasEnded: false, vendorKeys: [], move } };
 }
-
-/** Whether the holder of this access id may reach the customer's server. */
-export function admits({ sale }: CustomerRecord, accessId: string): boolean {
-  if (hasMovedOut({ sale })) return false;
-  return sale !== undefined && !sale.hasEnded && sale.accessIds.includes(accessId);
-}
-
-/** Whether administrators may reach the customer's server over HTTP. A customer who moves out has only its backup. */
-export function hasConsole({ sale }: CustomerRecord): boolean {
-  return sale !== undefined && !sale.hasEnded && sale.move === undefined;
-}

@@ -1,17 +1,19 @@
 import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
-import { errorMessage, type Logger, type Timer } from '@lic/interfaces';
+import { errorMessage, LicError, type Logger, type Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { CustomerStorage, Tenure } from '../storage/hosting-storage.ts';
 import { AdministratorCheck } from './administrator-check.ts';
-import { CustomerPulls, recordName } from './customer-pulls.ts';
-import { admits, type CustomerRecord, encodeRecord, hasConsole, hasMovedOut, remainsOf } from './customer-record.ts';
+import { CustomerPulls } from './customer-pulls.ts';
+import type { CustomerRecord } from './customer-record.ts';
+import type { Caller } from './customer-state.ts';
 import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { MoveWatch } from './move-watch.ts';
 import type { OfficeLink } from './office-link.ts';
 import { type Refusal, refuse } from './refusals.ts';
 import { type Opened, ServerRunner, type ServerRunnerParts } from './server-runner.ts';
+import { StateMachine } from './state-machine.ts';
 
 /** What all customers of a process share. */
 export interface HostedCustomerParts extends ServerRunnerParts {
@@ -21,18 +23,19 @@ export interface HostedCustomerParts extends ServerRunnerParts {
   readonly onAsleep: (label: string) => void;
 }
 
-/** One customer, from a proved connection until it sleeps again. It admits clients, and decides when the server runs. */
+/** One customer, from a proved connection until it sleeps again. It carries out the verdicts of `decideService`. */
 export class HostedCustomer {
   readonly #label: string;
   readonly #parts: HostedCustomerParts;
   readonly #logger: Logger;
   /** Starts, stops and changes of the license run one after the other, so that two servers never share the log. */
   readonly #lifecycle = new SerialQueue();
+  readonly #state: StateMachine;
   readonly #runner: ServerRunner;
   readonly #administrators: AdministratorCheck;
   readonly #move: MoveWatch;
-  /** The connections that the server has, with their access ids. */
-  readonly #served = new Map<HeldConnection, string>();
+  /** The connections that the server has. */
+  readonly #served = new Map<HeldConnection, Caller>();
   /** Connections that wait for a pull or a start. They count by id, so that a replaced key can't crowd out a valid one. */
   readonly #waiting = new KeyedCounter();
   #waitingCount = 0;
@@ -43,10 +46,12 @@ export class HostedCustomer {
     this.#label = label;
     this.#parts = parts;
     this.#logger = parts.logger.child({ customer: label });
-    const owner = { label, logger: this.#logger, lifecycle: this.#lifecycle, onIdle: () => this.#sleepLater() };
+    const state = new StateMachine(parts);
+    this.#state = state;
+    const owner = { label, state, logger: this.#logger, lifecycle: this.#lifecycle, onIdle: () => this.#sleepLater() };
     this.#runner = new ServerRunner(owner, parts);
     this.#administrators = new AdministratorCheck(label, parts);
-    this.#move = new MoveWatch({ runtime: parts.runtime, logger: this.#logger, runner: this.#runner });
+    this.#move = new MoveWatch({ runtime: parts.runtime, logger: this.#logger, state, runner: this.#runner });
   }
 
   get isAwake(): boolean {
@@ -66,10 +71,8 @@ export class HostedCustomer {
     this.#waiting.add(accessId, 1);
     this.#waitingCount++;
     const isCrowded = this.#waiting.get(accessId) > hostingLimits.connectionsPerCustomerMax;
-    const isAdmitted = (record: CustomerRecord): boolean => admits(record, accessId);
-    const refusal = isCrowded
-      ? 'connections'
-      : ((await this.#prepare(isAdmitted)) ?? this.#serve(connection, accessId));
+    const caller: Caller = { kind: 'client', accessId };
+    const refusal = isCrowded ? 'connections' : ((await this.#prepare(caller)) ?? this.#serve(connection, caller));
     if (refusal !== undefined) refuse(connection, refusal);
     this.#parts.counts.connections.add(refusal ?? 'served', 1);
     this.#waiting.add(accessId, -1);
@@ -87,7 +90,7 @@ export class HostedCustomer {
     // A stranger must not keep the server awake, so the check neither counts as waiting nor restarts the timer.
     if (this.#sleepTimer === undefined) this.#sleepLater();
     const source = await this.#administrators.sourceOf(publicKey);
-    if (source === undefined || this.#runner.isRetired) return false;
+    if (source === undefined || this.#isRetired) return false;
     const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
     // Support may have replaced a stored key since the last pull, and a new key must get into the record.
     await (source === 'storage' ? pulls?.pull('routine').endedOrOverdue : pulls?.refresh());
@@ -101,10 +104,9 @@ export class HostedCustomer {
       if (opened === undefined || this.#runner.server !== undefined) return;
       // The answer may install a license, which runs in this queue, so only the bounded wait is safe here.
       await opened.pulls.pull('routine').endedOrOverdue;
-      const refusal = await this.#runner.start(opened);
-      const { record } = opened.pulls;
-      if (hasMovedOut(record) || (refusal === 'office' && record.sale?.hasEnded === true))
-        await this.#abandonSessions();
+      const refusal = await this.#runner.start(opened, { kind: 'vendor' });
+      const lacksFile = refusal === 'office' && opened.pulls.record.sale?.hasEnded === true;
+      if (refusal === 'access' || lacksFile) await this.#abandonSessions();
     });
   }
 
@@ -117,28 +119,24 @@ export class HostedCustomer {
     }
   }
 
-  /** Whether the sale lets administrators use the console now. */
+  /** Whether the server serves the console now. */
   get hasConsole(): boolean {
-    return this.#opened !== undefined && hasConsole(this.#opened.pulls.record);
+    return this.#state.verdictFor({ kind: 'console' }) === 'serve';
   }
 
   /** Wakes the server for an administrator's HTTP request, or says why not. Never rejects. */
   async wakeForConsole(): Promise<CustomerServer | Refusal> {
     this.#waitingCount++;
-    const refusal = await this.#prepare(hasConsole);
+    const refusal = await this.#prepare({ kind: 'console' });
     this.#waitingCount--;
     // A page whose sale has ended may ask for ever, and must not keep the server awake.
     if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
-    if (refusal !== undefined) return refusal;
-    // An answer of the office may have come during the start.
-    if (!this.hasConsole) return 'access';
-    if (this.#runner.isRetired || this.#runner.isOutdated) return 'stopping';
-    return this.#runner.server ?? 'failed';
+    return refusal ?? this.#serverFor({ kind: 'console' });
   }
 
   /** Stops the server for good. Its sessions stay in the log. */
   async stop(): Promise<void> {
-    this.#runner.retire();
+    this.#state.apply({ kind: 'retire' });
     this.#move.stop();
     this.#sleepTimer?.cancel();
     await this.#lifecycle.run(() => this.#runner.stop());
@@ -153,7 +151,8 @@ export class HostedCustomer {
   /** Runs the vendor's work on the server, which wakes for it. */
   async withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
     const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
-    if (pulls !== undefined && (pulls.hasForeignFile || pulls.isFromBeforeLoss)) await pulls.pull('routine').ended;
+    const hasSale = this.#state.sale.name !== 'unknown';
+    if (hasSale && this.#state.verdictFor({ kind: 'vendor' }) === 'office') await pulls?.pull('routine').ended;
     return this.#forVendor(async () => {
       return work(await this.#runner.requireServer(await this.#open()));
     });
@@ -170,15 +169,14 @@ export class HostedCustomer {
     await (await this.#forVendor(() => this.#open()))?.pulls.distrust();
   }
 
-  /** Removes the customer's data. The record in memory goes too, or its next change would store all of it again. */
+  /** Removes the customer's data. */
   erase(): Promise<void> {
     return this.#withTenure(async (tenure) => {
-      const remains = this.#opened && remainsOf(this.#opened.pulls.record);
-      this.#opened = undefined;
-      this.#move.stop();
       try {
-        await tenure.storage.erase();
-        if (remains !== undefined) await tenure.storage.write(recordName, encodeRecord(remains));
+        const opened = await this.#open();
+        if (opened === undefined) throw new LicError('NOT_READY', "The customer's record can't be read now.");
+        this.#move.stop();
+        await opened.pulls.erase(tenure.storage);
       } finally {
         // No process must wake the customer later for the sake of its sessions.
         await tenure.release(false);
@@ -200,47 +198,57 @@ export class HostedCustomer {
     }
   }
 
-  /** Wakes the server if the record admits the caller. Returns a refusal if it does not, or if the office is needed. */
-  async #prepare(isAdmitted: (record: CustomerRecord) => boolean): Promise<Refusal | undefined> {
-    if (this.#runner.server === undefined && this.#parts.storage.sharing?.isReady === false) return 'unready';
+  /** Wakes the server if the caller is admitted. Returns a refusal if it is not, or if the server can't start. */
+  async #prepare(caller: Caller): Promise<Refusal | undefined> {
+    if (!this.isAwake && this.#parts.storage.sharing?.isReady === false) return 'unready';
     const opened = this.#opened ?? (await this.#lifecycle.run(() => this.#open()));
-    if (opened === undefined) return this.#runner.isRetired ? 'stopping' : 'failed';
+    if (opened === undefined) return this.#isRetired ? 'stopping' : 'failed';
     const { pulls } = opened;
 
-    if (pulls.record.sale === undefined) await pulls.pull('routine').ended;
-    // An id that the record lacks may belong to a new key or a renewed sale, which only the office knows.
-    else if (!isAdmitted(pulls.record)) await pulls.pull('access').ended;
-    else if (this.#runner.server !== undefined && !this.#runner.isOutdated) return undefined;
-    // After the hosting secret was replaced or the storage restored, the record is of no use while the office is slow.
-    else if (pulls.hasForeignFile || pulls.isFromBeforeLoss) await pulls.pull('routine').ended;
-    else await pulls.pull('routine').endedOrOverdue;
+    switch (this.#state.verdictFor(caller)) {
+      case 'serve':
+        return undefined;
+      // An id that the record lacks may belong to a new key or a renewed sale, which only the office knows.
+      case 'access':
+        await pulls.pull('access').ended;
+        break;
+      // The record is of no use, however slow the office is.
+      case 'office':
+        await pulls.pull('routine').ended;
+        break;
+      default:
+        await pulls.pull('routine').endedOrOverdue;
+    }
 
-    const { sale } = pulls.record;
-    if (sale === undefined) return 'office';
-    if (!isAdmitted(pulls.record)) return 'access';
-    if (sale.license === undefined) return 'office';
+    if (this.#state.sale.name === 'unknown') return 'office';
+    if (this.#state.verdictFor(caller) === 'access') return 'access';
     return this.#lifecycle.run(async () => {
-      await this.#move.enforce(pulls);
-      return this.#runner.start(opened);
+      await this.#enforceSale(opened);
+      return this.#runner.start(opened, caller);
     });
   }
 
-  /** Checks everything again without waiting, because an answer or a failure may have come during the start. */
-  #serve(connection: HeldConnection, accessId: string): Refusal | undefined {
-    if (this.#runner.isRetired) return 'stopping';
-    if (this.#opened === undefined || !admits(this.#opened.pulls.record, accessId)) return 'access';
-    if (this.#runner.isOutdated) return 'stopping';
-    if (this.#runner.server === undefined) return 'failed';
+  /** Decides again without waiting, because an answer or a failure may have come during the start. */
+  #serverFor(caller: Caller): CustomerServer | Refusal {
+    const verdict = this.#state.verdictFor(caller);
+    if (verdict === 'wake' || verdict === 'restart') return 'stopping';
+    return verdict === 'serve' ? (this.#runner.server ?? 'failed') : verdict;
+  }
+
+  #serve(connection: HeldConnection, caller: Caller): Refusal | undefined {
+    const server = this.#serverFor(caller);
+    if (typeof server === 'string') return server;
     if (this.#served.size >= hostingLimits.connectionsPerCustomerMax) return 'connections';
     if (!connection.isOpen) return undefined;
-    this.#served.set(connection, accessId);
+    this.#served.set(connection, caller);
     connection.onClose(() => this.#served.delete(connection));
-    this.#runner.server.accept(connection);
+    server.accept(connection);
     return undefined;
   }
 
   async #open(): Promise<Opened | undefined> {
-    if (this.#opened !== undefined || !this.#runner.mayStart) return this.#opened;
+    const verdict = this.#state.verdictFor({ kind: 'vendor' });
+    if (this.#opened !== undefined || verdict === 'failed' || verdict === 'stopping') return this.#opened;
     const { runtime, counts, office, secret } = this.#parts;
     try {
       const storage = this.#parts.storage.customer(this.#label);
@@ -254,7 +262,7 @@ export class HostedCustomer {
         lossNoticedAtMs: () => this.#parts.storage.lossNoticedAtMs,
         label: this.#label,
         identity: identity.publicKey,
-        closedFor: () => this.#move.closedFor,
+        state: this.#state,
         figures: () => this.#runner.server?.figures(),
         onAnswer: () => this.#enforceRecord(),
       });
@@ -269,14 +277,24 @@ export class HostedCustomer {
   async #enforceRecord(): Promise<void> {
     const opened = this.#opened;
     if (opened === undefined) return;
-    for (const [connection, accessId] of this.#served) if (!admits(opened.pulls.record, accessId)) connection.close();
-    await this.#lifecycle.run(() => this.#move.enforce(opened.pulls));
+    for (const [connection, caller] of this.#served)
+      if (this.#state.verdictFor(caller) === 'access') connection.close();
+    await this.#lifecycle.run(() => this.#enforceSale(opened));
     await this.#lifecycle.run(() => this.#runner.installLicense(opened));
     await this.#lifecycle.run(() => this.#runner.installAdminKey(opened));
   }
 
+  async #enforceSale({ pulls }: Opened): Promise<void> {
+    await this.#runner.stopIfOutdated();
+    await this.#move.enforce(pulls);
+  }
+
+  get #isRetired(): boolean {
+    return this.#state.server.name === 'retired';
+  }
+
   #sleepLater(): void {
-    if (this.#runner.isRetired) return;
+    if (this.#isRetired) return;
     this.#sleepTimer?.cancel();
     this.#sleepTimer = this.#parts.runtime.setTimer(hostingLimits.restMs, () => {
       this.#sleepTimer = undefined;
@@ -296,12 +314,12 @@ export class HostedCustomer {
     if (figures !== undefined) pulls?.leaveFigures(figures);
     await this.#runner.stop();
     // A connection that has come during the stop waits in the queue, and wakes a new server.
-    if (!this.#isIdle || this.#runner.isRetired) return;
+    if (!this.#isIdle || this.#isRetired) return;
     // The office wakes no server for its figures, so it gets them now, or as soon as the limits allow a pull.
     if (pulls?.hasFiguresLeft === true) pulls.pull('routine');
     if (pulls?.hasFiguresLeft === true || !this.#administrators.isAtRest) return this.#sleepLater();
     if (this.#opened?.pulls.isAtRest === false || this.#move.isWatching) return this.#sleepLater();
-    this.#runner.retire();
+    this.#state.apply({ kind: 'retire' });
     this.#parts.onAsleep(this.#label);
   }
 }

@@ -1,27 +1,24 @@
 import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import type { CustomerPulls } from './customer-pulls.ts';
+import { openMoveOf } from './customer-state.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { ServerRunner } from './server-runner.ts';
+import type { StateMachine } from './state-machine.ts';
 
 interface MoveWatchParts {
   readonly runtime: Pick<Runtime, 'setTimer'>;
   readonly logger: Logger;
-  readonly runner: Pick<ServerRunner, 'isRetired' | 'stopIfOutdated' | 'withTenure'>;
+  readonly state: StateMachine;
+  readonly runner: Pick<ServerRunner, 'withTenure'>;
 }
 
 /** Closes the server of a customer who moves out, and tells the office, which signs no license before that. */
 export class MoveWatch {
   readonly #parts: MoveWatchParts;
-  #closedFor: string | undefined;
   #nextPull: Timer | undefined;
 
   constructor(parts: MoveWatchParts) {
     this.#parts = parts;
-  }
-
-  /** The move for which no process can grant a seat or confirm a heartbeat any more. */
-  get closedFor(): string | undefined {
-    return this.#closedFor;
   }
 
   /** Whether the office has yet to sign a move or to call it off. The customer must stay in memory until then. */
@@ -31,16 +28,13 @@ export class MoveWatch {
 
   /** Puts the stored record's move, or its end, into force. It runs in the runner's queue, and never rejects. */
   async enforce(pulls: CustomerPulls): Promise<void> {
-    await this.#parts.runner.stopIfOutdated();
-    const move = pulls.record.sale?.move;
-    // After a call-off the server grants again, so a restored office must not hear of the old move.
-    if (this.#closedFor !== move?.id) this.#closedFor = undefined;
-    if (move === undefined || move.isSigned) return this.stop();
-    if (this.#parts.runner.isRetired) return;
+    const { state, logger } = this.#parts;
+    const { sale, server } = state;
+    if (openMoveOf(sale) === undefined || server.name === 'retired') return this.stop();
     this.#pullLater(pulls);
-    if (this.#closedFor === move.id || !(await this.#fenceOthers())) return;
-    this.#closedFor = move.id;
-    this.#parts.logger.info("the customer's server is closed for a move", { move: move.id });
+    if (sale.name !== 'fencing' || !(await this.#fenceOthers())) return;
+    state.apply({ kind: 'fence', moveId: sale.moveId });
+    logger.info("the customer's server is closed for a move", { move: sale.moveId });
     // The answer is put into force in this queue, so nobody may wait for it here.
     void pulls.refresh();
   }

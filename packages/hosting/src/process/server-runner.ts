@@ -3,10 +3,11 @@ import type { SerialQueue } from '@lic/overload';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
 import type { HostingStorage, TakeRefusal, Tenure } from '../storage/hosting-storage.ts';
 import type { CustomerPulls } from './customer-pulls.ts';
-import { hasMovedOut } from './customer-record.ts';
+import type { Caller, StateRefusal } from './customer-state.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
 import { markServed, noticeRemoval } from './served-mark.ts';
+import type { StateMachine } from './state-machine.ts';
 
 /** What the servers of all customers of a process share. */
 export interface ServerRunnerParts {
@@ -33,6 +34,7 @@ export interface Opened {
 interface Owner {
   readonly label: string;
   readonly logger: Logger;
+  readonly state: StateMachine;
   /** The queue in which the customer calls the runner. */
   readonly lifecycle: SerialQueue;
   /** Called when the server has become idle, or has stopped by itself. */
@@ -49,30 +51,24 @@ interface Running {
   file: number;
 }
 
-type StartRefusal = TakeRefusal | 'office' | 'access';
+type StartRefusal = TakeRefusal | StateRefusal;
 
 /** Why a server does not start, for the vendor. */
 const startRefusalTexts: Record<StartRefusal, string> = {
   elsewhere: 'Another process has just taken it.',
   unready: "See the process's health check.",
   office:
-    'Its license file belongs to another generation of the hosting secret, or its data was restored, and the office has not answered since.',
+    'Its license file is missing or belongs to another generation of the hosting secret, or its data was restored, and the office has not answered since.',
   access: 'It has moved out to its own servers.',
+  failed: "Its server can't start. The process's log says why.",
+  stopping: 'The process stops.',
 };
-
-/** Why the record allows no start. */
-function obstacleIn(pulls: CustomerPulls): StartRefusal | undefined {
-  if (hasMovedOut(pulls.record)) return 'access';
-  return pulls.hasForeignFile || pulls.isFromBeforeLoss ? 'office' : undefined;
-}
 
 /** Takes one customer, runs its server, and releases it. No two calls of its asynchronous methods may overlap. */
 export class ServerRunner {
   readonly #owner: Owner;
   readonly #parts: ServerRunnerParts;
   #running: Running | undefined;
-  #retryAtMs = Number.NEGATIVE_INFINITY;
-  #isRetired = false;
   /** Whether a start was tried since the record was first read. */
   #hasTriedStart = false;
 
@@ -85,30 +81,10 @@ export class ServerRunner {
     return this.#running?.server;
   }
 
-  /** Whether the server has started before the record's move began or ended. It must get no further connection. */
-  get isOutdated(): boolean {
-    if (this.#running === undefined) return false;
-    const { pulls, moveId } = this.#running;
-    return moveId !== pulls.record.sale?.move?.id || hasMovedOut(pulls.record);
-  }
-
-  get isRetired(): boolean {
-    return this.#isRetired;
-  }
-
-  get mayStart(): boolean {
-    return !this.#isRetired && this.#parts.runtime.monotonic() >= this.#retryAtMs;
-  }
-
-  /** Forbids all further starts. */
-  retire(): void {
-    this.#isRetired = true;
-  }
-
   /** Starts the server unless it runs. Throws `NOT_READY` if it can't. */
   async requireServer(opened: Opened | undefined): Promise<CustomerServer> {
-    const refusal = opened && (await this.start(opened));
-    if (refusal !== undefined) throw this.#notTaken(refusal);
+    const refusal = opened && (await this.start(opened, { kind: 'vendor' }));
+    if (refusal !== undefined && refusal !== 'failed') throw this.#notTaken(refusal);
     if (this.#running === undefined)
       throw new LicError('NOT_READY', `The server of ${this.#owner.label} can't start. The process's log says why.`);
     return this.#running.server;
@@ -120,7 +96,7 @@ export class ServerRunner {
     const tenure = await this.#take();
     if (typeof tenure === 'string') throw this.#notTaken(tenure);
     const result = await work(tenure);
-    this.#retryAtMs = Number.NEGATIVE_INFINITY;
+    this.#owner.state.apply({ kind: 'repair' });
     return result;
   }
 
@@ -131,16 +107,37 @@ export class ServerRunner {
     });
   }
 
-  /** Takes the customer, and starts its server. A failure is noted, and leaves the server stopped. */
-  async start(opened: Opened): Promise<StartRefusal | undefined> {
+  /** Starts the server if the state lets this caller wake it. A failure is noted, and leaves the server stopped. */
+  async start(opened: Opened, caller: Caller): Promise<StartRefusal | undefined> {
+    const { state } = this.#owner;
+    const verdict = state.verdictFor(caller);
+    if (verdict !== 'wake' && verdict !== 'office') return this.#refusalFor(caller);
+    state.apply({ kind: 'wake' });
+    const started = await this.#takeAndRun(opened, caller);
+    if (typeof started === 'string') {
+      state.apply({ kind: 'stop' });
+      return started;
+    }
+    this.#running = started;
+    state.apply({ kind: 'serve', moveId: started.moveId });
+    this.#parts.counts.wakeUps++;
+    opened.pulls.startPeriodic();
+    return undefined;
+  }
+
+  #refusalFor(caller: Caller): StateRefusal | undefined {
+    const verdict = this.#owner.state.verdictFor(caller);
+    return verdict === 'serve' || verdict === 'wake' || verdict === 'restart' ? undefined : verdict;
+  }
+
+  async #takeAndRun(opened: Opened, caller: Caller): Promise<Running | StartRefusal> {
     const { pulls } = opened;
-    if (this.#running !== undefined || !this.mayStart || pulls.record.sale?.license === undefined) return undefined;
-    const { runtime, storage, counts } = this.#parts;
+    const { runtime, storage } = this.#parts;
     // A process with the old secret must not take a customer back from one with the new secret, which has deposed it.
     // If this read fails, the one after the takeover decides.
     if (storage.sharing !== undefined && this.#hasTriedStart) await pulls.reread().catch(() => {});
     this.#hasTriedStart = true;
-    const obstacle = obstacleIn(pulls);
+    const obstacle = this.#refusalFor(caller);
     if (obstacle !== undefined) return obstacle;
     const tenure = await this.#take().catch((error: unknown): TakeRefusal => {
       this.#owner.logger.warn('a customer could not be taken', { why: errorMessage(error) });
@@ -151,7 +148,7 @@ export class ServerRunner {
     let running: Running | undefined;
     try {
       if (storage.sharing !== undefined) await pulls.reread();
-      const storedObstacle = obstacleIn(pulls);
+      const storedObstacle = this.#refusalFor(caller);
       if (storedObstacle !== undefined) {
         await tenure.release(undefined);
         return storedObstacle;
@@ -161,17 +158,14 @@ export class ServerRunner {
       // Until the first connection nothing is granted, so a crash before this write may use the claim again.
       await pulls.spendFirstStart();
       await markServed(storage, this.#owner.label);
+      return running;
     } catch (error) {
       const isDeposed = tenure.hasEnded;
       if (!isDeposed) this.noteFailure('server', error);
       await this.#stopOrNote(running?.server);
       await tenure.release(undefined);
-      return isDeposed ? 'unready' : undefined;
+      return isDeposed ? 'unready' : 'failed';
     }
-    this.#running = running;
-    counts.wakeUps++;
-    pulls.startPeriodic();
-    return undefined;
   }
 
   async #run({ identity, pulls }: Opened, tenure: Tenure): Promise<Running> {
@@ -220,8 +214,9 @@ export class ServerRunner {
     this.#owner.onIdle();
   }
 
+  /** Stops a server that may serve nobody any more, not even the vendor. */
   async stopIfOutdated(): Promise<void> {
-    if (!this.isOutdated) return;
+    if (this.#running === undefined || this.#owner.state.verdictFor({ kind: 'vendor' }) === 'serve') return;
     await this.stop();
     this.#owner.onIdle();
   }
@@ -231,6 +226,7 @@ export class ServerRunner {
     const running = this.#running;
     if (running === undefined) return;
     this.#running = undefined;
+    this.#owner.state.apply({ kind: 'stop' });
     running.pulls.stopPeriodic();
     // A server that is not idle may have a first request in flight, whose session its ledger does not show yet.
     const mayHaveSessions = !running.server.isIdle;
@@ -250,7 +246,7 @@ export class ServerRunner {
 
   /** Counts and logs a failure, after which the server rests. */
   noteFailure(kind: 'storage' | 'server', error: unknown): void {
-    this.#retryAtMs = this.#parts.runtime.monotonic() + hostingLimits.restMs;
+    this.#owner.state.apply({ kind: 'fail', retryAtMs: this.#parts.runtime.monotonic() + hostingLimits.restMs });
     this.#parts.counts.failures.add(kind, 1);
     this.#owner.logger.error("a customer's server can't run", { err: error });
   }
