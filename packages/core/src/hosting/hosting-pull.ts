@@ -43,6 +43,7 @@ export const hostingPull = {
     label: labelSchema,
     identity: z.string().max(200).describe("the public identity key of the customer's server"),
     knownFile: z.int().optional().describe('the `file` that the process has, so that the answer can leave it out'),
+    receipt: z.string().max(2_000).optional().describe('the `receipt` of the answer that the process has stored'),
     startId: z
       .string()
       .regex(/^[\w-]{16,64}$/, 'expected a random id in base64url')
@@ -79,6 +80,7 @@ export const hostingPull = {
       .string()
       .optional()
       .describe('the public key of the first administrator; a process adds each such key once'),
+    receipt: z.string().optional().describe('tells a restored office about replaced keys; the next pull returns it'),
     renewUrl: z.string().optional().describe('where the customer renews, from the catalog'),
     move: z
       .object({ id: z.string(), isSigned: z.boolean() })

@@ -1,4 +1,4 @@
-import { accessSecretOf } from '@lic/core/internal';
+import { accessSecretOf, labelOfAccessId } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
@@ -76,7 +76,9 @@ export class HostedKeys {
       .catch((error: unknown) => problems.rethrow(customer, error));
     problems.noteForks(journal);
     const sale = journal.customers.has(customer) ? saleIn(journal, customer) : undefined;
-    if (sale === undefined || !wasHosted(sale)) throw unknownToken();
+    // The pool of a sale that a restore has lost still runs, and the sale may be entered again.
+    if (sale === undefined || !wasHosted(sale))
+      throw startup.isRestoreUnrecorded || (await restores.isPending()) ? restored() : unknownToken();
     // A restore has lost the move. The hosted addresses would take the product away from the customer's own servers.
     if (moveId !== undefined && signedMoveOf(sale) === undefined) throw restored();
 
@@ -92,6 +94,8 @@ export class HostedKeys {
     if (!isCurrent && isRecorded === true) throw replacedKey();
     // A restore may have lost the token's key or a renewal, both of which the hosting process still has.
     if (startup.isRestoreUnrecorded || (await restores.needsApproval(sale))) throw restored();
+    // The token's key has replaced the first one in the lost time, and the pool's next pull brings it back.
+    if (!isCurrent && labelOfAccessId(accessId) === sale.label && sale.key.number === 1) throw restored();
     throw isCurrent && whyNot !== undefined ? new LicError('SALE_ENDED', whyNot) : unknownToken();
   }
 

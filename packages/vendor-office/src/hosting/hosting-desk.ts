@@ -9,15 +9,17 @@ import {
 import { LicError } from '@lic/interfaces';
 import { assertNoFork } from '../issuing/starting-point.ts';
 import { firstAdminKeyOf } from '../sales/first-administrator.ts';
-import { accessIdOf, type HostedSale, revisionOf, sequenceNumberOf } from '../sales/hosted-sale.ts';
+import { accessIdOf, fileNumberOf, type HostedSale, revisionOf } from '../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { folders } from '../store/documents.ts';
 import { FileReplacement } from './file-replacement.ts';
+import { mayHaveEarlierPool, noteLosses } from './found-pools.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { answerAfterMove, fieldsDuringMove, noteMove } from './moving/move-pulls.ts';
 import { wasHosted } from './moving/move-state.ts';
+import { sealReceipt } from './receipt.ts';
 import { FigureWriter } from './seat-figures.ts';
 
 /** Answers the pulls of the vendor's hosting processes. */
@@ -61,7 +63,7 @@ export class HostingDesk {
 
   /**
    * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, for
-   * a move, and once after the hosting secret was replaced. Its figures are stored in the background.
+   * a move, and once after a restore or a new hosting secret. Its figures are stored in the background.
    *
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
@@ -71,14 +73,14 @@ export class HostingDesk {
     if (identity !== (await hostedIdentityOf(secret, label)).publicKey)
       throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
     const at = await reachedNow(office.store);
-    const recorded = await this.#find(label);
+    const recorded = await noteLosses(this.#context, await this.#find(label), body);
     const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, identity, at);
     const sale = await noteMove(this.#context, found, body);
     if (!isSecretCheck) this.#replacement.ensure(secret);
     const afterMove = answerAfterMove(this.#context, sale, body);
     if (afterMove !== undefined) return afterMove;
     if (body.figures !== undefined) this.#figures.offer(label, body.figures);
-    const file = sequenceNumberOf(sale.history.licenses);
+    const file = fileNumberOf(sale.history);
     const { hosting, page } = await office.catalog();
     const renewUrl = hosting?.renew ?? page?.renew;
     return {
@@ -90,6 +92,7 @@ export class HostingDesk {
       hasEnded: whyEnded(sale, at) !== undefined,
       isFirstStart: startId !== undefined && (await this.#isFirstStart(sale, startId)),
       adminKey: await firstAdminKeyOf(sale, await this.#context.startup.secret()),
+      receipt: sealReceipt(sale, await this.#context.startup.secret()),
       ...(renewUrl !== undefined && { renewUrl }),
       ...fieldsDuringMove(sale),
     };
@@ -136,6 +139,6 @@ export class HostingDesk {
     };
     await startup.complete();
     const first = (await read()) ?? (await store.exclusively(record, sale.customer));
-    return first === startId && (await restores.isComplete(sale));
+    return first === startId && (await restores.isComplete(sale)) && !(await mayHaveEarlierPool(this.#context, sale));
   }
 }

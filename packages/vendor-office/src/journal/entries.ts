@@ -234,7 +234,14 @@ const keyEntrySchema = z.object({
  * The label of a customer's hosted server, which is recorded with the first key. Releases up to 0.6.0 can't read this
  * line, so they refuse the customer, instead of giving the key's seats to `lic setup`.
  */
-const labelEntrySchema = z.object({ type: z.literal('label'), at, customer: customerIdSchema, label: labelSchema });
+const labelEntrySchema = z.object({
+  type: z.literal('label'),
+  at,
+  customer: customerIdSchema,
+  label: labelSchema,
+  /** Present if a pull has shown that the pool ran before its sale was entered again: the revision that it had stored. */
+  foundRevision: z.int().optional(),
+});
 
 /** A new secret for a hosted customer's first administrator. Deriving it from its nonce needs the office's secret. */
 const administratorEntrySchema = z.object({
@@ -244,7 +251,7 @@ const administratorEntrySchema = z.object({
   customer: customerIdSchema,
   /** The key of the entry that began the sale. */
   sale: z.string(),
-  /** Counts the replacements, from 1. Only the last one is valid. */
+  /** Counts the sale's entries of this type, from 1. Only the last one is valid. */
   number: z.int().min(1),
   nonce: z.string(),
 });

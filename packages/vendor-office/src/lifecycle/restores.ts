@@ -1,6 +1,7 @@
 import { canonicalize, sha256Hex } from '@lic/core';
 import * as z from 'zod';
 import type { LicenseEntry } from '../journal/entries.ts';
+import { keyOf } from '../journal/forks.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { latestNow } from '../store/clocks.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
@@ -13,7 +14,12 @@ const witnessSchema = z.object({
   soldAfter: z.string().optional(),
   /** The id of the restore after which a clerk has approved the sale. It is empty if only lines were lost. */
   approvedAfter: z.string().optional(),
+  /** The key of the hosted sale that a clerk has approved. It counts for a pool that is found later. */
+  approvedSale: z.string().optional(),
 });
+
+/** Stands for the lost lines from which a found pool has its license. No line has this mark. */
+const foundPoolMark = 'found pool';
 
 type Witness = z.infer<typeof witnessSchema>;
 
@@ -95,10 +101,29 @@ export class Restores {
     if (restore !== undefined) await this.#update(customer, { soldAfter: restore.id });
   }
 
+  /** Whether a sale was made after the last restore, so that it may repeat a lost one. */
+  async isSoldAfterRestore({ customer }: WitnessedSale): Promise<boolean> {
+    const restore = (await this.#store.restoreWatch.read())?.restore;
+    return restore !== undefined && (await this.#witness(customer)).soldAfter === restore.id;
+  }
+
+  /** Whether the office was restored, and no clerk has approved all sales since. */
+  async isPending(): Promise<boolean> {
+    const state = await this.#store.restoreWatch.read();
+    return state === undefined || state.restore?.isApproved === false;
+  }
+
+  /** Makes a sale whose hosted pool has run before it wait for a clerk, unless one has approved it already. */
+  async noteFoundPool({ customer, start }: WitnessedSale): Promise<void> {
+    const { marks, approvedSale } = await this.#witness(customer);
+    if (approvedSale !== keyOf(start)) await this.#update(customer, { marks: [...marks, foundPoolMark] });
+  }
+
   /** Accepts a sale's journal as it is. */
   async approve(sale: WitnessedSale): Promise<void> {
     const approvedAfter = (await this.notice())?.id ?? '';
     if (await this.needsApproval(sale)) await this.#update(sale.customer, { marks: marksOf(sale), approvedAfter });
+    if (sale.start.isHosted === true) await this.#update(sale.customer, { approvedSale: keyOf(sale.start) });
   }
 
   /** Accepts the last restore for all sales, and returns the customers who have a witness, in lower case. */

@@ -75,6 +75,11 @@ export class Secret {
     return licenseKeyOf(this.#mac(`key ${nonce}`));
   }
 
+  /** The label of a hosted server, for the nonce of its customer's first key. */
+  label(nonce: string): string {
+    return this.#mac(`label ${nonce}`).toString('hex', 0, 10);
+  }
+
   /** The secret of a hosted customer's first administrator, for a nonce of the journal. */
   adminSecret(nonce: string): string {
     return `${adminSecretPrefix}${this.#mac(`administrator ${nonce}`).toString('hex')}`;

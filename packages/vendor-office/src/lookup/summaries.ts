@@ -111,7 +111,8 @@ class Summaries {
     for (const { customer, licenses } of journal.customers.values()) {
       if (licenses.length === 0) continue;
       const [name, sale] = [customer.toLowerCase(), saleIn(journal, customer)];
-      const hasLostLines = sale.head.sale !== undefined && (await new Restores(this.#store).hasLostLines(sale));
+      const mayWait = sale.head.sale !== undefined || sale.kind === 'hosted';
+      const hasLostLines = mayWait && (await new Restores(this.#store).hasLostLines(sale));
       found.set(name, (found.get(name) ?? []).concat(Object.assign(summaryOf(sale, today), { hasLostLines })));
     }
     return found;

@@ -1,10 +1,9 @@
 // The secret of a hosted customer's first administrator. Every user knows the license key, so this is a second secret.
 import { adminKeyOf } from '@lic/core';
 import type { Catalog } from '../input/catalog.ts';
-import { type AdministratorEntry, type Author, withAuthor } from '../journal/entries.ts';
+import type { AdministratorEntry } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import type { Secret } from '../lifecycle/secret.ts';
-import type { OfficeStore } from '../store/office-store.ts';
 import { addressFor, type HostedSale, isHostedSale } from './hosted-sale.ts';
 import type { SaleState } from './sale.ts';
 
@@ -19,9 +18,9 @@ export interface AdminAccess {
 /** The commands that open the console of a customer who has no `consoleUrl`. `URL` stands for the vendor's service. */
 export const consoleCommand = 'lic login --activation URL && lic console';
 
-/** The present secret. It is derived from the sale, or from the entry that has replaced it, and is stored nowhere. */
+/** The present secret. It is derived from the sale, or from an entry of its own, and is stored nowhere. */
 export function firstAdminSecretOf(sale: HostedSale, secret: Secret): string {
-  return secret.adminSecret(`${sale.label} ${lastReplacementOf(sale)?.nonce ?? keyOf(sale.start)}`);
+  return secret.adminSecret(`${sale.label} ${lastAdminEntryOf(sale)?.nonce ?? keyOf(sale.start)}`);
 }
 
 /** The public key of {@link firstAdminSecretOf}. */
@@ -38,20 +37,17 @@ export function adminAccessOf(sale: SaleState, secret: Secret, { hosting }: Pick
   return { adminSecret, consoleUrl: new URL(addressFor(address, sale.label).replace('tls:', 'https:')).origin };
 }
 
-/** The entry that replaces the secret. The license key stays as it is. */
-export function adminReplacement(sale: HostedSale, store: OfficeStore, author: Author): AdministratorEntry {
-  const entry: AdministratorEntry = {
-    type: 'administrator',
-    at: store.now(),
-    customer: sale.customer,
-    sale: keyOf(sale.start),
-    number: (lastReplacementOf(sale)?.number ?? 0) + 1,
-    nonce: store.randomHex(16),
-  };
-  return withAuthor(entry, author);
+/** The entry that gives the sale the secret of this nonce. The license key stays as it is. */
+export function nextAdminEntry(
+  sale: SaleState,
+  { at, nonce }: Pick<AdministratorEntry, 'at' | 'nonce'>,
+): AdministratorEntry {
+  const number = (lastAdminEntryOf(sale)?.number ?? 0) + 1;
+  return { type: 'administrator', at, customer: sale.customer, sale: keyOf(sale.start), number, nonce };
 }
 
-function lastReplacementOf({ history, start }: SaleState): AdministratorEntry | undefined {
+/** The entry of the present secret. Undefined if the secret is derived from the sale's own entry. */
+export function lastAdminEntryOf({ history, start }: SaleState): AdministratorEntry | undefined {
   // Two clones may each have replaced the secret. Both must agree on the winner.
   return (history.activity ?? [])
     .flatMap((one) => (one.type === 'administrator' && one.sale === keyOf(start) ? one : []))

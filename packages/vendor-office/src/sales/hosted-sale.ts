@@ -39,14 +39,34 @@ export function accessIdOf(label: string, { hash }: KeyEntry): string {
 }
 
 /** A number that rises with each line of a customer's journal. */
-export function revisionOf({ licenses, revocations, activity = [] }: CustomerHistory): number {
-  return sequenceNumberOf([...licenses, ...revocations, ...activity]);
+export function revisionOf(history: CustomerHistory): number {
+  const { licenses, revocations, activity = [] } = history;
+  return sequenceNumberOf([...licenses, ...revocations, ...activity], history);
+}
+
+/** A number that rises with each license file of a customer. */
+export function fileNumberOf(history: CustomerHistory): number {
+  return sequenceNumberOf(history.licenses, history);
+}
+
+/** Whether the journal accounts for a file: it may have had this number, or it records the pool that had the file. */
+export function isOwnFile(history: CustomerHistory, file: number): boolean {
+  const { licenses } = history;
+  if (file <= foundRevisionOf(history) + licenses.length) return true;
+  return licenses.some(({ at }) => Date.parse(at) < file && file <= Date.parse(at) + licenses.length);
+}
+
+/** The revision of the pool that ran before the sale was entered again. 0 if no pull has shown such a pool. */
+export function foundRevisionOf({ activity = [] }: CustomerHistory): number {
+  const labels = activity.filter((one) => one.type === 'label');
+  return Math.max(0, ...labels.map(({ foundRevision = 0 }) => foundRevision));
 }
 
 /**
  * A number that rises with each further line. A count alone would repeat itself after a restore, and a hosting process
- * would then ignore new orders. So the time of the latest line is added.
+ * would then ignore new orders. So the time of the latest line is added, or a found pool's revision if that is higher.
  */
-export function sequenceNumberOf(lines: readonly { readonly at: string }[]): number {
-  return lines.reduce((latestMs, { at }) => Math.max(latestMs, Date.parse(at)), 0) + lines.length;
+function sequenceNumberOf(lines: readonly { readonly at: string }[], history: CustomerHistory): number {
+  const latestMs = lines.reduce((latest, { at }) => Math.max(latest, Date.parse(at)), 0);
+  return Math.max(latestMs, foundRevisionOf(history)) + lines.length;
 }

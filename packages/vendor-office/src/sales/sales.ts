@@ -8,7 +8,7 @@ import { checkInput } from '../input/check-input.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
-import { type Author, type KeyEntry, type LabelEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
+import { type Author, type JournalEntry, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { Secret } from '../lifecycle/secret.ts';
@@ -17,10 +17,11 @@ import { sharedNow } from '../store/clocks.ts';
 import { skipDamaged } from '../store/faults.ts';
 import type { OfficeChange, OfficeStore } from '../store/office-store.ts';
 import { rulesOf } from './decisions.ts';
-import { type AdminAccess, adminAccessOf, adminReplacement } from './first-administrator.ts';
+import { type AdminAccess, adminAccessOf, nextAdminEntry } from './first-administrator.ts';
 import { isHostedSale } from './hosted-sale.ts';
 import { Places } from './places.ts';
-import { paidUntil, type Sale, type SaleState, saleIn, shopPrefix, signedMoveOf, whyEnded } from './sale.ts';
+import { repeatableNonce } from './repeatable-sale.ts';
+import { paidUntil, type Sale, type SaleState, saleIn, signedMoveOf, whyEnded } from './sale.ts';
 import { sharedPlaces } from './seen-hosts.ts';
 
 /** A sale that the journal records. */
@@ -123,7 +124,8 @@ export class Sales {
       if (!isHostedSale(sale))
         throw orderInvalid(`${customer} has no hosted seats, so the office has no secret of its administrator.`);
       if (replace) {
-        const entries = [adminReplacement(sale, this.#store, { by })];
+        const entry = nextAdminEntry(sale, { at: this.#store.now(), nonce: this.#store.randomHex(16) });
+        const entries = [withAuthor(entry, { by })];
         await this.#store.change(async () => ({ entries, result: undefined }), { customers: [customer] });
       }
       return this.#adminAccess(customer, secret);
@@ -151,11 +153,17 @@ export class Sales {
       products: describeProducts(customerOf(history, head, { editions, today: dayOf(places.at) })),
       paidUntil: paidUntil(head),
       hasEnded: whyEnded(sale, places.at) !== undefined,
-      needsApproval: head.sale !== undefined && (await this.#restores.needsApproval(sale)),
+      needsApproval: await this.#waitsForApproval(sale),
       servers: head.servers,
       places: places.count(),
       machines: kind === 'desktops' ? places.settle().list(await sharedPlaces(this.#store, customer)) : [],
     };
+  }
+
+  /** Once a sale has a file, it takes no new machine, so only a hosted pool can wait. */
+  async #waitsForApproval(sale: SaleState): Promise<boolean> {
+    if (sale.head.sale !== undefined) return this.#restores.needsApproval(sale);
+    return sale.kind === 'hosted' && this.#restores.hasLostLines(sale);
   }
 
   /**
@@ -193,8 +201,11 @@ export class Sales {
 
   async #approveLostLines(name: string): Promise<void> {
     const journal = await this.#store.journal({ customers: [name] });
-    for (const one of journal.customers.keys())
-      if (await this.#restores.hasLostLines(saleIn(journal, one))) await this.approve(one);
+    for (const one of journal.customers.keys()) {
+      const sale = saleIn(journal, one);
+      const mayHavePool = sale.kind === 'hosted' && (await this.#restores.isSoldAfterRestore(sale));
+      if (mayHavePool || (await this.#restores.hasLostLines(sale))) await this.approve(one);
+    }
   }
 }
 
@@ -215,20 +226,16 @@ export function keyChange(sale: SaleState, { store, secret, replace, by }: KeyOp
   if (nonce === old?.nonce) throw refusal({ code: 'keyOfLostSecret', customer });
   const number = (old?.number ?? 0) + 1;
   const entry: KeyEntry = { type: 'key', at: store.now(), customer, sale: keyOf(start), number, nonce, hash };
-  const needsLabel = sale.kind === 'hosted' && sale.label === undefined;
-  const labels: LabelEntry[] = needsLabel
-    ? [{ type: 'label', at: entry.at, customer, label: store.randomHex(10) }]
-    : [];
-  return { entries: [...labels, withAuthor(entry, { by })], result: key };
+  const companions = sale.kind === 'hosted' ? hostedEntries(sale, entry, secret) : [];
+  return { entries: [...companions, withAuthor(entry, { by })], result: key };
 }
 
-/**
- * The nonce of the first key of a shop's sale for desktops. The shop may repeat a sale that a restore has lost, and its
- * buyer has that key already. A key for servers has no such nonce, because it would then give a second pool.
- */
-function repeatableNonce({ customer, history, start, kind }: SaleState): string | undefined {
-  if (kind !== 'desktops' || start.reference?.startsWith(shopPrefix) !== true) return undefined;
-  return `sale ${history.licenses.filter(({ reasons }) => reasons.includes('sale')).length} of ${customer}`;
+/** The label and the administrator's secret follow from the first key's nonce, so they repeat whenever the key does. */
+function hostedEntries(sale: SaleState, { at, customer, nonce }: KeyEntry, secret: Secret): JournalEntry[] {
+  const entries: JournalEntry[] = [];
+  if (sale.label === undefined) entries.push({ type: 'label', at, customer, label: secret.label(nonce) });
+  if (nonce === repeatableNonce(sale)) entries.push(nextAdminEntry(sale, { at, nonce }));
+  return entries;
 }
 
 /** Reads one customer's journal. Throws `UNKNOWN_CUSTOMER`. */

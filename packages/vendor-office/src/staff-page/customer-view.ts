@@ -34,6 +34,7 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
   const shown = await visit.call('customer', { customer });
   const { record, sale, replacedServers = [] } = shown;
 
+  const waitingPart = record.isHosted === true ? 'changes of the hosted seats' : 'new machines';
   const outcome = record.isHosted === true && ['order', 'file', 'cancel'].includes(done) ? 'hosted' : done;
   const waits = html`<a href="waiting">See what waits.</a>`;
   const servers = record.servers.map(({ rank, name, address }) => [rank, name, address]);
@@ -45,7 +46,8 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
       outcomes.has(outcome) && notice('good', outcomes.get(outcome)),
       secrets !== undefined && secretNotices(secrets),
       record.forkCause !== undefined && notice('warning', [inWords(record.forkCause, 'page'), '\n', waits]),
-      sale?.needsApproval && notice('warning', ['The office was restored, so new machines need an approval. ', waits]),
+      sale?.needsApproval &&
+        notice('warning', [`The office was restored, so ${waitingPart} need an approval. `, waits]),
       replacedServers.map((server) => notice('warning', inWords({ code: 'replacedServerPulls', ...server }, 'page'))),
       await waitingCard(visit),
       html`<div class="columns">${holdings(shown)}${support(shown, visit)}</div>`,

@@ -38,7 +38,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
     ...approvals.map(({ customer, licensee }) => [
       customerLink(customer, licensee),
       badge('approval', 'warning'),
-      'The office was restored, and may have lost some of these machines. New ones wait.',
+      'The office was restored, and may have lost some machines or orders. New machines and changes of hosted seats wait.',
       may('approve') && button('Approve', 'approve', { customer, subject: customer }),
     ]),
     ...forks.map(({ customer, cause }) => [

@@ -150,6 +150,7 @@ function printRecord({ record, sale, email, seatUse, replacedServers = [] }: Cal
   const { customer, licensee, state, until, servers, hostId = 'any machine', file, keyId } = record;
   const machines = describeMachines(record);
   const ownMachines = servers.length === 0 ? [hostId] : servers.map(({ name, address }) => `${address} (${name})`);
+  const waitingPart = record.isHosted === true ? 'the hosted pool' : 'new machines';
   const facts = {
     Customer: [licensee === customer ? customer : `${customer} (${licensee})`],
     'E-mail': email === undefined ? [] : [email],
@@ -160,7 +161,7 @@ function printRecord({ record, sale, email, seatUse, replacedServers = [] }: Cal
     Label: sale?.label === undefined ? [] : [sale.label],
     'Last file': record.sale === undefined ? [`${file}, signed with key ${keyId}`] : [],
     Replaced: replacedServers.map((server) => causeInWords({ code: 'replacedServerPulls', ...server }, 'command')),
-    Restored: sale?.needsApproval ? [`this copy serves new machines only after: lic office approve ${customer}`] : [],
+    Restored: sale?.needsApproval ? [`this copy serves ${waitingPart} only after: lic office approve ${customer}`] : [],
   };
   for (const [label, lines] of Object.entries(facts))
     for (const [at, line] of lines.entries()) print(plain(`${(at === 0 ? label : '').padEnd(11)}${line}`));

@@ -1,0 +1,29 @@
+// A sale that a restore has lost is entered again, and its buyer has the key already. So the first key of such a sale
+// is derived from what the order says. A key for servers is always random, because it would set up a second triad.
+import type { LicenseEntry } from '../journal/entries.ts';
+import { type SaleState, shopPrefix } from './sale.ts';
+
+/** The nonce of a sale's first key. Undefined if the key must be random. */
+export function repeatableNonce({ customer, history, start, kind }: SaleState): string | undefined {
+  const sales = history.licenses.filter(({ reasons }) => reasons.includes('sale'));
+  if (kind === 'desktops' && start.reference?.startsWith(shopPrefix) === true)
+    return `sale ${sales.length} of ${customer}`;
+
+  const origin = originOf(start);
+  if (kind !== 'hosted' || origin === undefined) return undefined;
+  // Taking a sale back frees its reference, and the next sale must not revive the old key.
+  const number = sales.filter((sale) => originOf(sale) === origin).length;
+  return `hosted sale ${number} of ${customer} by ${origin}`;
+}
+
+/** Whether the sale has got a key that the same order gives in any copy of the office. */
+export function isRepeatable(sale: SaleState): boolean {
+  const nonce = repeatableNonce(sale);
+  return (sale.history.activity ?? []).some((one) => one.type === 'key' && one.nonce === nonce);
+}
+
+/** Whichever period of a subscription arrives first makes the sale, so a period's reference can't identify it. */
+function originOf({ period, reference }: LicenseEntry): string | undefined {
+  if (period !== undefined) return 'subscription';
+  return reference === undefined ? undefined : `order ${reference}`;
+}
