@@ -1,11 +1,15 @@
 import type { Clock } from './clock.ts';
 import { limits } from './limits.ts';
 
-/** Runs work in time slices of several steps, and lets the event loop run between them. Throws what the work throws. */
+/**
+ * Runs work in time slices of several steps, and awaits `pause` between them, which by default lets the event loop run
+ * once. Throws what the work throws.
+ */
 export async function inSlices<Result>(
   clock: Clock,
   work: Iterator<void, Result>,
   sliceMsMax: number = limits.lowPriority.sliceMsMax,
+  pause: () => Promise<void> = () => new Promise((resolve) => void clock.setTimer(0, resolve)),
 ): Promise<Result> {
   for (;;) {
     const beganMs = clock.monotonic();
@@ -13,8 +17,6 @@ export async function inSlices<Result>(
       const step = work.next();
       if (step.done === true) return step.value;
     } while (clock.monotonic() - beganMs < sliceMsMax);
-    await new Promise<void>((resolve) => {
-      clock.setTimer(0, resolve);
-    });
+    await pause();
   }
 }

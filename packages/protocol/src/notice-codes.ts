@@ -353,6 +353,14 @@ export const noticeCodes = {
       'The members of a directory group are unknown, as after restoring a backup that an older `lic` took. Its exclusions apply to everybody.',
     advice: 'Let the server in control read the directory, or remove the group from the policy.',
   },
+  TOO_MANY_CLIENTS: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      'Hosted seats have nine tenths of the clients that they serve at a time, or have refused one within a day.',
+    advice:
+      'Close programs that need no seat, or look for one that opens many clients. If all are needed, tell your vendor.',
+  },
   OTHER: {
     severity: 'warning',
     meaning: 'A notice from a server of 0.0.0, whose notices have no codes.',

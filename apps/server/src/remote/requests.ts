@@ -1,4 +1,5 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
+import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type AdminRequest, roleFor, type StatusReport } from '@lic/protocol';
 import type { Access, KnownServer } from './server-list.ts';
@@ -16,7 +17,12 @@ const adminTimeoutMs = 15_000;
 /** A connection for requests without a session. */
 export function connect(server: KnownServer, access: Access): Promise<ServerConnection> {
   const connectTimeoutMs = access.access === undefined ? connectMs : hostedConnectMs;
-  return connectTo(server.address, { answerTimeoutMs: adminTimeoutMs, ...access, connectTimeoutMs, agent: 'lic' });
+  return connectTo(server.address, {
+    answerTimeoutMs: adminTimeoutMs,
+    ...access,
+    connectTimeoutMs,
+    agent: administrationAgent,
+  });
 }
 
 /** The report of a server, or the error. */

@@ -1,20 +1,41 @@
+import { hostedClientsMax } from '@lic/core/internal';
 import { expect, it } from 'vitest';
+import { roomLimits } from './client-room.ts';
 import { TestCustomer } from './customer.test.fixture.ts';
 import { customerLimits } from './customer-rules.ts';
+import { seatsSold } from './customer-size.ts';
 
-it('limits sessions, and the rate of all connections together', async () => {
-  const { sessionsMax, messages } = customerLimits;
+it('limits clients by the seats sold, and the rate of all connections together', async () => {
   const checkout = { t: 'checkout', feature: 'cad', count: 1 };
   const customer = new TestCustomer();
-  await customer.sell([{ name: 'cad', version: '1', count: 10_000 }]);
+  const sell = (count: number) => customer.sell([{ name: 'cad', version: '1', count, sharedBy: ['user'] }]);
+  const status = async () => JSON.stringify(await customer.until((await customer.connect()).send({ t: 'status' })));
+  await sell(10);
   await customer.wake();
+  const { server } = customer;
   const clients = [];
-  for (let count = 0; count < sessionsMax; count++) clients.push(await customer.connect());
+  for (let count = 0; count < roomLimits.clientsMin; count++) clients.push(await customer.connect());
   await customer.until(Promise.all(clients.map((client) => client.request(checkout))));
+  expect(await status()).toContain('serve at most 2000 clients at a time, and have 2001 now.');
   expect(await customer.ask('ann', checkout)).toMatchObject({ code: 'BUSY' });
+  expect(await status()).toContain('A client was refused');
+  expect([server.hasRoomFor('seats'), server.hasRoomFor('administration')]).toEqual([false, true]);
+  for (let count = 0; count < roomLimits.administrationConnections; count++) await customer.connect();
+  expect(server.hasRoomFor('administration')).toBe(false);
 
   const startedMs = customer.world.nowMs;
   const flood = clients.slice(0, 100).flatMap((client) => Array.from({ length: 10 }, () => client.heartbeat()));
   await customer.until(Promise.all(flood));
-  expect(customer.world.nowMs - startedMs).toBeGreaterThan((1_000 * flood.length) / messages.perSecond / 2);
+  const floodMs = (1_000 * flood.length) / customerLimits.messages.perSecond;
+  expect(customer.world.nowMs - startedMs).toBeGreaterThan(floodMs / 2);
+
+  await customer.until(server.installLicense(await sell(3_000)));
+  expect(server.hasRoomFor('seats')).toBe(true);
+  expect(await customer.ask('ann', checkout)).toMatchObject({ t: 'granted' });
+  expect(await status()).toContain('at most 6000 clients');
+});
+
+it('counts seats with their overdraft, up to the most that hosting serves', () => {
+  expect(seatsSold([{ count: 5, overdraft: 1 }, { count: 2 }, { count: 9_000, metered: 'month' }])).toBe(8);
+  expect(seatsSold([{ count: 'uncounted' }, { count: 2 }])).toBe(hostedClientsMax);
 });

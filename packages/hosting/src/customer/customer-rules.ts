@@ -4,11 +4,16 @@ import { LicError, type Runtime } from '@lic/interfaces';
 import { TokenBucket } from '@lic/overload';
 import type { AdminMessage, ClientMessage } from '@lic/protocol';
 import type { ServerHost } from '@lic/server-app';
+import { type ClientRoom, roomLimits } from './client-room.ts';
 import { backupVerbs, whyWithheld } from './customer-verbs.ts';
+import type { QueryBudget } from './query-budget.ts';
 
 /** The limits of one customer's server, which keep it from stalling the others in its process. */
 export const customerLimits = {
-  /** The messages of all connections together. Beyond this rate, each connection waits for its turn. */
+  /**
+   * The messages of all connections together. Beyond this rate, each connection waits for its turn. The rate grows in
+   * proportion once there are more sessions than the smallest customer may have.
+   */
   messages: { perSecond: 300, burst: 2_000 },
   /** The longest wait for that turn, ms. It is far below a lease, so a flood costs the customer no seat. */
   delayMsMax: 10_000,
@@ -16,7 +21,6 @@ export const customerLimits = {
   reportWeight: 10,
   /** A policy counts as one more message for each so many characters, since it has to be parsed. */
   policyCharsPerMessage: 50,
-  sessionsMax: 2_000,
   policyCharsMax: 50_000,
   policyRulesMax: 1_000,
   /** A checkout may have to try each pattern. */
@@ -25,35 +29,34 @@ export const customerLimits = {
 
 type Refusal = ReturnType<ServerHost['refusalOf']>;
 
+interface CustomerRulesParts {
+  readonly runtime: Pick<Runtime, 'monotonic'>;
+  readonly ledger: () => Pick<Ledger, 'summary' | 'session'>;
+  readonly room: Pick<ClientRoom, 'admitsSession' | 'clientsMax'>;
+  readonly queries: Pick<QueryBudget, 'isCrowded'>;
+  readonly isMovingOut: boolean | undefined;
+}
+
 /** Decides what a customer may ask of its server, and how fast. */
 export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter' | 'checkPolicy'> {
-  readonly #runtime: Pick<Runtime, 'monotonic'>;
-  readonly #ledger: () => Pick<Ledger, 'summary' | 'session'>;
-  readonly #isMovingOut: boolean;
+  readonly #parts: CustomerRulesParts;
   readonly #messages = new TokenBucket(customerLimits.messages);
   /** Counts only the status and admin requests that are served. */
   readonly #reports = new TokenBucket(customerLimits.messages);
 
-  constructor(
-    runtime: Pick<Runtime, 'monotonic'>,
-    ledger: () => Pick<Ledger, 'summary' | 'session'>,
-    isMovingOut = false,
-  ) {
-    this.#isMovingOut = isMovingOut;
-    this.#runtime = runtime;
-    this.#ledger = ledger;
+  constructor(parts: CustomerRulesParts) {
+    this.#parts = parts;
   }
 
   refusalOf(message: ClientMessage): Refusal {
-    if (this.#isMovingOut) return this.#refusalWhileMoving(message);
+    const { ledger, room, isMovingOut } = this.#parts;
+    if (isMovingOut === true) return this.#refusalWhileMoving(message);
     if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
     if (message.t === 'status') return this.#refusalOfReport(message);
     if (!('opening' in message) || message.opening === undefined) return undefined;
-    const ledger = this.#ledger();
-    const { sessionsMax } = customerLimits;
     // A repeated first request has its session already.
-    if (ledger.summary().sessions < sessionsMax || ledger.session(message.session) !== undefined) return undefined;
-    return { code: 'BUSY', message: `Hosted seats serve at most ${sessionsMax} clients at a time. Close some.` };
+    if (ledger().session(message.session) !== undefined || room.admitsSession()) return undefined;
+    return { code: 'BUSY', message: `Hosted seats serve at most ${room.clientsMax} clients at a time. Close some.` };
   }
 
   /** No request that this lets through changes a seat or a used unit, so the backup has all that any client was told. */
@@ -64,8 +67,10 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
   }
 
   delayAfter(message: ClientMessage): number {
-    const nowMs = this.#runtime.monotonic();
-    this.#messages.charge(nowMs, weightOf(message), nowMs + customerLimits.delayMsMax);
+    const { runtime, ledger } = this.#parts;
+    const nowMs = runtime.monotonic();
+    const growth = Math.max(1, ledger().summary().sessions / roomLimits.clientsMin);
+    this.#messages.charge(nowMs, weightOf(message) / growth, nowMs + customerLimits.delayMsMax);
     return Math.max(0, this.#messages.repaidAtMs - nowMs);
   }
 
@@ -76,8 +81,11 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
 
   /** Delays alone don't limit costly requests: a delay has a maximum, and a new connection's first request has none. */
   #refusalOfReport(message: ClientMessage): Refusal {
-    const nowMs = this.#runtime.monotonic();
-    if (this.#reports.repaidAtMs > nowMs + customerLimits.delayMsMax)
+    const { runtime, queries } = this.#parts;
+    const nowMs = runtime.monotonic();
+    // All status requests share one report, and a borrow needs it.
+    const isCrowdedOut = message.t === 'admin' && queries.isCrowded;
+    if (isCrowdedOut || this.#reports.repaidAtMs > nowMs + customerLimits.delayMsMax)
       return { code: 'BUSY', message: 'These hosted seats get too many status and admin requests. Try again later.' };
     this.#reports.charge(nowMs, weightOf(message), Number.POSITIVE_INFINITY);
     return undefined;

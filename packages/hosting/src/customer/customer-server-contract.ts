@@ -4,6 +4,7 @@ import type { ApiAccess } from '@lic/protocol/api';
 import type { HostControls } from '@lic/server-app';
 import type { HostedReports } from '../reports/hosted-reports.ts';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
+import type { ConnectionPurpose } from './client-room.ts';
 
 /** The load of a whole process, which no single server can see. `ServerHost` describes the two values. */
 export interface SharedLoad {
@@ -65,6 +66,8 @@ export interface CustomerServer {
   readonly isIdle: boolean;
   readonly sessions: number;
   readonly longestHoldMs: number;
+  /** Whether the customer's limit allows one more connection. If it does not, the administrator gets a notice. */
+  hasRoomFor(purpose: ConnectionPurpose): boolean;
   /** Takes a connection whose access is proved. Its first frame must be the client's hello. */
   accept(connection: Connection): void;
   /** Authenticates an HTTP caller, as `ApiBackend.access` does. The rules of the customer's connections apply to it. */

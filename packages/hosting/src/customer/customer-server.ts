@@ -6,11 +6,13 @@ import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
 import { createServer, type HostControls, type Server, type ServerHost } from '@lic/server-app';
 import type { CustomerReports } from '../reports/hosted-reports.ts';
 import { AdministratorKeys } from './administrator-keys.ts';
+import { ClientRoom, type ConnectionPurpose } from './client-room.ts';
 import { customerAccess } from './customer-access.ts';
 import { CustomerRules } from './customer-rules.ts';
 import type { CustomerServer, CustomerServerOptions } from './customer-server-contract.ts';
 import { InProcessTransport, inProcessAddress } from './in-process-transport.ts';
 import { decideOpening, type Opening } from './opening.ts';
+import { QueryBudget } from './query-budget.ts';
 import { SeatFigures } from './seat-figures.ts';
 
 /** The default lease is five minutes, so that a short outage of the process or the internet stops nobody. */
@@ -35,6 +37,8 @@ class RunningCustomer implements CustomerServer {
   readonly #transport: InProcessTransport;
   readonly #server: Server;
   readonly #rules: CustomerRules;
+  readonly #room: ClientRoom;
+  readonly #queries: QueryBudget;
   /** The server sets it before it serves. */
   #backend!: ApiBackend;
   readonly #reports: CustomerReports | undefined;
@@ -64,9 +68,11 @@ class RunningCustomer implements CustomerServer {
       logger: options.logger,
       whileAwake: (work) => this.#whileAwake(work),
     });
-    this.#rules = new CustomerRules(options.runtime, () => this.#server.inspect().ledger, options.isMovingOut);
-    const { storage, logger } = options;
+    const { runtime, storage, logger, isMovingOut } = options;
     const ledger = () => this.#server.inspect().ledger;
+    this.#room = new ClientRoom(runtime, ledger);
+    this.#queries = new QueryBudget(runtime);
+    this.#rules = new CustomerRules({ runtime, ledger, isMovingOut, room: this.#room, queries: this.#queries });
     this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
     this.#figures = new SeatFigures({ storage, ledger });
     this.#server = this.#createServer(opening);
@@ -132,9 +138,17 @@ class RunningCustomer implements CustomerServer {
     return this.#figures.report(this.#options.runtime.now());
   }
 
+  hasRoomFor(purpose: ConnectionPurpose): boolean {
+    return this.#room.admitsConnection(purpose);
+  }
+
   accept(connection: Connection): void {
     this.#users++;
-    connection.onClose(() => this.#release());
+    this.#room.connected();
+    connection.onClose(() => {
+      this.#room.disconnected();
+      this.#release();
+    });
     this.#transport.accept(connection);
   }
 
@@ -199,6 +213,7 @@ class RunningCustomer implements CustomerServer {
       adminToken: Buffer.from(runtime.random(32)).toString('base64url'),
       isNew: opening.isNew,
       retriesStart: false,
+      notices: () => this.#room.notices(),
       timing,
       settings,
       ...(ledgerVersionMax !== undefined && { ledgerVersions: { min: ledgerVersions.min, max: ledgerVersionMax } }),
@@ -217,6 +232,7 @@ class RunningCustomer implements CustomerServer {
       returnMs: () => this.#options.load?.returnMs ?? 0,
       refusalOf: (message) => rules.refusalOf(message),
       delayAfter: (message) => rules.delayAfter(message),
+      nextQuerySlice: () => this.#queries.nextSlice(),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
       renewUrl: () => this.#options.renewUrl?.(),

@@ -1,7 +1,15 @@
 import { timingSafeEqual } from 'node:crypto';
-import { accessProofOf, accessSecretOf, type HostingSecret, labelOfAccessId, labelOfTlsName } from '@lic/core/internal';
+import {
+  accessProofOf,
+  accessSecretOf,
+  administrationAgent,
+  type HostingSecret,
+  labelOfAccessId,
+  labelOfTlsName,
+} from '@lic/core/internal';
 import type { Connection, Runtime, Timer } from '@lic/interfaces';
 import { decodeClientMessage, type HelloMessage } from '@lic/protocol';
+import type { ConnectionPurpose } from '../customer/client-room.ts';
 import { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { HostingCounts } from './hosting-metrics.ts';
@@ -13,6 +21,7 @@ export interface ProvedAccess {
   readonly label: string;
   /** Whether the client says that it has had a server before. It only decides the order of wake-ups. */
   readonly isReturning: boolean;
+  readonly purpose: ConnectionPurpose;
 }
 
 interface GateParts {
@@ -55,7 +64,7 @@ export class Gate {
       if (typeof frame !== 'string') return turnAway();
       const access = provedAccess(frame, connection, secret);
       if (access === undefined) return turnAway();
-      onProved(new HeldConnection(connection, frame), access);
+      onProved(new HeldConnection(connection, frame, access.purpose), access);
     });
   }
 
@@ -91,7 +100,8 @@ function provedAccess(text: string, connection: Connection, secret: HostingSecre
   const expected = Buffer.from(accessProofOf(access, { nonce: hello.nonce, certificateSha256 }));
   const shown = Buffer.from(proof);
   if (shown.length !== expected.length || !timingSafeEqual(shown, expected)) return undefined;
-  return { id, label, isReturning: hello.licenseHash !== undefined };
+  const purpose = hello.agent === administrationAgent ? 'administration' : 'seats';
+  return { id, label, purpose, isReturning: hello.licenseHash !== undefined };
 }
 
 function helloIn(text: string): HelloMessage | undefined {

@@ -1,17 +1,20 @@
 import type { CloseReason, Connection, Frame, RemoteEnd } from '@lic/interfaces';
+import type { ConnectionPurpose } from '../customer/client-room.ts';
 import { hostingLimits } from './hosting-limits.ts';
 
 /** A connection whose hello the gate has read. It keeps that frame and later ones until a server receives them. */
 export class HeldConnection implements Connection {
   readonly remote: RemoteEnd;
   readonly certificateSha256: string | undefined;
+  readonly purpose: ConnectionPurpose;
   readonly #connection: Connection;
   #held: Frame[] = [];
   #heldChars = 0;
   #receiver: ((frame: Frame) => void) | undefined;
   #isOpen = true;
 
-  constructor(connection: Connection, hello: string) {
+  constructor(connection: Connection, hello: string, purpose: ConnectionPurpose) {
+    this.purpose = purpose;
     this.remote = connection.remote;
     this.certificateSha256 = connection.certificateSha256;
     this.#connection = connection;

@@ -1,8 +1,9 @@
+import { administrationAgent } from '@lic/core/internal';
 import { describe, expect, it } from 'vitest';
 import { hostingLimits } from './hosting-limits.ts';
 import { accessIdOf, HostingWorld, helloOf, labelOf } from './testing/hosting-world.ts';
 
-const { restMs, connectionsPerCustomerMax } = hostingLimits;
+const { restMs } = hostingLimits;
 const hello = JSON.stringify(helloOf(accessIdOf(1)));
 
 describe('waking and sleeping', () => {
@@ -65,10 +66,14 @@ describe('waking and sleeping', () => {
 });
 
 describe('customers are apart', () => {
-  it('limits the connections of one', async () => {
+  it('limits the connections of one, and keeps room for its administrators', async () => {
     const world = await HostingWorld.start();
-    for (let count = 0; count < connectionsPerCustomerMax; count++) await world.connect(1);
+    await world.connect(1);
+    world.server.isFull = true;
     expect((await world.connect(1)).outcome).toBe('TOO_MANY_CONNECTIONS');
+    const command = await world.dial(JSON.stringify({ ...helloOf(accessIdOf(1)), agent: administrationAgent }));
+    await world.pass(100);
+    expect(command.outcome).toBe('served');
     expect((await world.connect(2)).outcome).toBe('served');
   });
 

@@ -70,7 +70,7 @@ export class HostedCustomer {
   async admit(connection: HeldConnection, accessId: string): Promise<void> {
     this.#waiting.add(accessId, 1);
     this.#waitingCount++;
-    const isCrowded = this.#waiting.get(accessId) > hostingLimits.connectionsPerCustomerMax;
+    const isCrowded = this.#waiting.get(accessId) > hostingLimits.waitingConnectionsMax;
     const caller: Caller = { kind: 'client', accessId };
     const refusal = isCrowded ? 'connections' : ((await this.#prepare(caller)) ?? this.#serve(connection, caller));
     if (refusal !== undefined) refuse(connection, refusal);
@@ -238,7 +238,7 @@ export class HostedCustomer {
   #serve(connection: HeldConnection, caller: Caller): Refusal | undefined {
     const server = this.#serverFor(caller);
     if (typeof server === 'string') return server;
-    if (this.#served.size >= hostingLimits.connectionsPerCustomerMax) return 'connections';
+    if (!server.hasRoomFor(connection.purpose)) return 'connections';
     if (!connection.isOpen) return undefined;
     this.#served.set(connection, caller);
     connection.onClose(() => this.#served.delete(connection));

@@ -7,7 +7,8 @@ export const hostingLimits = {
   /** What a connection may send, with its hello, while its server wakes. */
   heldCharsMax: 65_536,
   heldFramesMax: 32,
-  connectionsPerCustomerMax: 2_000,
+  /** The connections of one access id that wait for their server to wake. Only the server knows the seats sold. */
+  waitingConnectionsMax: 2_000,
   /**
    * How long an idle server stays awake, and how long a failed one stays stopped. So a customer causes at most one
    * wake-up in this time, and the process needs no rate limiter for a customer who sleeps.

@@ -45,7 +45,7 @@ export class ProcessLoad implements SharedLoad {
 
   /** Notes that a server has started. The load is measured from then on, until all customers sleep. */
   serverStarted(label: string, sessions: number): void {
-    this.#inheritedSessions.set(label, Math.min(sessions, hostingLimits.connectionsPerCustomerMax));
+    this.#inheritedSessions.set(label, sessions);
     // Only servers with sessions from before count, so that new clients can't fake a storm.
     if (sessions > 0) this.#takeovers.reconnected();
     if (this.#timer === undefined) this.#measureLater();

@@ -1,6 +1,5 @@
 import { type Connection, LicError } from '@lic/interfaces';
 import { type ErrorCode, encodeServerMessage, errorCodes } from '@lic/protocol';
-import { hostingLimits } from './hosting-limits.ts';
 
 const refusals = {
   // Every cause gets these words, so that a stranger can't tell whether a customer exists.
@@ -10,7 +9,7 @@ const refusals = {
   },
   connections: {
     code: 'TOO_MANY_CONNECTIONS',
-    message: `Your hosted seats have reached their limit of ${hostingLimits.connectionsPerCustomerMax} connections.`,
+    message: 'Your hosted seats take no more connections now. Tell your administrator if this lasts.',
   },
   office: {
     code: 'NOT_READY',

@@ -23,6 +23,11 @@ export interface ServerHost {
   ): ({ readonly code: ErrorCode } & Pick<ErrorMessage, 'message' | 'details'>) | undefined;
   /** Counts a message, and returns how long the next message of its connection has to wait, ms. */
   delayAfter(message: ClientMessage): number;
+  /**
+   * Resolves when a status or an admin request may work. The host charges the server for the time from then until the
+   * request's next wait, so a request calls this again before any costly work that follows a wait.
+   */
+  readonly nextQuerySlice?: () => Promise<void>;
   /** Throws a `LicError` if this policy may not be checked or applied. */
   checkPolicy(document: PolicyDocument): void;
   /** Lets the host install a newer license before a request is denied. Resolves soon, and never rejects. */

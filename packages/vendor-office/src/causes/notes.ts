@@ -29,6 +29,8 @@ export const noteWordings = {
     `Only products in JavaScript accept this file: the other clients need servers for ${terms.join(', ')}.`,
   desktopsOnlyForJavaScript: ({ terms }: { terms: readonly string[] }) =>
     `On desktops, only products in JavaScript support ${terms.join(', ')}. In any other client, the key takes a place, and the whole license is refused.`,
+  tooLargeForHosting: ({ names, clientsMax }: { names: readonly string[]; clientsMax: number }) =>
+    `A hosted server has room for ${clientsMax} clients at a time, which is less than the seats of ${quoted(names)}. More clients need the customer's own servers.`,
   desktopsFall: (facts: { before: number; after: number; day?: string | undefined }) =>
     `The number of desktops falls from ${facts.before} to ${facts.after}${facts.day === undefined ? '' : ` on ${facts.day}`}.`,
   oneProcess: ({ names, isFirst }: { names: readonly string[]; isFirst: boolean }) => ({

@@ -72,6 +72,14 @@ interface PullOptions {
   readonly address?: string;
 }
 
+it('warns of more seats than a hosted server has clients', async () => {
+  await using office = await hostingOffice();
+  const cautionsOf = async (compare: number) =>
+    (await office.sample.office.plan({ customer: 'acme', add: { compare } })).cautions;
+  expect(await cautionsOf(19_995)).toBeUndefined();
+  expect(await cautionsOf(19_996)).toEqual([expect.stringContaining('has room for 20000 clients')]);
+});
+
 describe('a key for hosted seats', () => {
   it('gets the first file at its first use, and records no machine', async () => {
     await using office = await hostingOffice();

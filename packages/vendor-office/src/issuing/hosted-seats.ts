@@ -1,5 +1,6 @@
-import type { LicenseFeature } from '@lic/core';
-import { refusal } from '../causes/cause.ts';
+import type { LicenseFeature, SeatTimeline } from '@lic/core';
+import { hostedClientsMax } from '@lic/core/internal';
+import { type Cause, refusal } from '../causes/cause.ts';
 import type { Catalog } from '../input/catalog.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { headsOf } from '../journal/forks.ts';
@@ -44,4 +45,14 @@ export function isHostedAfter(last: LicenseEntry | undefined, context: HostedCon
 /** Gives the default lease of hosted seats to each feature that has seats, unless the catalog has set its lease. */
 export function withHostedLease(entries: readonly LicenseFeature[]): LicenseFeature[] {
   return entries.map((entry) => (entry.metered === undefined ? { leaseSeconds: hostedLeaseSeconds, ...entry } : entry));
+}
+
+/** Warns of features with more seats than a hosted server has clients. Units and tokens say nothing about clients. */
+export function sizeCautions(timelines: readonly SeatTimeline[]): Cause[] {
+  const names = timelines
+    .filter(({ metered, tokens }) => metered === undefined && tokens === undefined)
+    .filter(({ steps }) => steps.some(({ count }) => count !== 'uncounted' && count > hostedClientsMax))
+    .map(({ feature }) => feature);
+  if (names.length === 0) return [];
+  return [{ code: 'tooLargeForHosting', names: [...new Set(names)], clientsMax: hostedClientsMax }];
 }

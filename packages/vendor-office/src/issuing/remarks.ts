@@ -16,6 +16,7 @@ import { keyOf, standingOrders } from '../journal/forks.ts';
 import { customersWithServerKey, type Journal } from '../journal/journal.ts';
 import { grantsNothing } from './cancellation.ts';
 import type { OrderContext } from './holdings/account.ts';
+import { sizeCautions } from './hosted-seats.ts';
 import { allowsOneProcess, unportableTerms } from './local-license.ts';
 import type { PlannedLicense } from './next-licenses.ts';
 import { rehostDays } from './next-servers.ts';
@@ -202,7 +203,8 @@ export function notesOn({ catalog, order, steps, editions, earlier, entry, licen
 }
 
 /** Warnings that need no confirmation. A product in JavaScript may rightly have them in each of its automatic orders. */
-export function cautionsOn({ entry, licenses }: Draft): Cause[] {
+export function cautionsOn({ entry, licenses, after }: Draft): Cause[] {
+  if (entry.isHosted === true) return sizeCautions(after);
   const unportable = unportableIn(licenses);
   if (entry.sale?.machines === undefined || unportable.length === 0) return [];
   return [{ code: 'desktopsOnlyForJavaScript', terms: unportable }];

@@ -7,6 +7,7 @@ import {
 } from '@lic/core/internal';
 import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
+import type { ConnectionPurpose } from '../../customer/client-room.ts';
 import type { CustomerServer, CustomerServerOptions } from '../../customer/customer-server-contract.ts';
 import type { ExclusiveStorage } from '../../storage/hosting-storage.ts';
 import { memoryStorage } from '../../storage/memory-storage.ts';
@@ -34,6 +35,7 @@ class EchoServer implements CustomerServer {
   sessions = 0;
   readonly longestHoldMs = 361_000;
   isStopped = false;
+  isFull = false;
 
   constructor(options: CustomerServerOptions) {
     this.options = options;
@@ -42,6 +44,10 @@ class EchoServer implements CustomerServer {
 
   get isIdle(): boolean {
     return this.#connections.size === 0 && this.sessions === 0;
+  }
+
+  hasRoomFor(purpose: ConnectionPurpose): boolean {
+    return !this.isFull || purpose === 'administration';
   }
 
   accept(connection: Connection): void {

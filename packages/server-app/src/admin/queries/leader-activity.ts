@@ -1,6 +1,7 @@
-import { inSlices, limits } from '@lic/overload';
+import { limits } from '@lic/overload';
 import * as z from 'zod';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Activity } from '../../sessions/client-activity.ts';
 import { kept } from './kept.ts';
 
@@ -19,7 +20,8 @@ export interface KnownActivity {
   readonly endingUntil?: ReadonlyMap<string, number>;
 }
 
-export interface LeaderActivityParts extends Pick<ServerContext, 'runtime' | 'calls' | 'status' | 'self' | 'clock'> {
+export interface LeaderActivityParts
+  extends Pick<ServerContext, 'options' | 'runtime' | 'calls' | 'status' | 'self' | 'clock'> {
   /** Undefined unless this server is the leader. */
   readonly activity: () => Iterator<void, Activity> | undefined;
 }
@@ -32,7 +34,7 @@ export function leaderActivity(parts: LeaderActivityParts): () => Promise<KnownA
   const { runtime, calls, status, self, clock } = parts;
   const own = kept(runtime, keptMs, async () => {
     const work = parts.activity();
-    return work === undefined ? null : inSlices(runtime, work, limits.lowPriority.searchSliceMsMax);
+    return work === undefined ? null : inQuerySlices(parts.options, work, limits.lowPriority.searchSliceMsMax);
   });
   calls.handle('sessions.activity', own);
   const ask = async () => {

@@ -1,16 +1,10 @@
 import { hasPermission, type LedgerResult, licenseFileText, summarizeLicenses } from '@lic/core';
 import { tooManyRequests } from '@lic/interfaces';
-import {
-  type Clock,
-  type Concurrency,
-  ConcurrencyLimiter,
-  inSlices,
-  LowPriorityScheduler,
-  limits,
-} from '@lic/overload';
+import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler, limits } from '@lic/overload';
 import type { QueryRequest } from '@lic/protocol';
 import { type Caller, describeActions, type LicenseFiles, type Licenses } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Administrators } from '../access/administrators.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
 import { groupPage } from './group-page.ts';
@@ -78,7 +72,7 @@ export class QueryService {
     this.#statements = new Statements({ options, runtime, self, ledger, license, peers, calls, clock, status }, () =>
       this.#record.reader(),
     );
-    this.#activity = leaderActivity({ runtime, self, calls, status, clock, activity });
+    this.#activity = leaderActivity({ options, runtime, self, calls, status, clock, activity });
     const surveys = new ConcurrencyLimiter(limits.queries.searches, tooManyRequests);
     this.#lanes = {
       // Callers share a survey, and its time is spent waiting.
@@ -118,8 +112,10 @@ export class QueryService {
   }
 
   async #answer(query: QueryRequest, caller: Caller, address: string): Promise<AdminOutcome['result']> {
-    const { runtime, ledger } = this.#parts;
-    const sliced = <Page>(work: Iterator<void, Page>) => inSlices(runtime, work, limits.lowPriority.searchSliceMsMax);
+    const { options, ledger } = this.#parts;
+    await options.host?.nextQuerySlice?.();
+    const sliced = <Page>(work: Iterator<void, Page>) =>
+      inQuerySlices(options, work, limits.lowPriority.searchSliceMsMax);
     switch (query.verb) {
       case 'me':
         return caller.role === 'helpdesk' ? { ...caller, role: null, laterRole: caller.role } : caller;

@@ -1,7 +1,7 @@
 import { type Denial, type DeniedRequest, denialCodes, type Ledger, type LedgerResult, wordedDenial } from '@lic/core';
 import type { Query } from '@lic/protocol';
 import type { DenialPage } from '@lic/protocol/api';
-import { type Reader, requestsFor, search } from './search.ts';
+import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 
 /** Different denials that are remembered. The usage record has all, but without their rules. */
 export const recentDenialsMax = 1_000;
@@ -45,7 +45,7 @@ export class RecentDenials {
       isWanted,
       orders: { ...orders, at: ({ atMs }) => atMs, times: ({ times }) => times, code: ({ code }) => code },
     });
-    const shown = rows.map(({ atMs, ...denial }) => ({
+    const shown = yield* mapInSteps(rows, ({ atMs, ...denial }) => ({
       at: new Date(atMs).toISOString(),
       ...denial,
       ...groupsIn(denial),

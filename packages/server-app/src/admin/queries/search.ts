@@ -52,6 +52,16 @@ export function* search<Row>(
   return { rows: (yield* firstRows(byValue, sort.startsWith('-'), offset + limit)).slice(offset), total, hasMore };
 }
 
+/** Converts the rows of a page, one in each step, since the groups of a row's user may take many patterns to find. */
+export function* mapInSteps<Row, Shown>(rows: readonly Row[], show: (row: Row) => Shown): Generator<void, Shown[]> {
+  const shown: Shown[] = [];
+  for (const row of rows) {
+    shown.push(show(row));
+    yield;
+  }
+  return shown;
+}
+
 function addTo<Row>(byValue: Map<SortValue, Row[]>, value: SortValue, row: Row): void {
   const equal = byValue.get(value);
   if (equal === undefined) byValue.set(value, [row]);
@@ -115,7 +125,10 @@ export function requestsFor(
   return {
     namesOf: (row: Request): string => (seesNames ? `${row.user}@${row.host}` : ''),
     /** The field `groups` of a row. */
-    groupsIn: (row: Request) => (groupsOf(row).length === 0 ? {} : { groups: [...groupsOf(row)] }),
+    groupsIn: (row: Request) => {
+      const groups = [...groupsOf(row)];
+      return groups.length === 0 ? {} : { groups };
+    },
     isWanted: (row: Request): boolean =>
       (feature === undefined || row.feature === feature || row.takes?.feature === feature) &&
       (user === undefined || (seesNames && row.user === user)) &&

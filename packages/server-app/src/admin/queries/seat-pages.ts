@@ -4,7 +4,7 @@ import type { Query } from '@lic/protocol';
 import type { GrantPage, QueuePage } from '@lic/protocol/api';
 import { grantInReport } from '../../observe/status/report-rows.ts';
 import type { KnownActivity } from './leader-activity.ts';
-import { type Reader, requestsFor, search } from './search.ts';
+import { mapInSteps, type Reader, requestsFor, search } from './search.ts';
 
 /** Grants are listed part by part, and by their number within each part. A cursor names both. */
 const parts = { active: 0, ending: 0, lingering: 1, borrowed: 2 } as const;
@@ -45,7 +45,7 @@ export function* grantPage(
     },
   });
   const last = hasMore && sort === undefined ? rows.at(-1) : undefined;
-  const shown = rows.map((grant) => {
+  const shown = yield* mapInSteps(rows, (grant) => {
     const { state: _state, ...durations } = conditionOf(grant, activity);
     const endingUntilMs = activity?.endingUntil?.get(grant.id);
     return { ...grantInReport(grant, { endingUntilMs }), ...groupsIn(grant), ...durations };
@@ -102,7 +102,7 @@ export function* queuePage(ledger: Ledger, query: Query<'queue'>, reader: Reader
     isWanted,
     orders: { ...orders, position: ({ position }) => position, until: ({ untilMs }) => untilMs },
   });
-  const shown = rows.map(({ untilMs, ...entry }) => ({
+  const shown = yield* mapInSteps(rows, ({ untilMs, ...entry }) => ({
     ...entry,
     ...groupsIn(entry),
     until: new Date(untilMs).toISOString(),

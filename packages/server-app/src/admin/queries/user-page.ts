@@ -2,7 +2,7 @@ import { type DirectoryViews, foldCase, hasPermission, hasWildcard, type Ledger,
 import type { Query } from '@lic/protocol';
 import type { UserPage } from '@lic/protocol/api';
 import { activeMembers } from '../directory/group-update.ts';
-import { type Reader, rowsPerStep, search } from './search.ts';
+import { mapInSteps, type Reader, rowsPerStep, search } from './search.ts';
 import { queueEntries } from './seat-pages.ts';
 
 /** Hosts that are listed for one user. */
@@ -66,7 +66,7 @@ export function* userPage(sources: UserSources, query: Query<'users'>, reader: R
       : [];
     return found.length > 0 && { directoryGroups: found };
   };
-  const shown = rows.map(({ user, hosts, seats, named }) => ({
+  const shown = yield* mapInSteps(rows, ({ user, hosts, seats, named }) => ({
     user,
     groups: groupsOf(user),
     ...directoryGroupsOf(user),

@@ -11,7 +11,7 @@ import {
 import { checkPolicy, invalidPolicy, type PolicyIssue, reviewPolicy } from '@lic/core/policy-text';
 import { plainYaml } from '@lic/core/yaml';
 import { LicError } from '@lic/interfaces';
-import { inSlices } from '@lic/overload';
+import { inQuerySlices } from '../../options/query-slices.ts';
 import { revisionOf } from '../audit/policy-revision.ts';
 import type { GroupUpdate } from '../directory/group-update.ts';
 import { directoryChanges, directoryWarnings, groupLines } from './policy-groups.ts';
@@ -30,7 +30,8 @@ export const policyApply: Verb<'policyApply'> = (context, request) =>
   context.policyChanges.run(() => replacePolicy(context, { ...request, text: plainYaml(request.text) }));
 
 async function replacePolicy(context: VerbContext, { text, ifRevision }: Parameters<Verb<'policyApply'>>[1]) {
-  const { ledger, commit } = context;
+  const { options, ledger, commit } = context;
+  await options.host?.nextQuerySlice?.();
   const { document, remarks, doubts } = read(context, text);
   const tooNew = policyVersionProblem(document, ledger.summary().ledgerVersion);
   if (tooNew !== undefined) throw new LicError('LEDGER_VERSION', `${tooNew} Update all servers first.`);
@@ -92,14 +93,14 @@ type Preview = PolicyPreview & {
 };
 
 async function previewOf(
-  { runtime, ledger }: VerbContext,
+  { options, ledger }: VerbContext,
   document: PolicyDocument,
   newGroups: readonly GroupUpdate[],
 ): Promise<Preview> {
   const inForce = ledger.policy();
   const supposed = new Map(newGroups.map(({ directory, members }) => [directory, members]));
-  const preview = await inSlices(
-    runtime,
+  const preview = await inQuerySlices(
+    options,
     ledger.previewPolicy(document, (group) => supposed.get(group)),
   );
   const changesOf = (textsOf: typeof priceTexts) => {

@@ -48,6 +48,7 @@ export function composeEdge(
     detour: new ClientDetour({ runtime, timing, ledger, announce: (link) => announcer.announceTo(link) }),
     admin: () => server().member?.admin,
     recovery: recoveries,
+    nextQuerySlice: options.host?.nextQuerySlice,
   });
   const pages = new WebPages(options, roster);
   const hub = new ClientHub({

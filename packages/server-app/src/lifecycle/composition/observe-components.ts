@@ -33,6 +33,7 @@ export function composeObserve({ options, transports, context, usage, server }: 
     notices: () => [...relayWatch.notices(server().hub.relayed(choosesServer)), ...demand.notices()],
     adviceFor: (notice) => options.adviceFor?.(notice),
     areNamesPublic: options.areNamesPublic,
+    nextQuerySlice: options.host?.nextQuerySlice,
     isHosted: options.host !== undefined,
     relayed: () => server().hub.relayed(),
     relayedBy: (session) => server().member?.term.sessions?.relayedBy(session),

@@ -24,6 +24,7 @@ import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { consensusErrorReply, errorReply, wrongToken } from '../../edge/clients/refusals.ts';
 import type { Relays } from '../../edge/relay/relays.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
+import type { ServerHost } from '../../options/server-host.ts';
 import type { SessionService } from '../../sessions/session-service.ts';
 import type { UsageRecorder } from '../../usage/usage-recorder.ts';
 import { ReportSender } from './report-sender.ts';
@@ -43,6 +44,7 @@ export interface ClientRouterParts extends Pick<ServerContext, 'runtime' | 'logg
   readonly usage: Pick<UsageRecorder, 'read'> | undefined;
   readonly relays: Pick<Relays, 'pass'>;
   readonly detour: Pick<ClientDetour, 'refuses'>;
+  readonly nextQuerySlice?: ServerHost['nextQuerySlice'];
 }
 
 /** The receiver of a verb's answer: a client, or a caller of the HTTP plug-in. */
@@ -86,7 +88,7 @@ export class ClientRouter {
 
   constructor(parts: ClientRouterParts) {
     this.#parts = parts;
-    this.#reports = new ReportSender(parts.runtime, parts.reports);
+    this.#reports = new ReportSender(parts.runtime, parts.reports, parts.nextQuerySlice);
   }
 
   /**
@@ -218,7 +220,10 @@ export class ClientRouter {
     if (!isQuery({ verb }) && !isSignInRequest({ verb }))
       this.#parts.logger.info('an admin request', { remote: link.remote, verb });
     try {
+      await this.#parts.nextQuerySlice?.();
       const { message, result } = await carryOut();
+      // Encoding a large answer is work too.
+      await this.#parts.nextQuerySlice?.();
       link.send({ t: 'adminAnswer', id, message, result });
     } catch (error) {
       const code = errorCode(error);

@@ -2,6 +2,7 @@ import type { Runtime } from '@lic/interfaces';
 import { LowPriorityScheduler, limits } from '@lic/overload';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import type { StatusService } from '../../observe/status/status-service.ts';
+import type { ServerHost } from '../../options/server-host.ts';
 
 /**
  * Answers status requests at low priority: a report may take a millisecond to send, and a thousand requests may have
@@ -10,8 +11,10 @@ import type { StatusService } from '../../observe/status/status-service.ts';
 export class ReportSender {
   readonly #reports: Pick<StatusService, 'reportText'>;
   readonly #scheduler: LowPriorityScheduler;
+  readonly #nextSlice: ServerHost['nextQuerySlice'];
 
-  constructor(runtime: Runtime, reports: Pick<StatusService, 'reportText'>) {
+  constructor(runtime: Runtime, reports: Pick<StatusService, 'reportText'>, nextSlice?: ServerHost['nextQuerySlice']) {
+    this.#nextSlice = nextSlice;
     this.#reports = reports;
     this.#scheduler = new LowPriorityScheduler(runtime, limits.lowPriority.reportShare);
   }
@@ -20,6 +23,9 @@ export class ReportSender {
   async send(link: Pick<ClientLink, 'address' | 'sendText'>, id: number, isFull: boolean): Promise<void> {
     // A `statusAnswer` whose report is encoded once for all who have asked.
     const answer = `{"t":"statusAnswer","id":${id},"report":${await this.#reports.reportText(isFull)}}`;
-    await this.#scheduler.run(link.address, () => link.sendText(answer));
+    await this.#scheduler.run(link.address, async () => {
+      await this.#nextSlice?.();
+      link.sendText(answer);
+    });
   }
 }

@@ -19,6 +19,7 @@ import { type HashNote, newestCommonIndex } from '../../cluster/replica/ledger-s
 import { type ServerFacts, serverFactsSchema } from '../../cluster/replica/server-facts.ts';
 import type { ServerStatus } from '../../cluster/replica/server-status.ts';
 import type { PeerRoster } from '../../cluster/roster/peer-roster.ts';
+import type { ServerHost } from '../../options/server-host.ts';
 import type { AddressCheck } from '../watchers/address-check.ts';
 import { withAcknowledgements } from './acknowledgements.ts';
 import { historyNotice } from './histories.ts';
@@ -36,6 +37,7 @@ export interface StatusServiceParts
   readonly areNamesPublic?: boolean | undefined;
   /** Whether a hosting process runs this server. */
   readonly isHosted?: boolean;
+  readonly nextQuerySlice?: ServerHost['nextQuerySlice'];
   /** If absent, the servers' addresses are not checked. */
   readonly addresses?: Pick<AddressCheck, 'check'> | undefined;
   /** Since when and why this server is the leader. */
@@ -221,6 +223,7 @@ export class StatusService {
     const { ledger, clock, status, roster, relayedBy, freeInMs } = this.#parts;
     const before = status.consensus?.status();
     const { gathered, lost } = await this.#gather();
+    await this.#parts.nextQuerySlice?.();
     const redundancy = redundancyOf({
       roster,
       gathered,
