@@ -20,6 +20,7 @@ export {
   parseHostingSecret,
   pullTokenOf,
 } from './hosting/hosting-secret.ts';
+export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { builtInFacts } from './license/servers/host-id.ts';
 export { startText } from './license/validity.ts';

@@ -276,6 +276,13 @@ export const noticeCodes = {
     meaning: "A server's license file can't be read or verified. The license in the log stays in force.",
     advice: 'Replace the file with that of another server, and check its permissions and `vendorKey`.',
   },
+  LICENSE_EXCEEDED: {
+    severity: 'warning',
+    isPublic: true,
+    meaning:
+      'More hosted seats are in use than the count and the overdraft allow, as after an add-on has ended. After a day, the newest surplus grants are revoked.',
+    advice: 'Close the programs that you can spare, or buy more seats. Borrowed seats last until their borrows end.',
+  },
   POOL_FULL: {
     severity: 'warning',
     isPublic: true,

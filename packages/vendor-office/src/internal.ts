@@ -5,6 +5,7 @@ export { productLines } from './customers/customer-list.ts';
 export { secretName } from './directory/layout.ts';
 export { looksLikeSecret, looksRemote } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
+export { surplusWarnings } from './hosting/seat-figures.ts';
 export { withPaidStart } from './issuing/first-days.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { consoleCommand } from './sales/first-administrator.ts';

@@ -21,6 +21,10 @@ const featureFiguresSchema = z.object({
   feature: z.string().max(200),
   licensed: z.int().min(0).describe('0 for an uncounted feature'),
   inUse: z.int().min(0),
+  surplus: z
+    .object({ seats: z.int().min(1), sinceMs: z.int().min(0).max(8.64e15) })
+    .optional()
+    .describe('the seats in use above the count and the overdraft, and since when there are any'),
   days: z
     .array(z.object({ day: z.iso.date(), peak: z.int().min(0), denials: z.int().min(0) }))
     .max(30)
@@ -81,6 +85,10 @@ export const hostingPull = {
       .optional()
       .describe('the public key of the first administrator; a process adds each such key once'),
     receipt: z.string().optional().describe('tells a restored office about replaced keys; the next pull returns it'),
+    mayRevokeSurplus: z
+      .boolean()
+      .optional()
+      .describe('true if `figures` has a surplus, and the sale waits for no approval after a restore'),
     renewUrl: z.string().optional().describe('where the customer renews, from the catalog'),
     move: z
       .object({ id: z.string(), isSigned: z.boolean() })

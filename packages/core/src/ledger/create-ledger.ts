@@ -37,6 +37,7 @@ import { explainPolicy, previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
 import { viewReserved } from './queries/reserved-seats.ts';
 import { shownDenial } from './queries/shown-denial.ts';
+import { surpluses, surplusGrants } from './queries/surplus.ts';
 import { grantsOf, queuedCheckoutsOf } from './sessions/sessions.ts';
 import { inEarlierForm } from './snapshot/earlier-form.ts';
 import { readSnapshot } from './snapshot/snapshot-reader.ts';
@@ -162,6 +163,8 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     superseded: (licenses = state.licenses) => supersededAmong(state, licenses),
     pools: (nowMs) => [...viewPools(state, nowMs)],
     walkPools: () => viewPools(state),
+    surpluses: () => surpluses(state),
+    surplusGrants: (feature, version) => surplusGrants(state, feature, version),
     session(id) {
       const session = state.sessionsById.get(id);
       return session === undefined ? undefined : viewSession(session, state.leases);

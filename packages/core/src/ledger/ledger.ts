@@ -18,6 +18,7 @@ import type {
   SessionView,
   SignIn,
   SupersededLicense,
+  SurplusView,
 } from './contract/views.ts';
 import type { Forecast, SupposedCheckout } from './queries/forecast.ts';
 import type { PolicyExplanation, PolicyPreview } from './queries/policy-report.ts';
@@ -64,6 +65,10 @@ export interface Ledger extends StateMachine<LedgerResult> {
   pools(nowMs?: number): readonly PoolView[];
   /** The pools, iterated lazily. Commands may be applied meanwhile: each pool is shown as it is when it is reached. */
   walkPools(): IterableIterator<PoolView>;
+  /** The pools that have more seats in use than the license's count and overdraft. O(pools). */
+  surpluses?(): readonly SurplusView[];
+  /** The ids of a pool's active grants for which its older grants and borrows leave too few seats. Sorts the pool's grants. */
+  surplusGrants?(feature: string, version: string): readonly string[];
   session(id: string): SessionView | undefined;
   /** The ids of all sessions, oldest first; O(n) to iterate. */
   sessionIds(): IterableIterator<string>;

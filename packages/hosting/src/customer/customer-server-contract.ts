@@ -83,6 +83,11 @@ export interface CustomerServer {
   isAdministrator(publicKey: string): boolean;
   /** The use of the seats, for the vendor. */
   figures(): HostedFigures | undefined;
+  /**
+   * Revokes the newest surplus grants of pools that have been above their count and overdraft for a day. The office must
+   * just have confirmed the license in force. A failure is logged.
+   */
+  revokeSurplus(): Promise<void>;
   /** Carries out an admin request for the vendor. */
   readonly administer: HostControls['administer'];
   /** Closes the connections, and releases everything. Sessions stay in the log. Never rejects. */

@@ -14,6 +14,7 @@ import { InProcessTransport, inProcessAddress } from './in-process-transport.ts'
 import { decideOpening, type Opening } from './opening.ts';
 import { QueryBudget } from './query-budget.ts';
 import { SeatFigures } from './seat-figures.ts';
+import { SurplusWatch } from './surplus-watch.ts';
 
 /** The default lease is five minutes, so that a short outage of the process or the internet stops nobody. */
 const settings = { leaseMs: 300_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
@@ -45,6 +46,7 @@ class RunningCustomer implements CustomerServer {
   readonly #installs = new SerialQueue();
   readonly #administrators: AdministratorKeys;
   readonly #figures: SeatFigures;
+  readonly #surplus: SurplusWatch;
   /** The index at which the log ended when the server started. Unknown until a new entry is applied. */
   #loadedIndex: number | undefined;
   readonly #controls: Promise<HostControls>;
@@ -75,6 +77,7 @@ class RunningCustomer implements CustomerServer {
     this.#rules = new CustomerRules({ runtime, ledger, isMovingOut, room: this.#room, queries: this.#queries });
     this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
     this.#figures = new SeatFigures({ storage, ledger });
+    this.#surplus = new SurplusWatch({ runtime: options.runtime, logger, storage, ledger });
     this.#server = this.#createServer(opening);
   }
 
@@ -97,8 +100,7 @@ class RunningCustomer implements CustomerServer {
     const limit = this.#options.runtime.setTimer(startMsMax, () =>
       reject(new LicError('NOT_READY', "The customer's server did not start in time.", { retryable: true })),
     );
-    this.#figures
-      .load()
+    Promise.all([this.#figures.load(), this.#surplus.load()])
       .then(() => (this.#phase === 'starting' ? this.#server.start() : undefined))
       .then(() => this.#server.joined)
       .catch(reject);
@@ -117,6 +119,7 @@ class RunningCustomer implements CustomerServer {
   async #openDocuments({ administer }: HostControls): Promise<void> {
     const { adminKey } = this.#options;
     this.#loadedIndex ??= this.#appliedIndex;
+    this.#surplus.opened();
     await this.#figures.opened(this.#loadedIndex);
     await this.#administrators.open(this.#loadedIndex);
     if (adminKey !== undefined) await this.#administrators.install(adminKey, administer);
@@ -135,7 +138,11 @@ class RunningCustomer implements CustomerServer {
   }
 
   figures(): HostedFigures {
-    return this.#figures.report(this.#options.runtime.now());
+    return this.#figures.report(this.#options.runtime.now(), this.#surplus.list());
+  }
+
+  revokeSurplus(): Promise<void> {
+    return this.#surplus.revokeOverdue(this.administer);
   }
 
   hasRoomFor(purpose: ConnectionPurpose): boolean {
@@ -184,7 +191,7 @@ class RunningCustomer implements CustomerServer {
     this.#phase = 'over';
     this.#report?.cancel();
     await Promise.all([this.#reports?.close(), this.#server.stop({ handover: false })]);
-    await Promise.all([this.#administrators.settled(), this.#figures.settled()]);
+    await Promise.all([this.#administrators.settled(), this.#figures.settled(), this.#surplus.keep()]);
   }
 
   #createServer(opening: Opening): Server {
@@ -235,6 +242,7 @@ class RunningCustomer implements CustomerServer {
       nextQuerySlice: () => this.#queries.nextSlice(),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
+      notices: () => this.#surplus.notices(),
       renewUrl: () => this.#options.renewUrl?.(),
       beforeUnknownKey: async () => this.#options.beforeUnknownKey?.(),
       keepAdministrators: () => this.#administrators.keep(),
@@ -244,6 +252,7 @@ class RunningCustomer implements CustomerServer {
           if (this.#loadedIndex === undefined && this.#server.inspect().consensus?.state === 'in-control')
             this.#loadedIndex = index - 1;
           this.#figures.applied(result, index, this.#loadedIndex === undefined);
+          this.#surplus.applied();
         },
         restored: () => this.#figures.restored(),
         keep: () => this.#figures.keep(),

@@ -4,6 +4,7 @@ import { SerialQueue } from '@lic/overload';
 import * as z from 'zod';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import { readDocument, writeDocument } from './json-document.ts';
+import type { Surplus } from './surplus-watch.ts';
 
 /** What a pull may carry. The size leaves room for its other fields within the office's limit for a request. */
 export const figureLimits = { days: 30, features: 500, bytes: 1_000_000 } as const;
@@ -100,12 +101,12 @@ export class SeatFigures {
     return this.#writes.run(async () => {});
   }
 
-  /** The figures of the licensed features. If they exceed the limits, those with the fewest denials are left out. */
-  report(nowMs: number): HostedFigures {
+  /** The figures of the licensed features. If they exceed the limits, those without a surplus and with the fewest denials are left out. */
+  report(nowMs: number, surpluses: readonly Surplus[] = []): HostedFigures {
     this.#passTo(Math.floor(nowMs / dayMs));
     const all = [...this.#seats].map(([feature, seats]): FeatureFigures => {
       const days = this.#recentDays(feature).map((count) => ({ ...count, day: dateOf(count.day) }));
-      return { feature, ...seats, days };
+      return { feature, ...seats, ...surplusOf(feature, surpluses), days };
     });
     const kept = withinLimits(all);
     return { atMs: Math.floor(nowMs), features: all.filter((one) => kept.has(one)) };
@@ -157,9 +158,20 @@ export class SeatFigures {
 
 const dateOf = (day: number): string => new Date(day * dayMs).toISOString().slice(0, 10);
 
+/** Sums up the surplus of a feature's versions. */
+function surplusOf(feature: string, surpluses: readonly Surplus[]): Pick<FeatureFigures, 'surplus'> {
+  const pools = surpluses.filter((pool) => pool.feature === feature);
+  if (pools.length === 0) return {};
+  const seats = pools.reduce((sum, { inUse, allowed }) => sum + inUse - allowed, 0);
+  return { surplus: { seats, sinceMs: Math.min(...pools.map(({ sinceMs }) => sinceMs)) } };
+}
+
 function withinLimits(features: readonly FeatureFigures[]): ReadonlySet<FeatureFigures> {
   const denialsOf = ({ days }: FeatureFigures): number => days.reduce((sum, { denials }) => sum + denials, 0);
-  const byNeed = features.toSorted((a, b) => denialsOf(b) - denialsOf(a) || b.days.length - a.days.length);
+  const excessOf = ({ surplus }: FeatureFigures): number => surplus?.seats ?? 0;
+  const byNeed = features.toSorted(
+    (a, b) => excessOf(b) - excessOf(a) || denialsOf(b) - denialsOf(a) || b.days.length - a.days.length,
+  );
   const kept = new Set<FeatureFigures>();
   let bytes = 0;
   for (const one of byNeed.slice(0, figureLimits.features)) {

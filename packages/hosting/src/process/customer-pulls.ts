@@ -41,7 +41,7 @@ interface CustomerPullsParts {
   /** The figures of the customer's server, if it runs in this process. */
   readonly figures: () => HostedFigures | undefined;
   /** Puts the record into force after an answer was stored. Never rejects. */
-  readonly onAnswer: () => Promise<void>;
+  readonly onAnswer: (answer: HostingPullAnswer) => Promise<void>;
 }
 
 /** The two ways to wait for a pull. Neither promise rejects. */
@@ -237,7 +237,7 @@ export class CustomerPulls {
       return;
     }
     this.#isCurrent = true;
-    await onAnswer();
+    await onAnswer(answer);
   }
 
   /** A change counts only once it is stored. Otherwise a restart could bring an older license file back. */

@@ -1,4 +1,4 @@
-import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import { type HostingPullAnswer, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import { errorMessage, LicError, type Logger, type Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
@@ -264,7 +264,7 @@ export class HostedCustomer {
         identity: identity.publicKey,
         state: this.#state,
         figures: () => this.#runner.server?.figures(),
-        onAnswer: () => this.#enforceRecord(),
+        onAnswer: (answer) => this.#enforceRecord(answer),
       });
       this.#opened = { identity, pulls };
     } catch (error) {
@@ -273,8 +273,8 @@ export class HostedCustomer {
     return this.#opened;
   }
 
-  /** Closes the connections that the record no longer admits, and installs its license file. */
-  async #enforceRecord(): Promise<void> {
+  /** Closes the connections that the record no longer admits, installs its license file, and revokes an overdue surplus. */
+  async #enforceRecord(answer: HostingPullAnswer): Promise<void> {
     const opened = this.#opened;
     if (opened === undefined) return;
     for (const [connection, caller] of this.#served)
@@ -282,6 +282,7 @@ export class HostedCustomer {
     await this.#lifecycle.run(() => this.#enforceSale(opened));
     await this.#lifecycle.run(() => this.#runner.installLicense(opened));
     await this.#lifecycle.run(() => this.#runner.installAdminKey(opened));
+    if (answer.mayRevokeSurplus === true) await this.#lifecycle.run(() => this.#runner.revokeSurplus(answer.file));
   }
 
   async #enforceSale({ pulls }: Opened): Promise<void> {

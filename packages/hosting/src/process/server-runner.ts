@@ -271,6 +271,12 @@ export class ServerRunner {
     if (adminKey !== undefined) await this.server?.installAdminKey(adminKey);
   }
 
+  /** Revokes overdue surplus grants, if the server has the file that the office has just confirmed. A move freezes all seats. */
+  async revokeSurplus(confirmedFile: number): Promise<void> {
+    const running = this.#running;
+    if (running?.file === confirmedFile && running.moveId === undefined) await running.server.revokeSurplus();
+  }
+
   #notTaken(refusal: StartRefusal): LicError {
     const why = startRefusalTexts[refusal];
     return new LicError('NOT_READY', `The process can't take the customer ${this.#owner.label} now. ${why}`, {

@@ -1,5 +1,5 @@
 import type { LedgerResult, PolicyDocument } from '@lic/core';
-import type { ClientMessage, ControlRequest, ErrorCode, ErrorMessage } from '@lic/protocol';
+import type { ClientMessage, ControlRequest, ErrorCode, ErrorMessage, Notice } from '@lic/protocol';
 
 /**
  * A process that runs the single servers of many customers, and lets them sleep (docs/reference/hosting.md). A server
@@ -32,6 +32,8 @@ export interface ServerHost {
   checkPolicy(document: PolicyDocument): void;
   /** Lets the host install a newer license before a request is denied. Resolves soon, and never rejects. */
   beforeDenial(): Promise<void>;
+  /** The host's own notices about this server's seats, for the status. */
+  notices?(): readonly Notice[];
   /** Where the customer renews, for the answer to `me`. */
   renewUrl?(): string | undefined;
   /** Lets the host add an administrator before an unknown key is refused. Resolves soon, and never rejects. */

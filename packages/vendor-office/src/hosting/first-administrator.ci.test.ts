@@ -154,4 +154,12 @@ it("shows a viewer a pull's figures, and answers a pull whose figures can't be s
       /compare 3 of 5 5 7 As of [\d-]+ \d\d:\d\d UTC/,
     );
   });
+
+  const surplus = { seats: 2, sinceMs: Date.UTC(2026, 0, 2, 3, 4) };
+  await office.pull({ figures: { atMs, features: [{ feature: 'compare', licensed: 1, inUse: 3, surplus, days }] } });
+  await vi.waitFor(async () => {
+    expect((await viewer.open('/customer?customer=team')).text).toContain(
+      'compare has exceeded its license since 2026-01-02 03:04 UTC, now by 2 seats.',
+    );
+  });
 });

@@ -331,7 +331,7 @@ describe("a hosting process's pull", () => {
     expect(await grants()).toEqual(first);
   });
 
-  it('grants no first start after a restore, and numbers new orders above the lost ones', async () => {
+  it('grants no first start after a restore, revokes no surplus before its approval, and numbers new orders above the lost ones', async () => {
     await using office = await hostingOffice();
     const { body: record } = await office.redeem();
     await using backup = await TemporaryDirectory.make();
@@ -350,9 +350,13 @@ describe("a hosting process's pull", () => {
     expect((await office.pull({ startId: 'b'.repeat(22) })).body.isFirstStart).toBe(false);
     office.sample.today = '2027-01-11';
     expect(codeOf(await office.refresh(record.token))).toBe('ACTIVATION_UNAVAILABLE');
+    const surplus = { seats: 1, sinceMs: 0 };
+    const figures = { atMs: 0, features: [{ feature: 'compare', licensed: 1, inUse: 2, surplus, days: [] }] };
+    expect((await office.pull({ figures })).body.mayRevokeSurplus).toBeUndefined();
     await new Sales(restored).approve();
     office.sample.office = restored;
     await office.order({ renew: '2y' });
+    expect((await office.pull({ figures })).body.mayRevokeSurplus).toBe(true);
     const { body } = await office.pull({ startId: 'b'.repeat(22) });
     expect(body.isFirstStart).toBe(false);
     expect(body.file).toBeGreaterThan(lost.file);

@@ -94,6 +94,7 @@ export class HostingDesk {
       adminKey: await firstAdminKeyOf(sale, await this.#context.startup.secret()),
       receipt: sealReceipt(sale, await this.#context.startup.secret()),
       ...(renewUrl !== undefined && { renewUrl }),
+      ...((await this.#mayRevokeSurplus(sale, body)) && { mayRevokeSurplus: true }),
       ...fieldsDuringMove(sale),
     };
   }
@@ -122,6 +123,13 @@ export class HostingDesk {
     if (server !== undefined && (server.key === identity || whyEnded(sale, at) !== undefined)) return sale;
     await issueForPresentKey(this.#context, sale);
     return this.#find(sale.label);
+  }
+
+  /** A restore may have lost the order that pays for the surplus. Few pulls report one, so the others save these reads. */
+  async #mayRevokeSurplus(sale: HostedSale, { figures }: HostingPullBody): Promise<boolean> {
+    const { restores, startup } = this.#context;
+    const hasSurplus = figures?.features.some(({ surplus }) => surplus !== undefined) === true;
+    return hasSurplus && !startup.isRestoreUnrecorded && !(await restores.needsApproval(sale));
   }
 
   /** Records a customer's first start, and tests whether it has this id. After a restore, an earlier one may be lost. */

@@ -21,6 +21,10 @@ export const seatUseSchema = z.object({
       feature: z.string(),
       licensed: z.int(),
       inUse: z.int(),
+      surplus: z
+        .object({ seats: z.int(), since: z.string() })
+        .optional()
+        .describe('The seats in use above the count and the overdraft, and since when there are any.'),
       peak: z.int().describe('The most seats in use at once in the last 30 days.'),
       denials: z.int().describe('The denials of the last 30 days.'),
     }),
@@ -36,15 +40,26 @@ export async function readSeatUse(store: OfficeStore, label: string): Promise<Se
   if (figures === undefined) return undefined;
   // A sleeping server reports nothing, so its days leave the window here.
   const firstDay = dayAt(store.runtime.now()) - daysShown + 1;
-  const features = figures.features.map(({ days, ...present }) => {
+  const features = figures.features.map(({ days, surplus, ...present }) => {
     const recent = days.filter(({ day }) => dayOf(day) >= firstDay);
     return {
       ...present,
+      ...(surplus && { surplus: { seats: surplus.seats, since: new Date(surplus.sinceMs).toISOString() } }),
       peak: Math.max(0, ...recent.map(({ peak }) => peak)),
       denials: recent.reduce((sum, { denials }) => sum + denials, 0),
     };
   });
   return { at: new Date(figures.atMs).toISOString(), features };
+}
+
+/** A warning for each feature that has more seats in use than were sold. */
+export function surplusWarnings({ features }: SeatUse): string[] {
+  return features.flatMap(({ feature, surplus }) => {
+    if (surplus === undefined) return [];
+    const seats = surplus.seats === 1 ? '1 seat' : `${surplus.seats} seats`;
+    const since = surplus.since.slice(0, 16).replace('T', ' ');
+    return `${feature} has exceeded its license since ${since} UTC, now by ${seats}. After a day, the newest surplus grants are revoked; borrows run out.`;
+  });
 }
 
 /** Stores the figures of pulls in the background, one customer at a time, so that no pull waits for a lock or a disk. */

@@ -1,6 +1,6 @@
 import { html } from 'hono/html';
-import type { SeatUse } from '../hosting/seat-figures.ts';
-import { badge, card, table } from './parts.ts';
+import { type SeatUse, surplusWarnings } from '../hosting/seat-figures.ts';
+import { badge, card, notice, table } from './parts.ts';
 import type { Content } from './visit.ts';
 
 /** The card that shows whether a hosted customer needs more seats. */
@@ -14,6 +14,7 @@ export function seatUseCard(use: SeatUse | undefined): Content {
   ]);
   return card(
     'Seats',
+    surplusWarnings(use).map((warning) => notice('warning', warning)),
     table(['Feature', 'In use', 'Peak in 30 days', 'Denials in 30 days'], rows),
     html`<small>As of <time>${use.at.slice(0, 16).replace('T', ' ')} UTC</time>. The hosted server reports changes within ten minutes.</small>`,
   );

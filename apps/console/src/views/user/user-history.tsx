@@ -25,7 +25,7 @@ const outcomes: Readonly<Record<string, string>> = {
   checkedIn: 'checked in',
   reclaimed: 'reclaimed, because its client was silent',
   disconnected: 'its client disconnected',
-  revoked: 'revoked by an administrator',
+  revoked: 'revoked',
   removed: 'removed by an administrator',
   idle: 'ended, because it was idle',
   sessionEnded: 'its client quit',

@@ -1,5 +1,5 @@
 import { type Customer, type CustomerRecord, customersCsv, describeProducts, type Sale } from '@lic/vendor';
-import { type CallResult, causeInWords, describeMachines, productLines } from '@lic/vendor/internal';
+import { type CallResult, causeInWords, describeMachines, productLines, surplusWarnings } from '@lic/vendor/internal';
 import { plain, print, printError, printTable, visible, writeOut } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type Desk, openDesk } from './desk.ts';
@@ -143,6 +143,7 @@ function printSeatUse(use: CallResult<'customer'>['seatUse']): void {
       String(denials),
     ]),
   );
+  for (const warning of surplusWarnings(use)) print(plain(warning));
   print(`As of ${use.at.slice(0, 16).replace('T', ' ')} UTC. The hosted server reports changes within ten minutes.\n`);
 }
 

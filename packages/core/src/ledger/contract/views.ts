@@ -157,6 +157,12 @@ export interface PoolView extends PoolOrigin {
   readonly earlyReturns?: { readonly left: number; readonly untilMs?: number };
 }
 
+/** A pool that has more seats in use than its license allows, as after a reduction. */
+export interface SurplusView extends Pick<PoolView, 'feature' | 'version' | 'inUse'> {
+  /** The license's count plus its overdraft. */
+  readonly allowed: number;
+}
+
 /** Seats that a `reserve` rule keeps free for its subject. */
 export interface ReservationView {
   readonly by: SelectorKind;

@@ -3,7 +3,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import type { CoveredFeature } from '../state/pool-terms.ts';
 import type { FieldsOf } from '../state/record-fields.ts';
 import { kinds } from '../state/record-kinds.ts';
-import type { Feature, KnownEnd, Pool, Queue } from '../state/records.ts';
+import type { Borrow, Feature, Grant, KnownEnd, Pool, Queue } from '../state/records.ts';
 import { newNames } from './named-users.ts';
 
 /** One empty map for all pools that cover nothing, since there may be thousands. */
@@ -92,4 +92,12 @@ export function newQueue(name: string): Queue {
 /** Deletes a feature that is not licensed and has no queued checkouts. */
 export function dropUnusedFeature(state: LedgerState, feature: Feature): void {
   if (feature.sources.length === 0 && feature.queued === 0) state.features.delete(feature.name);
+}
+
+/** The pool's grants, and then its borrows. */
+export function heldIn({ firstGrant, firstBorrow }: Pool): readonly (Grant | Borrow)[] {
+  const all: (Grant | Borrow)[] = [];
+  for (const first of [firstGrant, firstBorrow])
+    for (let held = first; held !== undefined; held = held.next) all.push(held);
+  return all;
 }

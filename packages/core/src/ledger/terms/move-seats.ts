@@ -3,7 +3,7 @@ import { addBorrowToPool, removeBorrowFromPool } from '../borrows/borrow-records
 import { addGrantToPool, removeGrantFromPool } from '../checkout/grants.ts';
 import type { GrantView } from '../contract/views.ts';
 import { linkLinger, unlinkLinger } from '../pools/lingering.ts';
-import { dropUnusedPool } from '../pools/pools.ts';
+import { dropUnusedPool, heldIn } from '../pools/pools.ts';
 import { servingPool } from '../pools/serving-pool.ts';
 import { shareOf } from '../pools/shares.ts';
 import { isUnlicensed } from '../pools/source-order.ts';
@@ -105,13 +105,6 @@ function moveLingers(state: LedgerState): readonly Move[] {
     linkLinger(state, linger);
   }
   return moves;
-}
-
-function heldIn({ firstGrant, firstBorrow }: Pool): readonly Held[] {
-  const all: Held[] = [];
-  for (const first of [firstGrant, firstBorrow])
-    for (let held = first; held !== undefined; held = held.next) all.push(held);
-  return all;
 }
 
 function beginMove(record: Move['record']): Move {

@@ -75,6 +75,8 @@ class EchoServer implements CustomerServer {
 
   figures(): undefined {}
 
+  async revokeSurplus(): Promise<void> {}
+
   administer(): Promise<never> {
     return Promise.reject(new Error('An echo server has no administration.'));
   }

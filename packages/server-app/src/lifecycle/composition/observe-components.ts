@@ -30,7 +30,11 @@ export function composeObserve({ options, transports, context, usage, server }: 
       options.checksAddresses === true ? new AddressCheck({ runtime, roster, peers, calls, transports }) : undefined,
     control: () => server().member?.failback.gained,
     controlChanges: () => server().member?.failback.history.changes ?? [],
-    notices: () => [...relayWatch.notices(server().hub.relayed(choosesServer)), ...demand.notices()],
+    notices: () => [
+      ...relayWatch.notices(server().hub.relayed(choosesServer)),
+      ...demand.notices(),
+      ...(options.host?.notices?.() ?? []),
+    ],
     adviceFor: (notice) => options.adviceFor?.(notice),
     areNamesPublic: options.areNamesPublic,
     nextQuerySlice: options.host?.nextQuerySlice,
