@@ -17,4 +17,16 @@ describe('after a long time without any request', { tags: 'slow' }, () => {
     expect(Math.abs(Date.parse(report.licenseTime ?? '') - leader.runtime.now())).toBeLessThan(5_000);
     expect(report.noticeDetails?.map(({ code }) => code)).not.toContain('TIME_LEAP');
   });
+
+  it('a server that has not found the leader since its start does not report the time of its snapshot', async () => {
+    const cluster = await Cluster.start({ timing, raft: { snapshotEntries: 3, keepEntries: 0 } });
+    await cluster.run(1_000_000);
+    for (const server of cluster.servers) server.kill();
+    await cluster.run(quietMs);
+    const first = cluster.server(3);
+    void first.start();
+    await cluster.run(1_000);
+    const report = await cluster.status(first);
+    expect(Math.abs(Date.parse(report.licenseTime ?? '') - first.runtime.now())).toBeLessThan(5_000);
+  });
 });

@@ -78,6 +78,7 @@ export class StatusService {
   readonly #reports: SharedWork<RenderedReport>;
   readonly #ownReports: SharedWork<StatusReport>;
   #isLeaderKnown = false;
+  #hasKnownLeader = false;
   /** When the applied state was last known to be up to date, wall time. */
   #freshMs: number;
   #loggedDifferenceIndex = 0;
@@ -115,6 +116,7 @@ export class StatusService {
     const ageMsMax = timing.electionTimeoutMaxMs + 2 * timing.roundMs;
     if (this.#isLeaderKnown && !isKnown) this.#freshMs = Math.max(this.#freshMs, runtime.now() - ageMsMax);
     this.#isLeaderKnown = isKnown;
+    this.#hasKnownLeader ||= isKnown;
   }
 
   /** `isFull`: users and hosts are not masked. Throws only `NOT_READY`, and only on a hosted server. */
@@ -247,6 +249,8 @@ export class StatusService {
     const license = ledger.license();
     // The ledger's own time is that of its last command, which may be days ago.
     const timeMs = Math.max(summary.licenseTimeMs, clock.stampMs());
+    // Until it finds a leader, a restarted server has the time of its snapshot. Borrowers check their clocks against the report.
+    const presentMs = isFresh || this.#hasKnownLeader ? timeMs : Math.max(timeMs, this.#parts.runtime.now());
     const grants = [];
     for (const grant of hasSeats ? ledger.grants() : []) {
       if (grants.length === statusLimits.grantsMax) break;
@@ -289,7 +293,7 @@ export class StatusService {
       ...(controlChanges.length > 0 && { controlChanges }),
       term,
       licenseHash: summary.licenseHash,
-      licenseTime: summary.licenseHash === null ? null : new Date(timeMs).toISOString(),
+      licenseTime: summary.licenseHash === null ? null : new Date(presentMs).toISOString(),
       open: summary.isOpen && !summary.isYielding,
       stateHash: common?.hash ?? null,
       hashIndex: common?.index ?? null,
