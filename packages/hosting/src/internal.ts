@@ -1,6 +1,15 @@
 /** What other packages of lic need of this one. It may change in any version. */
 
-export { type HostingTime, requestErasure, requestRecovery, requestTime } from './process/vendor-requests.ts';
+export type { ListedPool } from './process/unknown-pools.ts';
+export {
+  type HostingTime,
+  requestClosing,
+  requestErasure,
+  requestPools,
+  requestRecovery,
+  requestReopening,
+  requestTime,
+} from './process/vendor-requests.ts';
 export type { ReportProcess } from './reports/reader-pool.ts';
 export { copyStorage } from './storage/copy/copy-storage.ts';
 export {

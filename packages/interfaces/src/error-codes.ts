@@ -168,6 +168,7 @@ export const errorCodes = [
   'REQUEST_INVALID',
   'RESTORE_NOT_POSSIBLE',
   'SALE_ENDED',
+  'SALE_KNOWN',
   'SALE_NOT_ENDED',
   'SEAT_BORROWED',
   'SELF_CONNECTION',

@@ -115,6 +115,7 @@ export class CustomerPulls {
       label,
       identity,
       knownFile: sale?.license?.file,
+      receipt: sale?.receipt,
       startId: start?.id,
       figures,
       knownMove,
@@ -192,6 +193,11 @@ export class CustomerPulls {
   distrust(): Promise<void> {
     this.#nextAllowedAtMs = Number.NEGATIVE_INFINITY;
     return this.#update(({ sale, start }) => ({ sale: sale && { ...sale, askedAfterLossMs: undefined }, start }));
+  }
+
+  /** Stores whether the vendor has closed the pool. */
+  mark(state: 'closed' | 'open'): Promise<void> {
+    return this.#update(({ sale, start }) => ({ sale: sale && { ...sale, isClosed: state === 'closed' }, start }));
   }
 
   /** Removes the customer's data. The record in memory goes too, or its next change would store all of it again. */

@@ -10,6 +10,10 @@ const saleSchema = z.object({
   license: z.object({ file: z.int(), text: z.string() }).optional(),
   adminKey: z.string().optional(),
   renewUrl: z.string().optional(),
+  /** A sealed text of the office, which the next pull returns. */
+  receipt: z.string().optional(),
+  /** Whether the vendor has closed the pool by hand. No answer of the office changes that. */
+  isClosed: z.boolean().optional(),
   /** The hash of the last figures that the office has received. */
   figuresHash: z.string().optional(),
   /** The customer's move to its own servers. Once it is signed, nothing removes it. */
@@ -95,6 +99,8 @@ export function withAnswer(
       license,
       adminKey,
       renewUrl: answer.renewUrl,
+      receipt: answer.receipt,
+      isClosed: sale?.isClosed,
       figuresHash,
     },
     start: start && { ...start, isConfirmed: start.isConfirmed || answer.isFirstStart },
@@ -119,7 +125,9 @@ export function withStored(own: CustomerRecord, stored: CustomerRecord): Custome
   if (own.sale === undefined || stored.sale === undefined) return { ...stored, sale: stored.sale ?? own.sale };
   const isOwnNewer =
     own.sale.revision > stored.sale.revision || (own.sale.license?.file ?? 0) > (stored.sale.license?.file ?? 0);
-  const sale = isOwnNewer ? own.sale : stored.sale;
+  const { isClosed } = stored.sale;
+  // A closed pool may have been erased, and must not get its license back.
+  const sale = isOwnNewer && isClosed !== true ? { ...own.sale, isClosed } : stored.sale;
   return { ...stored, sale: { ...sale, move: signedMoveOf(stored.sale) ?? signedMoveOf(own.sale) ?? sale.move } };
 }
 
@@ -135,5 +143,7 @@ export function hasMovedOut({ sale }: CustomerRecord): boolean {
 /** What has to outlast the erasure of a customer, because a restored office may forget it. It names nobody. */
 export function remainsOf({ sale }: CustomerRecord): CustomerRecord | undefined {
   const move = signedMoveOf(sale);
-  return sale && move && { sale: { revision: sale.revision, accessIds: [], hasEnded: false, vendorKeys: [], move } };
+  if (sale === undefined || (move === undefined && sale.isClosed !== true)) return undefined;
+  const { revision, isClosed } = sale;
+  return { sale: { revision, accessIds: [], hasEnded: false, vendorKeys: [], move, isClosed } };
 }

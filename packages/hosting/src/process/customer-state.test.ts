@@ -44,6 +44,7 @@ const records: Record<SaleState['name'], CustomerRecord> = {
   lapsed: recordAfter(ended),
   fencing: recordAfter(accepted),
   moving: recordAfter(accepted),
+  closed: { sale: { ...running, license: { file: 1, text: 'text' }, askedAfterLossMs: 7, isClosed: true } },
   movedOut: recordAfter(signed),
 };
 const servers: Record<ServerState['name'], ServerState> = {

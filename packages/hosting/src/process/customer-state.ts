@@ -9,6 +9,7 @@ export type SaleState =
   | { readonly name: 'lapsed' }
   /** While a move is `fencing`, another process may still grant seats. Once it is `moving`, none can. */
   | { readonly name: 'fencing' | 'moving'; readonly accessIds: readonly string[]; readonly moveId: string }
+  | { readonly name: 'closed' }
   | { readonly name: 'movedOut' };
 
 /** What the customer's server does in this process. It decides whether an admitted caller is served now. */
@@ -69,6 +70,7 @@ function saleStateOf({ sale }: CustomerRecord): SaleState {
   if (sale === undefined) return { name: 'unknown' };
   const { move, hasEnded, accessIds } = sale;
   if (move?.isSigned === true) return { name: 'movedOut' };
+  if (sale.isClosed === true) return { name: 'closed' };
   if (move !== undefined) return { name: 'fencing', moveId: move.id, accessIds: hasEnded ? [] : accessIds };
   return hasEnded ? { name: 'lapsed' } : { name: 'active', accessIds };
 }

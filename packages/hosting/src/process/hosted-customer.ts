@@ -169,14 +169,31 @@ export class HostedCustomer {
     await (await this.#forVendor(() => this.#open()))?.pulls.distrust();
   }
 
+  /** Closes the pool. The takeover comes last, so it deposes any process that has started the server without the mark. */
+  async close(): Promise<void> {
+    await this.#forVendor(async () => (await this.#requirePulls()).mark('closed'));
+    await this.#withTenure((tenure) => tenure.release(false));
+  }
+
+  reopen(): Promise<void> {
+    return this.#forVendor(async () => (await this.#requirePulls()).mark('open'));
+  }
+
+  async #requirePulls(): Promise<CustomerPulls> {
+    const opened = await this.#open();
+    if (opened === undefined) throw new LicError('NOT_READY', "The customer's record can't be read now.");
+    return opened.pulls;
+  }
+
   /** Removes the customer's data. */
   erase(): Promise<void> {
     return this.#withTenure(async (tenure) => {
       try {
-        const opened = await this.#open();
-        if (opened === undefined) throw new LicError('NOT_READY', "The customer's record can't be read now.");
+        const pulls = await this.#requirePulls();
+        // Another process may have closed the pool, and that mark outlasts the erasure.
+        await pulls.reread();
         this.#move.stop();
-        await opened.pulls.erase(tenure.storage);
+        await pulls.erase(tenure.storage);
       } finally {
         // No process must wake the customer later for the sake of its sessions.
         await tenure.release(false);
@@ -204,6 +221,9 @@ export class HostedCustomer {
     const opened = this.#opened ?? (await this.#lifecycle.run(() => this.#open()));
     if (opened === undefined) return this.#isRetired ? 'stopping' : 'failed';
     const { pulls } = opened;
+    // Only the vendor reopens a pool, maybe through another process. If the read fails, the pool stays closed.
+    if (this.#state.sale.name === 'closed') await pulls.reread().catch(() => {});
+    if (this.#state.sale.name === 'closed') return 'access';
 
     switch (this.#state.verdictFor(caller)) {
       case 'serve':

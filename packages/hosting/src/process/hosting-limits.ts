@@ -45,6 +45,8 @@ export const hostingLimits = {
     unknownLabel: { perSecond: 2, burst: 20 },
   },
   pullsInFlightMax: { access: 50, denial: 50, routine: 200, unknownLabel: 10 },
+  /** How long one request may list pools, and after how many failed pulls in a row the office counts as down. */
+  poolList: { pageMs: 5_000, failuresInRowMax: 3 },
   consoles: {
     /** The open requests and event streams of one customer's administrators. All customers share `limits.http.open`. */
     openPerCustomerMax: 64,

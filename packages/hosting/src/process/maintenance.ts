@@ -1,5 +1,5 @@
 import { labelSchema } from '@lic/core/internal';
-import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import * as z from 'zod';
 import { requireRecovery } from '../customer/opening.ts';
 import type { ProcessClock } from '../customer/process-clock.ts';
@@ -10,13 +10,15 @@ import { recordName } from './customer-pulls.ts';
 import { hasMovedOut } from './customer-record.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
 import { markServed, wasServed } from './served-mark.ts';
+import { closePool, listPools, type PoolPage, type PoolParts, reopenPool, stateIfUnknown } from './unknown-pools.ts';
 
 const timeRequestSchema = z.object({
   verb: z.enum(['time', 'timeReset']),
   label: labelSchema.optional(),
 });
 const requestSchema = z.discriminatedUnion('verb', [
-  z.object({ verb: z.enum(['recover', 'erase']), label: labelSchema }),
+  z.object({ verb: z.enum(['recover', 'erase', 'close', 'reopen']), label: labelSchema }),
+  z.object({ verb: z.literal('pools'), after: z.string().optional() }),
   // These correct only the process's own time. Each process of a storage gets one before any customer is corrected.
   z.object({ verb: z.enum(['clockAccept', 'clockReset']) }),
   timeRequestSchema,
@@ -45,20 +47,24 @@ export const timeSchema = z.object({
 /** The times of a hosting process after a request. */
 export type ProcessTime = z.infer<typeof timeSchema>;
 
-interface MaintenanceParts {
+interface MaintenanceParts extends PoolParts {
   /** The machine's own clocks. */
   readonly runtime: Runtime;
-  readonly logger: Logger;
-  readonly storage: HostingStorage;
   readonly clock: ProcessClock;
   /** Its result is valid only until the next `await`, since a customer that falls asleep is replaced. */
   readonly customerOf: (
     label: string,
-  ) => Pick<HostedCustomer, 'whileStopped' | 'withServer' | 'pullSale' | 'distrustRecord' | 'erase'>;
+  ) => Pick<
+    HostedCustomer,
+    'whileStopped' | 'withServer' | 'pullSale' | 'distrustRecord' | 'erase' | 'close' | 'reopen'
+  >;
 }
 
 /** Carries out a request of the vendor in the process, while the other customers are served. */
-export async function maintain(parts: MaintenanceParts, input: unknown): Promise<Salvage | ProcessTime | null> {
+export async function maintain(
+  parts: MaintenanceParts,
+  input: unknown,
+): Promise<Salvage | ProcessTime | PoolPage | null> {
   const request = requestSchema.safeParse(input).data;
   if (request === undefined)
     throw new LicError('BAD_COMMAND', 'The hosting process does not know this request. Use the same version of lic.');
@@ -68,6 +74,14 @@ export async function maintain(parts: MaintenanceParts, input: unknown): Promise
       return recover(parts, request.label);
     case 'erase':
       await erase(parts, request.label);
+      return null;
+    case 'pools':
+      return listPools(parts, request.after);
+    case 'close':
+      await closePool(parts, request.label);
+      return null;
+    case 'reopen':
+      await reopenPool(parts, request.label);
       return null;
     case 'clockAccept':
     case 'clockReset':
@@ -86,25 +100,37 @@ async function requireLog(storage: HostingStorage, label: string): Promise<void>
   throw new LicError('UNKNOWN_CUSTOMER', `${storage.name} has no log of a customer with the label ${label}.`);
 }
 
-async function erase({ storage, customerOf, logger }: MaintenanceParts, label: string): Promise<void> {
+async function erase(parts: MaintenanceParts, label: string): Promise<void> {
+  const { storage, customerOf, logger } = parts;
   const stored = storage.customer(label);
   const hasLog = await stored.hasLog();
   // An erasure that was interrupted may have left anything, so the mark is reason enough to repeat it.
   const isKnown = hasLog || (await wasServed(storage, label)) || (await stored.read(recordName)) !== undefined;
   if (!isKnown) throw new LicError('UNKNOWN_CUSTOMER', `${storage.name} has no customer with the label ${label}.`);
 
-  const sale = await customerOf(label).pullSale();
+  await assertErasable(parts, label);
+
+  // With this mark, a server that starts after a renewal waits for the leases of the erased log.
+  if (hasLog) await markServed(storage, label);
+  await customerOf(label).erase();
+  logger.warn('the vendor has erased a customer', { customer: label });
+}
+
+async function assertErasable(parts: MaintenanceParts, label: string): Promise<void> {
+  const state = await stateIfUnknown(parts, label);
+  if (state === 'closed' || state === 'movedOut') return;
+  if (state !== undefined) {
+    const message = `Nothing was erased, because the office does not know ${label}. Close the pool first, with lic hosting close.`;
+    throw new LicError('SALE_NOT_ENDED', message);
+  }
+
+  const sale = await parts.customerOf(label).pullSale();
   if (sale === undefined) {
     const message = `Nothing was erased, because the office has given no current answer about ${label}. The process's log says why.`;
     throw new LicError('NOT_READY', message);
   }
   if (!sale.hasEnded && !hasMovedOut({ sale }))
     throw new LicError('SALE_NOT_ENDED', `Nothing was erased, because the sale of ${label} has not ended.`);
-
-  // With this mark, a server that starts after a renewal waits for the leases of the erased log.
-  if (hasLog) await markServed(storage, label);
-  await customerOf(label).erase();
-  logger.warn('the vendor has erased a customer', { customer: label });
 }
 
 async function recover({ customerOf, clock, logger }: MaintenanceParts, label: string): Promise<Salvage> {

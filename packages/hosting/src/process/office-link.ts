@@ -50,14 +50,10 @@ export class OfficeLink {
     return undefined;
   }
 
-  /** Gives up the pulls in flight. */
-  close(): void {
-    this.#isClosed = true;
-    for (const pull of this.#inFlight) pull.abort();
-  }
-
-  async #pull(kind: PullKind, body: HostingPullBody): Promise<HostingPullAnswer | undefined> {
-    const { runtime, logger, counts, sendPull } = this.#parts;
+  /** Sends a pull outside the budgets, and throws the office's refusal. The vendor's commands send one at a time. */
+  async ask(body: HostingPullBody): Promise<HostingPullAnswer> {
+    const { runtime, sendPull } = this.#parts;
+    if (this.#isClosed) throw new LicError('NOT_READY', 'The hosting process stops.');
     const pull = new AbortController();
     const givenUp = new Promise<never>((_resolve, reject) => {
       const silence = `The office has not answered within ${hostingLimits.pullMsMax / 1_000} s.`;
@@ -65,9 +61,25 @@ export class OfficeLink {
     });
     const timer = runtime.setTimer(hostingLimits.pullMsMax, () => pull.abort());
     this.#inFlight.add(pull);
+    try {
+      return await Promise.race([givenUp, sendPull(body, pull.signal)]);
+    } finally {
+      timer.cancel();
+      this.#inFlight.delete(pull);
+    }
+  }
+
+  /** Gives up the pulls in flight. */
+  close(): void {
+    this.#isClosed = true;
+    for (const pull of this.#inFlight) pull.abort();
+  }
+
+  async #pull(kind: PullKind, body: HostingPullBody): Promise<HostingPullAnswer | undefined> {
+    const { logger, counts } = this.#parts;
     this.#inFlightByKind.add(kind, 1);
     try {
-      const answer = await Promise.race([givenUp, sendPull(body, pull.signal)]);
+      const answer = await this.ask(body);
       this.#isFailing = false;
       counts.pulls.add('answered', 1);
       return answer;
@@ -83,8 +95,6 @@ export class OfficeLink {
       logger.warn('a pull has failed', { customer: body.label, code: errorCode(error), reason: errorMessage(error) });
       return undefined;
     } finally {
-      timer.cancel();
-      this.#inFlight.delete(pull);
       this.#inFlightByKind.add(kind, -1);
     }
   }

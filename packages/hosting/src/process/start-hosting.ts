@@ -57,7 +57,7 @@ export interface Hosting extends AsyncDisposable {
   health(): Promise<HostingHealth>;
   /** The metrics in Prometheus's text format. */
   metrics(): Promise<string>;
-  /** Carries out a request of `lic hosting recover`, `erase` or `time`, and returns its result. */
+  /** Carries out the request of a command such as `lic hosting recover`, and returns its result. */
   readonly maintain: (request: unknown) => Promise<unknown>;
   /** Carries out the vendor's admin request on the server of a customer who has been served before. */
   administer(label: string, request: Parameters<Administer>[0]): ReturnType<Administer>;
@@ -177,7 +177,10 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
       return customers.size;
     },
     maintain: (request) =>
-      maintain({ runtime: options.runtime, logger, storage, clock, customerOf: customerUnlessStopped }, request),
+      maintain(
+        { runtime: options.runtime, logger, storage, secret, office, clock, customerOf: customerUnlessStopped },
+        request,
+      ),
     administer: (label, request) => customerUnlessStopped(label).withServer((server) => server.administer(request)),
     health,
     metrics,

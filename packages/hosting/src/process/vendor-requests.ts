@@ -2,6 +2,7 @@ import { LicError, type Runtime } from '@lic/interfaces';
 import type { Salvage } from '../storage/customer-log.ts';
 import { type Mailbox, type Mailboxes, sendRequest } from '../storage/requests.ts';
 import { type ProcessTime, salvageSchema, timeSchema, type VendorRequest } from './maintenance.ts';
+import { type PoolPage, poolPageSchema } from './unknown-pools.ts';
 
 /** What `lic hosting time` asks for. With a label, a reset concerns only that customer. */
 interface TimeRequest {
@@ -25,6 +26,29 @@ export async function requestRecovery(mailboxes: Mailboxes, label: string, runti
 /** Asks a running process to erase the data of a customer whose sale has ended. */
 export async function requestErasure(mailboxes: Mailboxes, label: string, runtime: Runtime): Promise<void> {
   await askOne(mailboxes, { verb: 'erase', label }, runtime);
+}
+
+/** Asks a running process to close a pool that the office does not know. */
+export async function requestClosing(mailboxes: Mailboxes, label: string, runtime: Runtime): Promise<void> {
+  await askOne(mailboxes, { verb: 'close', label }, runtime);
+}
+
+/** Asks a running process to take a closing back. */
+export async function requestReopening(mailboxes: Mailboxes, label: string, runtime: Runtime): Promise<void> {
+  await askOne(mailboxes, { verb: 'reopen', label }, runtime);
+}
+
+/** Asks a running process for all pools that do not follow the office. */
+export async function requestPools(mailboxes: Mailboxes, runtime: Runtime): Promise<Omit<PoolPage, 'after'>> {
+  const all: PoolPage = { pools: [], checked: 0 };
+  let after: string | undefined;
+  do {
+    const page = poolPageSchema.parse(await askOne(mailboxes, { verb: 'pools', after }, runtime));
+    all.pools.push(...page.pools);
+    all.checked += page.checked;
+    after = page.after;
+  } while (after !== undefined);
+  return all;
 }
 
 /** Asks a running process for its license time. A correction of the processes' own time goes to all of them. */

@@ -59,6 +59,11 @@ export class Machine {
     return this.runtime.isPaused ? undefined : this.#process?.hosting.health();
   }
 
+  /** Carries out a command of the vendor. */
+  async maintain(request: object): Promise<unknown> {
+    return this.#process?.hosting.maintain(request);
+  }
+
   /** The value of a series of the process's metrics. */
   async metric(series: string): Promise<number> {
     const lines = (await this.#process?.hosting.metrics())?.split('\n');

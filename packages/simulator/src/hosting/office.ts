@@ -1,6 +1,7 @@
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { type Access, accessSecretOf, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import type { SendPull } from '@lic/hosting';
+import { LicError } from '@lic/interfaces';
 import { virtualEpochMs } from '@lic/testkit';
 
 export const secret: HostingSecret = { generation: 1, value: 'a'.repeat(64) };
@@ -21,6 +22,8 @@ export interface Customer {
 /** The vendor's office, which signs real licenses and never fails. */
 export class Office {
   readonly customers: Customer[] = [];
+  /** The labels of the sales that a restore has lost. */
+  readonly lost = new Set<string>();
   readonly #firstStarts = new Map<string, string>();
   #sales = 0;
 
@@ -46,7 +49,8 @@ export class Office {
 
   readonly answer: SendPull = async ({ label, knownFile, startId }) => {
     const customer = this.customers.find((one) => one.label === label);
-    if (customer === undefined) throw new Error(`Nothing was sold to ${label}.`);
+    if (customer === undefined || this.lost.has(label))
+      throw new LicError('NOT_FOUND', `Nothing was sold to ${label}.`);
     if (startId !== undefined && !this.#firstStarts.has(label)) this.#firstStarts.set(label, startId);
     return {
       revision: 1,

@@ -42,8 +42,19 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     )
     .option('--yes', 'confirm a reset; without this option, only the consequences are printed')
     .action(runs(loadMaintenance, 'time'));
-  onStorage('erase', 'remove the log, documents and usage record of a customer whose sale has ended')
-    .argument('<label>', "the customer's label, from lic customers NAME")
+  onStorage(
+    'unknown',
+    'list the pools that the office does not know, that need an approval, or that are closed',
+  ).action(runs(() => import('../hosting/unknown-pools.ts'), 'unknown'));
+  onStorage('close', 'stop serving a pool that the office does not know')
+    .argument('<label>', "the pool's label, from lic hosting unknown")
+    .option('--yes', 'confirm the closing; without this option, only the consequences are printed')
+    .action(runs(loadMaintenance, 'close'));
+  onStorage('reopen', 'serve a closed pool again')
+    .argument('<label>', "the pool's label, from lic hosting unknown")
+    .action(runs(loadMaintenance, 'reopen'));
+  onStorage('erase', 'remove the log, documents and usage record of an ended sale, or of a closed pool')
+    .argument('<label>', "the customer's label, from lic customers NAME or lic hosting unknown")
     .option('--yes', 'confirm the erasure; without this option, only the consequences are printed')
     .action(runs(loadMaintenance, 'erase'));
   commands

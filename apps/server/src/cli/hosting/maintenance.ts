@@ -1,11 +1,18 @@
 import { labelSchema } from '@lic/core/internal';
-import { type HostingTime, requestErasure, requestRecovery, requestTime } from '@lic/hosting/internal';
+import {
+  type HostingTime,
+  requestClosing,
+  requestErasure,
+  requestRecovery,
+  requestReopening,
+  requestTime,
+} from '@lic/hosting/internal';
 import { runtime } from '@lic/runtime';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { mailboxesAt } from './places.ts';
 
-interface StorageOptions {
+export interface StorageOptions {
   readonly data: string;
   readonly json?: boolean;
 }
@@ -26,8 +33,14 @@ const recoveryConsequences = [
   'New checkouts open after the longest hold, so that no seat is granted twice.',
 ];
 const erasureConsequences = [
-  "If the office says that the customer's sale has ended, its log, documents and usage record are removed for good.",
+  "The customer's log, documents and usage record are removed for good.",
+  'That happens only if the office says that the sale has ended, or if it does not know a pool that you have closed.',
   'After a renewal it begins without its policy, borrows and used units. Backups keep their copies of the data.',
+];
+const closingConsequences = [
+  'If the office does not know the pool, its connections are closed, and its users and administrators are refused.',
+  'Holders lose their seats when their leases end. Borrowed seats work until they end.',
+  'The data stays, and lic hosting reopen takes the closing back.',
 ];
 const resetConsequences = [
   'Each server concerned restarts, and its clients resume their sessions.',
@@ -64,6 +77,27 @@ export async function erase(label: string, options: ConfirmedOptions): Promise<n
   return 0;
 }
 
+/** `lic hosting close LABEL`: stops serving a pool that the office does not know. */
+export async function close(label: string, options: ConfirmedOptions): Promise<number> {
+  checkLabel(label);
+  if (options.yes !== true) return printUnconfirmed(closingConsequences, options);
+  await using mailboxes = await mailboxesAt(options.data);
+  await requestClosing(mailboxes, label, runtime);
+  if (options.json === true) print(JSON.stringify({ ok: true, label }));
+  else print(`Closed ${label}. Its holders lose their seats when their leases end.`);
+  return 0;
+}
+
+/** `lic hosting reopen LABEL`: takes a closing back. */
+export async function reopen(label: string, options: StorageOptions): Promise<number> {
+  checkLabel(label);
+  await using mailboxes = await mailboxesAt(options.data);
+  await requestReopening(mailboxes, label, runtime);
+  if (options.json === true) print(JSON.stringify({ ok: true, label }));
+  else print(`Reopened ${label}. It serves as far as its license allows.`);
+  return 0;
+}
+
 /** `lic hosting time [accept|reset]`. Exits with 1 if a customer's time could not be set back. */
 export async function time(action: 'accept' | 'reset' | undefined, options: TimeOptions): Promise<number> {
   const label = options.customer;
@@ -88,7 +122,7 @@ export async function time(action: 'accept' | 'reset' | undefined, options: Time
 
 function checkLabel(label: string): void {
   if (labelSchema.safeParse(label).success) return;
-  const where = "The process's log names it, and lic customers NAME shows it.";
+  const where = "The process's log names it, and lic customers NAME or lic hosting unknown shows it.";
   throw usageError(`${plain(label)} is not a customer's label, which has 20 lower-case letters and digits. ${where}`);
 }
 

@@ -5,7 +5,7 @@ import {
   type HostingPullBody,
   type HostingSecret,
 } from '@lic/core/internal';
-import { type Connection, type Frame, silentLogger, type Transport } from '@lic/interfaces';
+import { type Connection, type Frame, LicError, silentLogger, type Transport } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
 import type { ConnectionPurpose } from '../../customer/client-room.ts';
 import type { CustomerServer, CustomerServerOptions } from '../../customer/customer-server-contract.ts';
@@ -110,7 +110,7 @@ class Caller {
   }
 }
 
-type Sale = Pick<HostingPullAnswer, 'revision' | 'file' | 'accessIds' | 'hasEnded' | 'move'>;
+type Sale = Pick<HostingPullAnswer, 'revision' | 'file' | 'accessIds' | 'hasEnded' | 'receipt' | 'move'>;
 
 /** A hosting process on virtual time, with a scripted office. */
 export class HostingWorld {
@@ -124,6 +124,8 @@ export class HostingWorld {
   storage: ExclusiveStorage = memoryStorage(this.#context);
   /** With `forgetful`, the office handles a pull, and its answer is lost. */
   office: 'up' | 'down' | 'silent' | 'forgetful' = 'up';
+  /** The code with which the office refuses the pulls of a label. */
+  readonly refusals = new Map<string, string>();
   /** The time that the office takes for an answer, ms. */
   officeMs = 0;
   /** Makes the text of a license file. */
@@ -247,6 +249,8 @@ export class HostingWorld {
     this.pulls.push({ ...body, atMs: this.world.nowMs });
     if (this.office === 'down') throw new Error('The office is down.');
     if (this.office === 'silent') return new Promise(() => {});
+    const refusal = this.refusals.get(label);
+    if (refusal !== undefined) throw new LicError(refusal, 'The office refuses.');
     if (startId !== undefined && !this.#firstStarts.has(label)) this.#firstStarts.set(label, startId);
     if (this.office === 'forgetful') throw new Error('The answer was lost.');
     if (this.officeMs > 0) await new Promise<void>((resolve) => this.runtime.setTimer(this.officeMs, resolve));
