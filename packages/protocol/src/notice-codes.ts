@@ -244,6 +244,12 @@ export const noticeCodes = {
       'Features have expired. The severity is `info` if a newer version or a suite serves their checkouts, or after 30 days in which other features stay valid.',
     advice: renew,
   },
+  SEATS_LAPSED: {
+    severity: 'critical',
+    isPublic: true,
+    meaning: 'The sale of hosted seats has ended. Products get no seat, and administrators can still read reports.',
+    advice: 'Ask the vendor to renew the license.',
+  },
   FEATURE_GAP: {
     severity: 'warning',
     isPublic: true,

@@ -7,7 +7,7 @@ import { connectionLimits, TriadConnection } from './triad-connection.ts';
 
 const { silenceMs, withoutQuorumMs } = connectionLimits;
 
-function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: object) {
+function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: object, refusal?: object) {
   const world = createVirtualWorld({ seed: 1 });
   const clock = world.runtime('page');
   const servers = origins.map((origin) => ({ origin, quorum: true, isSilent: false, knowsToken: true, tokensSeen: 0 }));
@@ -34,7 +34,7 @@ function setUp(origins = ['https://a', 'https://b', 'https://c'], hosted?: objec
       const hasToken = new Headers(headers).has('authorization');
       requests.push(new URL(url).pathname);
       if (hasToken) server.tokensSeen++;
-      if (hasToken && !server.knowsToken) return Response.json({ code: 'UNAUTHORIZED' }, { status: 401 });
+      if (hasToken && !server.knowsToken) return Response.json({ code: 'UNAUTHORIZED', ...refusal }, { status: 401 });
       return url.endsWith('/me')
         ? Response.json({ server: server.origin, origins, hosted, role: hasToken ? 'admin' : null })
         : new Response(streamOf(server, signal));
@@ -133,6 +133,15 @@ it('drops the data of hosted seats once they refuse the secret', async () => {
   await world.run({ forMs: 10 * silenceMs });
   expect(connection.status.value).toBeUndefined();
   expect(connection.current.isTokenUnused).toBe(true);
+});
+
+it('keeps the reason why hosted seats are closed, so that the page does not blame the secret', async () => {
+  const refusal = { message: 'They have moved.', details: { reason: 'SEATS_CLOSED' } };
+  const { world, connection, first } = setUp(['https://a'], {}, refusal);
+  first.knowsToken = false;
+  connection.setToken('secret');
+  await world.run({ forMs: 500 });
+  expect(connection.current.whyClosed).toBe('They have moved.');
 });
 
 it('rests from hosted seats without input or while hidden, and resumes', async () => {

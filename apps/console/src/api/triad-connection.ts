@@ -1,5 +1,5 @@
 import type { Me, StatusEvent } from '@lic/http-api';
-import { errorCode, errorMessage, LicError, type Runtime, type Timer } from '@lic/interfaces';
+import { errorCode, errorMessage, isLicError, LicError, type Runtime, type Timer } from '@lic/interfaces';
 import type { ControlRequest } from '@lic/protocol';
 import { batch, computed, signal } from '@preact/signals';
 import type { OutcomeOf } from './admin-results.ts';
@@ -25,6 +25,8 @@ export interface Session {
   readonly me: Me;
   /** The user has a token, but this server has refused it or has no TLS. */
   readonly isTokenUnused: boolean;
+  /** Why hosted seats have refused a token that is valid. */
+  readonly whyClosed?: string;
   /** Aborted when the session ends. */
   readonly signal: AbortSignal;
 }
@@ -190,7 +192,8 @@ export class TriadConnection {
       if (token === undefined || !tokenRefusals.includes(errorCode(error))) throw error;
       const session = await this.#open(address, undefined, signal);
       this.#refusing.add(address);
-      return session;
+      const isClosed = isLicError(error) && error.details['reason'] === 'SEATS_CLOSED';
+      return isClosed ? { ...session, whyClosed: error.message } : session;
     }
   }
 

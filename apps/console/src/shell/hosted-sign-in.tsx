@@ -13,7 +13,7 @@ export function HostedSignIn() {
     document.title = 'Sign in · lic console';
     input.current?.focus();
   }, []);
-  const { isTokenUnused } = connection.current;
+  const { isTokenUnused, whyClosed } = connection.current;
   // The page stays until the first report has arrived.
   const isBusy = task.isRunning === true || (task.value === true && !isTokenUnused);
   const submit = (event: Event) => {
@@ -49,7 +49,7 @@ export function HostedSignIn() {
         <Failure error={task.error} />
         {isTokenUnused && !isBusy && task.error === undefined && (
           <Callout tone="warning" isAlert>
-            Your secret is no longer valid.
+            {whyClosed ?? 'Your secret is no longer valid.'}
           </Callout>
         )}
         <button type="submit" class="primary" aria-disabled={isBusy}>

@@ -8,6 +8,7 @@ import { isLicError, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { makeDirectory } from '../files/make-directory.ts';
 import { replaceFile } from '../files/replace-file.ts';
+import { noteLapse } from './lapse-note.ts';
 import { readStateFiles, stateDirectory } from './state-files.ts';
 
 const kind = 'profiles';
@@ -61,9 +62,19 @@ export async function recordOfKey(
   proxy: VendorProxy | undefined,
 ): Promise<HostedRecord> {
   const { url, vendor, vendorKeys } = service;
-  const body = { licActivation: 1, vendor, key, name: hostname(), vendorKeys: vendorKeys.map(keyIdOf), hosted: true };
-  const record = parseHostedRecord(await postToVendor({ url, path: '/v1/activate', body, proxy, repeats: {} }));
+  const body = {
+    licActivation: 1,
+    vendor,
+    key,
+    name: hostname(),
+    vendorKeys: vendorKeys.map(keyIdOf),
+    hosted: true,
+    forAdministration: true,
+  };
+  const answer = await postToVendor({ url, path: '/v1/activate', body, proxy, repeats: {} });
+  const record = parseHostedRecord(answer);
   if (record === undefined) throw new LicError('LICENSE_KEY_WRONG_KIND', 'This license key is not for hosted seats.');
+  noteLapse(answer);
   return record;
 }
 
@@ -74,7 +85,7 @@ export async function presentRecordOf(
   { waitMs = serviceWaitMs, onPause }: RecordLookup,
 ): Promise<HostedRecord> {
   const { url, vendorKeys, record: saved } = profile;
-  const body = { token: saved.token, vendorKeys: vendorKeys.map(keyIdOf) };
+  const body = { token: saved.token, vendorKeys: vendorKeys.map(keyIdOf), forAdministration: true };
   const limits = { requestMsMax: waitMs, answerBytesMax };
   let answer: string;
   try {
@@ -89,6 +100,7 @@ export async function presentRecordOf(
   }
   const record = parseHostedRecord(answer);
   if (record?.licenseId !== saved.licenseId) return saved;
+  noteLapse(answer);
   if (routeTextOf(record) !== routeTextOf(saved)) await updateRecord(profile, record);
   return record;
 }

@@ -68,4 +68,13 @@ it("an administrator's commands need no options after lic login, and follow the 
 
   expect(await lic(['logout'])).toEqual(success('The profile of admin is deleted'));
   expect(await readdir(profiles)).toEqual([]);
+
+  // After the sale has ended, an administrator still signs in and reads.
+  vendor.renewUrl = 'https://shop.acme.example/renew';
+  await vendor.writeCatalog(vendor.address);
+  await Promise.all([vendor.cancel('example'), vendor.stopHosting()]);
+  await Promise.all([vendor.startOffice(), vendor.startHosting()]);
+  expect(await login(adminSecret)).toEqual(success(`Renew at ${vendor.renewUrl}`));
+  expect(await lic(['report'])).toEqual(success('cad'));
+  expect(await me()).toMatchObject({ name: 'admin' });
 });

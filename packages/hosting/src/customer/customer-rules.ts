@@ -35,6 +35,7 @@ interface CustomerRulesParts {
   readonly room: Pick<ClientRoom, 'admitsSession' | 'clientsMax'>;
   readonly queries: Pick<QueryBudget, 'isCrowded'>;
   readonly isMovingOut: boolean | undefined;
+  readonly isLapsed?: (() => boolean) | undefined;
 }
 
 /** Decides what a customer may ask of its server, and how fast. */
@@ -53,6 +54,8 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     if (isMovingOut === true) return this.#refusalWhileMoving(message);
     if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
     if (message.t === 'status') return this.#refusalOfReport(message);
+    // Any client can say that it is a command, and the file of a revoked sale still has seats.
+    if (this.#parts.isLapsed?.() === true) return { code: 'ACCESS_REFUSED', message: 'These hosted seats have ended.' };
     if (!('opening' in message) || message.opening === undefined) return undefined;
     // A repeated first request has its session already.
     if (ledger().session(message.session) !== undefined || room.admitsSession()) return undefined;

@@ -46,6 +46,8 @@ export interface CustomerServerOptions {
   readonly isMovingOut?: boolean | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
   readonly beforeDenial: () => Promise<void>;
+  /** Whether the sale has ended, so that the server answers only status and admin requests. */
+  readonly isLapsed?: (() => boolean) | undefined;
   /** Where the customer renews, according to the office's latest answer. */
   readonly renewUrl?: (() => string | undefined) | undefined;
   /** The office's key of the first administrator. See {@link CustomerServer.installAdminKey}. */

@@ -13,6 +13,7 @@ import type { CustomerServer, CustomerServerOptions } from './customer-server-co
 import { InProcessTransport, inProcessAddress } from './in-process-transport.ts';
 import { decideOpening, type Opening } from './opening.ts';
 import { QueryBudget } from './query-budget.ts';
+import { hostedAdvice, lapseNotices } from './renewal-notices.ts';
 import { SeatFigures } from './seat-figures.ts';
 import { SurplusWatch } from './surplus-watch.ts';
 
@@ -70,11 +71,18 @@ class RunningCustomer implements CustomerServer {
       logger: options.logger,
       whileAwake: (work) => this.#whileAwake(work),
     });
-    const { runtime, storage, logger, isMovingOut } = options;
+    const { runtime, storage, logger, isMovingOut, isLapsed } = options;
     const ledger = () => this.#server.inspect().ledger;
     this.#room = new ClientRoom(runtime, ledger);
     this.#queries = new QueryBudget(runtime);
-    this.#rules = new CustomerRules({ runtime, ledger, isMovingOut, room: this.#room, queries: this.#queries });
+    this.#rules = new CustomerRules({
+      runtime,
+      ledger,
+      isMovingOut,
+      isLapsed,
+      room: this.#room,
+      queries: this.#queries,
+    });
     this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
     this.#figures = new SeatFigures({ storage, ledger });
     this.#surplus = new SurplusWatch({ runtime: options.runtime, logger, storage, ledger });
@@ -220,6 +228,7 @@ class RunningCustomer implements CustomerServer {
       adminToken: Buffer.from(runtime.random(32)).toString('base64url'),
       isNew: opening.isNew,
       retriesStart: false,
+      adviceFor: (notice) => hostedAdvice(notice, this.#options.renewUrl?.()),
       notices: () => this.#room.notices(),
       timing,
       settings,
@@ -242,7 +251,7 @@ class RunningCustomer implements CustomerServer {
       nextQuerySlice: () => this.#queries.nextSlice(),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
-      notices: () => this.#surplus.notices(),
+      notices: () => [...lapseNotices(this.#options), ...this.#surplus.notices()],
       renewUrl: () => this.#options.renewUrl?.(),
       beforeUnknownKey: async () => this.#options.beforeUnknownKey?.(),
       keepAdministrators: () => this.#administrators.keep(),

@@ -1,4 +1,4 @@
-import { type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
+import { type HostingPullAnswer, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
 import type { Runtime } from '@lic/interfaces';
 import { hasStoredKey } from '../customer/administrator-keys.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
@@ -6,6 +6,7 @@ import { recordName } from './customer-pulls.ts';
 import { type CustomerRecord, decodeRecord, isOutdated } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { OfficeLink } from './office-link.ts';
+import { seatsEndedError } from './refusals.ts';
 
 interface AdministratorCheckParts {
   readonly runtime: Runtime;
@@ -21,7 +22,7 @@ interface AdministratorCheckParts {
 export class AdministratorCheck {
   readonly #label: string;
   readonly #parts: AdministratorCheckParts;
-  #asked: { readonly atMs: number; readonly key: Promise<string | undefined> } | undefined;
+  #asked: { readonly atMs: number; readonly answer: Promise<HostingPullAnswer | undefined> } | undefined;
   #checksInFlight = 0;
 
   constructor(label: string, parts: AdministratorCheckParts) {
@@ -34,14 +35,23 @@ export class AdministratorCheck {
     return this.#checksInFlight === 0 && this.#mayAsk;
   }
 
-  /** Who knows this key as an administrator's. Undefined for a stranger's. */
+  /**
+   * Who knows this key as an administrator's. Undefined for a stranger's.
+   *
+   * @throws The errors of the storage, or `UNAUTHORIZED` if only the office knows the key, and its ended sale has no log.
+   */
   async sourceOf(publicKey: string): Promise<'storage' | 'office' | undefined> {
     this.#checksInFlight++;
     try {
       if (await this.isStored(publicKey)) return 'storage';
       // One answer serves all callers until the next question is allowed.
-      if (this.#mayAsk) this.#asked = { atMs: this.#parts.runtime.monotonic(), key: this.#askOffice() };
-      return publicKey === (await this.#asked?.key) ? 'office' : undefined;
+      if (this.#mayAsk) this.#asked = { atMs: this.#parts.runtime.monotonic(), answer: this.#askOffice() };
+      const answer = await this.#asked?.answer;
+      if (answer?.adminKey !== publicKey) return undefined;
+      // A pull would store an erased customer's license again, and fails for a sale that was never used.
+      if (answer.hasEnded && !(await this.#parts.storage.customer(this.#label).hasLog()))
+        throw seatsEndedError(answer.renewUrl);
+      return 'office';
     } finally {
       this.#checksInFlight--;
     }
@@ -62,14 +72,14 @@ export class AdministratorCheck {
     return this.#asked === undefined || this.#parts.runtime.monotonic() >= this.#asked.atMs + hostingLimits.pullGapMs;
   }
 
-  async #askOffice(): Promise<string | undefined> {
+  async #askOffice(): Promise<HostingPullAnswer | undefined> {
     const { office, secret } = this.#parts;
     const label = this.#label;
     const record = await this.#record();
     const { publicKey: identity } = await hostedIdentityOf(secret, label);
     const kind = record.sale === undefined ? 'unknownLabel' : 'access';
     const answer = await office.tryPull(kind, { label, identity, isSecretCheck: true });
-    return answer === undefined || isOutdated(answer, record) ? undefined : answer.adminKey;
+    return answer === undefined || isOutdated(answer, record) ? undefined : answer;
   }
 
   async #record(): Promise<CustomerRecord> {

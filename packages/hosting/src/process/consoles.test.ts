@@ -1,17 +1,17 @@
 import { adminKeyOf, signLicense } from '@lic/core';
-import { type HostingPullAnswer, hostedIdentityOf } from '@lic/core/internal';
+import { administrationAgent, type HostingPullAnswer, hostedIdentityOf } from '@lic/core/internal';
 import { errorCode, silentLogger } from '@lic/interfaces';
 import { limits } from '@lic/overload';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
-import { expect, it } from 'vitest';
-import { TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
+import { describe, expect, it } from 'vitest';
+import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { customerLimits } from '../customer/customer-rules.ts';
 import { exclusiveTenure } from '../storage/exclusive-tenure.ts';
 import type { HostingStorage, TenureHolder } from '../storage/hosting-storage.ts';
 import { memoryStorage } from '../storage/memory-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { startHosting } from './start-hosting.ts';
-import { accessIdOf, labelOf, secretOf } from './testing/hosting-world.ts';
+import { accessIdOf, helloOf, labelOf, secretOf } from './testing/hosting-world.ts';
 
 const label = labelOf(1);
 const adminSecret = 'the-secret-of-the-first-administrator';
@@ -62,6 +62,27 @@ async function setUp() {
     depose: () => depose(),
     enter: (secret: string, request?: object) =>
       world.until(backend.access('10.0.0.1', secret, `${label}.seats.acme.example`, request)),
+    /** Connects with the license key. `refusals` has the texts with which the process has refused that. */
+    async connect(agent: string) {
+      const client = new TestClient(runtime, 'ann', 1);
+      const hello = JSON.stringify({ ...helloOf(accessIdOf(1)), agent });
+      const refusals: string[] = [];
+      hosting.accept({
+        ...client.connection,
+        certificateSha256: 'c'.repeat(64),
+        onFrame: (receiver) =>
+          client.connection.onFrame((frame) => receiver(String(frame).includes('"hello"') ? hello : frame)),
+        send(frame) {
+          const { t, id, message } = JSON.parse(String(frame));
+          if (t !== 'error' || id !== undefined) return client.connection.send(frame);
+          refusals.push(message);
+          return true;
+        },
+      });
+      void client.greet();
+      await world.world.run({ until: () => refusals.length + client.frames.length > 0, forMs: 60_000 });
+      return { client, refusals };
+    },
     release: (request: object) => backend.release?.(request),
     async metric(name: string): Promise<number> {
       const text = await world.until(hosting.metrics());
@@ -148,15 +169,63 @@ it('tells an administrator to try again while the process stops', async () => {
   await expect(enter(adminSecret)).rejects.toMatchObject({ code: 'NOT_READY', retryable: true });
 });
 
+const seatsClosed = { code: 'UNAUTHORIZED', details: { reason: 'SEATS_CLOSED' } };
+
+/** A customer who was served and sleeps, and about whom the office says something else now. */
+async function changed(change: Partial<HostingPullAnswer>) {
+  const process = await setUp();
+  await process.enter(adminSecret);
+  await process.world.pass(3 * hostingLimits.restMs);
+  Object.assign(process.answer, { revision: 2, ...change });
+  return process;
+}
+
 it.each([
-  ['has ended', { hasEnded: true }],
   ['moves out', { move: { id: 'm'.repeat(22), isSigned: false } }],
+  ['has moved out', { move: { id: 'm'.repeat(22), isSigned: true }, hasEnded: true }],
 ])('gives no console to a customer who %s', async (_what, change) => {
-  const { world, answer, enter } = await setUp();
-  await enter(adminSecret);
-  await world.pass(3 * hostingLimits.restMs);
-  Object.assign(answer, { revision: 2, ...change });
-  expect(await enter(adminSecret).catch(errorCode)).toBe('UNAUTHORIZED');
+  const { enter } = await changed(change);
+  await expect(enter(adminSecret)).rejects.toMatchObject(seatsClosed);
+});
+
+describe('a lapsed customer', { tags: 'slow' }, () => {
+  const renewUrl = 'https://shop.acme.example/renew';
+  const lapse = { hasEnded: true, renewUrl };
+  const checkout = { t: 'checkout', feature: 'cad', count: 1 };
+
+  it('has its console, which says where to renew, while products and wrong secrets wake no server', async () => {
+    const { world, enter, connect, metric } = await changed(lapse);
+    expect((await connect('product')).refusals).toHaveLength(1);
+    expect(await enter('wrong').catch(errorCode)).toBe('UNAUTHORIZED');
+    expect(await metric('awake_customers')).toBe(0);
+
+    const { noticeDetails } = await world.until((await enter(adminSecret)).status());
+    expect(noticeDetails).toMatchObject([{ code: 'SEATS_LAPSED', advice: `Renew at ${renewUrl}` }]);
+    expect((await connect('product')).refusals).toHaveLength(1);
+  });
+
+  it('serves commands, but gives them no seat of a file that is still valid, until a renewal', async () => {
+    const { world, answer, connect } = await changed(lapse);
+    const { client, refusals } = await connect(administrationAgent);
+    expect(refusals).toEqual([]);
+    const me = await world.until(client.send({ t: 'admin', token: adminSecret, request: { verb: 'me' } }));
+    expect(me).toMatchObject({ result: { role: 'admin' } });
+    expect(await world.until(client.request(checkout))).toMatchObject({ code: 'ACCESS_REFUSED' });
+
+    Object.assign(answer, { revision: 3, hasEnded: false });
+    await world.pass(hostingLimits.pullGapMs);
+    expect(await world.until((await connect('product')).client.request(checkout))).toMatchObject({ t: 'granted' });
+  });
+
+  it('stays closed once it is erased, also after a connection has brought its record back', async () => {
+    const { world, hosting, enter, connect, metric } = await changed(lapse);
+    await world.until(hosting.maintain({ verb: 'erase', label }));
+    const refusal = { ...seatsClosed, message: expect.stringContaining(renewUrl) };
+    await expect(enter(adminSecret)).rejects.toMatchObject(refusal);
+    expect((await connect(administrationAgent)).refusals).toEqual([expect.stringContaining('no reports')]);
+    await expect(enter(adminSecret)).rejects.toMatchObject(refusal);
+    expect(await metric('wake_ups_total')).toBe(1);
+  });
 });
 
 it("applies the customer's verbs and limits", async () => {

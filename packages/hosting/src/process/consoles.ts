@@ -1,12 +1,12 @@
 import { labelOfTlsName } from '@lic/core/internal';
-import { type HttpExchange, type HttpHandler, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { type HttpExchange, type HttpHandler, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { KeyedCounter, MemoryLimit } from '@lic/overload';
 import type { ApiAccess, ApiBackend, HttpApiFactory } from '@lic/protocol/api';
 import { BearerKeys, FailedAttempts } from '@lic/server-app/internal';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
 import { hostingLimits } from './hosting-limits.ts';
-import { type Refusal, refusalError } from './refusals.ts';
+import { type Refusal, refusalError, seatsClosedError, seatsEndedError } from './refusals.ts';
 
 interface ConsolesParts {
   readonly runtime: Runtime;
@@ -146,6 +146,7 @@ class ConsolesBackend implements ApiBackend {
   async #isAdministrator(label: string, key: string): Promise<boolean> {
     const { logger, isStopping, customerOf } = this.#parts;
     const onFailure = (error: unknown): never => {
+      if (isLicError(error, 'UNAUTHORIZED')) throw error;
       // The caller may be a stranger, and the storage's errors name files and hosts.
       logger.error("the administrators' keys could not be read", { customer: label, err: error });
       throw refusalError('unready');
@@ -160,16 +161,17 @@ class ConsolesBackend implements ApiBackend {
     return new Promise((resolve, reject) => {
       void this.#parts.inTurn(label, async (customer) => {
         const server = await customer.wakeForConsole();
-        if (typeof server === 'string') reject(errorOf(server));
+        if (typeof server === 'string') reject(errorOf(server, customer.renewUrl));
         else resolve({ customer, server });
       });
     });
   }
 }
 
-function errorOf(refusal: Refusal): LicError {
+function errorOf(refusal: Refusal, renewUrl: string | undefined): LicError {
+  if (refusal === 'ended') return seatsEndedError(renewUrl);
   if (refusal !== 'access') return refusalError(refusal);
-  return new LicError('UNAUTHORIZED', 'These hosted seats have ended, or have moved to your own servers.');
+  return seatsClosedError('These hosted seats were closed, for a move to your own servers or by the vendor.');
 }
 
 /**

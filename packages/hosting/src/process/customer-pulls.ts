@@ -85,7 +85,7 @@ export class CustomerPulls {
     const isIntact = stored !== undefined && !isCopiedClaim;
     const pulls = new CustomerPulls(parts, isIntact ? stored : { sale: stored?.sale });
     if (isIntact || (await storage.hasLog())) {
-      pulls.#adopt(pulls.record);
+      await pulls.#adopt(pulls.record);
       return pulls;
     }
     // The id is stored before the office sees it, so that a pull after a crash or a lost answer repeats it.
@@ -204,7 +204,7 @@ export class CustomerPulls {
   erase(storage: CustomerStorage): Promise<void> {
     return this.#writes.run(async () => {
       const remains = remainsOf(this.#record);
-      this.#adopt(remains ?? {});
+      await this.#adopt(remains ?? {});
       this.#nextAllowedAtMs = Number.NEGATIVE_INFINITY;
       this.#lastFigures = undefined;
       await storage.erase();
@@ -255,14 +255,15 @@ export class CustomerPulls {
         const bytes = encodeRecord(record);
         return stored !== undefined && Buffer.compare(bytes, stored) === 0 ? undefined : bytes;
       });
-      this.#adopt(record);
+      await this.#adopt(record);
     });
   }
 
-  #adopt(record: CustomerRecord): void {
-    const { state, identity } = this.#parts;
+  async #adopt(record: CustomerRecord): Promise<void> {
+    const { state, identity, storage } = this.#parts;
+    const isErased = record.sale?.hasEnded === true && !(await storage.hasLog());
     this.#record = record;
-    state.apply({ kind: 'record', record, hasForeignFile: namesOtherKey(record, identity) });
+    state.apply({ kind: 'record', record, isErased, hasForeignFile: namesOtherKey(record, identity) });
   }
 
   #joinedWith(bytes: Uint8Array | undefined): CustomerRecord {

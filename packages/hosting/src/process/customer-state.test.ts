@@ -15,7 +15,7 @@ import {
 
 const present = { monotonicMs: 0, lossNoticedAtMs: 7 };
 const client: Caller = { kind: 'client', accessId: 'listed' };
-const callers: Caller[] = [client, { kind: 'console' }, { kind: 'vendor' }];
+const callers: Caller[] = [client, { kind: 'command', accessId: 'listed' }, { kind: 'console' }, { kind: 'vendor' }];
 const fence = { kind: 'fence', moveId: 'first' } as const;
 
 const running: HostingPullAnswer = {
@@ -35,13 +35,14 @@ const answers = [running, ended, accepted, acceptedAgain, signed];
 
 const recordAfter = (answer: HostingPullAnswer, before: CustomerRecord = {}): CustomerRecord =>
   withAnswer(before, answer, present.lossNoticedAtMs);
-const stateWith = (record: CustomerRecord, before = initialState): CustomerState =>
-  nextState(before, { kind: 'record', record, hasForeignFile: false });
+const stateWith = (record: CustomerRecord, before = initialState, isErased = false): CustomerState =>
+  nextState(before, { kind: 'record', record, isErased, hasForeignFile: false });
 
 const records: Record<SaleState['name'], CustomerRecord> = {
   unknown: {},
   active: recordAfter(running),
   lapsed: recordAfter(ended),
+  ended: recordAfter(ended),
   fencing: recordAfter(accepted),
   moving: recordAfter(accepted),
   closed: { sale: { ...running, license: { file: 1, text: 'text' }, askedAfterLossMs: 7, isClosed: true } },
@@ -78,9 +79,12 @@ const changesFrom = (name: string, names: string[]): string[] => [...new Set(nam
 describe('the README', () => {
   it('has each state of a sale, whom it admits, and its transitions', () => {
     const rows = Object.entries(records).map(([name, record]) => {
-      const state = name === 'moving' ? nextState(stateWith(record), fence) : stateWith(record);
+      const read = stateWith(record, initialState, name === 'ended');
+      const state = name === 'moving' ? nextState(read, fence) : read;
       const admitted = callers.filter((caller) => decideService(state, caller, present) === 'wake');
-      const answered = answers.map((answer) => stateWith(recordAfter(answer, record), state).sale.name);
+      const answered = answers.flatMap((answer) =>
+        [false, true].map((isErased) => stateWith(recordAfter(answer, record), state, isErased).sale.name),
+      );
       const fenced = nextState(state, fence).sale.name;
       return [
         [state.sale.name],
@@ -121,6 +125,12 @@ describe('a verdict', () => {
     expect(decideService(missing, client, present)).toBe('office');
     expect(decideService(foreign, client, present)).toBe('office');
     expect(decideService(active, client, { ...present, lossNoticedAtMs: 8 })).toBe('office');
+  });
+
+  it('refuses the command of a replaced key after a lapse, and waits for no file that the office will not issue', () => {
+    expect(decideService(stateWith(records.lapsed), { kind: 'command', accessId: 'replaced' }, present)).toBe('access');
+    const foreign = nextState(active, { kind: 'record', record: records.lapsed, hasForeignFile: true });
+    expect(decideService(foreign, { kind: 'console' }, present)).toBe('access');
   });
 
   it('restarts a server when a move begins or ends', () => {

@@ -5,8 +5,9 @@ import type { Refusal } from './refusals.ts';
 /** What the stored record says about the sale. It decides to whom the customer is served. */
 export type SaleState =
   | { readonly name: 'unknown' }
-  | { readonly name: 'active'; readonly accessIds: readonly string[] }
-  | { readonly name: 'lapsed' }
+  | { readonly name: 'active' | 'lapsed'; readonly accessIds: readonly string[] }
+  /** The sale has lapsed, and no server can show its reports. */
+  | { readonly name: 'ended' }
   /** While a move is `fencing`, another process may still grant seats. Once it is `moving`, none can. */
   | { readonly name: 'fencing' | 'moving'; readonly accessIds: readonly string[]; readonly moveId: string }
   | { readonly name: 'closed' }
@@ -44,11 +45,19 @@ export type ServerEvent =
   | { readonly kind: 'serve'; readonly moveId: string | undefined }
   | { readonly kind: 'fail'; readonly retryAtMs: number };
 
+/** The record was read or stored. */
+interface RecordEvent {
+  readonly kind: 'record';
+  readonly record: CustomerRecord;
+  readonly hasForeignFile: boolean;
+  /** Whether the sale has ended and has no log, because it was erased or never used. */
+  readonly isErased?: boolean;
+}
+
 /** What changes a customer's state. */
 export type CustomerEvent =
   | ServerEvent
-  /** The record was read or stored. */
-  | { readonly kind: 'record'; readonly record: CustomerRecord; readonly hasForeignFile: boolean }
+  | RecordEvent
   /** The process has taken the customer from all others, after it had stored this move. */
   | { readonly kind: 'fence'; readonly moveId: string };
 
@@ -56,7 +65,7 @@ export type CustomerEvent =
 export function nextState(state: CustomerState, event: CustomerEvent): CustomerState {
   switch (event.kind) {
     case 'record': {
-      const sale = afterFence(saleStateOf(event.record), fencedMoveOf(state.sale));
+      const sale = afterFence(saleStateOf(event), fencedMoveOf(state.sale));
       return { ...state, sale, file: fileStateOf(event.record, event.hasForeignFile) };
     }
     case 'fence':
@@ -66,13 +75,16 @@ export function nextState(state: CustomerState, event: CustomerEvent): CustomerS
   }
 }
 
-function saleStateOf({ sale }: CustomerRecord): SaleState {
+function saleStateOf({ record, hasForeignFile, isErased = false }: RecordEvent): SaleState {
+  const { sale } = record;
   if (sale === undefined) return { name: 'unknown' };
   const { move, hasEnded, accessIds } = sale;
   if (move?.isSigned === true) return { name: 'movedOut' };
   if (sale.isClosed === true) return { name: 'closed' };
   if (move !== undefined) return { name: 'fencing', moveId: move.id, accessIds: hasEnded ? [] : accessIds };
-  return hasEnded ? { name: 'lapsed' } : { name: 'active', accessIds };
+  if (!hasEnded) return { name: 'active', accessIds };
+  // The office issues no file for a new hosting secret before a renewal.
+  return isErased || hasForeignFile ? { name: 'ended' } : { name: 'lapsed', accessIds };
 }
 
 function afterFence(sale: SaleState, moveId: string | undefined): SaleState {
@@ -114,8 +126,8 @@ export function fencedMoveOf(sale: SaleState): string | undefined {
 
 /** Who wants the customer's server. */
 export type Caller =
-  /** A connection that has proved this access id. */
-  | { readonly kind: 'client'; readonly accessId: string }
+  /** A connection that has proved this access id. A `command` says that it takes no seat. */
+  | { readonly kind: 'client' | 'command'; readonly accessId: string }
   /** An HTTP request with an administrator's secret. */
   | { readonly kind: 'console' }
   /** A command of the vendor, or the process itself. */
@@ -150,10 +162,16 @@ export function decideService({ sale, server, file }: CustomerState, caller: Cal
 function admits(sale: SaleState, caller: Caller): boolean {
   switch (caller.kind) {
     case 'client':
-      return 'accessIds' in sale && sale.accessIds.includes(caller.accessId);
+      return sale.name !== 'lapsed' && lists(sale, caller.accessId);
+    case 'command':
+      return lists(sale, caller.accessId);
     case 'console':
-      return sale.name === 'active';
+      return sale.name === 'active' || sale.name === 'lapsed';
     case 'vendor':
-      return sale.name !== 'movedOut';
+      return sale.name !== 'movedOut' && sale.name !== 'ended';
   }
+}
+
+function lists(sale: SaleState, accessId: string): boolean {
+  return 'accessIds' in sale && sale.accessIds.includes(accessId);
 }

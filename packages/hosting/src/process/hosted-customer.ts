@@ -71,9 +71,9 @@ export class HostedCustomer {
     this.#waiting.add(accessId, 1);
     this.#waitingCount++;
     const isCrowded = this.#waiting.get(accessId) > hostingLimits.waitingConnectionsMax;
-    const caller: Caller = { kind: 'client', accessId };
+    const caller: Caller = { kind: connection.purpose === 'administration' ? 'command' : 'client', accessId };
     const refusal = isCrowded ? 'connections' : ((await this.#prepare(caller)) ?? this.#serve(connection, caller));
-    if (refusal !== undefined) refuse(connection, refusal);
+    if (refusal !== undefined) refuse(connection, this.#explained(refusal, caller));
     this.#parts.counts.connections.add(refusal ?? 'served', 1);
     this.#waiting.add(accessId, -1);
     this.#waitingCount--;
@@ -83,7 +83,7 @@ export class HostedCustomer {
 
   /**
    * Whether the holder of this key may wake the server, whose ledger then decides. The check itself wakes none, and
-   * stores nothing for a stranger. Throws the errors of the storage.
+   * stores nothing for a stranger. Throws as `AdministratorCheck.sourceOf` does.
    */
   async isAdministrator(publicKey: string): Promise<boolean> {
     if (this.#runner.server?.isAdministrator(publicKey) === true) return true;
@@ -131,7 +131,17 @@ export class HostedCustomer {
     this.#waitingCount--;
     // A page whose sale has ended may ask for ever, and must not keep the server awake.
     if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
-    return refusal ?? this.#serverFor({ kind: 'console' });
+    return refusal === undefined ? this.#serverFor({ kind: 'console' }) : this.#explained(refusal, { kind: 'console' });
+  }
+
+  /** Where the customer renews, according to the office's latest answer. */
+  get renewUrl(): string | undefined {
+    return this.#opened?.pulls.record.sale?.renewUrl;
+  }
+
+  /** A product learns the reason from the office, which does not know whether reports are left. */
+  #explained(refusal: Refusal, { kind }: Caller): Refusal {
+    return refusal === 'access' && kind !== 'client' && this.#state.sale.name === 'ended' ? 'ended' : refusal;
   }
 
   /** Stops the server for good. Its sessions stay in the log. */
@@ -152,7 +162,8 @@ export class HostedCustomer {
   async withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
     const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
     const hasSale = this.#state.sale.name !== 'unknown';
-    if (hasSale && this.#state.verdictFor({ kind: 'vendor' }) === 'office') await pulls?.pull('routine').ended;
+    const verdict = this.#state.verdictFor({ kind: 'vendor' });
+    if (hasSale && (verdict === 'office' || verdict === 'access')) await pulls?.pull('routine').ended;
     return this.#forVendor(async () => {
       return work(await this.#runner.requireServer(await this.#open()));
     });

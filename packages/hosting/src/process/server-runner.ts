@@ -59,7 +59,7 @@ const startRefusalTexts: Record<StartRefusal, string> = {
   unready: "See the process's health check.",
   office:
     'Its license file is missing or belongs to another generation of the hosting secret, or its data was restored, and the office has not answered since.',
-  access: 'It has moved out to its own servers.',
+  access: 'Its sale has ended and left no server that can start, or it has moved out to its own servers.',
   failed: "Its server can't start. The process's log says why.",
   stopping: 'The process stops.',
 };
@@ -190,6 +190,7 @@ export class ServerRunner {
       silentSinceMs: storage.sharing === undefined ? silence.sinceMs : undefined,
       isMovingOut: sale.move !== undefined,
       beforeDenial: () => pulls.pull('denial').endedOrOverdue,
+      isLapsed: () => this.#owner.state.sale.name === 'lapsed',
       renewUrl: () => pulls.record.sale?.renewUrl,
       adminKey: sale.adminKey,
       beforeUnknownKey: () => pulls.pull('access').endedOrOverdue,

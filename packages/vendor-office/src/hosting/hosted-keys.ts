@@ -2,13 +2,13 @@ import { accessSecretOf, labelOfAccessId } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
-import { accessIdOf, addressFor, type HostedSale, hostingIn } from '../sales/hosted-sale.ts';
-import { assertRunning, paidUntil, saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
+import { accessIdOf, addressFor, type HostedSale, hostingIn, renewUrlIn } from '../sales/hosted-sale.ts';
+import { paidUntil, saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import { type ServiceContext, unknownKey, wrongKind } from '../sales/service-context.ts';
 import { unknownToken } from '../sales/token.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { issueHostedFile } from './hosted-file.ts';
-import type { HostedRecord, KeyRequest } from './messages.ts';
+import type { HostedRecord, KeyRequest, TokenRequest } from './messages.ts';
 import { openMoveOf, wasHosted } from './moving/move-state.ts';
 
 const tokenPurpose = 'hosted';
@@ -16,6 +16,8 @@ const claimSchema = z.object({ customer: z.string(), accessId: z.string(), moveI
 
 /** The content of a token for hosted seats. */
 type HostedClaim = z.infer<typeof claimSchema>;
+
+type Purpose = Pick<TokenRequest, 'forAdministration'>;
 
 /**
  * Exchanges the keys and tokens of hosted seats for records. It records no machine. After a move, the records
@@ -34,7 +36,13 @@ export class HostedKeys {
    *
    * @throws `SALE_ENDED`, `NEEDS_CLERK`, `NO_COMMON_VENDOR_KEY`, and as `Activations.find` does.
    */
-  async activate({ key, vendor, vendorKeys, hostId }: KeyRequest): Promise<HostedRecord | undefined> {
+  async activate({
+    key,
+    vendor,
+    vendorKeys,
+    hostId,
+    forAdministration,
+  }: KeyRequest): Promise<HostedRecord | undefined> {
     const context = this.#context;
     const sale = await context.saleOf(key, undefined);
     if (!wasHosted(sale)) {
@@ -42,7 +50,8 @@ export class HostedKeys {
       return undefined;
     }
     if (sale.start.sale?.vendor !== vendor) throw unknownKey();
-    assertRunning(sale, await reachedNow(context.office.store));
+    const whyNot = whyEnded(sale, await reachedNow(context.office.store));
+    if (whyNot !== undefined) return this.#recordAfterEnd(sale, whyNot, { forAdministration });
     assertNotMoving(sale);
     if (sale.head.sale !== undefined)
       await issueHostedFile(context, sale, context.signerFor(vendorKeys)).catch((error: unknown) =>
@@ -69,7 +78,7 @@ export class HostedKeys {
    * @throws `LICENSE_KEY_UNKNOWN` if the key was replaced, `SALE_ENDED`, `NEEDS_CLERK` during a move, or
    * `ACTIVATION_UNAVAILABLE` after a restore.
    */
-  async refresh({ customer, accessId, moveId }: HostedClaim): Promise<HostedRecord> {
+  async refresh({ customer, accessId, moveId }: HostedClaim, purpose: Purpose = {}): Promise<HostedRecord> {
     const { office, problems, restores, startup } = this.#context;
     const journal = await office.store
       .journal({ customers: [customer] })
@@ -96,7 +105,16 @@ export class HostedKeys {
     if (startup.isRestoreUnrecorded || (await restores.needsApproval(sale))) throw restored();
     // The token's key has replaced the first one in the lost time, and the pool's next pull brings it back.
     if (!isCurrent && labelOfAccessId(accessId) === sale.label && sale.key.number === 1) throw restored();
-    throw isCurrent && whyNot !== undefined ? new LicError('SALE_ENDED', whyNot) : unknownToken();
+    if (!isCurrent || whyNot === undefined) throw unknownToken();
+    return this.#recordAfterEnd(sale, whyNot, purpose);
+  }
+
+  /** The record leads to no seat, because pulls say that the sale has ended. Throws `SALE_ENDED` for a product. */
+  async #recordAfterEnd(sale: HostedSale, reason: string, { forAdministration }: Purpose): Promise<HostedRecord> {
+    const hasHostedServer = sale.kind === 'hosted' && sale.head.servers.length > 0 && openMoveOf(sale) === undefined;
+    if (forAdministration !== true || !hasHostedServer) throw new LicError('SALE_ENDED', reason);
+    const renewUrl = renewUrlIn(await this.#context.office.catalog());
+    return { ...(await this.#recordOf(sale)), lapse: { reason, renewUrl } };
   }
 
   async #recordOf(sale: HostedSale): Promise<HostedRecord> {

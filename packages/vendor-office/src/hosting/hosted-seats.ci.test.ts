@@ -156,6 +156,25 @@ describe('a key for hosted seats', () => {
     expect(codeOf(await office.refresh(next.token))).toBe('SALE_ENDED');
     expect((await office.pull()).body.hasEnded).toBe(true);
   });
+
+  it('gives only administrators a record after the sale has ended, and says where to renew', async () => {
+    await using office = await hostingOffice();
+    const renewUrl = 'https://shop.example.com/renew';
+    await office.sample.sell(products, { hosting: { addresses, renew: renewUrl } });
+    const logIn = () => office.redeem(office.key, { forAdministration: true });
+    const { body: running } = await logIn();
+    const refresh = () =>
+      office.served.ask('/v1/refresh', { token: running.token, vendorKeys, forAdministration: true });
+    expect(running).not.toHaveProperty('lapse');
+
+    office.sample.today = '2027-01-11';
+    const lapsed = { access: running.access, lapse: { reason: expect.stringContaining('ended on'), renewUrl } };
+    expect((await logIn()).body).toMatchObject(lapsed);
+    expect((await refresh()).body).toMatchObject(lapsed);
+    expect(codeOf(await office.redeem())).toBe('SALE_ENDED');
+    await new Sales(office.clerk).key('acme', { replace: true });
+    expect(codeOf(await refresh())).toBe('LICENSE_KEY_UNKNOWN');
+  });
 });
 
 describe('orders for hosted seats', () => {

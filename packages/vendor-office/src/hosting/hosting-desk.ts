@@ -9,7 +9,7 @@ import {
 import { LicError } from '@lic/interfaces';
 import { assertNoFork } from '../issuing/starting-point.ts';
 import { firstAdminKeyOf } from '../sales/first-administrator.ts';
-import { accessIdOf, fileNumberOf, type HostedSale, revisionOf } from '../sales/hosted-sale.ts';
+import { accessIdOf, fileNumberOf, type HostedSale, renewUrlIn, revisionOf } from '../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
@@ -81,8 +81,7 @@ export class HostingDesk {
     if (afterMove !== undefined) return afterMove;
     if (body.figures !== undefined) this.#figures.offer(label, body.figures);
     const file = fileNumberOf(sale.history);
-    const { hosting, page } = await office.catalog();
-    const renewUrl = hosting?.renew ?? page?.renew;
+    const renewUrl = renewUrlIn(await office.catalog());
     return {
       revision: revisionOf(sale.history),
       file,

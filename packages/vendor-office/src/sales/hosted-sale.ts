@@ -28,6 +28,11 @@ export function hostingIn({ hosting }: Catalog): Hosting {
   );
 }
 
+/** Where hosted customers renew, if the catalog says so. */
+export function renewUrlIn({ hosting, page }: Catalog): string | undefined {
+  return hosting?.renew ?? page?.renew;
+}
+
 /** An address of the catalog, for the customer with this label. */
 export function addressFor(address: string, label: string): string {
   return address.replace('*', label);

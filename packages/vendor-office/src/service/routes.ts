@@ -3,15 +3,10 @@ import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from 
 import * as z from 'zod';
 import { HostedKeys } from '../hosting/hosted-keys.ts';
 import type { HostingDesk } from '../hosting/hosting-desk.ts';
-import { hostedRecordSchema, keyRequestSchema } from '../hosting/messages.ts';
+import { hostedRecordSchema, keyRequestSchema, tokenRequestSchema } from '../hosting/messages.ts';
 import type { MoveDesk } from '../hosting/moving/move-desk.ts';
 import type { Activations } from '../sales/activations.ts';
-import {
-  activateRequestSchema,
-  activationRecordSchema,
-  deactivateRequestSchema,
-  refreshRequestSchema,
-} from '../sales/messages.ts';
+import { activateRequestSchema, activationRecordSchema, deactivateRequestSchema } from '../sales/messages.ts';
 import { serverCalls } from '../servers/messages.ts';
 import { moveCalls } from '../servers/move-messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
@@ -63,10 +58,10 @@ export function productRoutes(activations: Activations): Route[] {
       return record ?? activations.activate(checkBody(activateRequestSchema, body));
     }),
     post(
-      { path: '/v1/refresh', summary: "Get a machine's next record", body: refreshRequestSchema, answer },
+      { path: '/v1/refresh', summary: "Get a machine's next record", body: tokenRequestSchema, answer },
       async (body) => {
         const claim = await hosted.claimOf(body.token);
-        return claim === undefined ? activations.refresh(body) : hosted.refresh(claim);
+        return claim === undefined ? activations.refresh(body) : hosted.refresh(claim, body);
       },
     ),
     post(

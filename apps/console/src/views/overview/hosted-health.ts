@@ -5,6 +5,7 @@ const renew = 'Renew the license. The renewal arrives here by itself within ten 
 
 /** The notices that a hosted customer can act on, with advice that it can follow. The others are the vendor's business. */
 const adviceByCode: Readonly<Record<string, string>> = {
+  SEATS_LAPSED: renew,
   FEATURE_ENDING: renew,
   FEATURE_IN_GRACE: renew,
   FEATURE_ENDED: renew,
@@ -22,13 +23,15 @@ export function withHostedNotices<Report extends Health>(report: Report): Report
 }
 
 /** The health of hosted seats. */
-export function hostedVerdictOn({ quorum, open }: Health, isCurrent: boolean): Verdict {
+export function hostedVerdictOn({ quorum, open, noticeDetails = [] }: Health, isCurrent: boolean): Verdict {
   if (!isCurrent)
     return {
       tone: 'critical',
       title: 'No connection',
       text: "If this lasts, check this machine's connection to the internet, and then tell the vendor.",
     };
+  if (noticeDetails.some(({ code }) => code === 'SEATS_LAPSED'))
+    return { tone: 'critical', title: 'Lapsed', text: 'You can still read and export the usage reports.' };
   if (!quorum)
     return {
       tone: 'critical',

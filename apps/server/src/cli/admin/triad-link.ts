@@ -1,4 +1,5 @@
 import { type AdminResult, connectTo, type ServerConnection } from '@lic/client';
+import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/interfaces';
 import { type AdminRequest, errorCodes, isPublicVerb, isQuery, type StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
@@ -108,7 +109,7 @@ export class TriadLink implements Disposable {
     const idle = isKept ? this.#idle.get(server) : undefined;
     if (idle !== undefined) this.#idle.delete(server);
     const connectTimeoutMs = this.#access.access === undefined ? quickMs : hostedConnectMs;
-    const options = { ...this.#access, connectTimeoutMs, answerTimeoutMs, agent: 'lic console' };
+    const options = { ...this.#access, connectTimeoutMs, answerTimeoutMs, agent: administrationAgent };
     const connection = idle ?? (await connectTo(server.address, options));
     try {
       const result = await ask(connection, server.token);
