@@ -62,3 +62,18 @@ tests:
             exp_annotations:
               summary: A balancer spreads one customer over d and other processes, which disconnects its clients.
               description: Let each balancer hash by the TLS name, with the same list of processes. The log has the customer's label.
+
+  - name: a usage record that grows too fast, or can't be pruned, has an alert
+    interval: 1m
+    input_series:
+      - { series: 'lic_hosting_slowed_requests_total{job="hosting", instance="a"}', values: "0 0 5" }
+      - { series: 'lic_hosting_failures_total{job="hosting", instance="a", kind="retention"}', values: "0 0 1" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 1m
+        exp_samples: []
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="LicHostingCustomerSlowed"}', value: 1 }
+          - { labels: '{alertname="LicHostingRetentionFailing"}', value: 1 }

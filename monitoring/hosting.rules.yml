@@ -78,3 +78,17 @@ groups:
         annotations:
           summary: "A balancer spreads one customer over {{ $labels.instance }} and other processes, which disconnects its clients."
           description: Let each balancer hash by the TLS name, with the same list of processes. The log has the customer's label.
+
+      - alert: LicHostingCustomerSlowed
+        expr: increase(lic_hosting_slowed_requests_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "A customer of {{ $labels.instance }} has passed the daily limit of its usage record, so its checkouts are slowed."
+          description: The log has the customer's label. Ask it to stop the program that loops, or raise --usage-daily-mb.
+
+      - alert: LicHostingRetentionFailing
+        expr: increase(lic_hosting_failures_total{kind="retention"}[7h]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} could not delete old usage records."
+          description: The log has the cause. The process tries again every six hours.

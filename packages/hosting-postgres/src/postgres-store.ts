@@ -10,7 +10,7 @@ import { tablesIncomplete } from './errors.ts';
 import { confirm, declareRestore, declareRestoreOfCopy, raiseLedgerVersion, reportLoss } from './state.ts';
 import { StateGuard } from './state-guard.ts';
 import { areTablesWhole, createTables, hasTables } from './tables.ts';
-import { readFileRange } from './usage-files.ts';
+import { listFiles, pruneFiles, readFileRange } from './usage-files.ts';
 
 /** Options of {@link openPostgresStore}. */
 export interface PostgresStoreOptions {
@@ -67,6 +67,8 @@ export async function openPostgresStore(url: string, options: PostgresStoreOptio
     write: (changes) => writeChanges(database, changes),
     orphans: ({ holdMsMax, countMax }) => findOrphans(database, holdMsMax, countMax),
     readFile: (label, name, { position, length }) => readFileRange(database, { label, name, position, length }),
+    listFiles: (label) => listFiles(database, label),
+    pruneFiles: (label, names, epoch) => pruneFiles(database, { label, names, epoch }),
     readDocument: (key) => readDocument(database, key),
     swapDocument: (key, expected, contents) => swapDocument(database, key, { expected, contents }),
     labels: () => customerLabels(database),

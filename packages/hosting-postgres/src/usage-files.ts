@@ -1,4 +1,6 @@
+import type { Epoch } from '@lic/hosting/internal';
 import type { Database } from '@lic/postgres';
+import { openEpoch } from './state.ts';
 
 /** Joins the parts from the one that has the first byte, up to the end of the range. */
 const readText = `
@@ -9,6 +11,17 @@ const readText = `
       select max(position) from lic_hosting_file_parts where label = $1 and file = named.id and position <= $3::bigint)
   ) as parts
   where label = $1 and name = $2`;
+
+/** The lock makes a takeover wait, so the next owner never lists a file that is about to be removed. */
+const pruneText = `
+  with released as materialized (
+    select label from lic_hosting_customers
+    where label = $1 and token is null and $3::bigint = ${openEpoch} for no key update),
+  removed as (
+    delete from lic_hosting_files as stored using released
+    where stored.label = released.label and name = any ($2) returning id),
+  parts as (delete from lic_hosting_file_parts where label = $1 and file in (select id from removed))
+  select id from removed`;
 
 interface FileRange {
   readonly label: string;
@@ -28,4 +41,18 @@ export async function readFileRange(database: Database, range: FileRange): Promi
     String(length),
   );
   return new Uint8Array(row?.bytes ?? []);
+}
+
+/** Reads the names of a customer's usage files that are not empty. */
+export async function listFiles(database: Database, label: string): Promise<string[]> {
+  const text = 'select name from lic_hosting_files where label = $1 and size > 0';
+  return (await database.read<{ name: string }>(text, label)).map(({ name }) => name);
+}
+
+/** Removes usage files of a customer that no process has, and returns how many it has removed. */
+export async function pruneFiles(
+  database: Database,
+  { label, names, epoch }: { readonly label: string; readonly names: readonly string[]; readonly epoch: Epoch },
+): Promise<number> {
+  return (await database.write(pruneText, label, names, String(epoch))).length;
 }

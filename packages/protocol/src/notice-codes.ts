@@ -211,6 +211,13 @@ export const noticeCodes = {
     advice:
       'Look for them in backups and in files named `aside-…`. Then remove the files `lost-…` from the directory `usage`.',
   },
+  USAGE_LIMIT: {
+    severity: 'warning',
+    meaning:
+      'Hosted seats have written more usage records today than their daily limit, so frequent checkouts are slowed until midnight UTC.',
+    advice:
+      'Stop the program that asks in a loop: the usage report shows who has the most checkouts. If the use is real, ask the vendor for a higher limit.',
+  },
   CLOCK_OFF: {
     severity: 'warning',
     isPublic: true,

@@ -1,4 +1,6 @@
 // Code that only lic's own packages use. It may change in any version.
 export { BearerKeys } from './admin/access/bearer-keys.ts';
 export { FailedAttempts } from './admin/access/failed-attempts.ts';
+export { isAction } from './admin/audit/actions.ts';
 export { acceptClock, type ClockDecision, clockAtStart, decideClock } from './cluster/clock/license-time.ts';
+export { oldUsageFiles } from './usage/old-files.ts';

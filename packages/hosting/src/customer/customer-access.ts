@@ -2,10 +2,12 @@ import { isLicError, LicError, type Runtime } from '@lic/interfaces';
 import type { ClientMessage } from '@lic/protocol';
 import type { ApiAccess } from '@lic/protocol/api';
 import type { CustomerRules } from './customer-rules.ts';
+import type { DailyUsage } from './daily-usage.ts';
 
 interface CustomerAccessParts {
   readonly runtime: Runtime;
   readonly rules: Pick<CustomerRules, 'refusalOf' | 'delayAfter'>;
+  readonly dailyUsage: Pick<DailyUsage, 'refusalOf'>;
   readonly isServing: () => boolean;
   /** Keeps the server from sleeping during the work. */
   readonly whileAwake: <Result>(work: () => Promise<Result>) => Promise<Result>;
@@ -25,7 +27,7 @@ export function customerAccess(access: ApiAccess, parts: CustomerAccessParts): A
 
   async function serve<Result>(message: ClientMessage, work: () => Promise<Result>): Promise<Result> {
     const delayMs = rules.delayAfter(message);
-    const refusal = rules.refusalOf(message);
+    const refusal = rules.refusalOf(message) ?? parts.dailyUsage.refusalOf(message);
     if (refusal !== undefined)
       throw new LicError(refusal.code, refusal.message, { ...refusal, retryable: refusal.code === 'BUSY' });
     // The next request may come on another connection, so this one waits instead.

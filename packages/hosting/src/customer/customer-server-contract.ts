@@ -12,6 +12,17 @@ export interface SharedLoad {
   readonly returnMs: number;
 }
 
+/** Deletes a running server's usage files that are older than this many days, and resolves to their number. */
+export type DeleteOldUsage = (nowMs: number, keepDays: number) => Promise<number>;
+
+/** The process's part in the daily limit of a usage record. */
+export interface DailyUsageOptions {
+  /** The limit without the share of the seats. */
+  readonly baseBytes?: number | undefined;
+  /** Called for each request that the limit postpones. */
+  readonly onSlowed?: (() => void) | undefined;
+}
+
 /** What a hosting process gives the server of one customer. */
 export interface CustomerServerOptions {
   /** Its `now` is the process's license time, to which rule T2 No leaps has been applied already. */
@@ -40,6 +51,9 @@ export interface CustomerServerOptions {
   readonly load?: SharedLoad | undefined;
   /** Sums up the usage record. Default: requests for reports fail with `NO_USAGE_RECORD`. */
   readonly reports?: Pick<HostedReports, 'open'> | undefined;
+  readonly dailyUsage?: DailyUsageOptions | undefined;
+  /** Lets the process delete old usage files, until the server calls the returned function. */
+  readonly joinRetention?: ((deleteOld: DeleteOldUsage) => () => Promise<void>) | undefined;
   /** The highest ledger version that the server may use. Default: the highest that it knows. */
   readonly ledgerVersionMax?: number | undefined;
   /** The customer moves out, so the server refuses clients everything but a backup. */

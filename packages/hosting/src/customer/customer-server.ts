@@ -10,6 +10,7 @@ import { ClientRoom, type ConnectionPurpose } from './client-room.ts';
 import { customerAccess } from './customer-access.ts';
 import { CustomerRules } from './customer-rules.ts';
 import type { CustomerServer, CustomerServerOptions } from './customer-server-contract.ts';
+import { DailyUsage } from './daily-usage.ts';
 import { InProcessTransport, inProcessAddress } from './in-process-transport.ts';
 import { decideOpening, type Opening } from './opening.ts';
 import { QueryBudget } from './query-budget.ts';
@@ -48,6 +49,8 @@ class RunningCustomer implements CustomerServer {
   readonly #administrators: AdministratorKeys;
   readonly #figures: SeatFigures;
   readonly #surplus: SurplusWatch;
+  readonly #dailyUsage: DailyUsage;
+  #leaveRetention: (() => Promise<void>) | undefined;
   /** The index at which the log ended when the server started. Unknown until a new entry is applied. */
   #loadedIndex: number | undefined;
   readonly #controls: Promise<HostControls>;
@@ -86,6 +89,7 @@ class RunningCustomer implements CustomerServer {
     this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
     this.#figures = new SeatFigures({ storage, ledger });
     this.#surplus = new SurplusWatch({ runtime: options.runtime, logger, storage, ledger });
+    this.#dailyUsage = new DailyUsage({ ...options.dailyUsage, runtime, logger, usage: storage.usage, ledger });
     this.#server = this.#createServer(opening);
   }
 
@@ -108,12 +112,13 @@ class RunningCustomer implements CustomerServer {
     const limit = this.#options.runtime.setTimer(startMsMax, () =>
       reject(new LicError('NOT_READY', "The customer's server did not start in time.", { retryable: true })),
     );
-    Promise.all([this.#figures.load(), this.#surplus.load()])
+    Promise.all([this.#figures.load(), this.#surplus.load(), this.#dailyUsage.load()])
       .then(() => (this.#phase === 'starting' ? this.#server.start() : undefined))
       .then(() => this.#server.joined)
       .catch(reject);
     try {
       await this.#openDocuments(await this.#controls);
+      this.#joinRetention(await this.#controls);
     } catch (error) {
       await this.stop();
       throw error;
@@ -131,6 +136,12 @@ class RunningCustomer implements CustomerServer {
     await this.#figures.opened(this.#loadedIndex);
     await this.#administrators.open(this.#loadedIndex);
     if (adminKey !== undefined) await this.#administrators.install(adminKey, administer);
+  }
+
+  /** The backup of a move reads the record page by page, and a deletion in between would leave a gap in it. */
+  #joinRetention({ deleteOldUsage }: HostControls): void {
+    const { isMovingOut, joinRetention } = this.#options;
+    if (isMovingOut !== true && deleteOldUsage !== undefined) this.#leaveRetention = joinRetention?.(deleteOldUsage);
   }
 
   get #appliedIndex(): number {
@@ -171,6 +182,7 @@ class RunningCustomer implements CustomerServer {
     return customerAccess(await this.#whileAwake(() => this.#backend.access(address, secret)), {
       runtime: this.#options.runtime,
       rules: this.#rules,
+      dailyUsage: this.#dailyUsage,
       isServing: () => this.#phase === 'serving',
       whileAwake: (work) => this.#whileAwake(work),
       withoutPath: (json) => this.#transport.withoutPath(json),
@@ -198,7 +210,7 @@ class RunningCustomer implements CustomerServer {
   async stop(): Promise<void> {
     this.#phase = 'over';
     this.#report?.cancel();
-    await Promise.all([this.#reports?.close(), this.#server.stop({ handover: false })]);
+    await Promise.all([this.#reports?.close(), this.#leaveRetention?.(), this.#server.stop({ handover: false })]);
     await Promise.all([this.#administrators.settled(), this.#figures.settled(), this.#surplus.keep()]);
   }
 
@@ -246,12 +258,12 @@ class RunningCustomer implements CustomerServer {
       silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
       isOverloaded: () => this.#options.load?.isOverloaded ?? false,
       returnMs: () => this.#options.load?.returnMs ?? 0,
-      refusalOf: (message) => rules.refusalOf(message),
+      refusalOf: (message) => rules.refusalOf(message) ?? this.#dailyUsage.refusalOf(message),
       delayAfter: (message) => rules.delayAfter(message),
       nextQuerySlice: () => this.#queries.nextSlice(),
       checkPolicy: (document) => rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
-      notices: () => [...lapseNotices(this.#options), ...this.#surplus.notices()],
+      notices: () => [...lapseNotices(this.#options), ...this.#surplus.notices(), ...this.#dailyUsage.notices()],
       renewUrl: () => this.#options.renewUrl?.(),
       beforeUnknownKey: async () => this.#options.beforeUnknownKey?.(),
       keepAdministrators: () => this.#administrators.keep(),
@@ -262,6 +274,7 @@ class RunningCustomer implements CustomerServer {
             this.#loadedIndex = index - 1;
           this.#figures.applied(result, index, this.#loadedIndex === undefined);
           this.#surplus.applied();
+          if (this.#loadedIndex !== undefined) this.#dailyUsage.applied(result);
         },
         restored: () => this.#figures.restored(),
         keep: () => this.#figures.keep(),

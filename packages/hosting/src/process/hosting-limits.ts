@@ -55,6 +55,8 @@ export const hostingLimits = {
     /** The bodies of all requests, and the answers that were not read yet. Beyond it, the largest holder is closed. */
     unreadBytesMax: 128 * 2 ** 20,
   },
+  /** The pause between two searches for old usage files. */
+  retentionEveryMs: 6 * 3_600_000,
   /** How long the result of a test write counts for the health check, and how long that write may take. */
   probeMs: 5_000,
 } as const;

@@ -8,6 +8,7 @@ export class HostingCounts {
   readonly failures = new KeyedCounter();
   wakeUps = 0;
   depositions = 0;
+  slowedRequests = 0;
 }
 
 const problemKinds = [
@@ -56,6 +57,11 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
     'Servers that were stopped because another process took the customer, or the database did not confirm that none had.',
     ({ counts }) => counts.depositions,
   ),
+  single(
+    'lic_hosting_slowed_requests_total',
+    "Requests that were postponed because their customer's usage record has passed its daily limit.",
+    ({ counts }) => counts.slowedRequests,
+  ),
   countedBy('connections', {
     help: 'New connections, by whether they were served or why they were refused.',
     label: 'outcome',
@@ -65,7 +71,7 @@ export const hostingFamilies: readonly Family<HostingFigures>[] = [
   countedBy('failures', {
     help: 'Failures that concern one customer, whom the log names.',
     label: 'kind',
-    values: ['server', 'storage', 'license', 'outdated'],
+    values: ['server', 'storage', 'license', 'outdated', 'retention'],
   }),
   {
     name: 'lic_hosting_problems',

@@ -17,6 +17,7 @@ import { OfficeLink, type SendPull } from './office-link.ts';
 import { OrphanWatch } from './orphan-watch.ts';
 import { ProcessLoad } from './process-load.ts';
 import { StorageProbe } from './storage-probe.ts';
+import { UsageRetention } from './usage-retention.ts';
 import { type WakeCause, WakeQueue } from './wake-queue.ts';
 
 type Administer = CustomerServer['administer'];
@@ -33,6 +34,10 @@ export interface HostingOptions {
   readonly version?: string | undefined;
   /** Default: requests for usage reports fail with `NO_USAGE_RECORD`. */
   readonly reports?: ReportOptions | undefined;
+  /** How many days the files of usage records are kept. Default: for ever. */
+  readonly usageKeepDays?: number | undefined;
+  /** What a usage record may gain in a day, besides the share of its seats, before requests are slowed. Default: 50 MB. */
+  readonly usageDailyBytes?: number | undefined;
   /** Starts one customer's server. Default: the license server. */
   readonly startServer?: HostedCustomerParts['startServer'];
 }
@@ -92,6 +97,10 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   });
   const adopt = (label: string): Promise<void> => inTurn(label, 'orphan', (customer) => customer.adopt());
   const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt });
+  const keepDays = options.usageKeepDays;
+  const retention =
+    keepDays === undefined ? undefined : new UsageRetention({ runtime, logger, counts, storage, keepDays });
+  const dailyUsage = { baseBytes: options.usageDailyBytes, onSlowed: () => void counts.slowedRequests++ };
   let stopped: Promise<void> | undefined;
 
   function customerOf(label: string): HostedCustomer {
@@ -113,7 +122,13 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   }
 
   async function startServer(label: string, serverOptions: CustomerServerOptions): Promise<CustomerServer> {
-    const server = await (options.startServer ?? startCustomerServer)({ ...serverOptions, reports, load });
+    const server = await (options.startServer ?? startCustomerServer)({
+      ...serverOptions,
+      reports,
+      load,
+      dailyUsage,
+      joinRetention: retention && ((deleteOld) => retention.register(label, deleteOld)),
+    });
     load.serverStarted(label, server.sessions);
     return server;
   }
@@ -127,6 +142,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   async function stopAll(): Promise<void> {
     gate.close();
     orphans?.stop();
+    retention?.stop();
     office.close();
     wakeUps.flush();
     await Promise.all([...customers.values()].map((customer) => customer.stop()));

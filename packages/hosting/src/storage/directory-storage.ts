@@ -9,8 +9,9 @@ import { FileLog } from './directory/file-log.ts';
 import { readFile, replaceFile, unlessMissing } from './directory/files.ts';
 import { customerLayoutOf, labelsIn, layoutOf } from './directory/layout.ts';
 import { readPlaceState, renewAnchor } from './directory/restore-watch.ts';
-import { exclusiveTenure, updateAlone } from './exclusive-tenure.ts';
-import type { CustomerStorage, ExclusiveStorage, Tenure } from './hosting-storage.ts';
+import { updateAlone } from './exclusive-tenure.ts';
+import { ExclusiveTenures } from './exclusive-tenures.ts';
+import type { CustomerStorage, ExclusiveStorage, Tenure, UsageFileChoice } from './hosting-storage.ts';
 import { checkedName } from './names.ts';
 import { singleServerConsensus } from './single-server-consensus.ts';
 
@@ -68,6 +69,7 @@ class DirectoryStorage implements ExclusiveStorage {
   readonly lossNoticedAtMs: number;
   readonly #parts: DirectoryParts;
   readonly #unlock: () => Promise<void>;
+  readonly #tenures = new ExclusiveTenures(this);
   readonly #logsInUse = new Set<string>();
   /** The last pending write of each document, by its path. These promises never reject. */
   readonly #writes = new Map<string, Promise<void>>();
@@ -110,8 +112,12 @@ class DirectoryStorage implements ExclusiveStorage {
     return storage;
   }
 
-  async take(label: string): Promise<Tenure> {
-    return exclusiveTenure(this, label);
+  take(label: string): Promise<Tenure> {
+    return this.#tenures.take(label);
+  }
+
+  pruneUsage(label: string, choose: UsageFileChoice): Promise<number> {
+    return this.#tenures.pruneUsage(label, choose);
   }
 
   labels(): AsyncIterable<string> {

@@ -23,8 +23,16 @@ export interface HostingStorage {
   take(label: string, holder: TenureHolder): Promise<Tenure | TakeRefusal>;
   /** The labels of all customers that have data. */
   labels(): AsyncIterable<string>;
+  /**
+   * Removes usage files of a customer, and resolves to their number. It removes none while any process has taken the
+   * customer, and a takeover waits for it. Without this method, only running servers delete old files.
+   */
+  pruneUsage?(label: string, choose: UsageFileChoice): Promise<number>;
   close(): Promise<void>;
 }
+
+/** Chooses the usage files to remove. It is not shown an empty file, as a crash may leave one at the record's end. */
+export type UsageFileChoice = (names: readonly string[]) => readonly string[];
 
 /** A storage that only one process has, so that all of a customer's data can be used without a takeover. */
 export interface ExclusiveStorage extends HostingStorage {

@@ -1,6 +1,7 @@
 import type { FileSystem, Runtime } from '@lic/interfaces';
 import { type CustomerLog, endOf, type LogContents, logInUse, logMissing } from './customer-log.ts';
-import { exclusiveTenure, updateAlone } from './exclusive-tenure.ts';
+import { updateAlone } from './exclusive-tenure.ts';
+import { ExclusiveTenures } from './exclusive-tenures.ts';
 import type { CustomerStorage, ExclusiveStorage } from './hosting-storage.ts';
 import { memoryFileSystem } from './memory-file-system.ts';
 import { checkedName } from './names.ts';
@@ -29,12 +30,14 @@ export function memoryStorage({ runtime }: { readonly runtime: Pick<Runtime, 'no
       documents.set(checkedName(document), new Uint8Array(contents));
     },
     customer: (label) => memoryCustomer(customers, checkedName(label), fileSystem),
-    take: async (label) => exclusiveTenure(storage, label),
+    take: (label) => tenures.take(label),
+    pruneUsage: (label, choose) => tenures.pruneUsage(label, choose),
     async *labels() {
       yield* [...customers.keys()];
     },
     close: async () => {},
   };
+  const tenures = new ExclusiveTenures(storage);
   return storage;
 }
 

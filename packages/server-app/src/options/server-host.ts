@@ -60,6 +60,8 @@ export interface ServerHost {
 export interface HostControls {
   /** Puts the license file into force, unless it is. Throws why it is refused, and the errors of consensus. */
   installLicense(): Promise<void>;
+  /** Deletes the usage files that are older than this many days, but never the newest. Resolves to their number. */
+  readonly deleteOldUsage?: (nowMs: number, keepDays: number) => Promise<number>;
   /** Carries out an admin request with the role of the server's own token. */
   administer(request: ControlRequest): Promise<{ readonly message: string; readonly result: Record<string, unknown> }>;
 }

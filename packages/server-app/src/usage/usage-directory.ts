@@ -1,5 +1,6 @@
 import { type AddedLine, chainStart, hashesOf, readUsageFileName, usageFileName } from '@lic/core';
-import { dayMs, type FileSystem, type OpenFile } from '@lic/interfaces';
+import type { FileSystem, OpenFile } from '@lic/interfaces';
+import { oldUsageFiles } from './old-files.ts';
 import { QuarantinedFiles } from './quarantined-files.ts';
 import {
   copyPart,
@@ -165,14 +166,15 @@ export class UsageDirectory {
     await this.#findEnd();
   }
 
-  /** Deletes files that are older than this many days, but never the newest. */
-  async deleteOld(nowMs: number, keepDays: number): Promise<void> {
-    const oldest = new Date(nowMs - keepDays * dayMs).toISOString().slice(0, 10);
-    for (const { name } of this.#files.slice(0, -1)) {
-      if (readUsageFileName(name)!.day >= oldest) break;
+  /** Deletes files that are older than this many days, but never the newest. Returns their number. */
+  async deleteOld(nowMs: number, keepDays: number): Promise<number> {
+    const names = this.#files.map(({ name }) => name);
+    const old = oldUsageFiles(names, nowMs, keepDays);
+    for (const name of old) {
       await this.#fileSystem.remove(this.#pathOf(name));
       this.#files = this.#files.slice(1);
     }
+    return old.length;
   }
 
   async close(): Promise<void> {

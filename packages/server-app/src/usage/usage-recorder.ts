@@ -121,6 +121,13 @@ export class UsageRecorder {
     return mark?.records === n ? mark.hash : null;
   }
 
+  /** Deletes old files now, as `keepDays` does when a file begins. Returns their number. */
+  async deleteOld(nowMs: number, keepDays: number): Promise<number> {
+    // Otherwise a crash could leave nothing but an empty file.
+    await this.keep();
+    return this.#isClosed ? 0 : this.#directory.deleteOld(nowMs, keepDays);
+  }
+
   /** Reads records from this one on. */
   async read(from: number): Promise<UsagePage> {
     if (!this.#isOpen) throw new LicError('NOT_READY', 'The usage record is not open yet.', { retryable: true });

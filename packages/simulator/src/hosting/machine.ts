@@ -2,6 +2,7 @@ import { ledgerVersions } from '@lic/core';
 import {
   type Hosting,
   type HostingHealth,
+  type HostingOptions,
   openSharedStorage,
   type SendPull,
   type SharedStore,
@@ -38,6 +39,8 @@ export class Machine {
   readonly name: string;
   /** The highest ledger version of the release that is installed. It is changed only while no process runs. */
   ledgerVersionMax: number = ledgerVersions.max;
+  /** What the next process does with usage records. */
+  usageOptions: Pick<HostingOptions, 'usageKeepDays' | 'usageDailyBytes'> = {};
   /** The runtime of the latest process. */
   runtime: VirtualRuntime;
   readonly #parts: MachineParts;
@@ -102,7 +105,7 @@ export class Machine {
     this.runtime = runtime;
     const context = { runtime, logger: this.#parts.logger.child({ process: runtime.name }) };
     const storage = await openSharedStorage(connect(runtime), { ...context, isRestored, ledgerVersionMax });
-    const hosting = await startHosting({ ...context, storage, secret, sendPull });
+    const hosting = await startHosting({ ...context, ...this.usageOptions, storage, secret, sendPull });
     const listener = await network
       .transport(name)(context)
       .listen(`mem://${name}:1`, {

@@ -1,6 +1,6 @@
 import { Argument } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
-import { collect } from './options.ts';
+import { collect, wholeNumber } from './options.ts';
 
 /** Declares the commands with which a vendor hosts its customers' seats. */
 export function addHostingCommands({ addCommand, runs }: CommandLine): void {
@@ -17,6 +17,12 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .option('--http-listen <host:port>', 'also serve /health and /metrics, on this address')
     .option('--trusted-proxy <range>', 'a balancer whose PROXY header names the client (repeatable)', collect)
     .option('--metrics-from <range>', 'addresses that may read /metrics (repeatable; default: loopback)', collect)
+    .option('--usage-keep-days <n>', 'delete usage records after this many days (default: keep them)', wholeNumber)
+    .option(
+      '--usage-daily-mb <n>',
+      "slow a customer's checkouts after this many MB of records in a day, plus 0.2 a seat (default: 50)",
+      wholeNumber,
+    )
     .option('--restored', "declare a restore that can't be noticed, such as a virtual machine's snapshot")
     .option('--json', 'one line of JSON once it listens')
     .action(runs(() => import('../hosting/serve.ts'), 'serve'));

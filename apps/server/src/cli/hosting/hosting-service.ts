@@ -1,7 +1,7 @@
 import { hostname, tmpdir } from 'node:os';
 import { consoleFiles } from '@lic/console';
 import type { HostingSecret } from '@lic/core/internal';
-import { startHosting } from '@lic/hosting';
+import { type HostingOptions, startHosting } from '@lic/hosting';
 import { serveRequests } from '@lic/hosting/internal';
 import { httpApi } from '@lic/http-api';
 import type { Connection, Logger } from '@lic/interfaces';
@@ -21,7 +21,7 @@ import { tlsWithHttps } from './seats-port.ts';
 
 type AddressRanges = ReturnType<typeof rangesOf>;
 
-interface HostingSettings {
+interface HostingSettings extends Pick<HostingOptions, 'usageKeepDays' | 'usageDailyBytes'> {
   readonly officeUrl: string;
   readonly secret: HostingSecret;
   /** A directory, or a database's URL. */
@@ -46,7 +46,7 @@ interface HostingService extends AsyncDisposable {
 
 /** Opens the storage, and serves its customers. If a step fails, the earlier ones are undone. */
 export async function openHostingService(settings: HostingSettings): Promise<HostingService> {
-  const { officeUrl, secret, data, vendorTls, trustedProxies, isRestored } = settings;
+  const { officeUrl, secret, data, vendorTls, trustedProxies, isRestored, usageKeepDays, usageDailyBytes } = settings;
   const context = { runtime, logger: boundedLogger(settings.logger, runtime) };
   const opened: (() => Promise<void>)[] = [];
   const close = async (): Promise<void> => {
@@ -58,7 +58,16 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     const sockets = { tls: vendorTls ?? { listen: await ownCertificate(data) }, trustedProxies };
     const sendPull = officePulls(officeUrl, secret);
     const reports = { startProcess: sharedReaderProcess, directory: tmpdir() };
-    const hosting = await startHosting({ ...context, storage, secret, sendPull, reports, version: productVersion });
+    const hosting = await startHosting({
+      ...context,
+      storage,
+      secret,
+      sendPull,
+      reports,
+      usageKeepDays,
+      usageDailyBytes,
+      version: productVersion,
+    });
     opened.push(() => hosting.stop());
     const requests = serveRequests(await openInbox(), { ...context, handle: hosting.maintain });
     opened.push(() => requests.close());

@@ -28,6 +28,8 @@ interface ServeOptions extends CertificateFiles {
   readonly httpListen?: string;
   readonly trustedProxy?: readonly string[];
   readonly metricsFrom?: readonly string[];
+  readonly usageKeepDays?: number;
+  readonly usageDailyMb?: number;
   readonly restored?: boolean;
   readonly json?: boolean;
 }
@@ -45,6 +47,8 @@ export async function serve(options: ServeOptions): Promise<number> {
     secret: await readSecret(options.secret),
     vendorTls: tls.listen && tls,
     data: options.data,
+    usageKeepDays: options.usageKeepDays,
+    usageDailyBytes: options.usageDailyMb === undefined ? undefined : options.usageDailyMb * 1e6,
     isRestored: options.restored,
   };
   const log = backgroundOutput(2);

@@ -9,6 +9,7 @@ import type {
   TakeRefusal,
   Tenure,
   TenureHolder,
+  UsageFileChoice,
 } from '../hosting-storage.ts';
 import { checkedName } from '../names.ts';
 import { Confirmer } from './confirmer.ts';
@@ -173,6 +174,12 @@ class SharedStorage implements HostingStorage, Sharing {
 
   labels(): AsyncIterable<string> {
     return this.#store.labels();
+  }
+
+  async pruneUsage(label: string, choose: UsageFileChoice): Promise<number> {
+    const names = choose((await this.#store.listFiles?.(checkedName(label))) ?? []);
+    if (names.length === 0) return 0;
+    return (await this.#store.pruneFiles?.(label, names, this.#confirmer.state.epoch)) ?? 0;
   }
 
   close(): Promise<void> {

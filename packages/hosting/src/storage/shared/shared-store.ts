@@ -44,6 +44,13 @@ export interface SharedStore {
     name: string,
     part: { readonly position: number; readonly length: number },
   ): Promise<Uint8Array>;
+  /** Reads the names of a customer's usage files that are not empty. */
+  listFiles?(label: string): Promise<readonly string[]>;
+  /**
+   * Writes the removal of usage files if the customer's row has no token, and returns how many it has removed. It
+   * changes nothing in that row, and a takeover comes wholly before or after it.
+   */
+  pruneFiles?(label: string, names: readonly string[], epoch: Epoch): Promise<number>;
   readDocument(key: DocumentKey): Promise<Uint8Array | undefined>;
   /**
    * Writes a document if it has the expected contents, and returns whether it had. Undefined stands for a document that

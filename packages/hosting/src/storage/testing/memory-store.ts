@@ -70,6 +70,11 @@ export function memoryStore(send: Send, plantedFault: PlantedFault | undefined):
             .get(name)
             ?.slice(position, position + length) ?? new Uint8Array(0),
       ),
+    listFiles: (label) =>
+      read('listFiles', (tables) =>
+        [...tables.filesOf(label)].filter(([, bytes]) => bytes.length > 0).map(([name]) => name),
+      ),
+    pruneFiles: (label, names, epoch) => write('pruneFiles', (tables) => tables.pruneFiles(label, names, epoch)),
     readDocument: (key) => read('readDocument', (tables) => tables.readDocument(key)),
     swapDocument: (key, expected, contents) =>
       write('swapDocument', (tables) => tables.swapDocument(key, expected, contents)),

@@ -140,6 +140,14 @@ export class MemoryTables {
     return this.#customers.get(label)?.files ?? noData.files;
   }
 
+  pruneFiles(label: string, names: readonly string[], epoch: number): number {
+    const row = this.#customers.get(label);
+    if (!this.#isIn(epoch) || row?.token !== null) return 0;
+    const files = new Map([...row.files].filter(([name]) => !names.includes(name)));
+    this.#customers.set(label, { ...row, files });
+    return row.files.size - files.size;
+  }
+
   readDocument({ label, name }: DocumentKey): Uint8Array | undefined {
     return this.#documents.get(label)?.get(name);
   }

@@ -16,6 +16,7 @@ export function testHostingStorage(name: string, makeWorld: () => Promise<Storag
     documentCases(makeWorld);
     logCases(makeWorld);
     eraseCases(makeWorld);
+    pruneCases(makeWorld);
   });
 }
 
@@ -233,5 +234,40 @@ function eraseCases(makeWorld: () => Promise<StorageWorld>): void {
     await expect(customer.erase()).rejects.toMatchObject({ code: 'STORE_IN_USE' });
     await running.consensus.stop();
     expect(await commitOn(customer, [])).toEqual(['one']);
+  });
+}
+
+function pruneCases(makeWorld: () => Promise<StorageWorld>): void {
+  const old = '2020-01-01-000000000001.jsonl';
+  const recent = '2020-01-02-000000000002.jsonl';
+  const empty = '2020-01-03-000000000003.jsonl';
+
+  async function writeDays(customer: CustomerStorage): Promise<void> {
+    const { fileSystem, folder } = customer.usage;
+    for (const name of [old, recent]) {
+      await writeUsage(customer);
+      await fileSystem.rename(`${folder}/day`, `${folder}/${name}`);
+    }
+    await (await fileSystem.open(`${folder}/${empty}`, 'create')).close();
+  }
+
+  it('prunes the usage files of one customer, unless it is taken, and shows no empty file', async () => {
+    const { storage } = await makeWorld();
+    const prune = async (label: string) => storage.pruneUsage?.(label, (names) => names.toSorted().slice(0, -1));
+    for (const label of ['acme', 'other']) await withCustomer(storage, label, writeDays);
+
+    expect(await withCustomer(storage, 'acme', () => prune('acme'))).toBe(0);
+    expect(await prune('acme')).toBe(1);
+    expect(await prune('unknown')).toBe(0);
+    expect((await withCustomer(storage, 'acme', usageFilesOf)).toSorted()).toEqual([recent, empty]);
+    expect(await withCustomer(storage, 'other', usageFilesOf)).toHaveLength(3);
+  });
+
+  it('shows a takeover no usage file that is being pruned', async () => {
+    const { storage } = await makeWorld();
+    await withCustomer(storage, 'acme', writeDays);
+    const pruning = storage.pruneUsage?.('acme', () => [old]);
+    const names = await usageFilesOf((await take(storage, 'acme')).storage);
+    expect(await pruning).toBe(names.includes(old) ? 0 : 1);
   });
 }

@@ -9,7 +9,7 @@ import { type SubjectParts, subjectOf } from './action-subject.ts';
 const helpdesk = { role: 'helpdesk' } as const;
 
 /** Whether a request changes anything, so that the usage record has to say who sent it. */
-function isAction(request: AdminRequest): boolean {
+export function isAction(request: AdminRequest): boolean {
   // A backup changes nothing, but takes all data away. It is recorded once.
   if (request.verb === 'backup') return request.next === undefined;
   return roleFor(request.verb) !== 'viewer' && !('dryRun' in request && request.dryRun === true);

@@ -81,6 +81,7 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
         host.onServing({
           installLicense: () => waking.installLicense(),
           administer: (request) => admin.run(request, self),
+          deleteOldUsage: async (nowMs, keepDays) => (await usage?.deleteOld(nowMs, keepDays)) ?? 0,
         }),
     };
   const term: LeadershipTerm = composeTerm(context, {
