@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectTo, createClient } from '@lic/client';
 import { labelOfAccessId } from '@lic/core/internal';
@@ -26,7 +26,7 @@ async function addCustomer(vendor: HostingVendor, name: string) {
   };
 }
 
-it('the vendor backs up the directory, recovers one customer, reads the time, and serves the backup', async () => {
+it('the vendor backs up the directory, recovers one customer, reads the time, closes a pool, and serves the backup', async () => {
   await using vendor = await HostingVendor.start([{ name: 'compare', version: '1' }]);
   const hosting = async (...args: readonly string[]) => {
     const { code, stdout, stderr } = await runLic(['hosting', ...args, '--data', vendor.data, '--json']);
@@ -59,6 +59,21 @@ it('the vendor backs up the directory, recovers one customer, reads the time, an
   expect(time).toMatchObject({ ok: true, pendingLeapMs: null });
   for (const shown of [time.licenseTime, time.customerTime])
     expect(Math.abs(Date.parse(shown) - Date.parse(time.clock))).toBeLessThan(10 * 60_000);
+
+  // The office loses a sale for a while, as after a restore.
+  const journals = join(vendor.office, 'journals');
+  const names = await readdir(journals, { recursive: true });
+  const journal = join(journals, ...names.filter((name) => name.endsWith('healthy.jsonl')));
+  const lines = await readFile(journal);
+  await rm(journal);
+  expect((await hosting('unknown')).pools).toEqual([
+    { label: healthy.label, license: 'healthy-0002', licensee: 'Test', state: 'open', office: 'unknown' },
+  ]);
+  await hosting('close', healthy.label, '--yes');
+  await expect(healthy.connect()).rejects.toMatchObject({ details: { code: 'ACCESS_REFUSED' } });
+  await hosting('reopen', healthy.label);
+  await healthy.useSeat('bob');
+  await writeFile(journal, lines);
 
   // The backup lacks the grants that came after it, so even a free seat must wait until those have run out.
   await vendor.stopHosting();

@@ -1,7 +1,9 @@
 import { cp } from 'node:fs/promises';
+import { keyIdOf } from '@lic/core';
 import { type HostingPullAnswer, hostedIdentityOf, pullTokenOf } from '@lic/core/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
+import { signerOf } from '../issuing/sign-file.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import { Office } from '../office/office.ts';
 import { Sales } from '../sales/sales.ts';
@@ -9,6 +11,7 @@ import { Shop } from '../shop/shop.ts';
 import type { ShopOrder } from '../shop/shop-order.ts';
 import { runCall } from '../staff/calls.ts';
 import { httpOffice, workingSigner } from '../testing/http-office.ts';
+import { serverKeyPair } from '../testing/key-pairs.ts';
 import { vendorKeys } from '../testing/sales-office.ts';
 import { products } from '../testing/sample-office.ts';
 
@@ -32,6 +35,7 @@ async function restorableOffice() {
   return {
     sample,
     sales,
+    start: served.start,
     backUp,
     post: (order: ShopOrder) => new Shop(served.office, { signers: [workingSigner] }).post(order),
     redeem: (key: string | undefined) =>
@@ -183,4 +187,26 @@ it('keeps a key that a clerk has replaced since the restore', async () => {
   const key = await office.sales().key('acme', { replace: true });
   await office.pull(stored);
   expect(await office.sales().key('acme')).toBe(key);
+});
+
+it('ends the pool of a sale that is entered again and cancelled before it has a file', async () => {
+  await using office = await restorableOffice();
+  await office.post(sale);
+  const stored = await office.pull();
+  await office.restore();
+  await office.post(sale);
+  await office.sample.issue({ cancel: true }, { confirmed: true });
+  await office.sales().approve('acme');
+  expect(await office.pull(stored)).toMatchObject({ hasEnded: true });
+});
+
+it("signs with the vendor key of the lost file, since the pool's products may know no other", async () => {
+  await using office = await restorableOffice();
+  await office.post(sale);
+  const stored = await office.pull();
+  await office.restore();
+  await office.start({ signers: [await signerOf((await serverKeyPair(1)).privateKeyPem), workingSigner] });
+  await office.post(sale);
+  await office.sales().approve('acme');
+  expect((await office.pull(stored)).license).toContain(keyIdOf(workingSigner.publicKey));
 });

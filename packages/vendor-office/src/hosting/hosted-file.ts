@@ -57,8 +57,12 @@ export async function issueHostedFile(
 }
 
 /** As {@link issueHostedFile}, with the vendor key of the sale's last file, which the customer's products know. */
-export async function issueForPresentKey(context: ServiceContext, sale: HostedSale): Promise<void> {
-  const lastSigner = context.signers.find(({ publicKey }) => keyIdOf(publicKey) === sale.head.keyId);
+export async function issueForPresentKey(
+  context: ServiceContext,
+  sale: HostedSale,
+  keyId = sale.head.keyId,
+): Promise<void> {
+  const lastSigner = context.signers.find(({ publicKey }) => keyIdOf(publicKey) === keyId);
   await issueHostedFile(context, sale, lastSigner ?? context.signerFor()).catch((error: unknown) =>
     context.problems.rethrow(sale.customer, error),
   );

@@ -9,7 +9,14 @@ import {
 import { LicError } from '@lic/interfaces';
 import { assertNoFork } from '../issuing/starting-point.ts';
 import { firstAdminKeyOf } from '../sales/first-administrator.ts';
-import { accessIdOf, fileNumberOf, type HostedSale, renewUrlIn, revisionOf } from '../sales/hosted-sale.ts';
+import {
+  accessIdOf,
+  fileNumberOf,
+  foundRevisionOf,
+  type HostedSale,
+  renewUrlIn,
+  revisionOf,
+} from '../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
@@ -19,7 +26,7 @@ import { mayHaveEarlierPool, noteLosses } from './found-pools.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { answerAfterMove, fieldsDuringMove, noteMove } from './moving/move-pulls.ts';
 import { wasHosted } from './moving/move-state.ts';
-import { sealReceipt } from './receipt.ts';
+import { sealReceipt, unsealReceipt } from './receipt.ts';
 import { FigureWriter } from './seat-figures.ts';
 
 /** Answers the pulls of the vendor's hosting processes. */
@@ -74,7 +81,7 @@ export class HostingDesk {
       throw new LicError('REQUEST_INVALID', 'The identity key is not that of this label.');
     const at = await reachedNow(office.store);
     const recorded = await noteLosses(this.#context, await this.#find(label), body);
-    const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, identity, at);
+    const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, body, at);
     const sale = await noteMove(this.#context, found, body);
     if (!isSecretCheck) this.#replacement.ensure(secret);
     const afterMove = answerAfterMove(this.#context, sale, body);
@@ -85,7 +92,7 @@ export class HostingDesk {
     return {
       revision: revisionOf(sale.history),
       file,
-      ...(!isSecretCheck && file !== knownFile && { license: await office.store.readFile(sale.head.file) }),
+      ...(sendsFile && { license: await office.store.readFile(sale.head.file) }),
       vendorKeys: signers.map(({ publicKey }) => publicKey),
       accessIds: [accessIdOf(label, sale.key)],
       hasEnded: whyEnded(sale, at) !== undefined,
@@ -116,11 +123,13 @@ export class HostingDesk {
   }
 
   /** Makes sure that the sale's last file names this identity key. A sale that has ended keeps its file. */
-  async #withFileFor(sale: HostedSale, identity: string, at: string): Promise<HostedSale> {
+  async #withFileFor(sale: HostedSale, { identity, receipt }: HostingPullBody, at: string): Promise<HostedSale> {
     if (signedMoveOf(sale) !== undefined) return sale;
     const [server] = sale.head.servers;
-    if (server !== undefined && (server.key === identity || whyEnded(sale, at) !== undefined)) return sale;
-    await issueForPresentKey(this.#context, sale);
+    const hasPool = server !== undefined || foundRevisionOf(sale.history) > 0;
+    if (server?.key === identity || (hasPool && whyEnded(sale, at) !== undefined)) return sale;
+    const lost = server === undefined ? unsealReceipt(receipt, sale, await this.#context.startup.secret()) : undefined;
+    await issueForPresentKey(this.#context, sale, lost?.vendorKeyId);
     return this.#find(sale.label);
   }
 

@@ -14,12 +14,14 @@ const receiptSchema = z.object({
   /** The hash of the sale's first key, which stays the same when the sale is entered again. */
   firstKey: z.string().optional(),
   revision: z.int(),
+  /** The vendor key that the pool's products know. */
+  vendorKeyId: z.string(),
   key: replacementSchema.optional(),
   administrator: replacementSchema.optional(),
 });
 
 type Replacement = z.infer<typeof replacementSchema>;
-export type Receipt = z.infer<typeof receiptSchema>;
+type Receipt = z.infer<typeof receiptSchema>;
 
 export function sealReceipt(sale: HostedSale, secret: Secret): string {
   return secret.seal(receiptOf(sale), purpose);
@@ -64,6 +66,7 @@ function receiptOf(sale: HostedSale): Receipt {
   return {
     firstKey: firstKeyOf(sale),
     revision: revisionOf(sale.history),
+    vendorKeyId: sale.head.keyId,
     ...(key.number > 1 && { key: { nonce: key.nonce, at: key.at } }),
     ...(isSecretReplaced && { administrator: { nonce: administrator.nonce, at: administrator.at } }),
   };
