@@ -2,6 +2,7 @@ import { type AdminResult, connectTo, type ServerConnection } from '@lic/client'
 import { administrationAgent } from '@lic/core/internal';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { type AdminRequest, roleFor, type StatusReport } from '@lic/protocol';
+import { throwWithLapse } from './lapse-note.ts';
 import type { Access, KnownServer } from './server-list.ts';
 
 /** The timeout for connecting and receiving the welcome. */
@@ -22,7 +23,7 @@ export function connect(server: KnownServer, access: Access): Promise<ServerConn
     ...access,
     connectTimeoutMs,
     agent: administrationAgent,
-  });
+  }).catch(throwWithLapse);
 }
 
 /** The report of a server, or the error. */

@@ -121,7 +121,7 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await tab.page.getByRole('heading', { name: 'Sign in' }).waitFor();
   });
 
-  it('lets the server sleep after ten minutes without input, and resumes although the sale has lapsed', async () => {
+  it('lets the server sleep after ten minutes without input, resumes, and shows a lapse', async () => {
     const awake = () => site.total('lic_hosting_awake_customers');
     const west = await site.sell('west', '1y');
     const before = await awake();
@@ -133,10 +133,14 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     const requests = tab.requests.length;
     await until('the server sleeps', async () => (await awake()) === before);
     expect(tab.requests).toHaveLength(requests);
-    await site.cluster.vendor.cancel('west');
     await tab.page.keyboard.press('Shift');
     await until('the server is awake', async () => (await awake()) === before + 1);
     await tab.page.getByText('Live', { exact: true }).waitFor();
+
+    await site.cluster.vendor.cancel('west');
+    await tab.button('Sign out').click();
+    // The first use of a new secret makes the process pull at once.
+    await site.enterSecret(tab, await site.cluster.vendor.replaceAdminSecret('west'));
     await tab.shows('You can still read and export the usage reports.');
     expect(await tab.page.getByRole('link', { name: 'Renew' }).first().getAttribute('href')).toBe(renewUrl);
     await site.picture(tab, 'lapsed');

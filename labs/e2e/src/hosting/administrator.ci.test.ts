@@ -13,9 +13,15 @@ function start(variables: Record<string, string>, ...args: readonly string[]): R
   return new RunningProcess('env', ...settings, ...licCommand, ...args);
 }
 
+/** Whom the page of a running `lic console` shows as signed in. */
+async function callerAt(command: RunningProcess): Promise<unknown> {
+  const page = new URL(JSON.parse(await command.line('"url"')).url);
+  return (await askHttp(`${page.origin}/api/v1/me`, { token: page.hash.replace('#token=', '') })).body;
+}
+
 it("an administrator's commands need no options after lic login, and follow the seats to a new address", async () => {
   await using vendor = await HostingVendor.start(features);
-  const { key, adminSecret } = await vendor.sellWithAdmin('example');
+  const { key, adminSecret, label } = await vendor.sellWithAdmin('example');
   const homeOf = (machine: string) => {
     const home = vendor.directory.at(machine);
     return { HOME: home, XDG_STATE_HOME: `${home}/state`, XDG_CONFIG_HOME: `${home}/config` };
@@ -53,15 +59,13 @@ it("an administrator's commands need no options after lic login, and follow the 
   });
 
   await using command = start(homeOf('desk'), 'console', '--no-open', '--json');
-  const page = new URL(JSON.parse(await command.line('"url"')).url);
-  const me = async () => (await askHttp(`${page.origin}/api/v1/me`, { token: page.hash.replace('#token=', '') })).body;
-  expect(await me()).toMatchObject({ name: 'admin', hosted: {} });
+  expect(await callerAt(command)).toMatchObject({ name: 'admin', hosted: {} });
 
   await vendor.stopHosting();
   vendor.address = 'tls://127.0.0.1:0';
   await vendor.startHosting();
   await vendor.writeCatalog(vendor.address);
-  expect(await me()).toMatchObject({ name: 'admin' });
+  expect(await callerAt(command)).toMatchObject({ name: 'admin' });
   await vendor.stopOffice();
   expect(await lic(['admin', 'list'])).toEqual(success('ann'));
   expect(await lic(['status'])).toEqual(success('cad'));
@@ -76,5 +80,8 @@ it("an administrator's commands need no options after lic login, and follow the 
   await Promise.all([vendor.startOffice(), vendor.startHosting()]);
   expect(await login(adminSecret)).toEqual(success(`Renew at ${vendor.renewUrl}`));
   expect(await lic(['report'])).toEqual(success('cad'));
-  expect(await me()).toMatchObject({ name: 'admin' });
+  await using afterLapse = start(homeOf('desk'), 'console', '--no-open', '--json');
+  expect(await callerAt(afterLapse)).toMatchObject({ name: 'admin' });
+  expect(await lic(['hosting', 'erase', label, '--data', vendor.data, '--yes'])).toMatchObject({ code: 0 });
+  expect(await lic(['report'])).toEqual({ code: 1, text: expect.stringContaining('serves no reports') });
 });

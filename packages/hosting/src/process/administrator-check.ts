@@ -6,7 +6,7 @@ import { recordName } from './customer-pulls.ts';
 import { type CustomerRecord, decodeRecord, isOutdated } from './customer-record.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { OfficeLink } from './office-link.ts';
-import { seatsEndedError } from './refusals.ts';
+import { seatsClosedError } from './seats-closed.ts';
 
 interface AdministratorCheckParts {
   readonly runtime: Runtime;
@@ -50,7 +50,7 @@ export class AdministratorCheck {
       if (answer?.adminKey !== publicKey) return undefined;
       // A pull would store an erased customer's license again, and fails for a sale that was never used.
       if (answer.hasEnded && !(await this.#parts.storage.customer(this.#label).hasLog()))
-        throw seatsEndedError(answer.renewUrl);
+        throw seatsClosedError('ended', answer.renewUrl);
       return 'office';
     } finally {
       this.#checksInFlight--;

@@ -222,7 +222,7 @@ describe('a lapsed customer', { tags: 'slow' }, () => {
     await world.until(hosting.maintain({ verb: 'erase', label }));
     const refusal = { ...seatsClosed, message: expect.stringContaining(renewUrl) };
     await expect(enter(adminSecret)).rejects.toMatchObject(refusal);
-    expect((await connect(administrationAgent)).refusals).toEqual([expect.stringContaining('no reports')]);
+    expect((await connect(administrationAgent)).refusals).toHaveLength(1);
     await expect(enter(adminSecret)).rejects.toMatchObject(refusal);
     expect(await metric('wake_ups_total')).toBe(1);
   });

@@ -6,7 +6,7 @@ import { BearerKeys, FailedAttempts } from '@lic/server-app/internal';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
 import type { HostedCustomer } from './hosted-customer.ts';
 import { hostingLimits } from './hosting-limits.ts';
-import { type Refusal, refusalError, seatsClosedError, seatsEndedError } from './refusals.ts';
+import { refusalError } from './refusals.ts';
 
 interface ConsolesParts {
   readonly runtime: Runtime;
@@ -161,17 +161,11 @@ class ConsolesBackend implements ApiBackend {
     return new Promise((resolve, reject) => {
       void this.#parts.inTurn(label, async (customer) => {
         const server = await customer.wakeForConsole();
-        if (typeof server === 'string') reject(errorOf(server, customer.renewUrl));
+        if (isLicError(server)) reject(server);
         else resolve({ customer, server });
       });
     });
   }
-}
-
-function errorOf(refusal: Refusal, renewUrl: string | undefined): LicError {
-  if (refusal === 'ended') return seatsEndedError(renewUrl);
-  if (refusal !== 'access') return refusalError(refusal);
-  return seatsClosedError('These hosted seats were closed, for a move to your own servers or by the vendor.');
 }
 
 /**

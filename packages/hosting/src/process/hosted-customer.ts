@@ -11,7 +11,8 @@ import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { MoveWatch } from './move-watch.ts';
 import type { OfficeLink } from './office-link.ts';
-import { type Refusal, refuse } from './refusals.ts';
+import { type Refusal, refusalError, refuse } from './refusals.ts';
+import { seatsClosedError } from './seats-closed.ts';
 import { type Opened, ServerRunner, type ServerRunnerParts } from './server-runner.ts';
 import { StateMachine } from './state-machine.ts';
 
@@ -73,7 +74,7 @@ export class HostedCustomer {
     const isCrowded = this.#waiting.get(accessId) > hostingLimits.waitingConnectionsMax;
     const caller: Caller = { kind: connection.purpose === 'administration' ? 'command' : 'client', accessId };
     const refusal = isCrowded ? 'connections' : ((await this.#prepare(caller)) ?? this.#serve(connection, caller));
-    if (refusal !== undefined) refuse(connection, this.#explained(refusal, caller));
+    if (refusal !== undefined) refuse(connection, refusal);
     this.#parts.counts.connections.add(refusal ?? 'served', 1);
     this.#waiting.add(accessId, -1);
     this.#waitingCount--;
@@ -125,23 +126,15 @@ export class HostedCustomer {
   }
 
   /** Wakes the server for an administrator's HTTP request, or says why not. Never rejects. */
-  async wakeForConsole(): Promise<CustomerServer | Refusal> {
+  async wakeForConsole(): Promise<CustomerServer | LicError> {
     this.#waitingCount++;
     const refusal = await this.#prepare({ kind: 'console' });
     this.#waitingCount--;
     // A page whose sale has ended may ask for ever, and must not keep the server awake.
     if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
-    return refusal === undefined ? this.#serverFor({ kind: 'console' }) : this.#explained(refusal, { kind: 'console' });
-  }
-
-  /** Where the customer renews, according to the office's latest answer. */
-  get renewUrl(): string | undefined {
-    return this.#opened?.pulls.record.sale?.renewUrl;
-  }
-
-  /** A product learns the reason from the office, which does not know whether reports are left. */
-  #explained(refusal: Refusal, { kind }: Caller): Refusal {
-    return refusal === 'access' && kind !== 'client' && this.#state.sale.name === 'ended' ? 'ended' : refusal;
+    const server = refusal ?? this.#serverFor({ kind: 'console' });
+    if (server === 'access') return seatsClosedError(this.#state.sale.name, this.#opened?.pulls.record.sale?.renewUrl);
+    return typeof server === 'string' ? refusalError(server) : server;
   }
 
   /** Stops the server for good. Its sessions stay in the log. */

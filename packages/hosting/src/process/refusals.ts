@@ -1,16 +1,11 @@
 import { type Connection, LicError } from '@lic/interfaces';
 import { type ErrorCode, encodeServerMessage, errorCodes } from '@lic/protocol';
-import { renewalAdvice } from '../customer/renewal-notices.ts';
 
 const refusals = {
   // Every cause gets these words, so that a stranger can't tell whether a customer exists.
   access: {
     code: 'ACCESS_REFUSED',
     message: 'These hosted seats need a valid license key. If your key was replaced, activate the new one.',
-  },
-  ended: {
-    code: 'ACCESS_REFUSED',
-    message: 'These hosted seats have ended, and no reports of them are available.',
   },
   connections: {
     code: 'TOO_MANY_CONNECTIONS',
@@ -49,14 +44,4 @@ export function refuse(connection: Connection, refusal: Refusal): void {
 export function refusalError(refusal: Refusal): LicError {
   const { code, message } = refusals[refusal];
   return new LicError(code, message, { retryable: errorCodes[code].retryable });
-}
-
-/** The refusal of an administrator's valid secret. The reason keeps the console from blaming that secret. */
-export function seatsClosedError(message: string): LicError {
-  return new LicError('UNAUTHORIZED', message, { details: { reason: 'SEATS_CLOSED' } });
-}
-
-/** The same for a sale that has ended without reports. */
-export function seatsEndedError(renewUrl: string | undefined): LicError {
-  return seatsClosedError(`${refusals.ended.message} ${renewalAdvice(renewUrl)}`);
 }

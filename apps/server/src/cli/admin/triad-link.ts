@@ -4,6 +4,7 @@ import { errorCode, errorMessage, isLicError, LicError, type Timer } from '@lic/
 import { type AdminRequest, errorCodes, isPublicVerb, isQuery, type StatusReport } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
 import { readerLimits } from '../../daemon/usage-process.ts';
+import { throwWithLapse } from '../../remote/lapse-note.ts';
 import { askAdmin, hostedConnectMs, unwrapped } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 
@@ -110,7 +111,7 @@ export class TriadLink implements Disposable {
     if (idle !== undefined) this.#idle.delete(server);
     const connectTimeoutMs = this.#access.access === undefined ? quickMs : hostedConnectMs;
     const options = { ...this.#access, connectTimeoutMs, answerTimeoutMs, agent: administrationAgent };
-    const connection = idle ?? (await connectTo(server.address, options));
+    const connection = idle ?? (await connectTo(server.address, options).catch(throwWithLapse));
     try {
       const result = await ask(connection, server.token);
       if (isKept && !this.#idle.has(server)) this.#idle.set(server, connection);
