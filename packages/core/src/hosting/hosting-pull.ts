@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { hostedAdminsSchema } from './hosted-admins.ts';
 
 /**
  * A customer's label names its hosted server, in the process's storage and in place of the `*` of an address. It reveals
@@ -61,6 +62,15 @@ export const hostingPull = {
       .boolean()
       .optional()
       .describe('the process needs only `adminKey`; a stranger can cause this, so the office issues and sends no file'),
+    admins: hostedAdminsSchema
+      .optional()
+      .catch(undefined)
+      .describe('who may move the customer out; an invalid report counts as absent'),
+    refusedMove: z
+      .string()
+      .max(64)
+      .optional()
+      .describe('the `id` of a move that the office should call off, because one of its `moveSigners` is no admin'),
     knownMove: z
       .string()
       .max(64)
@@ -90,6 +100,10 @@ export const hostingPull = {
       .optional()
       .describe('true if `figures` has a surplus, and the sale waits for no approval after a restore'),
     renewUrl: z.string().optional().describe('where the customer renews, from the catalog'),
+    moveSigners: z
+      .array(z.string())
+      .optional()
+      .describe('the keys of the administrators who have asked for `move`, while it can be called off'),
     move: z
       .object({ id: z.string(), isSigned: z.boolean() })
       .optional()

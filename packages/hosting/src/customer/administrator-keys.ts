@@ -1,4 +1,5 @@
 import type { Ledger } from '@lic/core';
+import type { HostedAdmins } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { HostControls } from '@lic/server-app';
@@ -16,7 +17,15 @@ const keysSchema = z.object({
   installed: z.object({ key: z.string(), index: z.int() }).optional(),
   /** The keys of `admin` that the office has replaced, oldest first. */
   replaced: z.array(z.string()).optional(),
-  keys: z.array(z.object({ key: z.string(), untilMs: z.number().optional() })),
+  /** A process of version 0.7.0 writes neither `role` nor `isFirst`, which marks the key of `admin`. */
+  keys: z.array(
+    z.object({
+      key: z.string(),
+      untilMs: z.number().optional(),
+      role: z.string().optional(),
+      isFirst: z.boolean().optional(),
+    }),
+  ),
 });
 type StoredKeys = z.infer<typeof keysSchema>;
 
@@ -32,6 +41,19 @@ export async function hasStoredKey(
   const { installed, keys = [] } = (await readDocument(storage, keysDocument, keysSchema)) ?? {};
   if (publicKey === installed?.key && officeKey !== undefined && officeKey !== publicKey) return false;
   return keys.some(({ key, untilMs }) => key === publicKey && (untilMs === undefined || nowMs < untilMs));
+}
+
+/** The stored keys that have the role `admin`, or whose role is unknown. Undefined if no server has stored any. */
+export async function readAdmins(
+  storage: StoredCustomer,
+): Promise<{ readonly admins: Omit<HostedAdmins, 'atMs'>; readonly areRolesKnown: boolean } | undefined> {
+  const stored = await readDocument(storage, keysDocument, keysSchema);
+  if (stored === undefined) return undefined;
+  const keys = stored.keys
+    .filter(({ role }) => role === undefined || role === 'admin')
+    .map(({ key, untilMs, isFirst }) => ({ key, untilMs, isFirst }));
+  const areRolesKnown = stored.keys.every(({ role }) => role !== undefined);
+  return { admins: { officeKey: stored.installed?.key, keys }, areRolesKnown };
 }
 
 interface AdministratorKeysParts {
@@ -95,7 +117,12 @@ export class AdministratorKeys {
     return this.#writes.run(async () => {
       const { storage, ledger } = this.#parts;
       const administrators = ledger().administrators();
-      const keys = administrators.map(({ key, untilMs }) => ({ key, untilMs }));
+      const keys = administrators.map(({ name, key, untilMs, role }) => ({
+        key,
+        untilMs,
+        role,
+        ...(name === firstAdministratorName && { isFirst: true }),
+      }));
       const next = { installed: this.#installed, replaced: this.#replaced, keys };
       if (JSON.stringify(next) === JSON.stringify(this.#stored)) return;
       await writeDocument(storage, keysDocument, next);

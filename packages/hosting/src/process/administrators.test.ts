@@ -40,6 +40,7 @@ async function setUp() {
       async sendPull(body) {
         seen.pulls.push(body);
         if (body.label !== label) throw new LicError('NOT_FOUND', 'The office has no such customer.');
+        if (body.refusedMove === answer.move?.id) answer.move = undefined;
         return { ...answer };
       },
       async startServer(options) {
@@ -60,6 +61,12 @@ async function setUp() {
     hosting,
     storage,
     seen,
+    answer,
+    /** Gives Bea the second secret, and this role. */
+    async addBea(role: 'admin' | 'operator'): Promise<void> {
+      const key = await keyOf(secrets.second);
+      await world.until(world.server.administer({ verb: 'adminAdd', name: 'bea', key, role }));
+    },
     /** The administrator's name, or the code of the refusal. */
     enter: (secret: string, at = label) =>
       world
@@ -101,6 +108,25 @@ it('takes a new secret at its first use by a command, while the server is awake'
   const ask = (token: string) => world.until(client.send({ t: 'admin', token, request: { verb: 'me' } }));
   expect(await ask(secrets.second)).toMatchObject({ result: { name: 'admin' } });
   expect(await ask(secrets.first)).toMatchObject({ code: 'UNAUTHORIZED' });
+});
+
+it.each([
+  { signer: 'first', role: 'admin', isClosed: false },
+  { signer: 'second', role: 'operator', isClosed: false },
+  { signer: 'second', role: 'admin', isClosed: true },
+] as const)('closes for a move only if its signer is a present admin: %j', { tags: ['slow'] }, async (row) => {
+  const { world, seen, answer, enter, addBea } = await setUp();
+  await enter(secrets.first);
+  await world.connect();
+  await addBea(row.role);
+  if (row.role === 'admin') await world.until(world.server.administer({ verb: 'adminRemove', name: 'admin' }));
+  answer.move = { id: 'move-1', isSigned: false };
+  answer.moveSigners = [await keyOf(secrets[row.signer])];
+  await world.pass(hostingLimits.pullEveryMs);
+  expect(seen.pulls.some(({ closedFor }) => closedFor === 'move-1')).toBe(row.isClosed);
+  expect(seen.pulls.some(({ refusedMove }) => refusedMove === 'move-1')).toBe(!row.isClosed);
+  expect(await enter(secrets.second)).toBe(row.isClosed ? 'UNAUTHORIZED' : 'bea');
+  expect(seen.starts).toBe(1);
 });
 
 it('sends figures with the pulls of a server that is awake, and before a sleep only if they have changed', async () => {

@@ -8,6 +8,7 @@ import type { CustomerServer, CustomerServerOptions } from '../customer/customer
 import { ProcessClock, withNow } from '../customer/process-clock.ts';
 import { HostedReports, type ReportOptions } from '../reports/hosted-reports.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
+import { withAdmins } from './admin-pulls.ts';
 import { serveConsoles } from './consoles.ts';
 import { Gate } from './gate.ts';
 import { HostedCustomer, type HostedCustomerParts } from './hosted-customer.ts';
@@ -79,7 +80,12 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   const { runtime } = clock;
   const reports = options.reports && (await HostedReports.start(options.reports, { runtime, logger }));
   const counts = new HostingCounts();
-  const office = new OfficeLink({ runtime, logger, counts, sendPull });
+  const office = new OfficeLink({
+    runtime,
+    logger,
+    counts,
+    sendPull: withAdmins(sendPull, { runtime, logger, storage }),
+  });
   const probe = new StorageProbe(storage, { runtime, logger });
   const customers = new Map<string, HostedCustomer>();
   const onAsleep = (label: string): void => void customers.delete(label);

@@ -24,8 +24,9 @@ import { folders } from '../store/documents.ts';
 import { FileReplacement } from './file-replacement.ts';
 import { mayHaveEarlierPool, noteLosses } from './found-pools.ts';
 import { issueForPresentKey } from './hosted-file.ts';
-import { answerAfterMove, fieldsDuringMove, noteMove } from './moving/move-pulls.ts';
+import { answerAfterMove, fieldsDuringMove, noteMove, noteRefusal } from './moving/move-pulls.ts';
 import { wasHosted } from './moving/move-state.ts';
+import { noteAdmins } from './moving/present-admins.ts';
 import { sealReceipt, unsealReceipt } from './receipt.ts';
 import { FigureWriter } from './seat-figures.ts';
 
@@ -71,6 +72,8 @@ export class HostingDesk {
   /**
    * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, for
    * a move, and once after a restore or a new hosting secret. Its figures are stored in the background.
+   * a move, for a change of its admins, and once after the hosting secret was replaced. Its figures are stored in the
+   * background.
    *
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
@@ -82,10 +85,12 @@ export class HostingDesk {
     const at = await reachedNow(office.store);
     const recorded = await noteLosses(this.#context, await this.#find(label), body);
     const found = isSecretCheck ? recorded : await this.#withFileFor(recorded, body, at);
-    const sale = await noteMove(this.#context, found, body);
+    const noted = await noteMove(this.#context, found, body);
+    const sale = await noteRefusal(this.#context, noted, body);
     if (!isSecretCheck) this.#replacement.ensure(secret);
     const afterMove = answerAfterMove(this.#context, sale, body);
     if (afterMove !== undefined) return afterMove;
+    if (body.admins !== undefined) await noteAdmins(this.#context, sale, body.admins);
     if (body.figures !== undefined) this.#figures.offer(label, body.figures);
     const file = fileNumberOf(sale.history);
     const renewUrl = renewUrlIn(await office.catalog());
@@ -101,7 +106,7 @@ export class HostingDesk {
       receipt: sealReceipt(sale, await this.#context.startup.secret()),
       ...(renewUrl !== undefined && { renewUrl }),
       ...((await this.#mayRevokeSurplus(sale, body)) && { mayRevokeSurplus: true }),
-      ...fieldsDuringMove(sale),
+      ...(await fieldsDuringMove(this.#context, sale)),
     };
   }
 

@@ -1,7 +1,8 @@
 // The calls with which a hosted customer moves out to its own servers. Every call may be repeated. Their order is:
 //
 // 1. `sale` of `serverCalls` refuses a hosted key with `LICENSE_KEY_WRONG_KIND`, and `moveSale` describes it instead.
-// 2. Each new machine repeats `move`, with the proofs of its identity key and of the first administrator. The state is
+//    Rank 1 tries its path to the hosted server and its secret with the answer's `trial`.
+// 2. Each new machine repeats `move`, with the proofs of its identity key and of a present `admin`. The state is
 //    `registering` until all have asked, and `waiting` until the vendor's admin has accepted.
 // 3. In the state `accepted`, the answer has `hosted`. Rank 1 connects with its access id, which makes the hosting
 //    process close the server, and report `closedFor` in a pull. Rank 1 takes the backup, verifies it, and stores it.
@@ -11,7 +12,7 @@
 //
 // `callOff` ends a move at any time before step 4 has signed. Each acceptance has a new id, so a backup from before a
 // call-off is never taken for a later move. The `run` of a machine that was waiting then gets `NEEDS_CLERK`, a call
-// without the administrator's present key gets `FORBIDDEN`, and a `callOff` after step 4 gets `MOVE_SIGNED`.
+// without the key of a present `admin` gets `FORBIDDEN`, and a `callOff` after step 4 gets `MOVE_SIGNED`.
 import { canonicalize, ed25519Scheme } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
@@ -20,11 +21,12 @@ import { issuedSchema, registrationSchema, serverCalls } from './messages.ts';
 
 const { key, identity, proof } = registrationSchema.shape;
 const moveId = z.string().max(64);
+const access = z.object({ id: z.string(), secret: z.string() });
 
 const admin = z
   .strictObject({ key: identity, proof })
   .optional()
-  .describe("the first administrator's public key, and its signature of the other fields");
+  .describe('the public key of an administrator with the role admin, and its signature of the other fields');
 
 /** The requests of a move out of hosted seats, each with its path and Zod schemas. */
 export const moveCalls = {
@@ -32,7 +34,14 @@ export const moveCalls = {
     path: '/v1/move/sale',
     summary: 'Describe a sale of hosted seats to a machine that wants to take them over',
     body: z.strictObject({ key }),
-    answer: serverCalls.sale.answer.extend({ customer: customerIdSchema, label: z.string() }),
+    answer: serverCalls.sale.answer.extend({
+      customer: customerIdSchema,
+      label: z.string(),
+      trial: z
+        .object({ addresses: z.array(z.string()), access, vendorKeys: z.array(z.string()) })
+        .optional()
+        .describe('until a move is accepted: how every holder of the key reaches the hosted server'),
+    }),
   },
   move: {
     path: '/v1/move/register',
@@ -48,7 +57,7 @@ export const moveCalls = {
       hosted: z
         .object({
           addresses: z.array(z.string()),
-          access: z.object({ id: z.string(), secret: z.string() }).describe('valid only for this move'),
+          access: access.describe('valid only for this move'),
           serverKey: z.string().describe("the hosted server's identity key"),
           license: z.string().describe("the hosted server's last file"),
           vendorKey: z.string().describe('the public key that has signed it'),

@@ -18,6 +18,8 @@ export const folders = {
   firstStarts: '.lic/first-starts',
   /** The last figures of each hosted server, by its label. */
   figures: '.lic/figures',
+  /** The public keys of each hosted server's admins, by its label. */
+  admins: '.lic/admins',
   health: '.lic/health',
   registrations: '.lic/registrations',
   serverRequests: '.lic/server-requests',

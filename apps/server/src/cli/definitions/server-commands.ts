@@ -28,7 +28,7 @@ export function addServerCommands({ addCommand, runs }: CommandLine): void {
     .option('--answer <file>', "finish with the file from the vendor's page")
     .option(
       '--token-file <file>',
-      "with a key for hosted seats: the first administrator's secret (LIC_ADMIN_TOKEN; default: ask)",
+      'with a key for hosted seats: the secret of an admin (LIC_ADMIN_TOKEN; default: ask)',
     )
     .option('-y, --yes', 'move hosted seats to your own servers without asking')
     .option('--call-off', 'call off that move, as long as the license is not signed')

@@ -7,8 +7,7 @@ import type { Journal } from '../../journal/journal.ts';
 import { scopeOf } from '../../office/office.ts';
 import { changeFor, readCustomerState } from '../../office/order-change.ts';
 import type { Activations } from '../../sales/activations.ts';
-import { firstAdminKeyOf } from '../../sales/first-administrator.ts';
-import { addressFor, type HostedSale, hostingIn } from '../../sales/hosted-sale.ts';
+import { accessIdOf, addressFor, type HostedSale, hostingIn } from '../../sales/hosted-sale.ts';
 import { assertRunning, type SaleState, signedMoveOf } from '../../sales/sale.ts';
 import { type ServiceContext, saleOfKey } from '../../sales/service-context.ts';
 import { type MoveAnswer, type MoveBody, signerOfCallOff, signerOfMove } from '../../servers/move-messages.ts';
@@ -17,9 +16,10 @@ import { pullAgeMsMax, type ServerDesk } from '../../servers/server-desk.ts';
 import { reachedNow } from '../../store/clocks.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
 import { issueForPresentKey } from '../hosted-file.ts';
-import { type MoveDocument, readMove, removeMove, writeMove } from './move-document.ts';
+import { type Ending, type MoveDocument, readMove, removeMove, writeMove } from './move-document.ts';
 import { moveAccessIdOf, openMoveOf, wasHosted } from './move-state.ts';
 import { Moves, moveOrderOf, moveSigned } from './moves.ts';
+import { readAdminTest } from './present-admins.ts';
 
 const withVendor =
   'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
@@ -47,9 +47,12 @@ export class MoveDesk {
     if (signedMoveOf(sale) !== undefined) return { ...(await this.#servers.sale({ key })), customer, label };
     assertRunning(sale, await reachedNow(this.#store));
     const { vendor } = await this.#activations.sales.sale(customer);
-    const accepted = openMoveOf(sale)?.servers?.map(({ address }) => address);
+    const open = openMoveOf(sale);
+    const accepted = open?.servers?.map(({ address }) => address);
     const servers = accepted ?? (await readMove(this.#store, sale)).machines.at(-1)?.servers ?? [];
-    return { vendor, nowMs: this.#store.runtime.now(), isIssued: false, servers, identities: [], customer, label };
+    const trial = open === undefined ? await this.#wayForTrial(sale) : undefined;
+    const nowMs = this.#store.runtime.now();
+    return { vendor, nowMs, isIssued: false, servers, identities: [], customer, label, trial };
   }
 
   /**
@@ -81,7 +84,7 @@ export class MoveDesk {
   }
 
   /**
-   * Calls a move off for the customer's first administrator. It may be repeated.
+   * Calls a move off for any admin of the customer, without a hosting process. It may be repeated.
    *
    * @throws `MOVE_SIGNED`, `FORBIDDEN`, `NEEDS_CLERK` after a restore, `REQUEST_INVALID`, or as `Activations.find` does.
    */
@@ -96,7 +99,7 @@ export class MoveDesk {
       await this.#assertAdministrator(sale, adminKey);
       const open = openMoveOf(sale);
       if (open !== undefined && (await this.#moves.mayBeSigned(sale, open))) throw lostInRestore();
-      return this.#moves.callOff(sale, 'customer');
+      return this.#moves.callOff(sale, { by: 'customer' });
     }, customer);
     if (!wasMoving) return { wasMoving, message: 'No move is pending. The seats stay hosted.' };
     this.#context.logger.info('a move is called off by the customer', { customer });
@@ -130,10 +133,10 @@ export class MoveDesk {
   async #register(sale: HostedSale, body: MoveBody<'move'>, open: MoveEntry | undefined): Promise<MoveDocument> {
     const before = await readMove(this.#store, sale);
     const ended = before.endedRuns.find(({ run }) => run === body.run);
-    if (ended !== undefined) throw calledOff(ended.by);
+    if (ended !== undefined) throw calledOff(ended);
     if (open === undefined) await this.#assertServerCount(body.servers.length);
     else assertAccepted(open, body);
-    const machines = withRegistration(before.machines, { ...body, at: this.#store.now() });
+    const machines = withRegistration(before.machines, { ...body, at: this.#store.now(), signer: body.admin?.key });
     if (machines !== before.machines) await writeMove(this.#store, { ...before, machines });
     return { ...before, machines };
   }
@@ -159,6 +162,17 @@ export class MoveDesk {
 
   async #signed(sale: HostedSale, { identity }: MoveBody<'move'>): Promise<MoveAnswer<'move'>> {
     return { state: 'signed', moveId: signedMoveOf(sale), ...(await this.#servers.issued(sale.customer, identity)) };
+  }
+
+  /** It has only what an activation gives to every holder of the key. */
+  async #wayForTrial(sale: HostedSale): Promise<MoveAnswer<'moveSale'>['trial']> {
+    const { addresses, secret } = await this.#hosting(sale);
+    const id = accessIdOf(sale.label, sale.key);
+    return {
+      addresses: addresses.map((address) => addressFor(address, sale.label)),
+      access: { id, secret: accessSecretOf(secret, id) },
+      vendorKeys: this.#context.signers.map(({ publicKey }) => publicKey),
+    };
   }
 
   async #wayToHosted(sale: HostedSale, { id: moveId }: MoveEntry): Promise<MoveAnswer<'move'>['hosted']> {
@@ -193,12 +207,13 @@ export class MoveDesk {
   }
 
   async #assertAdministrator(sale: HostedSale, adminKey: string | undefined): Promise<void> {
-    if (adminKey === (await firstAdminKeyOf(sale, await this.#context.startup.secret()))) return;
+    const isAdmin = await readAdminTest(this.#context, sale);
+    if (adminKey !== undefined && isAdmin(adminKey)) return;
     throw new LicError(
       'FORBIDDEN',
       adminKey === undefined
-        ? 'Every user knows the license key, so a move of hosted seats also needs the secret of your first administrator, which came with the key.'
-        : 'This is not the present secret of your first administrator, which came with the license key. The vendor can replace it.',
+        ? 'Every user knows the license key, so a move of hosted seats also needs the secret of an administrator with the role admin.'
+        : "This is not the present secret of an administrator with the role admin, as far as the hosted server has reported them. If that administrator is new, repeat the command in a minute. The vendor can replace the first administrator's secret.",
     );
   }
 
@@ -236,7 +251,12 @@ function assertAccepted({ servers }: MoveEntry, body: MoveBody<'move'>): void {
   );
 }
 
-function calledOff(by: 'vendor' | 'customer'): LicError {
+function calledOff({ by, isSignerRemoved }: Ending): LicError {
+  if (isSignerRemoved === true)
+    return new LicError(
+      'NEEDS_CLERK',
+      'This move is called off, because an administrator who has asked for it no longer has the role admin. The seats stay hosted. To start again, repeat this command on each machine, with the secret of a present admin.',
+    );
   return new LicError(
     'NEEDS_CLERK',
     by === 'vendor'

@@ -5,13 +5,19 @@ import { folders, readJson, writeJson } from '../../store/documents.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
 import { credentialsOf } from './move-state.ts';
 
+const endingSchema = z.object({ by: z.enum(['vendor', 'customer']), isSignerRemoved: z.boolean().optional() });
+
+/** Who has called a move off. A customer also does so by removing the administrator who has asked for it. */
+export type Ending = z.infer<typeof endingSchema>;
+
 const documentSchema = z.object({
   customer: z.string(),
   /** The credentials with which the machines have registered. */
   credentials: z.string(),
-  machines: z.array(registrationSchema.extend({ at: z.string() })).readonly(),
+  /** `signer` is the key of the administrator who has registered the machine. */
+  machines: z.array(registrationSchema.extend({ at: z.string(), signer: z.string().optional() })).readonly(),
   /** The runs of `lic setup` whose move was called off. They must not start the next one by asking again. */
-  endedRuns: z.array(z.object({ run: z.string(), by: z.enum(['vendor', 'customer']) })),
+  endedRuns: z.array(endingSchema.extend({ run: z.string() })),
   /** The move that a hosting process has reported as closed, and the office's last restore at that time. */
   closed: z.object({ moveId: z.string(), restoreId: z.string().optional() }).optional(),
 });

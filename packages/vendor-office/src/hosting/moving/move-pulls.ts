@@ -28,9 +28,39 @@ export function answerAfterMove(
 }
 
 /** The fields that replace those of the usual answer while a move is accepted. */
-export function fieldsDuringMove(sale: HostedSale): Pick<HostingPullAnswer, 'accessIds' | 'move'> | undefined {
+export async function fieldsDuringMove(
+  { office }: ServiceContext,
+  sale: HostedSale,
+): Promise<Pick<HostingPullAnswer, 'accessIds' | 'move' | 'moveSigners'> | undefined> {
   const open = openMoveOf(sale);
-  return open && { accessIds: [moveAccessIdOf(sale, open.id)], move: { id: open.id, isSigned: false } };
+  if (open === undefined) return undefined;
+  const fields = { accessIds: [moveAccessIdOf(sale, open.id)], move: { id: open.id, isSigned: false } };
+  // If the new servers may have their license, the hosted one has to close, whoever has asked for the move.
+  if (await new Moves(office).mayBeSigned(sale, open)) return fields;
+  const { machines } = await readMove(office.store, sale);
+  const accepted = new Set(open.servers?.map(({ key }) => key));
+  const present = machines.filter(({ identity, replacedBy }) => accepted.has(identity) && replacedBy === undefined);
+  return { ...fields, moveSigners: [...new Set(present.flatMap(({ signer }) => signer ?? []))] };
+}
+
+/** Calls off the move that a process has refused, unless it may be signed, and returns the sale as it is then. */
+export async function noteRefusal(
+  { office, logger }: ServiceContext,
+  known: HostedSale,
+  { refusedMove }: HostingPullBody,
+): Promise<HostedSale> {
+  if (refusedMove === undefined) return known;
+  const { customer } = known;
+  const moves = new Moves(office);
+  await office.store.exclusively(async (journal) => {
+    const sale = saleIn(journal, customer);
+    const open = openMoveOf(sale);
+    if (!wasHosted(sale) || open?.id !== refusedMove || (await moves.mayBeSigned(sale, open))) return;
+    await moves.callOff(sale, { by: 'customer', isSignerRemoved: true });
+    logger.warn('a move is called off, because its signer is no admin of the customer', { customer });
+  }, customer);
+  const sale = await readSale(office.store, customer);
+  return wasHosted(sale) ? sale : known;
 }
 
 /** Records what a process says about a move, and returns the sale as it is then. A repeat writes nothing. */

@@ -15,7 +15,7 @@ import type { ServerRequest } from '../../servers/listed-request.ts';
 import { addressOf, registrationsMax, rollCall } from '../../servers/registrations.ts';
 import { ServerRequests } from '../../servers/server-requests.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
-import { customersWithMoves, readMove, writeMove } from './move-document.ts';
+import { customersWithMoves, type Ending, readMove, writeMove } from './move-document.ts';
 import { moveEntriesOf, openMoveOf } from './move-state.ts';
 
 type Servers = ServerRequest['servers'];
@@ -94,15 +94,15 @@ export class Moves {
   /** Declines a move, or calls it off. The caller holds the customer's lock. Throws `OFFICE_CHANGED` or `MOVE_SIGNED`. */
   async decline(customer: string, reference: string, author: Author): Promise<void> {
     const { sale } = await this.#find(customer, reference);
-    await this.callOff(sale, 'vendor', author);
+    await this.callOff(sale, { by: 'vendor' }, author);
   }
 
   /** Ends a sale's move, and returns whether it had one. The caller holds the customer's lock, as signing does. */
-  async callOff(sale: HostedSale, by: 'vendor' | 'customer', author: Author = {}): Promise<boolean> {
+  async callOff(sale: HostedSale, ending: Ending, author: Author = {}): Promise<boolean> {
     const document = await readMove(this.#store, sale);
     const open = openMoveOf(sale);
     if (open === undefined && document.machines.length === 0) return false;
-    const endedRuns = [...document.endedRuns, ...document.machines.map(({ run }) => ({ run, by }))];
+    const endedRuns = [...document.endedRuns, ...document.machines.map(({ run }) => ({ run, ...ending }))];
     await writeMove(this.#store, {
       ...document,
       machines: [],

@@ -19,6 +19,7 @@ const hostedAddresses = ['tls://seats.example.com:443'];
 const servers = ['tls://a.example.com:7411', 'tls://b.example.com:7411', 'tls://c.example.com:7411'];
 const identities = [await serverKeyPair(1), await serverKeyPair(2), await serverKeyPair(3)] as const;
 const stranger = await serverKeyPair(4);
+const bea = await administratorOf({ adminSecret: 'the secret of bea' });
 const hostIdOf = (machine: number) => `host:m${String(machine).repeat(16)}`;
 const licensesIn = (text: string) => splitLicenses(text).map((one) => parseLicense(one));
 const period = { type: 'subscription', customer: 'acme', products: { compare: 5 }, hosted: true };
@@ -62,6 +63,10 @@ async function movingOffice() {
       const secret = await hostingSecret();
       const body = { label, identity: (await hostedIdentityOf(secret, label)).publicKey, ...fields };
       return (await served.ask('/v1/hosting/pull', body, { authorization: `Bearer ${pullTokenOf(secret)}` })).body;
+    },
+    /** Reports these keys as the admins of a server that has added the first administrator's present key. */
+    async report(keys: readonly object[], atMs = office.store.runtime.now()) {
+      return world.pull({ admins: { atMs, officeKey: (await administrator()).publicKey, keys } });
     },
     async replaceSecret(): Promise<void> {
       adminAccess = await sales.adminSecret('acme', { replace: true });
@@ -327,6 +332,56 @@ describe('a move out of hosted seats', () => {
     const calledOff = await page.open('/call-off-move', { ...question.hidden, confirmed: 'yes' });
     expect(calledOff.text).toMatch(/is called off.*Nothing waits/);
     expect((await page.open('/customer?customer=acme')).text).toMatch(/Call-off of the move.*Acceptance of the move/);
+  });
+});
+
+describe("a customer's admins", () => {
+  const onlyBea = [{ key: bea.publicKey }];
+
+  it('may move out and call off while they are present, and the request of a removed one is dropped', async () => {
+    await using office = await movingOffice();
+    await office.register();
+    await office.report(onlyBea);
+    expect(await office.listed()).toBeUndefined();
+    expect((await office.ask(1)).error.code).toBe('FORBIDDEN');
+
+    for (const rank of [1, 2, 3] as const) await office.ask(rank, { signer: bea });
+    await office.call('acceptServers', await office.decision());
+    // A pull without a report is that of an older process.
+    expect((await office.pull()).moveSigners).toEqual([bea.publicKey]);
+    await office.start();
+    expect((await office.callOff()).error.code).toBe('FORBIDDEN');
+    expect(await office.callOff(bea)).toMatchObject({ wasMoving: true });
+  });
+
+  it('are those of the newest report, until their role expires or the vendor replaces their secret', async () => {
+    await using office = await movingOffice();
+    const nowMs = office.clerk.store.runtime.now();
+    const isAdmin = async (signer?: KeyPair) => (await office.callOff(signer)).error === undefined;
+    await office.report([{ key: stranger.publicKey }], nowMs + 86_400_000);
+    await office.report([
+      { key: bea.publicKey, isFirst: true },
+      { key: stranger.publicKey, untilMs: nowMs },
+    ]);
+    await office.report([{ key: stranger.publicKey }], nowMs - 1);
+    expect([await isAdmin(), await isAdmin(bea), await isAdmin(stranger)]).toEqual([false, true, false]);
+    await office.replaceSecret();
+    expect([await isAdmin(), await isAdmin(bea)]).toEqual([true, false]);
+  });
+
+  it('lose a move that the process refuses, unless a restore may have lost its license', async () => {
+    await using office = await movingOffice();
+    await using copy = await TemporaryDirectory.make();
+    const { access } = await office.redeem();
+    const refusedMove = await office.close();
+    const restore = await office.backUp(copy);
+    expect(await office.pull({ refusedMove: 'another' })).toHaveProperty('move');
+    expect((await office.pull({ refusedMove })).accessIds).toEqual([access.id]);
+    expect((await office.ask(2)).error).toMatchObject(refusal('NEEDS_CLERK', 'no longer has the role admin'));
+
+    await restore();
+    const answer = await office.pull({ refusedMove });
+    expect([answer.move.id, answer.moveSigners]).toEqual([refusedMove, undefined]);
   });
 });
 

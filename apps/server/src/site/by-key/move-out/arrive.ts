@@ -8,6 +8,7 @@ import { inspectServer } from '../take-over/server-files.ts';
 import { answerAt } from '../take-over/survey.ts';
 import { callForMove } from '../vendor-calls.ts';
 import { HostedBackup } from './hosted-backup.ts';
+import { finishesMove, planArrival } from './plan-arrival.ts';
 
 /** A server that has taken over hosted seats, and is ready to start. */
 export interface Arrived {
@@ -16,12 +17,31 @@ export interface Arrived {
   readonly customer: string;
 }
 
-/** Configures a server under the signed license. `backup` is rank 1's, which is restored before the server can start. */
-export async function configureMoved(task: SetupTask, issued: Issued, backup?: HostedBackup): Promise<Arrived> {
-  if (backup?.exists === false) throw backupMissing();
+/** A move whose license is signed, and this machine's rank in it. */
+export interface SignedMove {
+  readonly vendor: string;
+  readonly moveId: string;
+  readonly rank: number;
+  readonly issued: Issued;
+}
+
+/** Configures a server under the signed license, and gives it its data. Throws `RESTORE_NOT_POSSIBLE`. */
+export async function configureMoved(task: SetupTask, move: SignedMove, given?: GivenBackup): Promise<Arrived> {
+  const { vendor, moveId, rank, issued } = move;
+  const backup = new HostedBackup(task, vendor, moveId);
+  const configured = task.site.find((one) => one.vendor === vendor);
+  const source = planArrival({
+    rank,
+    hasHostedBackup: backup.exists,
+    hasLedger: configured !== undefined && (await inspectServer(configured)).hasLedger,
+    hasGivenBackup: given !== undefined,
+  });
+  if (source === 'missing') throw backupMissing();
+  given?.checkVendor(vendor);
   const path = await configureServer(task, issued);
-  await backup?.restore(path);
-  await backup?.discard();
+  if (source === 'hostedBackup') await backup.restore(path);
+  if (source === 'givenBackup') await given?.restore(path);
+  await backup.discard();
   return { path, customer: issued.customer };
 }
 
@@ -35,23 +55,12 @@ export async function arrive(task: SetupTask, sale: TimedSale, given?: GivenBack
   return asOwner(task.first, async () => {
     const server = await identityFor(task, vendor);
     const rank = (sale.identities ?? []).indexOf(server.publicKey) + 1;
-    // Rank 1 may come back to servers that have the data, as after the loss of its disk.
-    if (rank === 0 || (rank === 1 && (await hasAnyData(servers.slice(1))))) return undefined;
+    const haveOthersData = rank === 1 && (await hasAnyData(servers.slice(1)));
+    if (!finishesMove({ rank, haveOthersData })) return undefined;
     const fields = { licSetup: 1, key: task.key, servers, rank, hostId: server.hostId, run: newRunId() } as const;
     const { issued, message } = await callForMove(task, 'move', await moveBody(fields, { server }));
     if (issued === undefined) throw new LicError('NOT_READY', message);
-    if (rank > 1) return configureMoved(task, issued);
-
-    const backup = new HostedBackup(task, vendor, moveId);
-    if (backup.exists) return configureMoved(task, issued, backup);
-    const configured = task.site.find((one) => one.vendor === vendor);
-    const isRestored = configured !== undefined && (await inspectServer(configured)).hasLedger;
-    if (!isRestored && given === undefined) throw backupMissing();
-    given?.checkVendor(vendor);
-    const arrived = await configureMoved(task, issued);
-    if (!isRestored) await given?.restore(arrived.path);
-    await backup.discard();
-    return arrived;
+    return configureMoved(task, { vendor, moveId, rank, issued }, given);
   });
 }
 
@@ -60,7 +69,6 @@ async function hasAnyData(servers: readonly string[]): Promise<boolean> {
   return answers.some((answer) => typeof answer !== 'string' && answer.role !== 'empty');
 }
 
-/** An empty rank 1 would form a triad without the borrows, and without the wait for the hosted server's leases. */
 function backupMissing(): LicError {
   return new LicError(
     'RESTORE_NOT_POSSIBLE',

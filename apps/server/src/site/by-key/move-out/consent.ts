@@ -28,15 +28,15 @@ export async function confirmMove({ yes }: MoveOptions): Promise<void> {
   throw usageError('Nothing was registered. To move the seats without being asked, pass --yes.');
 }
 
-/** The first administrator's secret. It is never an argument, which other users of the machine could read. */
+/** An admin's secret. It is never an argument, which other users of the machine could read. */
 export async function administratorsSecret({ tokenFile }: MoveOptions): Promise<string> {
   if (tokenFile !== undefined) return readToken(tokenFile);
   let secret = process.env['LIC_ADMIN_TOKEN']?.trim();
   if (!secret && process.stdin.isTTY)
-    secret = (await askFor("The first administrator's secret (not shown): ", process.stdin, 'secret')).trim();
+    secret = (await askFor("An administrator's secret (not shown): ", process.stdin, 'secret')).trim();
   if (secret) return secret;
   throw new LicError(
     'UNAUTHORIZED',
-    "A move of hosted seats needs the first administrator's secret, which came with the key. Use --token-file FILE or LIC_ADMIN_TOKEN.",
+    'A move of hosted seats needs the secret of an administrator with the role admin. Use --token-file FILE or LIC_ADMIN_TOKEN.',
   );
 }

@@ -1,53 +1,21 @@
 import { existsSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { HostedWays } from '@lic/client/internal';
 import { nodeFileSystem } from '@lic/consensus';
 import { sha256Hex } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { httpProxy } from '@lic/transport-tcp';
-import type { MoveAnswer } from '@lic/vendor/internal';
 import { readServerConfig } from '../../../config/server-config.ts';
 import { movingDirectory } from '../../../daemon/unfinished-move.ts';
 import { makeDirectory } from '../../../files/make-directory.ts';
 import { plain, print } from '../../../output/print.ts';
-import { connect } from '../../../remote/requests.ts';
-import { type Access, type KnownServer, transportsWith } from '../../../remote/server-list.ts';
 import { invalidBackup } from '../../backup/backup-file.ts';
 import { fillDataDirectory } from '../../backup/fill-data-directory.ts';
 import { planRestore } from '../../backup/plan-restore.ts';
 import { type Backup, backupFacts, printBackup, readBackup, warnOfDamage } from '../../backup/read-backup.ts';
-import { takeBackup } from '../../backup/take-backup.ts';
 import { directoryOf } from '../../vendors/draft-vendor.ts';
 import type { SetupTask } from '../obtain-license.ts';
-
-type Hosted = NonNullable<MoveAnswer<'move'>['hosted']>;
-
-/** The closed server of a move, which serves nothing but a backup. */
-export class HostedServer {
-  readonly key: string;
-  readonly #servers: readonly KnownServer[];
-  readonly #access: Access;
-
-  constructor({ addresses, access, serverKey, vendorKey }: Hosted, token: string, proxy: string | undefined) {
-    this.key = serverKey;
-    this.#servers = addresses.map((address) => ({ address, name: '', rank: undefined, token }));
-    this.#access = { vendorKey, access, transports: new HostedWays(httpProxy(proxy)).over(transportsWith()) };
-  }
-
-  async backUpTo(file: string): Promise<Backup> {
-    return (await takeBackup(file, this.#servers, this.#access)).backup;
-  }
-
-  /** A hosting process that was restarted reports the closed server to the vendor's service only after a connection. */
-  async wake(): Promise<void> {
-    for (const server of this.#servers) {
-      const connection = await connect(server, this.#access).catch(() => undefined);
-      if (connection !== undefined) return connection.close();
-    }
-  }
-}
+import type { HostedServer } from './hosted-server.ts';
 
 /** The backup that rank 1 keeps for one move. The caller acts as the owner of the server's files. */
 export class HostedBackup {
@@ -68,9 +36,9 @@ export class HostedBackup {
   }
 
   /** Takes the backup, unless an earlier run has. Resolves once it is durable, and was read back whole. */
-  async fetchFrom(server: HostedServer): Promise<void> {
+  async fetchFrom(server: HostedServer, serverKey: string): Promise<void> {
     const isOwn = ({ ledger }: Backup): boolean =>
-      ledger.license()?.servers.some(({ key }) => key === server.key) === true;
+      ledger.license()?.servers.some(({ key }) => key === serverKey) === true;
     let backup = await readBackup(this.#file).catch((error: unknown) => {
       if (!isLicError(error, 'BACKUP_INVALID')) throw error;
     });

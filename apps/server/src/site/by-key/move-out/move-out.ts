@@ -8,9 +8,12 @@ import { usageError } from '../../../system/usage-error.ts';
 import { firstRank, identityFor, newRunId, type SetupTask, type TimedSale } from '../obtain-license.ts';
 import { callForMove, reportingOutages, type VendorRoute } from '../vendor-calls.ts';
 import { waitFor } from '../wait-for.ts';
-import { type Arrived, configureMoved } from './arrive.ts';
+import { type Arrived, configureMoved, type SignedMove } from './arrive.ts';
 import { administratorsSecret, confirmMove, type MoveOptions } from './consent.ts';
-import { HostedBackup, HostedServer } from './hosted-backup.ts';
+import { HostedBackup } from './hosted-backup.ts';
+import { HostedServer } from './hosted-server.ts';
+import { awaitsReport, type Progress, planAfterFailedBackup, planStep } from './plan-move.ts';
+import { tryHostedServer } from './trial.ts';
 
 const pollMs = 1_000;
 
@@ -32,44 +35,51 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
   const ownRank = await firstRank(task, sale, server);
   const fields = { licSetup: 1, key: task.key, ...ownRank, hostId: server.hostId, run: newRunId() } as const;
   const signers = { server, administrator: await adminKeyOf(secret) };
-  let backupOf: string | undefined;
+  const { vendor } = sale;
+  const { rank } = ownRank;
+  // No clerk can accept a move before rank 1 has registered.
+  const progress: Progress = rank === 1 ? await tryHostedServer(task, secret) : { rank };
 
-  async function advance() {
-    const body = await moveBody({ ...fields, backupOf }, signers);
-    const { issued, moveId, hosted, message } = await callForMove(task, 'move', body);
-    if (moveId === undefined) return message;
-    const backup = new HostedBackup(task, sale.vendor, moveId);
-    if (issued !== undefined) return { issued, backup };
-    if (ownRank.rank !== 1 || hosted === undefined) return message;
-    const closed = new HostedServer(hosted, secret, task.isSiteProxy === true ? undefined : task.proxy);
-    if (backupOf === moveId) {
-      await closed.wake();
-      return message;
+  async function advance(): Promise<SignedMove | string> {
+    const body = await moveBody({ ...fields, backupOf: progress.backupOf }, signers);
+    const answer = await callForMove(task, 'move', body).catch((error: unknown) => {
+      if (!awaitsReport(errorCode(error), progress, runtime.monotonic())) throw error;
+    });
+    if (answer === undefined) return "Waiting until the vendor's service has heard of this administrator.";
+    progress.confirmedAtMs = undefined;
+    const step = planStep(answer, progress);
+    switch (step.kind) {
+      case 'wait':
+        return answer.message;
+      case 'takeBackup':
+        try {
+          const closed = new HostedServer(step.hosted, secret, task);
+          await new HostedBackup(task, vendor, step.moveId).fetchFrom(closed, step.hosted.serverKey);
+        } catch (error) {
+          return waitIfPassing(error);
+        }
+        progress.backupOf = step.moveId;
+        return 'Reporting the backup to the vendor.';
+      case 'wake':
+        await new HostedServer(step.hosted, secret, task).wake();
+        return answer.message;
+      case 'arrive':
+        return { vendor, rank, moveId: step.moveId, issued: step.issued };
     }
-    try {
-      await backup.fetchFrom(closed);
-    } catch (error) {
-      return waitIfPassing(error);
-    }
-    backupOf = moveId;
-    return 'Reporting the backup to the vendor.';
   }
 
-  const { issued, backup } = await waitFor(pollMs, () => reportingOutages(advance));
-  return configureMoved(task, issued, ownRank.rank === 1 ? backup : undefined);
+  return configureMoved(task, await waitFor(pollMs, () => reportingOutages(advance)));
 }
 
-/** The hosted server refuses the move's access id until it has heard of it, and its process may be down for a while. */
 function waitIfPassing(error: unknown): string {
-  const code = errorCode(error);
-  if (code === 'ACCESS_REFUSED') return 'Waiting for the hosted server to close.';
-  const isLasting = ['UNAUTHORIZED', 'FORBIDDEN', 'BACKUP_INVALID', 'ENOSPC', 'EACCES', 'EROFS'].includes(code);
-  if (isLicError(error) && !isLasting) return `Still trying to take the backup: ${errorMessage(error)}`;
+  const verdict = isLicError(error) ? planAfterFailedBackup(error.code) : 'giveUp';
+  if (verdict === 'awaitClosing') return 'Waiting for the hosted server to close.';
+  if (verdict === 'tryAgain') return `Still trying to take the backup: ${errorMessage(error)}`;
   const advice = 'The hosted seats may be closed. Correct that and repeat the command, or add --call-off.';
-  throw new LicError(code, `The backup has failed: ${errorMessage(error)} ${advice}`, { cause: error });
+  throw new LicError(errorCode(error), `The backup has failed: ${errorMessage(error)} ${advice}`, { cause: error });
 }
 
-/** `lic setup URL KEY --call-off`: ends a move whose license is not signed yet. It works from any machine. */
+/** `lic setup URL KEY --call-off`: ends a move whose license is not signed yet. It needs only the service. */
 export async function callOffMove(task: VendorRoute & MoveOptions & { readonly key: string }): Promise<number> {
   const administrator = await adminKeyOf(await administratorsSecret(task));
   const body = await callOffBody({ key: task.key, atMs: Math.round(runtime.now()) }, administrator);

@@ -1,0 +1,37 @@
+import * as z from 'zod';
+import { ledgerLimits } from '../ledger/contract/limits.ts';
+
+const publicKey = z.string().max(200);
+
+/** The public keys of a hosted customer's administrators with the role `admin`. It names nobody. */
+export const hostedAdminsSchema = z.object({
+  atMs: z.int().min(0).describe('when the process has read the keys'),
+  officeKey: publicKey.optional().describe("the office's `adminKey` that the customer's server has added last"),
+  keys: z
+    .array(
+      z.object({
+        key: publicKey,
+        untilMs: z.number().optional().describe('when the role expires'),
+        isFirst: z.boolean().optional().describe('a new `adminKey` of the office replaces this key'),
+      }),
+    )
+    .max(ledgerLimits.administratorsMax),
+});
+/** See {@link hostedAdminsSchema}. */
+export type HostedAdmins = z.infer<typeof hostedAdminsSchema>;
+
+/**
+ * Whether a key has the role `admin` once the customer's server knows `officeKey`, the office's present key of the first
+ * administrator. The office and the hosting process both decide by this rule who may move the seats out.
+ */
+export function isPresentAdmin(
+  key: string,
+  admins: Omit<HostedAdmins, 'atMs'> | undefined,
+  { officeKey, nowMs }: { readonly officeKey: string | undefined; readonly nowMs: number },
+): boolean {
+  const isOfficeKeyNew = officeKey !== undefined && officeKey !== admins?.officeKey;
+  if (isOfficeKeyNew && key === officeKey) return true;
+  const admin = admins?.keys.find((one) => one.key === key);
+  if (admin === undefined || (isOfficeKeyNew && admin.isFirst === true)) return false;
+  return admin.untilMs === undefined || nowMs < admin.untilMs;
+}
