@@ -1,4 +1,4 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { type Client, type ClientOptions, createClient, type Grant } from '@lic/client';
 import { createClient as createProduct } from '@lic/client/node';
 import { freeBasePort } from '@lic/support/free-ports';
@@ -261,7 +261,7 @@ it('tells a running program of the move, and its seat resumes on the new server'
   expect(ends).toEqual(['revoked']);
 });
 
-it('moves a customer who was never served to one server, after a call-off', { timeout: 180_000 }, async () => {
+it('moves to one server for a later admin, after a call-off without hosting', { timeout: 180_000 }, async () => {
   await using vendor = await HostingVendor.start(features);
   const customer = await movingCustomer(vendor, 1);
   const unconfirmed = await runLic([...customer.line(1), ...customer.secret]);
@@ -269,16 +269,31 @@ it('moves a customer who was never served to one server, after a call-off', { ti
   const guessed = await runLic([...customer.line(1), '--yes'], { LIC_ADMIN_TOKEN: customer.key });
   expect(guessed.stderr).toContain('not the present secret');
 
+  const ann = await activatedHome(vendor, customer.key);
+  const removed = ['--token-file', vendor.directory.at('removed.secret')];
+  await rename(vendor.directory.at('admin.secret'), vendor.directory.at('removed.secret'));
+  await run(['admin', 'add', 'bea', '--role', 'admin', '-o', vendor.directory.at('admin.secret'), ...removed], ann);
+  await run(['admin', 'remove', 'admin', ...customer.secret], ann);
+  // The first pull of a new process reports both changes, which saves the wait between two pulls.
+  await vendor.stopHosting();
+  await vendor.startHosting();
+
   const calledOff = customer.setUp(1);
   await calledOff.line(withVendor);
+  await vendor.stopHosting();
+  expect((await runLic([...customer.line(1), ...removed, '--call-off'])).stderr).toContain('FORBIDDEN');
   const callOff = [...customer.line(1), ...customer.secret, '--call-off'];
   expect(await run(callOff)).toContain('The move is called off');
   await calledOff.line('has called off this move');
+
+  await customer.setUp(1).line("but can't reach it");
+  expect(await run(callOff)).toContain('No move is pending');
+  await vendor.startHosting();
 
   const server = customer.setUp(1);
   await server.line(withVendor);
   await customer.accept();
   await server.line(ready);
-  expect(await run(['admin', 'list', ...customer.own, ...customer.secret])).toContain('admin');
+  expect(await run(['admin', 'list', ...customer.own, ...customer.secret])).toContain('bea');
   expect((await runLic(callOff)).stderr).toContain('MOVE_SIGNED');
 });

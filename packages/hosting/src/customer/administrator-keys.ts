@@ -61,6 +61,8 @@ interface AdministratorKeysParts {
   readonly logger: Logger;
   readonly ledger: () => Pick<Ledger, 'administrators'>;
   readonly appliedIndex: () => number;
+  /** Called when the document's keys have changed, except for the very first one, which the office knows. */
+  readonly onChanged: () => void;
 }
 
 /**
@@ -126,7 +128,9 @@ export class AdministratorKeys {
       const next = { installed: this.#installed, replaced: this.#replaced, keys };
       if (JSON.stringify(next) === JSON.stringify(this.#stored)) return;
       await writeDocument(storage, keysDocument, next);
+      const isNews = this.#stored.keys.length > 0 && JSON.stringify(keys) !== JSON.stringify(this.#stored.keys);
       this.#stored = next;
+      if (isNews) this.#parts.onChanged();
     });
   }
 

@@ -68,6 +68,8 @@ export interface CustomerServerOptions {
   readonly adminKey?: string | undefined;
   /** Gives the process a chance to install a newer such key before one is refused. It resolves as `beforeDenial` does. */
   readonly beforeUnknownKey?: (() => Promise<void>) | undefined;
+  /** Called when a change of the administrators' keys is stored. */
+  readonly onAdminsChanged?: (() => void) | undefined;
   /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */
   readonly onIdle: () => void;
   /** Called when the server can't go on, as after damage to its log. The process then stops it. */

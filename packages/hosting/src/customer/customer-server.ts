@@ -86,7 +86,13 @@ class RunningCustomer implements CustomerServer {
       room: this.#room,
       queries: this.#queries,
     });
-    this.#administrators = new AdministratorKeys({ storage, logger, ledger, appliedIndex: () => this.#appliedIndex });
+    this.#administrators = new AdministratorKeys({
+      storage,
+      logger,
+      ledger,
+      appliedIndex: () => this.#appliedIndex,
+      onChanged: () => options.onAdminsChanged?.(),
+    });
     this.#figures = new SeatFigures({ storage, ledger });
     this.#surplus = new SurplusWatch({ runtime: options.runtime, logger, storage, ledger });
     this.#dailyUsage = new DailyUsage({ ...options.dailyUsage, runtime, logger, usage: storage.usage, ledger });

@@ -7,7 +7,7 @@ import { readDocument, writeDocument } from './json-document.ts';
 import type { Surplus } from './surplus-watch.ts';
 
 /** What a pull may carry. The size leaves room for its other fields within the office's limit for a request. */
-export const figureLimits = { days: 30, features: 500, bytes: 1_000_000 } as const;
+export const figureLimits = { days: 30, features: 500, bytes: 900_000 } as const;
 
 const dayMs = 86_400_000;
 const figuresDocument = 'figures';

@@ -110,11 +110,42 @@ it('takes a new secret at its first use by a command, while the server is awake'
   expect(await ask(secrets.first)).toMatchObject({ code: 'UNAUTHORIZED' });
 });
 
+it.each(['awake', 'idle'])('reports a change of admins within ten seconds: %s', { tags: 'slow' }, async (server) => {
+  const { world, seen, enter, addBea } = await setUp();
+  await enter(secrets.first);
+  const client = await world.connect();
+  await addBea('admin');
+  await world.until(world.server.administer({ verb: 'adminRemove', name: 'admin' }));
+  if (server === 'idle') client.close();
+  seen.pulls.length = 0;
+  await world.pass(hostingLimits.pullGapMs);
+  const admins = { officeKey: await keyOf(secrets.first), keys: [{ key: await keyOf(secrets.second) }] };
+  expect(seen.pulls).toMatchObject([{ admins }]);
+});
+
+it('reports the keys that version 0.7.0 has stored only once a start has added their roles', {
+  tags: 'slow',
+}, async () => {
+  const { world, storage, seen, enter, addBea } = await setUp();
+  await enter(secrets.first);
+  await addBea('operator');
+  await world.pass(hostingLimits.pullEveryMs);
+  await storage.customer(label).update('administrators', (bytes) => {
+    const stored = JSON.parse(new TextDecoder().decode(bytes));
+    return Buffer.from(JSON.stringify(stored, ['installed', 'key', 'index', 'replaced', 'keys']));
+  });
+  seen.pulls.length = 0;
+  await enter(secrets.second);
+  await world.pass(hostingLimits.pullGapMs);
+  const first = { key: await keyOf(secrets.first), isFirst: true };
+  expect(seen.pulls.map(({ admins }) => admins?.keys)).toEqual([undefined, [first]]);
+});
+
 it.each([
   { signer: 'first', role: 'admin', isClosed: false },
   { signer: 'second', role: 'operator', isClosed: false },
   { signer: 'second', role: 'admin', isClosed: true },
-] as const)('closes for a move only if its signer is a present admin: %j', { tags: ['slow'] }, async (row) => {
+] as const)('closes for a move only if its signer is a present admin: %j', { tags: 'slow' }, async (row) => {
   const { world, seen, answer, enter, addBea } = await setUp();
   await enter(secrets.first);
   await world.connect();

@@ -341,8 +341,8 @@ export class HostedCustomer {
     // A connection that has come during the stop waits in the queue, and wakes a new server.
     if (!this.#isIdle || this.#isRetired) return;
     // The office wakes no server for its figures, so it gets them now, or as soon as the limits allow a pull.
-    if (pulls?.hasFiguresLeft === true) pulls.pull('routine');
-    if (pulls?.hasFiguresLeft === true || !this.#administrators.isAtRest) return this.#sleepLater();
+    if (pulls?.hasNews === true) pulls.pull('routine');
+    if (pulls?.hasNews === true || !this.#administrators.isAtRest) return this.#sleepLater();
     if (this.#opened?.pulls.isAtRest === false || this.#move.isWatching) return this.#sleepLater();
     this.#state.apply({ kind: 'retire' });
     this.#parts.onAsleep(this.#label);

@@ -194,6 +194,7 @@ export class ServerRunner {
       renewUrl: () => pulls.record.sale?.renewUrl,
       adminKey: sale.adminKey,
       beforeUnknownKey: () => pulls.pull('access').endedOrOverdue,
+      onAdminsChanged: () => pulls.reportAdmins(),
       onIdle: () => this.#owner.onIdle(),
       onFailed: (error) => void this.#owner.lifecycle.run(() => this.#stopIfFailed(tenure, error)),
     });

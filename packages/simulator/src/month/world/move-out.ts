@@ -46,12 +46,13 @@ export class MoveOut {
   }
 
   async register(): Promise<void> {
+    await this.#tryHostedServer();
     for (const { rank } of this.#named) await this.#ask(rank);
   }
 
   /** Closes the hosted server of an accepted move, and takes its backup. */
   async takeBackup(): Promise<Backup> {
-    await using connection = await this.#connectToHosted();
+    await using connection = await this.#connectToHosted((await this.#ask(1)).hosted);
     const ask: ServerConnection['admin'] = (request) => connection.admin(request, this.#sale.adminSecret);
     const first = (await ask({ verb: 'backup', ledgerVersionMax: ledgerVersions.max })).result;
     const { records } = backupHeadSchema.parse(first['head']);
@@ -105,11 +106,19 @@ export class MoveOut {
     return own;
   }
 
-  async #connectToHosted(): Promise<ServerConnection> {
+  async #tryHostedServer(): Promise<void> {
+    const { key, adminSecret } = this.#sale;
+    const { trial } = moveCalls.moveSale.answer.parse(await this.#post(moveCalls.moveSale.path, { key }));
+    await using connection = await this.#connectToHosted(trial);
+    await connection.admin({ verb: 'me' }, adminSecret);
+  }
+
+  async #connectToHosted(
+    hosted: MoveAnswer<'moveSale'>['trial'] | MoveAnswer<'move'>['hosted'],
+  ): Promise<ServerConnection> {
     const { timeline, internet } = this.#surroundings;
-    const { hosted } = await this.#ask(1);
     const [address] = hosted?.addresses ?? [];
-    if (hosted === undefined || address === undefined) throw new Error('The move is not accepted.');
+    if (hosted === undefined || address === undefined) throw new Error('The office names no hosted server.');
     const transports = [internet.network.transport('setup')];
     const options = { vendorKey: vendorKey.publicKey, access: hosted.access, transports, runtime: this.#runtime };
     for (;;) {
