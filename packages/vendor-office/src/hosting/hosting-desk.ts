@@ -71,9 +71,7 @@ export class HostingDesk {
 
   /**
    * Tells a process what a customer has. It takes no lock and writes nothing, except for a customer's first start, for
-   * a move, and once after a restore or a new hosting secret. Its figures are stored in the background.
-   * a move, for a change of its admins, and once after the hosting secret was replaced. Its figures are stored in the
-   * background.
+   * a move or new admins, and once after a restore or a new hosting secret. Its figures are stored in the background.
    *
    * @throws `NOT_FOUND`, `REQUEST_INVALID`, `SALE_ENDED` if the sale has never had a file, `NEEDS_CLERK` or `CATALOG_INVALID`.
    */
