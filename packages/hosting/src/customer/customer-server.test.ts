@@ -189,6 +189,11 @@ describe('a change of the license', () => {
 });
 
 describe('opening', () => {
+  it("waits for the default lease's hold even if all leases are shorter, since a lost file may have had it", async () => {
+    const customer = await awake(seats(1, { leaseSeconds: 30 }), { isFirstStart: false });
+    expect(await customer.ask('ann', checkout)).toMatchObject(denied('NOT_OPEN_YET', { leftMs: holdMs }));
+  });
+
   it('waits from when the loss was noticed, not from each waking', async () => {
     const customer = await awake(seats(1), { isFirstStart: false });
     await customer.pass(4 * minuteMs);

@@ -1,4 +1,4 @@
-import { silentLogger } from '@lic/interfaces';
+import { dayMs, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { memoryStorage } from '../storage/memory-storage.ts';
@@ -34,6 +34,24 @@ describe('ProcessClock', () => {
     expect(restarted.runtime.now()).toBe(startMs);
     await restarted.accept();
     expect((await open()).runtime.now()).toBe(startMs + yearMs);
+  });
+
+  it.for([
+    { ageDays: 1, passedDays: 1 },
+    { ageDays: 31, passedDays: 31 },
+    { ageDays: 32, passedDays: 0 },
+    { ageDays: -1, passedDays: 0 },
+  ])('moves $passedDays days on when a backup of $ageDays days is restored', async ({ ageDays, passedDays }) => {
+    const { runtime, storage, clock, startMs } = await setUp();
+    await clock.close();
+    runtime.stepWall(ageDays * dayMs);
+    const restored = { ...storage, lossNoticedAtMs: runtime.now() };
+    const start = () => ProcessClock.open(restored, { runtime, logger: silentLogger });
+    expect((await start()).runtime.now()).toBe(startMs + passedDays * dayMs);
+
+    // The restore explains no later step.
+    runtime.stepWall(2 * dayMs);
+    expect((await start()).runtime.now()).toBe(startMs + passedDays * dayMs);
   });
 
   it('keeps its mark fresh without a graceful stop', async () => {

@@ -1,4 +1,4 @@
-import { errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
+import { dayMs, errorMessage, type Logger, type Runtime, type Timer } from '@lic/interfaces';
 import { acceptClock, type ClockDecision, clockAtStart, decideClock } from '@lic/server-app/internal';
 import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
@@ -21,6 +21,8 @@ const markSchema = z.object({
 type Mark = z.infer<typeof markSchema>;
 /** How often the mark is stored, ms. This is far below the step that rule T2 takes for a leap. */
 const markEveryMs = 60_000;
+/** A restore explains a step of the clock up to this size. A larger one is more likely a new machine's wrong clock. */
+const backupAgeMsMax = 31 * dayMs;
 
 /**
  * The license time of a hosting process. It applies guarantee T2 No leaps once for all customers, against a mark in the
@@ -47,7 +49,7 @@ export class ProcessClock {
     const { runtime } = options;
     this.#storage = storage;
     this.#options = options;
-    this.#markMs = mark?.licenseTimeMs ?? runtime.now();
+    this.#markMs = startTimeMs(mark, storage.lossNoticedAtMs, runtime.now());
     this.markAtLossMs =
       mark?.loss?.noticedAtMs === storage.lossNoticedAtMs ? mark.loss.markMs : (mark?.licenseTimeMs ?? 0);
     this.runtime = withNow(runtime, () => this.#decide().stampMs);
@@ -126,6 +128,14 @@ export class ProcessClock {
     this.#writing = this.#writing.then(write, write);
     return this.#writing;
   }
+}
+
+/** The license time at a start. A restored mark is as old as its backup, so the time since then is no leap. */
+function startTimeMs(mark: Mark | undefined, lossNoticedAtMs: number, nowMs: number): number {
+  if (mark === undefined) return nowMs;
+  const isRestored = mark.loss !== undefined && mark.loss.noticedAtMs !== lossNoticedAtMs;
+  const isAgePlausible = nowMs - mark.licenseTimeMs <= backupAgeMsMax;
+  return isRestored && isAgePlausible ? Math.max(nowMs, mark.licenseTimeMs) : mark.licenseTimeMs;
 }
 
 /** A runtime with another wall clock. */
