@@ -36,6 +36,19 @@ tests:
           - { labels: '{alertname="LicHostingOfficeOutdated"}', value: 1 }
           - { labels: '{alertname="LicHostingClockLeapt"}', value: 1 }
 
+  - name: a full disk alerts at once, and until no write was refused for ten minutes
+    interval: 1m
+    input_series:
+      - { series: 'lic_hosting_problems{job="hosting", instance="a", kind="storageFull"}', values: "0 1 0+0x12" }
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 9m
+        exp_samples:
+          - { labels: '{alertname="LicHostingStorageFull"}', value: 1 }
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 12m
+        exp_samples: []
+
   - name: each problem of processes on PostgreSQL has its own alert, which names the cause
     interval: 1m
     input_series:

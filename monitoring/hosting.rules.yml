@@ -17,7 +17,15 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.instance }} can't write to its storage, so it grants no seats."
-          description: Its log has the cause, such as a full disk, or a database without a primary or a stand-by.
+          description: Its log has the cause, such as a failed disk, or a database without a primary or a stand-by.
+
+      # On PostgreSQL only a refused write shows the problem, so it comes and goes while few customers work.
+      - alert: LicHostingStorageFull
+        expr: max_over_time(lic_hosting_problems{kind="storageFull"}[10m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "The storage of {{ $labels.instance }} is full, so checkouts fail."
+          description: Give its disk more space. Don't restart the processes, because holders keep their seats only while they stay connected.
 
       - alert: LicHostingCustomerFailing
         expr: increase(lic_hosting_failures_total{kind=~"server|storage|license"}[10m]) > 0

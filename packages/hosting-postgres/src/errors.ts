@@ -20,6 +20,11 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
       return failed(`${cause} Stop the one that should not be a primary.`);
     case 'full':
       return failed(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
+    case 'diskFull':
+      return new LicError('STORE_FULL', `The disk of the database ${name} is full: ${message}. Give it more space.`, {
+        retryable: true,
+        details: { kind, codes },
+      });
     case 'contended':
     case 'unavailable':
       return failed(cause);

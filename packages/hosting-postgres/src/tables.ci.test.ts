@@ -22,6 +22,21 @@ async function fill(user: StoreUser): Promise<void> {
 describePostgres('the tables of hosted seats', (cluster) => {
   const sql = (text: string, database: string) => cluster().primary.sql(text, database);
 
+  it('refuse a change with STORE_FULL if the disk is full, and take the same change later', async () => {
+    const user = await start(await cluster().createDatabase('crowded'), 'one');
+    await fill(user);
+    await sql(
+      `create function refuse() returns trigger language plpgsql as 'begin raise disk_full; end';
+       create trigger refuse before insert on lic_hosting_entries execute function refuse()`,
+      'crowded',
+    );
+    const append = () => user.write('a', { kind: 'append', entries: entriesAt(3, 'z') });
+    await expect(append()).rejects.toMatchObject({ code: 'STORE_FULL' });
+    await user.confirm();
+    await sql('drop function refuse cascade', 'crowded');
+    await append();
+  });
+
   it('declare one restore when processes open a dump of them, but not before all of it is there', async () => {
     const { primary, directory } = cluster();
     const original = await start(await cluster().createDatabase('original'), 'original');

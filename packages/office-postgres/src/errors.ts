@@ -35,6 +35,7 @@ export function errorOf(name: string, { kind, message, codes }: Fault): LicError
       return unavailable(`${cause} Stop the one that should not be a primary.`, 'primaries');
     case 'full':
       return unavailable(`${cause} Allow more connections, or lower pool_max_conns in the URL.`);
+    case 'diskFull':
     case 'unavailable':
       return unavailable(cause);
   }

@@ -6,6 +6,7 @@ import { errorCode, errorMessage } from '@lic/interfaces';
  * - `noDatabase`, `noTable`: it does not exist.
  * - `contended`: a lock or a connection of this process was not free in time. Nothing was changed.
  * - `full`: the server or its pooler allows no further connection.
+ * - `diskFull`: the server's disk has no room. Nothing was changed.
  * - `standbyMissing`: commits wait for a synchronous stand-by.
  * - `behind`: the primary lacks changes that this process has seen, or a newer primary has replaced it.
  * - `severalPrimaries`: more than one host is a primary, and none of them is safe to use.
@@ -16,6 +17,7 @@ export type FaultKind =
   | 'noTable'
   | 'contended'
   | 'full'
+  | 'diskFull'
   | 'standbyMissing'
   | 'behind'
   | 'severalPrimaries'
@@ -51,9 +53,15 @@ export function faultOf(error: unknown): Fault {
   if (error instanceof Fault) return error;
   const code = errorCode(error) ?? '';
   const message = code === 'CONNECTION_DESTROYED' ? 'the host does not answer' : errorMessage(error) || code;
+  // A server without room for its WAL panics with the same code, and may have written the commit before.
+  if (code === '53100' && !isPanic(error)) return new Fault('diskFull', message, [code]);
   // PgBouncer has one code for all of its refusals.
   const isPoolerFull = code === '08P01' && message.includes('no more connections allowed');
   return new Fault(isPoolerFull ? 'full' : (kindsByCode[code] ?? 'unavailable'), message, [code]);
+}
+
+function isPanic(error: unknown): boolean {
+  return error instanceof Error && 'severity' in error && error.severity === 'PANIC';
 }
 
 /** Joins the faults of all hosts. A host that has named a cause outranks those that are merely unavailable. */

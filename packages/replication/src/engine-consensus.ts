@@ -59,6 +59,7 @@ export class EngineConsensus<Result> implements Consensus<Result> {
   async start(machine: StateMachine<Result>): Promise<void> {
     const events: EngineEvents<Result> = {
       onSent: (index, term) => this.#proposals.sent(index, term),
+      onRefused: (index, error) => this.#proposals.refuseFrom(index, error),
       onApplied: (entry, result) => {
         this.#proposals.applied(entry, result);
         for (const listener of this.#listeners) listener.onApplied?.(entry.index);

@@ -63,6 +63,17 @@ export class Proposals<Result> {
     this.#positions.push({ index, term });
   }
 
+  /** Rejects the proposals that were sent for `index` or later, and those that were not sent yet. */
+  refuseFrom(index: number, error: LicError): void {
+    this.#positions = this.#positions.filter((position) => position.index < index);
+    const refused = this.#pending.splice(this.#positions.length) as Proposal<Result>[];
+    for (const { command, settled, reject } of refused) {
+      this.bytes -= command.length;
+      settled?.();
+      reject(error);
+    }
+  }
+
   /** Answers the caller who waits for this entry, if there is one. */
   applied({ index, term }: LogEntry, result: Result): void {
     const position = this.#positions[this.#next];

@@ -14,6 +14,7 @@ export class HostingCounts {
 const problemKinds = [
   'stopping',
   'storage',
+  'storageFull',
   'office',
   'clock',
   'lostCommits',

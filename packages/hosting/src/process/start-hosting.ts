@@ -165,9 +165,11 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   async function health(): Promise<HostingHealth> {
     if (stopped !== undefined) return { ok: false, problems: ['stopping'] };
     // A process on a shared storage writes each second anyway.
-    const ok = sharing?.isHealthy ?? (await probe.isWritable());
+    const probed = sharing === undefined ? await probe.test() : undefined;
+    const ok = sharing?.isHealthy ?? probed !== 'failed';
     const problems: HostingProblem[] = [...(sharing?.problems ?? [])];
-    if (!ok && sharing === undefined) problems.push('storage');
+    if (probed === 'failed') problems.push('storage');
+    if (probed === 'full') problems.push('storageFull');
     if (office.isFailing) problems.push('office');
     if (clock.pendingLeapMs) problems.push('clock');
     return { ok, problems };

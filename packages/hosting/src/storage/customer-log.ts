@@ -24,7 +24,10 @@ export interface LogContents {
   readonly entries: readonly LogEntry[];
 }
 
-/** Writes a log. Its owner makes one call at a time, and after a failed one only calls `close`. */
+/**
+ * Writes a log. Its owner makes one call at a time. A call that fails with `STORE_FULL` has changed nothing. After any
+ * other failure, the owner only calls `close`.
+ */
 export interface LogWriter {
   /** In a shared storage: the term of the takeover, which is above those of all former owners. */
   readonly term?: number;

@@ -98,7 +98,7 @@ export interface TenureHolder {
 export type TakeRefusal = 'elsewhere' | 'unready';
 
 /** What can be wrong with a process on a shared storage. docs/reference/hosting.md explains each kind. */
-export type SharingProblem = 'storage' | 'lostCommits' | 'version' | 'clockDiffers' | 'spread';
+export type SharingProblem = 'storage' | 'storageFull' | 'lostCommits' | 'version' | 'clockDiffers' | 'spread';
 
 /** What a storage adds if several processes have it at once. */
 export interface Sharing {

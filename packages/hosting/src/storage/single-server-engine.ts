@@ -3,6 +3,8 @@ import {
   type ConsensusContext,
   type ConsensusState,
   errorMessage,
+  isLicError,
+  LicError,
   type LogEntry,
   type PeerId,
   type StateMachine,
@@ -194,7 +196,7 @@ export class SingleServerEngine<Result> implements Engine {
     try {
       while (!this.#isStopped && this.#failure === null) {
         const compacted = this.#compaction.take();
-        if (compacted !== undefined) await this.#parts.writer.compact(compacted);
+        if (compacted !== undefined) await this.#compact(compacted);
         else if (this.#unsent.length > 0) await this.#writeBatch();
         else break;
       }
@@ -202,6 +204,15 @@ export class SingleServerEngine<Result> implements Engine {
       this.#fail(`The log can't be written: ${errorMessage(error)}`);
     }
     this.#writing = undefined;
+  }
+
+  async #compact(contents: LogContents): Promise<void> {
+    try {
+      await this.#parts.writer.compact(contents);
+    } catch (error) {
+      // The log keeps its entries until the next snapshot is due.
+      if (!isLicError(error, 'STORE_FULL')) throw error;
+    }
   }
 
   async #writeBatch(): Promise<void> {
@@ -212,12 +223,31 @@ export class SingleServerEngine<Result> implements Engine {
     this.#unsent = [];
     this.#inFlight = batch;
     for (const { index } of batch) events.onSent(index, term);
-    await writer.append(batch);
+    try {
+      await writer.append(batch);
+    } catch (error) {
+      if (!isLicError(error, 'STORE_FULL')) throw error;
+      this.#refuseFrom(firstIndex);
+      return;
+    }
     this.#inFlight = [];
     this.#commitIndex += batch.length;
     this.#compaction.appended(batch);
     this.#applier.add(batch);
     this.#applier.run();
+  }
+
+  /**
+   * The server goes on leading on a full disk, because heartbeats need no entry. Only after `BUSY` does every client keep
+   * its connection, and a new one would need an entry to resume.
+   */
+  #refuseFrom(index: number): void {
+    this.#inFlight = [];
+    this.#unsent = [];
+    const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
+    const error = new LicError('BUSY', message, { retryable: true, details: { reason: 'STORE_FULL' } });
+    this.#parts.events.onRefused(index, error);
+    this.#advance();
   }
 
   #stepDown(): void {

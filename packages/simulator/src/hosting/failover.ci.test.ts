@@ -5,7 +5,7 @@ import { runningMs } from '../../../hosting/src/storage/shared/shared-store.ts';
 import { onPair, type Pair, takeoversOf } from './cluster.test.fixture.ts';
 import type { HostingCluster } from './cluster.ts';
 import { freeingMsMax } from './faults.ts';
-import { holdMs } from './office.ts';
+import { feature, holdMs } from './office.ts';
 
 const minuteMs = 60_000;
 
@@ -38,6 +38,71 @@ describe('a balancer that spreads a customer', () => {
       expect(takeoversOf(cluster, customer)).toBeGreaterThan(sharedLimits.spreadContests);
       expect(takeoversOf(cluster, customer)).toBeLessThanOrEqual(1 + minuteMs / sharedLimits.takeoverGapMs);
       expect([await first.health(), await second.health()]).toContainEqual({ ok: true, problems: ['spread'] });
+    }));
+});
+
+describe('correct balancers', () => {
+  it('are not blamed when a process dies and returns again and again', () =>
+    onPair(async ({ cluster, first, second, customer, holder }) => {
+      await holder(customer);
+      for (let round = 0; round < 4; round++) {
+        await cluster.pass(20_000);
+        first.kill();
+        await cluster.addUser(customer).checkout();
+        await first.start();
+        await cluster.pass(20_000);
+        await cluster.addUser(customer).checkout();
+      }
+      expect(takeoversOf(cluster, customer)).toBe(9);
+      for (const machine of [first, second]) expect(await machine.health()).toEqual({ ok: true, problems: [] });
+    }));
+});
+
+describe('a full disk of the database', () => {
+  it('is reported, disconnects no holder, and needs no restart once there is room', () =>
+    onPair(async ({ cluster, first, holder }) => {
+      const customer = await cluster.office.sell(2);
+      const ann = await holder(customer);
+      let disconnections = 0;
+      ann.client.on('disconnected', () => disconnections++);
+
+      cluster.database.noRoomChance = 1;
+      await expect(ann.client.checkout(feature)).rejects.toMatchObject({
+        code: 'BUSY',
+        message: expect.stringContaining('is full'),
+      });
+      const bob = cluster.addUser(customer);
+      expect(await bob.checkout()).not.toBe('granted');
+      await bob.leave();
+      await cluster.pass(2 * holdMs);
+      expect(await first.health()).toEqual({ ok: true, problems: ['storageFull'] });
+      expect(await first.metric('lic_hosting_problems{kind="storageFull"}')).toBe(1);
+      expect(await first.metric('lic_hosting_depositions_total')).toBe(0);
+      expect([ann.holds, disconnections]).toEqual([true, 0]);
+
+      cluster.database.noRoomChance = 0;
+      await cluster.pass(minuteMs);
+      await holder(customer);
+      expect(await first.health()).toEqual({ ok: true, problems: [] });
+      expect(takeoversOf(cluster, customer)).toBe(1);
+    }));
+
+  it('leaves no gap in the usage record of a server that compacts its log and goes to sleep meanwhile', () =>
+    onPair(async ({ cluster, customer, holder }) => {
+      await (await holder(customer)).leave();
+      const ann = cluster.addUser(customer, { isPatient: true });
+      cluster.database.noRoomChance = 0.5;
+      for (let round = 0; round < 70; round++) await (await ann.client.checkout(feature)).checkin();
+      cluster.database.noRoomChance = 0;
+      await ann.leave();
+      await (await holder(customer)).leave();
+      expect(takeoversOf(cluster, customer)).toBe(1);
+
+      cluster.database.noRoomChance = 1;
+      await cluster.pass(minuteMs);
+      cluster.database.noRoomChance = 0;
+      await cluster.pass(freeingMsMax);
+      await cluster.checker.checkUsageRecord(customer);
     }));
 });
 
@@ -105,6 +170,19 @@ describe('a customer whose clients have died', () => {
 });
 
 describe('a restore', () => {
+  it('of a backup that is hours old opens checkouts one hold after the start, at the present time', () =>
+    onPair(async ({ cluster, first, second, customer, holder }) => {
+      await (await holder(customer)).leave();
+      await Promise.all([first.stop(), second.stop()]);
+      await cluster.pass(120 * minuteMs);
+      await first.start({ isRestored: true });
+      await cluster.pass(holdMs - 30_000);
+      expect(await cluster.addUser(customer).checkout()).not.toBe('granted');
+      await cluster.pass(30_000);
+      await holder(customer);
+      expect(await first.health()).toEqual({ ok: true, problems: [] });
+    }));
+
   it('is noticed if the backup is from before the last restore, and grants nothing until older leases have ended', () =>
     onPair(async (pair) => {
       const { cluster, customer, holder } = pair;

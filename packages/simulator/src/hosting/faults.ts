@@ -154,6 +154,28 @@ async function slowDatabase(scene: Scene): Promise<void> {
   database.commitMs = commitMs;
 }
 
+async function fillDisk(scene: Scene): Promise<void> {
+  const { cluster, random, isAlone } = scene;
+  const { database } = cluster;
+  database.noRoomChance = random.pick([1, 1, 0.8, 0.3]);
+  const passing = cluster.pass(durationOf(scene));
+  if (isAlone && database.noRoomChance === 1) await checkFullDiskAlarm(scene);
+  await passing;
+  database.noRoomChance = 0;
+}
+
+/** Only a refused write shows that the disk is full, so somebody asks for a seat. */
+async function checkFullDiskAlarm({ cluster, random }: Scene): Promise<void> {
+  const { checker, machines, office } = cluster;
+  const user = cluster.addUser(random.pick(office.customers));
+  void user.checkout().then(() => user.leave());
+  await cluster.pass(alarmMsMax);
+  const checks = await Promise.all(machines.map((machine) => machine.health()));
+  if (!checks.some((health) => health?.problems.includes('storageFull')))
+    checker.report('alarm', 'no process reports storageFull');
+  if (!checks.every((health) => health?.ok)) checker.report('alarm', 'a full disk fails a health check');
+}
+
 /** A promotion of a stand-by that lags, or a restore, and then one start with `isRestored`. */
 async function loseCommits(scene: Scene): Promise<void> {
   const { cluster, random } = scene;
@@ -252,6 +274,7 @@ export const faults = {
   startWithWrongClock: { promised: 'service', combines: true, strike: startWithWrongClock },
   stepClock: { promised: 'service', combines: true, strike: stepClock },
   reconnectAll: { promised: 'service', combines: true, strike: reconnectAll },
+  fillDisk: { promised: 'seats', combines: true, strike: fillDisk },
 } as const satisfies Record<string, Fault>;
 
 export type FaultName = keyof typeof faults;

@@ -38,9 +38,12 @@ export async function playSeed(seed: number, options: SearchOptions = {}): Promi
     await cluster.start();
     for (const kind of ['steady', 'busy', 'rare'] as const) await workload.addCustomer(kind);
     await cluster.pass(random.between(1_000, 30_000));
+    let hasSpread = false;
     for (const names of episodes) {
       const isLong = only !== undefined || (names.length === 1 && random.chance(0.3));
       await playEpisode(names, { cluster, workload, random, isLong });
+      hasSpread ||= names.includes('spread');
+      if (!hasSpread) await checkBalancersAreNotBlamed(cluster);
     }
     await checkEnd(cluster, workload);
   });
@@ -81,6 +84,12 @@ async function playEpisode(names: readonly FaultName[], scene: Omit<Scene, 'mach
     }),
   );
   await cluster.pass(calmMs);
+}
+
+async function checkBalancersAreNotBlamed({ machines, checker }: HostingCluster): Promise<void> {
+  for (const machine of machines)
+    if ((await machine.health())?.problems.includes('spread'))
+      checker.report('alarm', `${machine.name} reports spread, though the balancers are right`);
 }
 
 async function checkEnd(cluster: HostingCluster, workload: Workload): Promise<void> {

@@ -77,15 +77,41 @@ describe('the log in a file', () => {
     expect(disk.handles).toBe(0);
   });
 
+  it.for(['restarts', 'goes on'])('refuses commands on a full disk, confirms reads, and then %s', async (next) => {
+    const disk = new SimulatedDisk();
+    let engine = await runOn(disk.fileSystem());
+    await engine.commit(['kept']);
+    disk.isFull = true;
+    const refused = await Promise.allSettled([engine.commit(['fits']), engine.commit(['x'.repeat(10_000)])]);
+    expect(refused).toMatchObject([{ reason: { code: 'BUSY' } }, { reason: { code: 'BUSY' } }]);
+    await engine.consensus.readBarrier();
+    disk.isFull = false;
+    if (next === 'restarts') {
+      await engine.consensus.stop();
+      engine = await runOn(disk.fileSystem());
+    }
+    await engine.commit(['next']);
+    await engine.consensus.stop();
+    expect((await runOn(disk.fileSystem())).machine.list).toEqual(['kept', 'next']);
+  });
+
+  it('keeps its entries if a snapshot finds no room', async () => {
+    const disk = new SimulatedDisk();
+    const engine = await runOn(disk.fileSystem());
+    disk.faults.inject({ meets: (call) => call.kind === 'write' && call.name.endsWith('.tmp'), code: 'ENOSPC' });
+    await engine.commit(numbered(120));
+    await engine.consensus.stop();
+    expect((await runOn(disk.fileSystem())).machine).toMatchObject({ list: numbered(120), applied: 120 });
+  });
+
   it('fences the server when a write fails, and continues at its next start', async () => {
     const disk = new SimulatedDisk();
     const first = await runOn(disk.fileSystem());
     await first.commit(['kept']);
-    disk.isFull = true;
+    disk.faults.inject({ meets: ({ kind }) => kind === 'write', code: 'EIO' });
     await expect(first.commit(['x'.repeat(10_000)])).rejects.toMatchObject({ code: 'UNKNOWN' });
     expect(first.consensus.status()).toMatchObject({ state: 'fenced', trouble: expect.stringContaining('written') });
     await first.consensus.stop();
-    disk.isFull = false;
     const second = await runOn(disk.fileSystem());
     await second.commit(['next']);
     expect(second.machine.list).toEqual(['kept', 'next']);

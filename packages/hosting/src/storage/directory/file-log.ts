@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { closeQuietly, sealOffset, writeFully } from '@lic/consensus/internal';
-import { type FileSystem, LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
+import { type FileSystem, LicError, type LogEntry, type OpenFile, systemErrorKind } from '@lic/interfaces';
 import { replaceAtomically } from '@lic/interfaces/internal';
 import {
   type CustomerLog,
@@ -123,7 +123,13 @@ class FileLogWriter implements LogWriter {
   async append(entries: readonly LogEntry[]): Promise<void> {
     this.#file ??= await this.#place.fileSystem.open(this.#place.path, 'update');
     const { bytes, end } = encodeBatch(entries, this.#end);
-    await writeFully(this.#file, bytes, bytes.length, this.#end.offset);
+    try {
+      await writeFully(this.#file, bytes, bytes.length, this.#end.offset);
+    } catch (error) {
+      // A batch without its end does not count, and the next one overwrites it. But it may have overwritten the seal.
+      await writeSeal(this.#file, this.#end).catch(() => {});
+      throw asRefusal(error, this.#place.path);
+    }
     // The sync runs in the thread pool, so that one customer's write does not delay the others.
     await this.#file.sync();
     this.#end = end;
@@ -165,11 +171,20 @@ export async function writeLog(
   contents: LogContents,
 ): Promise<LogEnd> {
   const { bytes, end } = encodeLog(record, contents);
-  await replaceAtomically(fileSystem, { path, draft: `${path}.tmp`, directory: dirname(path) }, async (file) => {
+  await replaceAtomically(fileSystem, { path, draft: `${path}.tmp` }, async (file) => {
     await writeFully(file, bytes, bytes.length, 0);
     await writeSeal(file, end);
+  }).catch((error: unknown) => {
+    throw asRefusal(error, path);
   });
+  await fileSystem.syncFolder(dirname(path));
   return end;
+}
+
+/** Converts a lack of space to `STORE_FULL`. That is right only for a step whose failure leaves the log as it was. */
+function asRefusal(cause: unknown, path: string): unknown {
+  if (systemErrorKind(cause) !== 'noSpace') return cause;
+  return new LicError('STORE_FULL', `The disk of ${path} is full. Free some space.`, { retryable: true, cause });
 }
 
 function writeSeal(file: OpenFile, end: LogEnd): Promise<void> {

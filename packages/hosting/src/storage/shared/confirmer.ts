@@ -36,6 +36,7 @@ export class Confirmer {
   #answeredAtMs = Number.NEGATIVE_INFINITY;
   #checkedAllAtMs = Number.NEGATIVE_INFINITY;
   #steadySinceMs = 0;
+  #readySinceMs = 0;
   #next: { readonly atMs: number; readonly timer: Timer } | undefined;
   #giveUp: Timer | undefined;
   #isFailing = false;
@@ -71,6 +72,11 @@ export class Confirmer {
   /** For how long the process's writes have succeeded without a gap, ms. */
   get steadyMs(): number {
     return this.#answeredAtMs - this.#steadySinceMs;
+  }
+
+  /** For how long the process has counted as alive, and has had no problem, ms. */
+  get readyMs(): number {
+    return this.#parts.runtime.monotonic() - this.#readySinceMs;
   }
 
   /** Makes the first write. Throws the store's errors, and `STORE_VERSION`. */
@@ -153,6 +159,8 @@ export class Confirmer {
     const { runtime, logger, tenures } = this.#parts;
     const answeredAtMs = runtime.monotonic();
     if (answeredAtMs - this.#answeredAtMs > sharedLimits.unhealthyAfterMs) this.#steadySinceMs = answeredAtMs;
+    const wasSilent = answeredAtMs - this.#answeredAtMs > sharedLimits.aliveMs;
+    if (wasSilent || this.problems.length > 0) this.#readySinceMs = answeredAtMs;
     this.#answeredAtMs = answeredAtMs;
     this.#giveUp?.cancel();
     this.#giveUp = runtime.setTimer(sharedLimits.giveUpAfterMs, () => {

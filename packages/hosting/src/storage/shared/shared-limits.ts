@@ -17,9 +17,22 @@ export const sharedLimits = {
    * customers' clients back, and must refuse them for this long.
    */
   takeoverGapMs: 3_000,
-  /** So many takeovers from processes that were alive, each within `spreadWithinMs` of the last, raise the alarm. */
-  spreadContests: 3,
+  /**
+   * So many contests in a row, each within `spreadWithinMs` of the last, raise the alarm. An outage of the network between
+   * the balancers and one process causes two, since that process can't notice it.
+   */
+  spreadContests: 5,
   spreadWithinMs: 600_000,
+  /** The time in which the balancers' health checks find that a process is ready again. */
+  balancersNoticeMs: 10_000,
+  /** For how long after a write has found no room the process reports `storageFull`. */
+  fullReportedMs: 60_000,
+  /** For how long after such a write it takes no customer from a process that is alive. */
+  fullKeepsOwnersMs: 5_000,
+  /** The pause after such a write. Each attempt adds to the database's WAL and its log, which need room too. */
+  fullPauseMs: 100,
+  /** The shortest pause between two test writes before takeovers. */
+  roomTestGapMs: 1_000,
   /** How far a process's clock may be from the storage's. */
   clockDifferenceMsMax: 60_000,
   orphansEveryMs: 5_000,

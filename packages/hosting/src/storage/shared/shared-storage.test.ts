@@ -17,3 +17,24 @@ it.each([1, 2, 3, 4, 5])('writes of a document keep their order while they overl
   await world.run({ forMs: 1_000 });
   expect(await last).toEqual(Uint8Array.of(4));
 });
+
+it('leaves a customer with its owner while the disk is full, since its holders could not resume', async () => {
+  const world = createVirtualWorld({ seed: 1 });
+  const database = new MemoryDatabase(world);
+  const holder = { holdMs: () => undefined, onEnded() {} };
+  async function finish<Result>(call: Promise<Result>): Promise<Result> {
+    await world.run({ forMs: 6_000 });
+    return call;
+  }
+  function open(name: string) {
+    const runtime = world.runtime(name);
+    return openSharedStorage(database.connect(runtime), { runtime, logger: silentLogger });
+  }
+  const [owner, other] = await finish(Promise.all([open('owner'), open('other')]));
+  await finish(owner.take('a', holder));
+
+  database.noRoomChance = 1;
+  expect(await finish(other.take('a', holder))).toBe('unready');
+  database.noRoomChance = 0;
+  expect(await finish(other.take('a', holder))).toMatchObject({ hasEnded: false });
+});

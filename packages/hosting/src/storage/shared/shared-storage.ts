@@ -15,6 +15,7 @@ import { checkedName } from '../names.ts';
 import { Confirmer } from './confirmer.ts';
 import { sharedLimits } from './shared-limits.ts';
 import type { DocumentKey, LoadedCustomer, SharedStore, StoreState, Takeover } from './shared-store.ts';
+import { SpaceWatch } from './space-watch.ts';
 import { batchesOf, type StoreBatches } from './store-batches.ts';
 import { planTakeover } from './takeover-rules.ts';
 import { loadTenureStorage } from './tenure-storage.ts';
@@ -64,6 +65,7 @@ class SharedStorage implements HostingStorage, Sharing {
   readonly #batches: StoreBatches;
   readonly #tenures = new Tenures();
   readonly #confirmer: Confirmer;
+  readonly #space: SpaceWatch;
   /** The last write of each document that is being written. */
   readonly #writes = new Map<string, Promise<void>>();
   #spreadAtMs = Number.NEGATIVE_INFINITY;
@@ -72,9 +74,10 @@ class SharedStorage implements HostingStorage, Sharing {
   constructor(store: SharedStore, options: SharedStorageOptions) {
     const { runtime, logger, ledgerVersionMax = ledgerVersions.max } = options;
     this.name = store.name;
+    this.#space = new SpaceWatch({ runtime, logger, storage: this });
     this.#store = store;
     this.#options = options;
-    this.#batches = batchesOf(store);
+    this.#batches = batchesOf(store, this.#space);
     this.#confirmer = new Confirmer({ runtime, logger, store, tenures: this.#tenures, ledgerVersionMax });
   }
 
@@ -88,7 +91,10 @@ class SharedStorage implements HostingStorage, Sharing {
 
   get problems(): readonly SharingProblem[] {
     const isSpread = this.#options.runtime.monotonic() - this.#spreadAtMs < sharedLimits.spreadWithinMs;
-    return isSpread ? [...this.#confirmer.problems, 'spread'] : this.#confirmer.problems;
+    const problems = [...this.#confirmer.problems];
+    if (this.#space.isFull) problems.push('storageFull');
+    if (isSpread) problems.push('spread');
+    return problems;
   }
 
   get isReady(): boolean {
@@ -150,8 +156,10 @@ class SharedStorage implements HostingStorage, Sharing {
     const mayTake = (): boolean => this.isReady && !this.#tenures.isDoubtful(label);
     if (!mayTake()) return 'unready';
     const row = await this.#batches.describe.add(checkedName(label));
-    const plan = planTakeover(row, this.processId);
+    const plan = planTakeover(row, { processId: this.processId, readyMs: this.#confirmer.readyMs });
     if (plan.kind === 'tooSoon') return 'elsewhere';
+    // On a full disk the owner still confirms heartbeats, but a holder would need a new entry to resume here.
+    if (plan.kind === 'depose' && !(await this.#space.hasRoom())) return 'unready';
     if (!mayTake()) return 'unready';
 
     const { state } = this.#confirmer;
@@ -263,7 +271,8 @@ class SharedStorage implements HostingStorage, Sharing {
     for (let swaps = 0; swaps < swapsMax; swaps++) {
       const stored = await this.#store.readDocument(key);
       const contents = change(stored);
-      if (contents === undefined || (await this.#store.swapDocument(key, stored, contents))) return;
+      if (contents === undefined) return;
+      if (await this.#space.watch(this.#store.swapDocument(key, stored, contents))) return;
     }
     throw new LicError('STORE_IN_USE', `Other processes keep changing the document ${key.name}.`, { retryable: true });
   }

@@ -5,8 +5,9 @@ import type { LogContents, LogSnapshot } from '../customer-log.ts';
  * A database that several hosting processes share. It only stores and compares: `openSharedStorage` makes all decisions.
  *
  * A method that *writes* resolves once its change would survive a failover, and holds no lock while it waits for its
- * caller. If it rejects, the change may still have been made. A method that *reads* may be answered by a primary that
- * was deposed, so no decision about seats rests on a read alone. Errors are `LicError`s with a code `STORE_…`.
+ * caller. If it rejects, the change may still have been made, unless the code is `STORE_FULL`. A method that *reads* may
+ * be answered by a primary that was deposed, so no decision about seats rests on a read alone.
+ * Errors are `LicError`s with a code `STORE_…`.
  */
 export interface SharedStore {
   /** The store's name in messages, without a password. */
@@ -150,7 +151,7 @@ export interface Takeover {
   readonly expectedTerm: number;
   readonly token: string;
   readonly owner: string;
-  /** How many takeovers in a row, with this one, have taken the customer from a process that was alive. */
+  /** How many takeovers in a row, with this one, were from a process that was alive, and were no failback. */
   readonly contests: number;
 }
 

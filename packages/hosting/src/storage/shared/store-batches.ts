@@ -1,6 +1,7 @@
 import { Batcher } from './batcher.ts';
 import { sharedLimits } from './shared-limits.ts';
 import type { CustomerChange, CustomerRow, LoadedCustomer, SharedStore, Takeover } from './shared-store.ts';
+import type { SpaceWatch } from './space-watch.ts';
 
 /** The calls of a store for one customer each. Those that are made at the same time share a statement. */
 export interface StoreBatches {
@@ -10,13 +11,13 @@ export interface StoreBatches {
   readonly write: Batcher<CustomerChange, boolean>;
 }
 
-export function batchesOf(store: SharedStore): StoreBatches {
+export function batchesOf(store: SharedStore, space: SpaceWatch): StoreBatches {
   const { descriptions, takeovers, loads, writes } = sharedLimits;
   return {
     describe: new Batcher({ ...descriptions, send: async (labels) => inOrderOf(labels, await store.describe(labels)) }),
-    take: new Batcher({ ...takeovers, send: (batch) => store.take(batch) }),
+    take: new Batcher({ ...takeovers, send: (batch) => space.watch(store.take(batch)) }),
     load: new Batcher({ ...loads, send: async (labels) => inOrderOf(labels, await store.load(labels)) }),
-    write: new Batcher({ ...writes, bytesOf, send: (batch) => store.write(batch) }),
+    write: new Batcher({ ...writes, bytesOf, send: (batch) => space.watch(store.write(batch)) }),
   };
 }
 

@@ -107,19 +107,26 @@ export class TenureFiles implements FileSystem {
     if (position !== file.storedBytes + file.unsent.length)
       throw new LicError('EIO', `${file.name} can be written only at its end.`);
     file.unsent = Buffer.concat([file.unsent, bytes]);
-    if (file.unsent.length >= unsentBytesMax) await this.#flush(file);
+    try {
+      if (file.unsent.length >= unsentBytesMax) await this.#flush(file);
+    } catch (error) {
+      // The caller repeats the write at the same position.
+      file.unsent = file.unsent.subarray(0, position - file.storedBytes);
+      throw error;
+    }
     return bytes.length;
   }
 
-  /** A flush that fails has ended the tenure, so all later ones may fail with it. */
+  /** After a flush that has found no room, the next one sends the same bytes again. */
   #flush(file: StoredFile): Promise<void> {
-    file.flushing = file.flushing.then(async () => {
+    const flush = async (): Promise<void> => {
       const { name, storedBytes: position, unsent: bytes } = file;
       if (bytes.length === 0) return;
       await this.#writer.write({ kind: 'appendFile', name, position, bytes });
       file.storedBytes += bytes.length;
       file.unsent = Uint8Array.from(file.unsent.subarray(bytes.length));
-    });
+    };
+    file.flushing = file.flushing.then(flush, flush);
     return file.flushing;
   }
 }

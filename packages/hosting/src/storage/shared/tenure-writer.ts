@@ -1,4 +1,4 @@
-import { LicError } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { TenureHolder } from '../hosting-storage.ts';
 import type { CustomerChange, CustomerMark, Epoch, Operation } from './shared-store.ts';
@@ -16,7 +16,10 @@ interface TenureWriterParts {
   readonly onFailed: (writer: TenureWriter, error: unknown) => void;
 }
 
-/** Writes one customer's changes under the token of a takeover, one at a time. The first that fails ends the tenure. */
+/**
+ * Writes one customer's changes under the token of a takeover, one at a time. The first that fails ends the tenure,
+ * unless it has only found no room.
+ */
 export class TenureWriter {
   readonly #parts: TenureWriterParts;
   readonly #queue = new SerialQueue();
@@ -26,6 +29,7 @@ export class TenureWriter {
   readonly #unconfirmed: (() => void)[] = [];
   #isReleasing = false;
   #hasEnded = false;
+  #hasLackedRoom = false;
   /** The log has at least this many entries, unless the store has lost commits. */
   lastIndex = 0;
 
@@ -82,7 +86,8 @@ export class TenureWriter {
   /** Clears the token in the store. It also works after the end, since the row may still name this process. */
   async release(isInUse: boolean): Promise<void> {
     this.#isReleasing = true;
-    await this.#queue.run(() => this.#send({ kind: 'release', isInUse }));
+    // The end of the usage record may be only in the log. A process wakes a customer that is in use, and so completes it.
+    await this.#queue.run(() => this.#send({ kind: 'release', isInUse: isInUse || this.#hasLackedRoom }));
   }
 
   /** Fails all calls, and tells the holder unless that has released the customer. Idempotent. */
@@ -102,7 +107,8 @@ export class TenureWriter {
     try {
       if (!(await this.#send(operation))) throw this.#endError();
     } catch (error) {
-      this.#parts.onFailed(this, error);
+      if (isLicError(error, 'STORE_FULL')) this.#hasLackedRoom = true;
+      else this.#parts.onFailed(this, error);
       throw error;
     }
     if (operation.kind === 'append') this.lastIndex += operation.entries.length;

@@ -26,6 +26,8 @@ export class MemoryDatabase {
   commitMs = 2;
   /** The database's clock minus true time, ms. */
   clockOffsetMs = 0;
+  /** The share of the statements that find no room. On a full disk, some rows still fit into their table's pages. */
+  noRoomChance = 0;
   /** How often each method of the stores was called. */
   readonly calls = new Map<keyof SharedStore, number>();
   readonly #world: VirtualWorld;
@@ -96,18 +98,25 @@ export class MemoryDatabase {
       const limit = runtime.setTimer(callMsMax, () =>
         reject(new LicError('STORE_FAILED', 'The database has not answered in time.', { retryable: true })),
       );
-      const answer = (result: Result): void =>
+      const reply = (settle: () => void): void =>
         this.#travel(runtime, () =>
           runtime.deliver(() => {
             limit.cancel();
-            resolve(result);
+            settle();
           }),
         );
       this.#travel(runtime, () => {
         const isGivenUp = this.#world.nowMs - sentAtMs > callMsMax;
-        if (!isGivenUp || this.#random.chance(0.3)) this.#execute(runtime, statement, answer);
+        if (isGivenUp && !this.#random.chance(0.3)) return;
+        if (this.#lacksRoomFor(statement))
+          reply(() => reject(new LicError('STORE_FULL', "The database's disk is full.", { retryable: true })));
+        else this.#execute(runtime, statement, (result) => reply(() => resolve(result)));
       });
     });
+  }
+
+  #lacksRoomFor({ needsRoom }: Statement<unknown>): boolean {
+    return needsRoom === true && !this.#isDown && this.noRoomChance > 0 && this.#random.chance(this.noRoomChance);
   }
 
   #travel(runtime: VirtualRuntime, arrive: () => void): void {

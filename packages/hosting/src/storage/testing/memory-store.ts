@@ -9,6 +9,8 @@ export interface Statement<Result> {
   readonly method: keyof SharedStore;
   /** Whether the answer waits for a stand-by. Otherwise a deposed primary gives it too. */
   readonly awaitsCommit: boolean;
+  /** Whether it adds data, which a full disk refuses. A row that is updated in its page needs no room. */
+  readonly needsRoom?: boolean;
   /** Runs when the statement arrives. The function that it returns runs at the commit. */
   begin(tables: MemoryTables, nowMs: number): () => Result;
 }
@@ -20,8 +22,8 @@ type Work<Result> = (tables: MemoryTables, nowMs: number) => Result;
 export function memoryStore(send: Send, plantedFault: PlantedFault | undefined): SharedStore {
   const read = <Result>(method: keyof SharedStore, work: Work<Result>): Promise<Result> =>
     send({ method, awaitsCommit: false, begin: (tables, nowMs) => () => work(tables, nowMs) });
-  const write = <Result>(method: keyof SharedStore, work: Work<Result>): Promise<Result> =>
-    send({ method, awaitsCommit: true, begin: (tables, nowMs) => () => work(tables, nowMs) });
+  const write = <Result>(method: keyof SharedStore, work: Work<Result>, { needsRoom = false } = {}): Promise<Result> =>
+    send({ method, needsRoom, awaitsCommit: true, begin: (tables, nowMs) => () => work(tables, nowMs) });
   const tokenFor = (tables: MemoryTables, { label, token }: CustomerChange): string =>
     plantedFault === 'writeIgnoresToken' ? (tables.tokenOf(label) ?? token) : token;
 
@@ -57,8 +59,10 @@ export function memoryStore(send: Send, plantedFault: PlantedFault | undefined):
     take: (takeovers) => write('take', (tables, nowMs) => takeovers.map((takeover) => tables.take(takeover, nowMs))),
     load: (labels) => read('load', (tables) => tables.load(labels)),
     write: (changes) =>
-      write('write', (tables, nowMs) =>
-        changes.map((change) => tables.write({ ...change, token: tokenFor(tables, change) }, nowMs)),
+      write(
+        'write',
+        (tables, nowMs) => changes.map((change) => tables.write({ ...change, token: tokenFor(tables, change) }, nowMs)),
+        { needsRoom: changes.some(({ operation }) => operation.kind !== 'release') },
       ),
     orphans: (query) => read('orphans', (tables, nowMs) => tables.orphans(query, nowMs)),
     readFile: (label, name, { position, length }) =>
@@ -77,7 +81,7 @@ export function memoryStore(send: Send, plantedFault: PlantedFault | undefined):
     pruneFiles: (label, names, epoch) => write('pruneFiles', (tables) => tables.pruneFiles(label, names, epoch)),
     readDocument: (key) => read('readDocument', (tables) => tables.readDocument(key)),
     swapDocument: (key, expected, contents) =>
-      write('swapDocument', (tables) => tables.swapDocument(key, expected, contents)),
+      write('swapDocument', (tables) => tables.swapDocument(key, expected, contents), { needsRoom: true }),
     async *labels() {
       yield* await read('labels', (tables) => tables.labels());
     },

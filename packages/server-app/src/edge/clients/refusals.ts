@@ -29,6 +29,8 @@ const consensusTexts: Readonly<Record<string, string>> = {
 
 /** Makes the reply to a request that consensus has refused (codes of `Consensus.propose`). */
 export function consensusErrorReply(error: unknown, id: number, control: ControlHint | null): ErrorMessage {
+  if (isLicError(error, 'BUSY') && error.details.reason === 'STORE_FULL')
+    return errorReply('BUSY', error.message, { id, details: { reason: 'STORE_FULL' } });
   const code = errorCode(error);
   const text = consensusTexts[code];
   if (text !== undefined) {
