@@ -91,6 +91,8 @@ export class HostingDesk {
     if (body.admins !== undefined) await noteAdmins(this.#context, sale, body.admins);
     if (body.figures !== undefined) this.#figures.offer(label, body.figures);
     const file = fileNumberOf(sale.history);
+    // A sale that was entered again may have ended before it got a file.
+    const sendsFile = !isSecretCheck && file !== knownFile && sale.head.sale === undefined;
     const renewUrl = renewUrlIn(await office.catalog());
     return {
       revision: revisionOf(sale.history),
