@@ -171,12 +171,13 @@ export async function writeLog(
   contents: LogContents,
 ): Promise<LogEnd> {
   const { bytes, end } = encodeLog(record, contents);
-  await replaceAtomically(fileSystem, { path, draft: `${path}.tmp` }, async (file) => {
+  await replaceAtomically(fileSystem, { path, draft: `${path}.tmp`, directory: undefined }, async (file) => {
     await writeFully(file, bytes, bytes.length, 0);
     await writeSeal(file, end);
   }).catch((error: unknown) => {
     throw asRefusal(error, path);
   });
+  // The log is replaced by now, so a failure of this sync is no refusal.
   await fileSystem.syncFolder(dirname(path));
   return end;
 }
