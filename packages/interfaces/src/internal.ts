@@ -3,6 +3,8 @@ export { asideName } from './aside-name.ts';
 export { type DraftFileSystem, replaceAtomically } from './atomic-replacement.ts';
 export { claimAt, nameIn, whyNoRole } from './claims.ts';
 export { isLoopback, isLoopbackUrl } from './loopback.ts';
+export { pastedSecret } from './pasted-secret.ts';
+export { certificateExpiry } from './prometheus/certificate-expiry.ts';
 export { type Family, type Sample, single, writeFamilies } from './prometheus/family.ts';
 export { Histogram } from './prometheus/histogram.ts';
 export { type ProxyUrl, parseProxyUrl } from './proxy-url.ts';
