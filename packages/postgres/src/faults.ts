@@ -48,6 +48,14 @@ const kindsByCode: Readonly<Record<string, FaultKind>> = {
   '53300': 'full',
 };
 
+/** A pooler has one code for all of its refusals, so only the message says that it is full. */
+const fullPoolerMessages: Readonly<Record<string, RegExp>> = {
+  // PgBouncer.
+  '08P01': /no more connections allowed|client connections exceeded/,
+  // Supabase's Supavisor, in session mode and in transaction mode.
+  XX000: /EMAXCONN|MaxClientsInSessionMode|max client(?:s| connections) reached/i,
+};
+
 /** Converts an error of the driver. */
 export function faultOf(error: unknown): Fault {
   if (error instanceof Fault) return error;
@@ -55,8 +63,7 @@ export function faultOf(error: unknown): Fault {
   const message = code === 'CONNECTION_DESTROYED' ? 'the host does not answer' : errorMessage(error) || code;
   // A server without room for its WAL panics with the same code, and may have written the commit before.
   if (code === '53100' && !isPanic(error)) return new Fault('diskFull', message, [code]);
-  // PgBouncer has one code for all of its refusals.
-  const isPoolerFull = code === '08P01' && message.includes('no more connections allowed');
+  const isPoolerFull = fullPoolerMessages[code]?.test(message) === true;
   return new Fault(isPoolerFull ? 'full' : (kindsByCode[code] ?? 'unavailable'), message, [code]);
 }
 

@@ -117,3 +117,16 @@ it('refuses revocation lists that would check nothing', async () => {
   expectRefusal({ PGSSLCRLDIR: directory.path }, 'openssl rehash');
   expectRefusal({ PGSSLCRL: directory.at('empty.crl'), PGSSLMODE: 'require' }, 'needs sslrootcert');
 });
+
+it('ignores white space around a URL', () => {
+  expect(settingsOf(' postgres://db/lic\r\n', {}).name).toBe('postgres://db/lic');
+});
+
+it.each([
+  ['pgbouncer=true', 'support: pgbouncer, number 1 '],
+  ['sslmode=require&supa=base-pooler.x', 'support: supa, number 2 '],
+  ['sslnegotiation=direct', 'support: sslnegotiation, number 1 '],
+  ['password=open&sesame=1', 'support: number 2 '],
+])('says which parameter of %s it refuses', (query, text) => {
+  expect(() => settingsOf(`postgres://db/lic?${query}`, {})).toThrow(text);
+});

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { errorCode, LicError } from '@lic/interfaces';
+import { looksLikeSecret, redactedPath, redactedPathAdvice, whyNoPem } from '@lic/runtime/internal';
 import type { ParameterName } from './parameters.ts';
 
 /** The path of a file that libpq reads by default, such as `root.crt`. Undefined if the user has none. */
@@ -21,7 +22,17 @@ export function readTlsFile(parameter: ParameterName, path: string): Buffer {
   }
 }
 
+/** Reads certificates or a key. Throws `USAGE`, also for a format that must be converted. */
+export function readPemFile(parameter: ParameterName, path: string): Buffer {
+  const bytes = readTlsFile(parameter, path);
+  const why = whyNoPem(bytes);
+  if (why !== undefined) throw unusableFile(parameter, path, `can't be read: ${why}`);
+  return bytes;
+}
+
 /** The error for a file or directory that a parameter names. */
 export function unusableFile(parameter: ParameterName, path: string, problem: string): LicError {
-  return new LicError('USAGE', `The database's ${parameter}, ${path}, ${problem}.`);
+  const shownPath = parameter === 'sslkey' || looksLikeSecret(path) ? redactedPath(path) : path;
+  const message = `The database's ${parameter}, ${shownPath}, ${problem}.`;
+  return new LicError('USAGE', shownPath === path ? message : `${message} ${redactedPathAdvice}`);
 }

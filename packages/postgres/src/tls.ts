@@ -1,8 +1,10 @@
 import type { ConnectionOptions } from 'node:tls';
+import { LicError } from '@lic/interfaces';
+import { whyNoPair } from '@lic/runtime/internal';
 import type postgres from 'postgres';
 import { invalidUrl, type Parameters } from './parameters.ts';
 import { RevocationLists } from './revocation-lists.ts';
-import { findDefaultFile, readTlsFile } from './tls-files.ts';
+import { findDefaultFile, readPemFile } from './tls-files.ts';
 
 const modes = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
@@ -15,7 +17,7 @@ type Mode = (typeof modes)[number];
  * @throws `USAGE` for an invalid parameter, or a file that can't be used.
  */
 export function tlsOf(parameters: Parameters): postgres.SSL {
-  const { sslcert, sslkey, sslcrl, sslcrldir } = parameters;
+  const { sslcert, sslcrl, sslcrldir } = parameters;
   const mode = modeOf(parameters);
   if (mode === 'disable') return false;
 
@@ -30,11 +32,9 @@ export function tlsOf(parameters: Parameters): postgres.SSL {
   if (!isVerified && mode === 'verify-ca') throw invalidUrl('needs sslrootcert for sslmode=verify-ca');
   if (!isVerified && namesLists) throw invalidUrl('needs sslrootcert or sslmode=verify-full for a revocation list');
 
-  const options: ConnectionOptions = { rejectUnauthorized: isVerified };
+  const options: ConnectionOptions = { rejectUnauthorized: isVerified, ...clientCertificateOf(parameters) };
   if (mode !== 'verify-full') options.checkServerIdentity = () => undefined;
-  if (rootPath !== undefined) options.ca = readTlsFile('sslrootcert', rootPath);
-  if (sslcert !== undefined) options.cert = readTlsFile('sslcert', sslcert);
-  if (sslkey !== undefined) options.key = readTlsFile('sslkey', sslkey);
+  if (rootPath !== undefined) options.ca = readPemFile('sslrootcert', rootPath);
   if (needsTls13(parameters)) options.minVersion = 'TLSv1.3';
 
   // The default list belongs to a root certificate of the user's, and says nothing about Node's authorities.
@@ -49,6 +49,14 @@ export function tlsOf(parameters: Parameters): postgres.SSL {
       return lists.current();
     },
   };
+}
+
+function clientCertificateOf({ sslcert, sslkey }: Parameters): Pick<ConnectionOptions, 'cert' | 'key'> {
+  const cert = sslcert === undefined ? undefined : readPemFile('sslcert', sslcert);
+  const key = sslkey === undefined ? undefined : readPemFile('sslkey', sslkey);
+  const why = cert && key && whyNoPair({ cert, key });
+  if (why !== undefined) throw new LicError('USAGE', `The database's sslcert and sslkey can't be used: ${why}.`);
+  return { cert, key };
 }
 
 function modeOf({ sslmode, sslrootcert }: Parameters): Mode {

@@ -1,4 +1,5 @@
-import { invalidUrl, type Parameters, parameterNames } from './parameters.ts';
+import { LicError } from '@lic/interfaces';
+import { invalidUrl, type ParameterName, type Parameters, parameterNames } from './parameters.ts';
 
 // No "@" may follow the hosts. It would mean that a password has a "/" or "?", so that its start was taken for a host.
 const urlPattern = new RegExp(
@@ -16,27 +17,31 @@ const urlPattern = new RegExp(
 const hostPattern = /^(?:\[(?<address>.*)\]|(?<name>[^:]*))(?::(?<port>.*))?$/s;
 
 /** A parameter as the URL has it, still percent-encoded. */
-type Pair = readonly [name: string, value: string | undefined];
+type Pair = readonly [name: ParameterName, value: string | undefined];
 
 /**
- * Reads the parameters of a URL as libpq does: the query overrides the parts before it.
+ * Reads the parameters of a URL as libpq does: the query overrides the parts before it. White space around the URL
+ * is ignored, such as the line feed of a file from which a variable was filled.
  *
  * @throws `USAGE`, without quoting the URL.
  */
 export function parseUrl(url: string): Parameters {
-  const parts = urlPattern.exec(url)?.groups;
+  const parts = urlPattern.exec(url.trim())?.groups;
   if (parts === undefined) throw invalidUrl('is not of the form postgres://USER:PASSWORD@HOST:PORT,HOST:PORT/DATABASE');
   const { user, password, authority = '', dbname, query = '' } = parts;
-  const pairs = [...Object.entries({ user, password, dbname }), ...pairsOfHosts(authority), ...pairsOfQuery(query)];
+  const pairs: Pair[] = [
+    ['user', user],
+    ['password', password],
+    ['dbname', dbname],
+    ...pairsOfHosts(authority),
+    ...pairsOfQuery(query),
+  ];
 
   const parameters: Parameters = {};
-  for (const [given, value = ''] of pairs) {
-    const name = parameterNames.find((known) => known === given);
+  for (const [name, value = ''] of pairs) {
     // After a wrong separator, a password is a part of another value, which messages may show.
-    const hidesPassword = name !== 'password' && /password=/i.test(value);
-    if (name === undefined || hidesPassword) {
-      throw invalidUrl(`has a misplaced parameter, or one other than ${parameterNames.join(', ')}`);
-    }
+    if (name !== 'password' && /password=/i.test(value))
+      throw invalidUrl(`has a password inside its ${name}. Begin the parameters with "?", and separate them with "&"`);
     if (value !== '') parameters[name] = decode(value);
   }
   return parameters;
@@ -56,10 +61,25 @@ function pairsOfHosts(authority: string): Pair[] {
 
 function pairsOfQuery(query: string): Pair[] {
   const texts = query.split('&').filter((text) => text !== '');
-  return texts.map((text) => {
-    const equalsAt = text.indexOf('=');
-    return equalsAt === -1 ? [text, undefined] : [text.slice(0, equalsAt), text.slice(equalsAt + 1)];
+  return texts.map((text, index) => {
+    const [given, ...rest] = text.split('=');
+    const name = parameterNames.find((known) => known === given);
+    if (name === undefined) throw unknownParameter(text, texts.slice(0, index));
+    return [name, rest.join('=')];
   });
+}
+
+/** What follows a password may be the rest of one that has a "&", so the error then gives only the position. */
+function unknownParameter(text: string, earlier: readonly string[]): LicError {
+  const position = `number ${earlier.length + 1} after the "?"`;
+  const name = /^([\w-]{1,40})=/.exec(text)?.[1];
+  if (name === undefined || earlier.some((one) => /password=/i.test(one)))
+    return invalidUrl(`has a parameter that lic does not support: ${position}`);
+  const advice = /ssl|tls/i.test(name) ? 'Remove it, and ask for TLS with sslmode' : 'Remove it, or correct its name';
+  return new LicError(
+    'USAGE',
+    `The database's URL has a parameter that lic does not support: ${name}, ${position}. ${advice}.`,
+  );
 }
 
 function decode(value: string): string {
