@@ -90,3 +90,16 @@ tests:
         exp_samples:
           - { labels: '{alertname="LicHostingCustomerSlowed"}', value: 1 }
           - { labels: '{alertname="LicHostingRetentionFailing"}', value: 1 }
+
+  - name: one certificate has expired, one has a week left, and one has 29 days
+    interval: 1m
+    input_series:
+      - { series: 'lic_hosting_certificate_expiry_timestamp_seconds{job="hosting", instance="a"}', values: "30x2" }
+      - { series: 'lic_hosting_certificate_expiry_timestamp_seconds{job="hosting", instance="b"}', values: "604800x2" }
+      - { series: 'lic_hosting_certificate_expiry_timestamp_seconds{job="hosting", instance="c"}', values: "2505600x2" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="LicHostingCertificateExpired", instance="a"}', value: 1 }
+          - { labels: '{alertname="LicHostingCertificateEnding", instance="b"}', value: 1 }

@@ -100,3 +100,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} could not delete old usage records."
           description: The log has the cause. The process tries again every six hours.
+
+      # The log warns 30 days ahead. This rule waits longer, because many certificates are renewed automatically at that time.
+      - alert: LicHostingCertificateEnding
+        expr: lic_hosting_certificate_expiry_timestamp_seconds - time() < 14 * 86400 > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          description: Replace the files of --tls-cert and --tls-key, and send SIGHUP.
+
+      - alert: LicHostingCertificateExpired
+        expr: lic_hosting_certificate_expiry_timestamp_seconds <= time()
+        labels: { severity: critical }
+        annotations:
+          summary: The certificate of {{ $labels.instance }} has expired.
+          description: Browsers refuse the customers' consoles. Replace the files of --tls-cert and --tls-key, and send SIGHUP.

@@ -45,3 +45,16 @@ tests:
           - { labels: '{alertname="LicOfficeSaleForked"}', value: 1 }
           - { labels: '{alertname="LicOfficeRestored"}', value: 1 }
           - { labels: '{alertname="LicOfficeOrdersWait"}', value: 1 }
+
+  - name: one certificate has expired, one has a week left, and one has 29 days
+    interval: 1m
+    input_series:
+      - { series: 'lic_office_certificate_expiry_timestamp_seconds{job="office", instance="a"}', values: "30x2" }
+      - { series: 'lic_office_certificate_expiry_timestamp_seconds{job="office", instance="b"}', values: "604800x2" }
+      - { series: 'lic_office_certificate_expiry_timestamp_seconds{job="office", instance="c"}', values: "2505600x2" }
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        eval_time: 2m
+        exp_samples:
+          - { labels: '{alertname="LicOfficeCertificateExpired", instance="a"}', value: 1 }
+          - { labels: '{alertname="LicOfficeCertificateEnding", instance="b"}', value: 1 }

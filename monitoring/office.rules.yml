@@ -63,3 +63,18 @@ groups:
         annotations:
           summary: Orders of the shop, or customers' new servers, wait for a clerk.
           description: lic office orders lists them.
+
+      # The log warns 30 days ahead. This rule waits longer, because many certificates are renewed automatically at that time.
+      - alert: LicOfficeCertificateEnding
+        expr: lic_office_certificate_expiry_timestamp_seconds - time() < 14 * 86400 > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}."
+          description: Replace the files of --tls-cert and --tls-key, and send SIGHUP.
+
+      - alert: LicOfficeCertificateExpired
+        expr: lic_office_certificate_expiry_timestamp_seconds <= time()
+        labels: { severity: critical }
+        annotations:
+          summary: The certificate of {{ $labels.instance }} has expired.
+          description: Products, servers and browsers refuse the service. Replace the files of --tls-cert and --tls-key, and send SIGHUP.

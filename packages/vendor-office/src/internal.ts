@@ -3,7 +3,7 @@
 export { inWords as causeInWords } from './causes/cause.ts';
 export { productLines } from './customers/customer-list.ts';
 export { secretName } from './directory/layout.ts';
-export { looksLikeSecret, looksRemote } from './directory/local-path.ts';
+export { mistakeInDirectory } from './directory/local-path.ts';
 export { lacksSecret, shownSecretPath } from './directory/secret-file.ts';
 export { surplusWarnings } from './hosting/seat-figures.ts';
 export { withPaidStart } from './issuing/first-days.ts';

@@ -1,3 +1,4 @@
+import { pastedSecret } from '@lic/interfaces/internal';
 import { connection, hasRole, isHosted, isThroughCommand, type Role } from '../page/connection.ts';
 import { isSigningIn, maySignIn, signInAtProvider, signInFailure } from '../page/sign-in.ts';
 import type { Parent } from './blocks.tsx';
@@ -15,7 +16,7 @@ const pasteSecret = (buttonText: string): Action => ({
   ),
   input: { label: 'Token', isSecret: true },
   async run(token) {
-    await connection.signIn(token);
+    await connection.signIn(pastedSecret(token));
     signInFailure.value = undefined;
     return undefined;
   },

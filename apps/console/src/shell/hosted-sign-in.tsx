@@ -1,3 +1,4 @@
+import { pastedSecret } from '@lic/interfaces/internal';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { connection } from '../page/connection.ts';
 import { useTask } from '../page/use-task.ts';
@@ -20,7 +21,7 @@ export function HostedSignIn() {
     event.preventDefault();
     if (isBusy) return;
     task.run(async () => {
-      await connection.signIn(secret.trim());
+      await connection.signIn(pastedSecret(secret));
       return true;
     });
   };

@@ -1,4 +1,5 @@
 import { errorMessage } from '@lic/interfaces';
+import { shownPathOf } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
 
 /**
@@ -12,7 +13,7 @@ export async function asConfigError<Value>(
   reading: Promise<Value>,
 ): Promise<Value> {
   return reading.catch((error: unknown) => {
-    const what = `${key}: got ${JSON.stringify(value)}; expected ${expected}`;
+    const what = `${key}: got ${JSON.stringify(shownPathOf(error, value))}; expected ${expected}`;
     throw usageError(`The configuration can't be used:\n  ${what}: ${errorMessage(error)}`, 'CONFIG_INVALID', error);
   });
 }

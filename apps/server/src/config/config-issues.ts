@@ -1,5 +1,6 @@
 import { inWords } from '@lic/core';
 import { yamlProblem } from '@lic/core/yaml';
+import { looksLikeSecret } from '@lic/runtime/internal';
 import * as z from 'zod';
 import { parseYaml, withoutUrlSecrets } from '../files/parse-yaml.ts';
 import { usageError } from '../system/usage-error.ts';
@@ -43,14 +44,15 @@ function describe(issue: Issue, schema: z.ZodType, root: unknown): readonly stri
       const value = valueAt(root, path);
       const isSecret =
         path[0] === 'alerts' || path[0] === 'directory' || misplacedSecret.test(JSON.stringify([key, value]));
-      const got = isSecret ? '' : `, got ${excerpt(value)}`;
+      const got = isSecret || hasSecret(pathText(path), value) ? '' : `, got ${excerpt(value)}`;
       return `${withoutUrlSecrets(pathText(path))}: unknown key${got}; expected one of ${known}`;
     });
   }
   const value = valueAt(root, issue.path);
   const help = firstSentence(schemaAt(schema, issue.path)?.description);
   const key = pathText(issue.path);
-  const got = secretKeys.test(key) ? 'got a value that may be secret' : `got ${excerpt(value)}`;
+  const got =
+    secretKeys.test(key) || hasSecret(key, value) ? 'got a value that may be secret' : `got ${excerpt(value)}`;
   return [`${key}: ${value === undefined ? 'missing' : got}; ${issue.message}${help}`];
 }
 
@@ -58,6 +60,15 @@ function describe(issue: Issue, schema: z.ZodType, root: unknown): readonly stri
 const secretKeys =
   /^directory(?:\.url.*)?$|^alerts(?:\.email(?:\.server)?|\.webhooks(?:\[\d+\](?:\.url|\.routingKeyFile)?)?)?$/;
 const misplacedSecret = /https?:|webhook|routing|password/i;
+/** The keys that take a secret, or its file, in whose place a user may have written the secret. */
+const secretNames = /(?:password|secret|token|routingKey)\w*$|(?:tls\.|private)key\w*$|^identity$/i;
+
+/** Whether a key, or any key inside its value, may have a secret. */
+function hasSecret(key: string, value: unknown): boolean {
+  if (secretNames.test(key)) return true;
+  if (typeof value === 'string') return looksLikeSecret(value);
+  return Object.entries(value ?? {}).some(([name, inner]) => hasSecret(`${key}.${name}`, inner));
+}
 
 const valueAt = (value: unknown, path: Path): unknown =>
   path.reduce<unknown>((outer, key) => (outer as Record<PropertyKey, unknown> | null | undefined)?.[key], value);

@@ -51,6 +51,7 @@ it.each([
   [{ license: ['a.lic', 5] }, 'license[1]: got 5; expected text'],
   [{ license: ['a.lic', 'a.lic'] }, 'license: got ["a.lic","a.lic"]; expected each file once'],
   [{ vendorKey: 5 }, 'vendorKey: got 5; expected a key or path, or a list of them'],
+  [{ data: '$STATE_DIRECTORY' }, 'variables are not expanded'],
   [{ dta: 1 }, 'dta: unknown key, got 1; expected one of license, vendorKey'],
   [{ trustedProxies: ['::1', 'proxy'] }, 'trustedProxies[1]: got "proxy"; expected an IP address, or a range'],
   [{ trustedProxies: ['10.1.2.3/8'] }, 'trustedProxies[0]: got "10.1.2.3/8"; expected an IP address, or a range'],

@@ -1,4 +1,5 @@
-import { X509Certificate } from 'node:crypto';
+import type { X509Certificate } from 'node:crypto';
+import { certificatesIn } from '@lic/runtime/internal';
 import type { ServerConfig } from '../config/server-config.ts';
 import { readPem } from '../files/read-file.ts';
 
@@ -33,16 +34,4 @@ export function readCertificateFiles(config: ServerConfig): Promise<readonly Cer
 
 async function readAll(path: string | undefined): Promise<readonly X509Certificate[]> {
   return path === undefined ? [] : certificatesIn(String(await readPem(path).catch(() => '')));
-}
-
-/** The readable certificates of a PEM text, which may also contain keys and comments. */
-export function certificatesIn(pem: string): readonly X509Certificate[] {
-  const blocks = pem.match(/-----BEGIN (?:TRUSTED |X509 )?CERTIFICATE-----[^-]+-----END [A-Z0-9 ]+-----/g) ?? [];
-  return blocks.flatMap((block) => {
-    try {
-      return [new X509Certificate(block)];
-    } catch {
-      return [];
-    }
-  });
 }

@@ -1,11 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { noticeLine } from '@lic/protocol';
 import { runtime } from '@lic/runtime';
+import { certificatesIn } from '@lic/runtime/internal';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { expect, it } from 'vitest';
 import type { ServerConfig } from '../config/server-config.ts';
 import { issue, type TestCertificate } from '../testing/test-certificates.ts';
-import { type CertificateFiles, certificatesIn, readCertificateFiles } from './certificate-files.ts';
+import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
 import { certificateProblems } from './certificate-notices.ts';
 
 const root = issue('Root');

@@ -17,6 +17,8 @@ export interface CertificateProblem {
 const startMs = ({ validFrom }: X509Certificate): number => Date.parse(validFrom);
 const endMs = ({ validTo }: X509Certificate): number => Date.parse(validTo);
 const isValid = (one: X509Certificate, nowMs: number): boolean => startMs(one) <= nowMs && nowMs < endMs(one);
+const isDue = (one: X509Certificate, nowMs: number): boolean =>
+  !isValid(one, nowMs) || endMs(one) - nowMs <= expiryNoticeMs;
 const dayOf = (ms: number): string => `${new Date(ms).toISOString().slice(0, 10)} UTC`;
 
 /**
@@ -27,9 +29,26 @@ export function certificateProblems(all: readonly CertificateFiles[], nowMs: num
   return all.flatMap((files) => [...problemsIn(files, 'cert', nowMs), ...problemsIn(files, 'ca', nowMs)]);
 }
 
+/** The dates of the certificates that clients need of a chain. */
+interface ChainDates {
+  /** When the first of them expires. */
+  readonly expiresAtMs: number;
+  /** Those that are not valid now, or expire soon. */
+  readonly due: readonly { readonly text: string; readonly isValid: boolean }[];
+}
+
+/** Checks the dates of the chain that a service sends. */
+export function chainDates(cert: readonly X509Certificate[], nowMs: number): ChainDates {
+  const path = pathOf({ cert, ca: [] }, nowMs);
+  const due = path
+    .filter((one) => isDue(one, nowMs))
+    .map((one) => ({ text: `The certificate "${nameOf(one)}" ${when(one, nowMs)}.`, isValid: isValid(one, nowMs) }));
+  return { expiresAtMs: Math.min(...path.map(endMs)), due };
+}
+
 function problemsIn(files: CertificateFiles, file: 'cert' | 'ca', nowMs: number): readonly CertificateProblem[] {
   const listed = files[file];
-  const due = listed.filter((one) => !isValid(one, nowMs) || endMs(one) - nowMs <= expiryNoticeMs);
+  const due = listed.filter((one) => isDue(one, nowMs));
   if (due.length === 0) return [];
   const key = `${files.key}.${file}`;
   const path = pathOf(files, nowMs);
@@ -56,7 +75,7 @@ function problemsIn(files: CertificateFiles, file: 'cert' | 'ca', nowMs: number)
 }
 
 /** The server's certificate and its issuers. Like OpenSSL, it prefers trusted issuers, and among them valid ones. */
-function pathOf({ cert, ca }: CertificateFiles, nowMs: number): readonly X509Certificate[] {
+function pathOf({ cert, ca }: Pick<CertificateFiles, 'cert' | 'ca'>, nowMs: number): readonly X509Certificate[] {
   const path = cert.slice(0, 1);
   for (let last = path[0]; last !== undefined && !last.checkIssued(last); ) {
     const issued = last;

@@ -1,9 +1,10 @@
 import { dayMs, type Logger, silentLogger } from '@lic/interfaces';
 import { noticeLine } from '@lic/protocol';
+import { certificatesIn } from '@lic/runtime/internal';
 import { createVirtualWorld } from '@lic/testkit';
 import forge from 'node-forge';
 import { expect, it } from 'vitest';
-import { type CertificateFiles, certificatesIn } from './certificate-files.ts';
+import type { CertificateFiles } from './certificate-files.ts';
 import { ListeningNotices } from './listening-notices.ts';
 
 const newRuntime = () => createVirtualWorld({ seed: 1 }).runtime('server');

@@ -1,5 +1,4 @@
 import { hostname } from 'node:os';
-import { createSecureContext } from 'node:tls';
 import { parseAddressRanges } from '@lic/core';
 import type { TransportFactory } from '@lic/interfaces';
 import type { AlertOptions, DirectoryOptions, SignInOptions } from '@lic/server-app';
@@ -9,8 +8,8 @@ import { ws } from '@lic/transport-ws';
 import { hostIn } from '../config/address.ts';
 import { loadOrMakeAdminToken } from '../config/admin-token.ts';
 import { asConfigError } from '../config/as-config-error.ts';
+import { readTlsFiles } from '../config/read-credentials.ts';
 import type { ServerConfig } from '../config/server-config.ts';
-import { readPem } from '../files/read-file.ts';
 import { loadOrMakeCertificate } from '../keys/certificate.ts';
 import { readAlerts } from './alerts/read-alerts.ts';
 import { type CertificateFiles, readCertificateFiles } from './certificate-files.ts';
@@ -109,16 +108,7 @@ async function readTls(config: ServerConfig): Promise<TlsSettings> {
 
 /** Reads the files of the key `tls`. Throws `CONFIG_INVALID`. */
 export async function readConfiguredTls(tls: NonNullable<ServerConfig['tls']>): Promise<TlsSettings> {
-  const pem = (key: 'cert' | 'key' | 'ca', path: string): Promise<Buffer> =>
-    asConfigError(`tls.${key}`, path, 'a file in PEM', readPem(path));
-  const listen = { cert: await pem('cert', tls.cert), key: await pem('key', tls.key) };
-  const ca = tls.ca === undefined ? undefined : await pem('ca', tls.ca);
-  await asConfigError(
-    'tls',
-    tls.cert,
-    'a certificate and its private key',
-    Promise.resolve(listen).then(createSecureContext),
-  );
+  const { ca, ...listen } = await readTlsFiles('tls', tls);
   return { listen, dial: ca === undefined ? {} : { ca } };
 }
 

@@ -5,9 +5,10 @@ import type { DiskServerOptions, SharedServerOptions } from '@lic/server-app';
 import { asConfigError } from '../config/as-config-error.ts';
 import type { EtcdConfig } from '../config/consensus-config.ts';
 import { logDirectory } from '../config/data-paths.ts';
+import { readTlsFiles } from '../config/read-credentials.ts';
 import type { ServerConfig } from '../config/server-config.ts';
 import { fileKinds } from '../files/file-kinds.ts';
-import { readPem, readText } from '../files/read-file.ts';
+import { readText } from '../files/read-file.ts';
 
 type LogOptions = Pick<DiskServerOptions, 'consensus' | 'store'> | Pick<SharedServerOptions, 'consensus'>;
 
@@ -21,9 +22,6 @@ export async function logOptions(config: ServerConfig): Promise<LogOptions> {
 
 async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {
   const { endpoints, namespace, username, password, passwordFile, tls } = config;
-  const files = Object.entries(tls ?? {}).map(async ([key, path]) => {
-    return [key, await asConfigError(`consensus.tls.${key}`, path, 'a file in PEM', readPem(path))] as const;
-  });
   const secret =
     passwordFile === undefined
       ? password
@@ -39,6 +37,6 @@ async function etcdOptions(config: EtcdConfig): Promise<EtcdOptions> {
     endpoints,
     namespace,
     ...(username === undefined || secret === undefined ? {} : { user: { name: username, password: secret } }),
-    ...(tls === undefined ? {} : { tls: Object.fromEntries(await Promise.all(files)) }),
+    ...(tls === undefined ? {} : { tls: await readTlsFiles('consensus.tls', tls) }),
   };
 }

@@ -6,6 +6,8 @@ export interface FileKind {
   readonly bytesMax: number;
   /** The error code if the file can't be opened. Default: the system's, such as `ENOENT`. */
   readonly missing?: string;
+  /** Whether the file holds a secret, which a user may give in the place of its path. */
+  readonly isSecret?: boolean;
 }
 
 const kib = 1024;
@@ -20,11 +22,14 @@ export const fileKinds = {
   statement: { name: 'statement', bytesMax: 8 * mib, missing: 'USAGE' },
   policy: { name: 'policy', bytesMax: 2 * mib, missing: 'USAGE' },
   configuration: { name: 'configuration', bytesMax: 256 * kib, missing: 'CONFIG_INVALID' },
-  key: { name: 'key file', bytesMax: 64 * kib, missing: 'KEY_FILE_MISSING' },
-  token: { name: 'token file', bytesMax: 4 * kib, missing: 'USAGE' },
+  key: { name: 'key file', bytesMax: 64 * kib, missing: 'KEY_FILE_MISSING', isSecret: true },
+  token: { name: 'token file', bytesMax: 4 * kib, missing: 'USAGE', isSecret: true },
+  hostingSecret: { name: "hosting secret's file", bytesMax: 4 * kib, missing: 'USAGE', isSecret: true },
   /** Four times the size of a typical system CA bundle. */
   certificates: { name: 'certificates', bytesMax: mib, missing: 'USAGE' },
-  password: { name: 'password file', bytesMax: 4 * kib, missing: 'USAGE' },
+  /** The file may also have the chain. */
+  tlsKey: { name: 'TLS key', bytesMax: mib, missing: 'USAGE', isSecret: true },
+  password: { name: 'password file', bytesMax: 4 * kib, missing: 'USAGE', isSecret: true },
   flexnetLicense: { name: 'FlexNet license', bytesMax: 16 * mib, missing: 'USAGE' },
   flexnetOptions: { name: 'FlexNet options file', bytesMax: 2 * mib, missing: 'USAGE' },
 } as const satisfies Record<string, FileKind>;

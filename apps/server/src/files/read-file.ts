@@ -1,6 +1,7 @@
 import { constants, type Stats } from 'node:fs';
 import { type FileHandle, open, statfs } from 'node:fs/promises';
 import { type DecodedText, decodeText, errorCode, errorMessage, LicError, unicodeText } from '@lic/interfaces';
+import { looksLikeSecret, redactedPath, redactedPathAdvice, whyNoPem } from '@lic/runtime/internal';
 import { type FileKind, fileKinds } from './file-kinds.ts';
 
 /** Codes of files that are refused, whatever their purpose. */
@@ -14,6 +15,8 @@ const shellPipe = /^\/dev\/(?:stdin|fd\/\d+)$/;
 
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
+  ENOTDIR: 'there is no such file',
+  ENAMETOOLONG: 'its name is too long',
   EACCES: 'this user has no permission to read it',
   EPERM: 'this user has no permission to read it',
   EISDIR: 'it is a directory',
@@ -25,7 +28,6 @@ const reasons: Readonly<Record<string, string>> = {
  * the `missing` code of its kind if it can't be opened.
  */
 export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
-  assertNotPrivateKey(path);
   const isPipe = shellPipe.test(path);
   // Opening a named pipe would wait for a writer.
   const flags = constants.O_RDONLY | (isPipe ? 0 : (constants.O_NONBLOCK ?? 0));
@@ -36,8 +38,7 @@ export async function readBytes(path: string, kind: FileKind): Promise<Buffer> {
     return await readUpTo(file, path, kind);
   } catch (error) {
     if (error instanceof LicError) throw error;
-    const code = errorCode(error);
-    throw refusal(path, kind, reasons[code] ?? errorMessage(error), kind.missing ?? code, error);
+    throw unreadable(path, kind, error);
   } finally {
     await file?.close();
   }
@@ -56,18 +57,23 @@ export async function readAnyText(path: string, kind: FileKind): Promise<Decoded
   return decodeText(await readBytes(path, kind), subjectOf(path, kind));
 }
 
-/** Reads certificates or a key for OpenSSL, which does not understand the UTF-16 that Windows PowerShell writes. */
-export async function readPem(path: string): Promise<Buffer> {
-  const bytes = await readBytes(path, fileKinds.certificates);
+/**
+ * Reads certificates or a key for OpenSSL, which does not understand the UTF-16 that Windows PowerShell writes. Throws
+ * like {@link readBytes}, and `FILE_ENCODING` for a format that must be converted.
+ */
+export async function readPem(path: string, kind: FileKind = fileKinds.certificates): Promise<Buffer> {
+  const bytes = await readBytes(path, kind);
+  const why = whyNoPem(bytes);
+  if (why !== undefined) throw refusal(path, kind, why, 'FILE_ENCODING');
   // OpenSSL skips whatever surrounds a block, even bytes that are not text.
   if (bytes.includes('-----BEGIN')) return bytes;
-  return Buffer.from(decodeText(bytes, subjectOf(path, fileKinds.certificates)).text);
+  return Buffer.from(decodeText(bytes, subjectOf(path, kind)).text);
 }
 
-/** Throws `USAGE` if a private key was given in the place of its file, before a message quotes it as a path. */
-export function assertNotPrivateKey(path: string): void {
-  if (!/-----BEGIN [A-Z ]*PRIVATE KEY-----/.test(path)) return;
-  throw new LicError('USAGE', 'A private key was given in the place of a path. Write it into a file, and name that.');
+/** The path for a message that wraps this error of reading it. It lacks whatever the error has left out. */
+export function shownPathOf(error: unknown, path: string): string {
+  const shownPath = error instanceof LicError ? error.details?.['shownPath'] : undefined;
+  return typeof shownPath === 'string' ? shownPath : path;
 }
 
 /** Names a file at the beginning of a message. */
@@ -101,6 +107,15 @@ async function readUpTo(file: FileHandle, path: string, kind: FileKind): Promise
     if (bytes > kind.bytesMax) throw tooLarge(path, kind);
   }
   return Buffer.concat(chunks);
+}
+
+function unreadable(path: string, kind: FileKind, error: unknown): LicError {
+  const code = errorCode(error);
+  const shownPath = kind.isSecret === true || looksLikeSecret(path) ? redactedPath(path) : path;
+  if (shownPath === path) return refusal(path, kind, reasons[code] ?? errorMessage(error), kind.missing ?? code, error);
+  // The system's error quotes the path, so it gives neither the reason nor the cause.
+  const message = `${subjectOf(shownPath, kind)} can't be read: ${reasons[code] ?? code}. ${redactedPathAdvice}`;
+  return new LicError(kind.missing ?? code, message, { details: { shownPath } });
 }
 
 function tooLarge(path: string, kind: FileKind): LicError {

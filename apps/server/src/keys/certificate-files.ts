@@ -1,9 +1,8 @@
-import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { errorMessage, type Logger } from '@lic/interfaces';
-import type { RenewableTls, TlsSettings } from '@lic/sockets/node';
+import { errorMessage } from '@lic/interfaces';
+import { whyNoPair } from '@lic/runtime/internal';
+import { fileKinds } from '../files/file-kinds.ts';
 import { readPem } from '../files/read-file.ts';
-import { asInvoker } from '../system/as-owner.ts';
 import { usageError } from '../system/usage-error.ts';
 
 /** The values of `--tls-cert` and `--tls-key`. */
@@ -12,28 +11,27 @@ export interface CertificateFiles {
   readonly tlsKey?: string | undefined;
 }
 
+/** A chain and its private key, in PEM. */
+export type CertificatePair = Readonly<Record<'cert' | 'key', Buffer>>;
+
 /** Reads and checks the two files. Undefined if neither is named. */
-export async function readCertificate({ tlsCert, tlsKey }: CertificateFiles): Promise<TlsSettings['listen']> {
+export async function readCertificate({ tlsCert, tlsKey }: CertificateFiles): Promise<CertificatePair | undefined> {
   if (tlsCert === undefined && tlsKey === undefined) return undefined;
-  if (tlsCert === undefined || tlsKey === undefined) throw usageError('--tls-cert and --tls-key need each other.');
-  const certificate = { cert: await readPem(tlsCert), key: await readPem(tlsKey) };
+  // A file is read even without the other, because the owner of a .pfx file has only one to name.
+  const cert = tlsCert === undefined ? undefined : await readPem(tlsCert);
+  const key = tlsKey === undefined ? undefined : await readPem(tlsKey, fileKinds.tlsKey);
+  if (cert === undefined || key === undefined) throw usageError('--tls-cert and --tls-key need each other.');
   try {
-    createSecureContext(certificate);
-    // OpenSSL accepts an empty file, and a key of another algorithm than the certificate's. Each handshake then fails.
-    if (!new X509Certificate(certificate.cert).checkPrivateKey(createPrivateKey(certificate.key)))
-      throw new Error('the key belongs to another certificate');
+    assertPair({ cert, key });
   } catch (error) {
-    throw usageError(`${tlsCert} and ${tlsKey} are not a certificate and its key in PEM: ${errorMessage(error)}`);
+    throw usageError(`${tlsCert} and ${tlsKey} can't be used as a certificate and its key: ${errorMessage(error)}`);
   }
-  return certificate;
+  return { cert, key };
 }
 
-/** Gives new connections the settings that `read` returns. If it fails, the old ones stay. Never rejects. */
-export async function renewTls(tls: RenewableTls, read: () => Promise<TlsSettings>, logger: Logger): Promise<void> {
-  try {
-    tls.renew(await asInvoker(read));
-    logger.info('the certificate was reread');
-  } catch (error) {
-    logger.error('the old certificate stays in use', { reason: errorMessage(error) });
-  }
+/** Throws the reason, as the end of a sentence, unless TLS can use the chain with the key. */
+export function assertPair(pair: CertificatePair): void {
+  const why = whyNoPair(pair);
+  if (why !== undefined) throw usageError(`${why}.`);
+  createSecureContext(pair);
 }

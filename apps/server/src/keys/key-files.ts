@@ -4,9 +4,10 @@ import { dirname, join } from 'node:path';
 import { hostHere } from '@lic/client/node';
 import { ed25519Scheme, type HostFacts, readVendorKeys, rsaPssScheme, schemeForPrivateKey } from '@lic/core';
 import { errorCode, errorMessage, LicError } from '@lic/interfaces';
+import { redactedPath } from '@lic/runtime/internal';
 import { fileKinds } from '../files/file-kinds.ts';
 import { makeDirectory } from '../files/make-directory.ts';
-import { assertNotPrivateKey, readText } from '../files/read-file.ts';
+import { readText } from '../files/read-file.ts';
 import { usageError } from '../system/usage-error.ts';
 import { isKeyText } from './key-text.ts';
 import { protectKey } from './protected-key.ts';
@@ -111,13 +112,17 @@ export async function loadOrMakeIdentity(directory: string): Promise<IdentityFil
  * single key.
  */
 export async function readVendorKey(keyOrPath: string): Promise<string> {
-  assertNotPrivateKey(keyOrPath);
+  if (keyOrPath.includes('PRIVATE KEY-----')) {
+    const message = "A private key was given in the place of the vendor's public key. Name vendor.pub.";
+    throw new LicError('USAGE', message, { details: { shownPath: redactedPath(keyOrPath) } });
+  }
   if (isKeyText(keyOrPath)) return readVendorKeys(keyOrPath).join('\n');
-  const text = await readText(keyOrPath, fileKinds.key).catch((error: unknown) => {
-    throw usageError(
-      `The vendor key ${JSON.stringify(keyOrPath)} is neither a key (ed25519:… or rsa:…) nor a file with one: ${errorMessage(error)}`,
-      errorCode(error),
-      error,
+  const text = await readText(keyOrPath, fileKinds.key).catch((cause: unknown) => {
+    const shownPath = redactedPath(keyOrPath);
+    throw new LicError(
+      errorCode(cause),
+      `The vendor key ${JSON.stringify(shownPath)} is neither a key (ed25519:… or rsa:…) nor a file with one: ${errorMessage(cause)}`,
+      { cause, details: { shownPath } },
     );
   });
   try {

@@ -53,7 +53,7 @@ type Route = Pick<ClientOptions, 'servers' | 'access'>;
 
 /** What `--activation` names, or else LIC_ACTIVATION. */
 export const namedActivation = ({ activation }: Pick<HostedOptions, 'activation'>): string | undefined =>
-  activation ?? (process.env['LIC_ACTIVATION'] || undefined);
+  activation?.trim() ?? (process.env['LIC_ACTIVATION']?.trim() || undefined);
 
 /** Finds the hosted seats that the options name, or else those of this user's profiles or this machine's activations. */
 export async function findHostedSeats(
@@ -139,8 +139,12 @@ async function choicesNamed(
     const matching = activated.filter(({ licenseId }) => licenseId === named);
     if (matching.length > 0) return matching;
     // The text is left out, since it may be a license key.
+    if (/[.:/]/.test(named))
+      throw usageError(
+        "The URL of the vendor's service in --activation or LIC_ACTIVATION lacks https:// at its beginning.",
+      );
     throw usageError(
-      `--activation and LIC_ACTIVATION take the URL of the vendor's service, or the id of a hosted activation. This machine has ${listed(activated) || 'none'}.`,
+      `--activation and LIC_ACTIVATION take the URL of the vendor's service, which must begin with https://, or the id of a hosted activation. This machine has ${listed(activated) || 'none'}.`,
     );
   }
   const url = checkedVendorUrl(named);

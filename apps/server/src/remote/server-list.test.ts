@@ -132,3 +132,12 @@ it('asks all servers of the configuration in a directory, and shows its admin to
   await appendFile(site.at(2, 'config.yaml'), 'leese: 1m\n');
   expect(await addresses({ dir })).toHaveLength(3);
 });
+
+it('finds a pasted secret in LIC_ADMIN_TOKEN and in a token file', async () => {
+  await using temporary = await TemporaryDirectory.make();
+  const secret = `lic-admin-${'5a'.repeat(32)}`;
+  await writeFile(temporary.at('token'), `Administrator's secret: ${secret}\n`);
+  vi.stubEnv('LIC_ADMIN_TOKEN', `"${secret}\u200b"`);
+  for (const options of [{}, { tokenFile: temporary.at('token') }])
+    expect(await resolveServers({ servers: 'localhost', ...options })).toMatchObject([{ token: secret }]);
+});

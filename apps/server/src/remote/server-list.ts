@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { ClientOptions, TrustOptions } from '@lic/client';
 import { parseServers, parseSetting, type Setting } from '@lic/client/node';
 import { errorCode, errorMessage, type TransportFactory } from '@lic/interfaces';
+import { pastedSecret } from '@lic/interfaces/internal';
 import { httpProxy, type TcpOptions, tcp } from '@lic/transport-tcp';
 import { isDialable } from '../config/address.ts';
 import type { ServerConfig } from '../config/server-config.ts';
@@ -101,7 +102,7 @@ export async function listServers(options: ServerListOptions): Promise<readonly 
   const hosted = await (await hostedSeatsOf(options))?.route();
   const given = hosted?.servers.join() ?? servers ?? (dir === undefined ? serversFromEnvironment() : undefined);
   const explicitToken = tokenFile === undefined ? undefined : await readToken(tokenFile);
-  const fallbackToken = process.env['LIC_ADMIN_TOKEN']?.trim() || undefined;
+  const fallbackToken = tokenFromEnvironment();
   const found = given === undefined && (dir === undefined ? (await configuredTriad())?.servers : local);
   if (found)
     return found.map((server) => {
@@ -148,6 +149,11 @@ export function settingOf({ servers, dir }: ConnectOptions): Setting {
   }
 }
 
+/** The secret in LIC_ADMIN_TOKEN, if it has one. */
+export function tokenFromEnvironment(): string | undefined {
+  return pastedSecret(process.env['LIC_ADMIN_TOKEN'] ?? '') || undefined;
+}
+
 /** Reads a secret. Throws `USAGE` if the file is missing or empty. */
 export async function readToken(path: string): Promise<string> {
   const text = await readText(path, fileKinds.token);
@@ -155,7 +161,7 @@ export async function readToken(path: string): Promise<string> {
     throw usageError(
       `The token file ${path} is empty: expected the secret of an administrator, or the admin.token of a server.`,
     );
-  return text.trim();
+  return pastedSecret(text);
 }
 
 /** Undefined if the directory has no server's configuration. */

@@ -74,7 +74,7 @@ it("two machines share the seat of a shop's subscription, and queue for it, with
   const { body: metrics } = await askHttp(`${restarted.httpUrl}/metrics`);
   expect(metrics).toContain('\nlic_hosting_awake_customers 1\n');
   const rules = await readFile(inRepository('monitoring/hosting.rules.yml'), 'utf8');
-  for (const [name] of rules.matchAll(/\blic_\w+/g)) expect(metrics).toContain(`\n${name}`);
+  for (const [name] of rules.matchAll(/\blic_\w+/g)) expect(metrics).toContain(`# TYPE ${name} `);
   const page = await readFile(inRepository('docs/reference/hosting.md'), 'utf8');
   for (const [, name] of metrics.matchAll(/# TYPE (\w+)/g)) expect(page).toContain(`\`${name}\``);
 });

@@ -112,7 +112,7 @@ it('the shipped alerts fire on their examples, and name only metrics that the se
   await served.start();
   const metrics = await (await fetch(`${served.url}/metrics`)).text();
   expect(spawnSync('promtool', ['check', 'metrics'], { input: metrics }).status).toBe(0);
-  for (const [name] of rules.matchAll(/\blic_\w+/g)) expect(metrics).toContain(`\n${name}`);
+  for (const [name] of rules.matchAll(/\blic_\w+/g)) expect(metrics).toContain(`# TYPE ${name} `);
   const watched = [...rules.matchAll(/kind=~?"([\w|]+)"/g)].flatMap(([, kinds = '']) => kinds.split('|'));
   expect(new Set(watched)).toEqual(new Set([...metrics.matchAll(/kind="(\w+)"/g)].map(([, kind]) => kind)));
 });

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { LicError } from '@lic/interfaces';
+import { looksLikeSecret, looksUnexpanded } from '@lic/runtime/internal';
 import { catalogName } from '../store/documents.ts';
 import { rootJournal } from './layout.ts';
 
@@ -37,14 +38,12 @@ export function looksRemote(text: string): boolean {
   return remoteForms.some((form) => form.test(text));
 }
 
-/** Whether a text that was given as a path more likely is a secret's value, however a shell or a file has wrapped it. */
-export function looksLikeSecret(text: string): boolean {
-  const bare = text.replaceAll(/[\s"'`]|\\[nr]\W*$/g, '');
-  // Only the last name counts, because the volumes of containers are in directories that are named by a hash.
-  const name = bare.replace(/^.*[/\\]/, '');
-  const isHex = /[\da-f]{64}|^[\da-f]{32,}$/i.test(name);
-  const isBase64 = /^[\w+/-]{40,}={1,2}$/.test(bare);
-  return isHex || isBase64;
+/** What a text that was given as a directory more likely is, in words that follow "looks like". Undefined for a path. */
+export function mistakeInDirectory(text: string): string | undefined {
+  const isBareSecret = !explicitPath.test(text) && !/[/\\]./.test(text) && looksLikeSecret(text);
+  if (isBareSecret) return 'a secret';
+  if (looksUnexpanded(text)) return 'a variable that was not expanded';
+  return looksRemote(text) ? 'a place on another machine, or a connection string' : undefined;
 }
 
 /**
@@ -54,11 +53,10 @@ export function looksLikeSecret(text: string): boolean {
  * @throws `USAGE`, without quoting the path, which may hold a password.
  */
 export function assertOfficePath(path: string): void {
-  const isBareSecret = !explicitPath.test(path) && !/[/\\]./.test(path) && looksLikeSecret(path);
-  if (!isBareSecret && !looksRemote(path)) return;
+  const mistake = mistakeInDirectory(path);
+  if (mistake === undefined) return;
   if (existsSync(join(path, catalogName)) || existsSync(join(path, rootJournal))) return;
 
-  const mistake = isBareSecret ? 'a secret' : 'a place on another machine, or a connection string';
   throw new LicError(
     'USAGE',
     `The office's place looks like ${mistake}. An office must be a directory on this machine, or a database, whose URL begins with postgres://. For a directory of that name, write ./NAME.`,

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { appendFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { errorCode, LicError, type Runtime } from '@lic/interfaces';
-import { replaceFileWith } from '@lic/runtime/internal';
+import { looksLikeSecret, looksUnexpanded, redactedPath, replaceFileWith } from '@lic/runtime/internal';
 import { catalogName } from '../store/documents.ts';
 import { readBytes } from './journal-files.ts';
-import { looksLikeSecret, looksRemote } from './local-path.ts';
+import { looksRemote } from './local-path.ts';
 
 /**
  * Checks what a user has given as the path of the secret's file. A blank text counts as none. Anything else that is
@@ -15,19 +15,19 @@ import { looksLikeSecret, looksRemote } from './local-path.ts';
  */
 export function checkedSecretPath(text: string | undefined): string | undefined {
   if (text === undefined || text.trim() === '') return undefined;
-  if (!looksLikeSecret(text) && !looksRemote(text)) return text;
+  if (!looksLikeSecret(text) && !looksRemote(text) && !looksUnexpanded(text)) return text;
   // Release 0.6.0 has created files with such names, and offices depend on them.
   if (existsSync(text)) return text;
 
   const advice = looksLikeSecret(text)
     ? "not the secret's value. Write the value into a file, and name that. If lic 0.6.0 has created a file with the value as its name, that file has the office's secret"
-    : 'not a place on another machine. For a file of that name, write ./NAME';
+    : 'not a place on another machine, or a variable that was not expanded. For a file of that name, write ./NAME';
   throw new LicError('USAGE', `--secret, LIC_OFFICE_SECRET and the option secret take the path of a file, ${advice}.`);
 }
 
 /** The path of a secret's file for messages. A name that may be a secret itself is left out. */
 export function shownSecretPath(path: string): string {
-  return looksLikeSecret(path) ? "The file with a secret's value as its name" : path;
+  return looksLikeSecret(path) ? "The file with a secret's value as its name" : redactedPath(path);
 }
 
 /** Whether the file is missing or empty, so that a new office would create its secret there. */
@@ -45,7 +45,7 @@ export function readSecretFile(path: string): string {
   try {
     return readBytes(path).toString().trim();
   } catch (error) {
-    if (!looksLikeSecret(path)) throw error;
+    if (redactedPath(path) === path) throw error;
     // The system's error quotes the path.
     throw new LicError('OFFICE_SECRET_MISSING', `${shownSecretPath(path)} can't be read: ${errorCode(error)}.`);
   }

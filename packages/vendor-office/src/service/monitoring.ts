@@ -1,5 +1,5 @@
 import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
-import { type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
+import { certificateExpiry, type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
 import { listServerRequests } from '../hosting/moving/moves.ts';
@@ -12,10 +12,12 @@ import type { Route } from './routes.ts';
 /** Counts the answers and their time. The labels come from fixed lists, so a caller can't add series. */
 export class RequestMetrics {
   readonly #runtime: Runtime;
+  readonly #certificateExpiresAtMs: (() => number | undefined) | undefined;
   readonly #byLabels = new Map<string, { labels: readonly string[]; count: number; seconds: number }>();
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, certificateExpiresAtMs?: () => number | undefined) {
     this.#runtime = runtime;
+    this.#certificateExpiresAtMs = certificateExpiresAtMs;
   }
 
   add(path: string, code: string, durationMs: number): void {
@@ -47,6 +49,7 @@ export class RequestMetrics {
         samples: () =>
           Object.keys(problemTexts).map((kind) => [problems.filter((one) => one.kind === kind).length, kind]),
       } satisfies Family<void>,
+      certificateExpiry('lic_office_certificate_expiry_timestamp_seconds', this.#certificateExpiresAtMs?.()),
     ];
     return inSlices(this.#runtime, writeFamilies(families, undefined));
   }

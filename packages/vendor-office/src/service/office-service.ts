@@ -35,6 +35,8 @@ export interface OfficeServiceOptions {
         has(address: string): boolean;
       }
     | undefined;
+  /** Returns when the listener's certificate expires, in ms since 1970, for `/metrics`. Default: that series is absent. */
+  readonly certificateExpiresAtMs?: (() => number | undefined) | undefined;
   /** The logger for activations, refusals, a shop's orders and problems. Default: nothing is logged. */
   readonly logger?: Logger;
   /** Lets the staff sign in to its page through an identity provider. Default: only with tokens. */
@@ -64,7 +66,7 @@ export class OfficeService implements AsyncDisposable {
     const { office } = activations;
     this.#activations = activations;
     this.#logger = options.logger ?? silentLogger;
-    this.#metrics = new RequestMetrics(office.store.runtime);
+    this.#metrics = new RequestMetrics(office.store.runtime, options.certificateExpiresAtMs);
     const desk = new ServerDesk(activations);
     const shop = new Shop(office, { signers: activations.signers });
     const hosting = new HostingDesk(activations.context);

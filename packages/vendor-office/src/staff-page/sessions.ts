@@ -1,5 +1,6 @@
 import { sha256Hex } from '@lic/core';
 import { type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
+import { pastedSecret } from '@lic/interfaces/internal';
 import * as z from 'zod';
 import { Restores } from '../lifecycle/restores.ts';
 import type { Office } from '../office/office.ts';
@@ -61,8 +62,10 @@ export class Sessions {
   /** Answers `POST /sign-in`. Throws `UNAUTHORIZED`, `BUSY` or `FORBIDDEN`. */
   async signIn(token: string, exchange: HttpExchange): Promise<Response> {
     this.assertSameOrigin(exchange);
-    const { name, role } = await this.#options.guard(exchange, () => new Staff(this.#store).identify(token.trim()));
-    const cookie = await this.#cookie.write(exchange, sessionKind, { name, tokenHash: sha256Hex(token.trim()) });
+    const { name, role } = await this.#options.guard(exchange, () =>
+      new Staff(this.#store).identify(pastedSecret(token)),
+    );
+    const cookie = await this.#cookie.write(exchange, sessionKind, { name, tokenHash: sha256Hex(pastedSecret(token)) });
     this.#options.logger.info('a clerk has signed in', { by: name, role, address: exchange.address });
     return redirect('./', cookie);
   }

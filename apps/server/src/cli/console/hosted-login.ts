@@ -1,6 +1,7 @@
 import { checkedVendorUrl, HostedWays, keyVariable } from '@lic/client/internal';
 import { parseBySchema } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
+import { pastedSecret } from '@lic/interfaces/internal';
 import { callerSchema } from '@lic/protocol/api';
 import { readVendorKey } from '../../keys/key-files.ts';
 import { askFor } from '../../keys/passphrase.ts';
@@ -8,7 +9,13 @@ import { printError } from '../../output/print.ts';
 import { forgetProfile, type HostedProfile, recordOfKey, saveProfile } from '../../remote/hosted-profiles.ts';
 import { isUrl, namedActivation } from '../../remote/hosted-seats.ts';
 import { askAdmin } from '../../remote/requests.ts';
-import { hostedSeatsOf, readToken, resolveProxy, resolveTransports } from '../../remote/server-list.ts';
+import {
+  hostedSeatsOf,
+  readToken,
+  resolveProxy,
+  resolveTransports,
+  tokenFromEnvironment,
+} from '../../remote/server-list.ts';
 import { vendorAt } from '../../remote/vendor-at.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { type AdminOptions, printAnswer, reportingRefusals } from '../admin/admin.ts';
@@ -27,13 +34,15 @@ export async function serviceToLogInAt(options: AdminOptions): Promise<string | 
 export function hostedLogin(url: string, options: AdminOptions): Promise<number> {
   return reportingRefusals(options, async () => {
     const proxy = resolveProxy(options);
+    // A wrong file is reported before somebody types the license key.
+    const given = options.tokenFile === undefined ? tokenFromEnvironment() : await readToken(options.tokenFile);
     const { vendor, vendorKeys: announced } = await vendorAt(url, proxy);
     const vendorKeys = options.vendorKey === undefined ? announced : [await readVendorKey(options.vendorKey)];
     const service = { url, vendor, vendorKeys };
     const variable = keyVariable(vendor);
     const key = process.env[variable]?.trim() || (await typed('license key', `Set ${variable}.`));
     const record = await recordOfKey(service, key, proxy);
-    const secret = await secretOf(options);
+    const secret = given ?? (await typedSecret());
     const { name, role } = await callerOf({ ...service, record, secret }, options);
     await saveProfile({ ...service, name, secret, record });
 
@@ -54,10 +63,9 @@ export async function hostedLogout(profile: HostedProfile, options: AdminOptions
   return 0;
 }
 
-async function secretOf({ tokenFile }: AdminOptions): Promise<string> {
-  if (tokenFile !== undefined) return readToken(tokenFile);
+async function typedSecret(): Promise<string> {
   const advice = 'Use --token-file FILE, or set LIC_ADMIN_TOKEN.';
-  return process.env['LIC_ADMIN_TOKEN']?.trim() || typed("administrator's secret", advice);
+  return pastedSecret(await typed("administrator's secret", advice));
 }
 
 async function typed(what: string, advice: string): Promise<string> {

@@ -1,6 +1,9 @@
-import { Argument } from '@commander-js/extra-typings';
+import { Argument, Option } from '@commander-js/extra-typings';
 import type { CommandLine } from './command-line.ts';
 import { collect, wholeNumber } from './options.ts';
+
+const dataOption = (description: string) =>
+  new Option('--data <place>', `${description} (LIC_HOSTING_DATA)`).env('LIC_HOSTING_DATA').makeOptionMandatory();
 
 /** Declares the commands with which a vendor hosts its customers' seats. */
 export function addHostingCommands({ addCommand, runs }: CommandLine): void {
@@ -10,7 +13,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     .description('serve the hosted seats of all customers, alone or beside other processes')
     .requiredOption('--office-url <url>', 'the URL of lic office serve')
     .requiredOption('--secret <file>', 'the file of lic office hosting-secret')
-    .requiredOption('--data <place>', "a directory for the customers' data, or a postgres:// URL that processes share")
+    .addOption(dataOption("a directory for the customers' data, or a postgres:// URL that processes share"))
     .option('--listen <host:port>', 'the address for clients, with TLS; port 0 selects a free one', '127.0.0.1:7443')
     .option('--tls-cert <file>', "also serve the customers' consoles, with this chain in PEM; SIGHUP rereads it")
     .option('--tls-key <file>', "that certificate's private key")
@@ -32,7 +35,7 @@ export function addHostingCommands({ addCommand, runs }: CommandLine): void {
     commands
       .command(usage)
       .description(description)
-      .requiredOption('--data <place>', 'the directory or the database of lic hosting serve')
+      .addOption(dataOption('the directory or the database of lic hosting serve'))
       .option('--json', 'one line of JSON');
   onStorage('recover', 'let one customer continue with the readable part of its damaged log')
     .argument('<label>', "the customer's label, from the process's log or lic customers NAME")

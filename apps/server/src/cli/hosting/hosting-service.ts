@@ -1,4 +1,5 @@
 import { hostname, tmpdir } from 'node:os';
+import { resolve } from 'node:path';
 import { consoleFiles } from '@lic/console';
 import type { HostingSecret } from '@lic/core/internal';
 import { type HostingOptions, startHosting } from '@lic/hosting';
@@ -32,6 +33,8 @@ interface HostingSettings extends Pick<HostingOptions, 'usageKeepDays' | 'usageD
   readonly httpListen?: string | undefined;
   /** The vendor's certificate, which browsers trust. With it, the port for clients also serves the consoles. */
   readonly vendorTls?: TlsSettings | undefined;
+  /** When that certificate expires, for the metrics. */
+  readonly certificateExpiresAtMs?: (() => number | undefined) | undefined;
   readonly trustedProxies?: AddressRanges | undefined;
   readonly metricsReaders?: AddressRanges | undefined;
   readonly isRestored?: boolean | undefined;
@@ -39,8 +42,10 @@ interface HostingSettings extends Pick<HostingOptions, 'usageKeepDays' | 'usageD
 }
 
 /** A hosting process with its storage and its ports. Disposing of it is a graceful stop. */
-interface HostingService extends AsyncDisposable {
+export interface HostingService extends AsyncDisposable {
   readonly address: string;
+  /** The directory's absolute path, or the database's URL without credentials. */
+  readonly data: string;
   readonly httpUrl: string | undefined;
 }
 
@@ -81,15 +86,16 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     });
     opened.push(() => clients.close());
     hosting.watch(clients);
-    if (settings.httpListen === undefined)
-      return { address: clients.address, httpUrl: undefined, [Symbol.asyncDispose]: close };
+    const place = isDatabase(data) ? storage.name : resolve(data);
+    const service = { address: clients.address, data: place, [Symbol.asyncDispose]: close };
+    if (settings.httpListen === undefined) return { ...service, httpUrl: undefined };
 
-    const http = await ws()(context).listen(`ws://${settings.httpListen}`, {
-      onRequest: monitoringPort(hosting, settings.metricsReaders),
+    const http = await ws({ trustedProxies })(context).listen(`ws://${settings.httpListen}`, {
+      onRequest: monitoringPort(hosting, settings),
       onConnection: (webSocket: Connection) => webSocket.abort(),
     });
     opened.push(() => http.close());
-    return { address: clients.address, httpUrl: http.address.replace(/^ws/, 'http'), [Symbol.asyncDispose]: close };
+    return { ...service, httpUrl: http.address.replace(/^ws/, 'http') };
   } catch (error) {
     await close();
     throw error;

@@ -1,9 +1,14 @@
 import type { Hosting } from '@lic/hosting';
 import type { HttpExchange, HttpHandler } from '@lic/interfaces';
-import { isLoopback } from '@lic/interfaces/internal';
+import { certificateExpiry, isLoopback, writeFamilies } from '@lic/interfaces/internal';
+import { inSlices } from '@lic/overload';
+import { runtime } from '@lic/runtime';
 
-/** The addresses that may read the metrics. */
-type Readers = { has(address: string): boolean };
+interface MonitoringOptions {
+  /** The addresses that may read the metrics. */
+  readonly metricsReaders?: { has(address: string): boolean } | undefined;
+  readonly certificateExpiresAtMs?: (() => number | undefined) | undefined;
+}
 
 interface Answer {
   readonly status: number;
@@ -12,19 +17,16 @@ interface Answer {
 }
 
 /** Answers `/health` for everybody. The metrics show how much the vendor sells, so by default only loopback gets them. */
-export function monitoringPort(hosting: Hosting, readers: Readers = { has: isLoopback }): HttpHandler {
+export function monitoringPort(hosting: Hosting, options: MonitoringOptions): HttpHandler {
   return (exchange) => {
-    answerTo(exchange, hosting, readers)
+    answerTo(exchange, hosting, options)
       .then((answer) => send(exchange, answer))
       .catch(() => exchange.abort());
   };
 }
 
-async function answerTo(
-  { method, target, address }: HttpExchange,
-  hosting: Hosting,
-  readers: Readers,
-): Promise<Answer> {
+async function answerTo(exchange: HttpExchange, hosting: Hosting, options: MonitoringOptions): Promise<Answer> {
+  const { method, target } = exchange;
   const [path] = target.split('?');
   if (path !== '/health' && path !== '/metrics')
     return refusal(404, 'NOT_FOUND', 'This port has /health and /metrics.');
@@ -33,8 +35,20 @@ async function answerTo(
     const health = await hosting.health();
     return json(health.ok ? 200 : 503, health);
   }
-  if (!readers.has(address)) return refusal(403, 'FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
-  return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', text: await hosting.metrics() };
+  if (!mayReadMetrics(exchange, options))
+    return refusal(403, 'FORBIDDEN', 'The metrics are for the addresses of --metrics-from.');
+  const expiry = certificateExpiry(
+    'lic_hosting_certificate_expiry_timestamp_seconds',
+    options.certificateExpiresAtMs?.(),
+  );
+  const parts = [await hosting.metrics(), await inSlices(runtime, writeFamilies([expiry], undefined))];
+  return { status: 200, type: 'text/plain; version=0.0.4; charset=utf-8', text: parts.join('') };
+}
+
+/** A loopback address that a proxy has named is on the proxy's machine, which may be another one. */
+function mayReadMetrics({ address, isConfidential }: HttpExchange, { metricsReaders }: MonitoringOptions): boolean {
+  const isForwarded = isConfidential !== undefined;
+  return metricsReaders?.has(address) ?? (!isForwarded && isLoopback(address));
 }
 
 function json(status: number, value: object): Answer {

@@ -10,3 +10,18 @@ it.each(['', ' ', 'postgress://ann:sesame@db/seats', 'host=db password=sesame'])
   const refusal = expect.objectContaining({ code: 'USAGE', message: expect.not.stringContaining('sesame') });
   expect(() => isDatabase(place)).toThrow(refusal);
 });
+
+it.each([
+  '$DATABASE_URL',
+  `\${DB}`,
+  '$(DB)',
+  '"$DB"',
+  '%DB%',
+  '{{ db.url }}',
+  '$HOME/seats',
+  'DATABASE_URL',
+  'undefined',
+])('refuses the unexpanded variable %s, unless it is written as a path', (place) => {
+  expect(() => isDatabase(place)).toThrow('a variable that was not expanded');
+  expect(isDatabase(`./${place}`)).toBe(false);
+});

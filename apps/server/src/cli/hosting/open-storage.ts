@@ -1,7 +1,7 @@
 import { type HostingStorage, openDirectoryStorage, openSharedStorage } from '@lic/hosting';
 import { type Inbox, openDirectoryInbox, sharedInbox } from '@lic/hosting/internal';
 import type { Logger, Runtime } from '@lic/interfaces';
-import { looksRemote } from '@lic/vendor/internal';
+import { mistakeInDirectory } from '@lic/vendor/internal';
 import { usageError } from '../../system/usage-error.ts';
 
 interface StorageOptions {
@@ -26,10 +26,11 @@ interface OpenedStorage {
 export function isDatabase(place: string): boolean {
   // With an unset variable for the URL, each process would grant all seats from its own current directory.
   if (place.trim() === '') throw usageError('Name a directory, or a URL that begins with postgres://.');
-  if (/^postgres(?:ql)?:/i.test(place)) return true;
-  if (!looksRemote(place)) return false;
+  if (/^\s*postgres(?:ql)?:/i.test(place)) return true;
+  const mistake = mistakeInDirectory(place);
+  if (mistake === undefined) return false;
   throw usageError(
-    'The place of the hosted seats looks like one on another machine, or a connection string. It must be a directory on this machine, or a database, whose URL begins with postgres://. For a directory of that name, write ./NAME.',
+    `The place of the hosted seats looks like ${mistake}. It must be a directory on this machine, or a database, whose URL begins with postgres://. The variable LIC_HOSTING_DATA can replace --data. For a directory of that name, write ./NAME.`,
   );
 }
 

@@ -1,15 +1,17 @@
 import { checkedVendorUrl } from '@lic/client/internal';
 import { type HostingSecret, parseHostingSecret } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
+import { pastedSecret } from '@lic/interfaces/internal';
 import { runtime } from '@lic/runtime';
 import { RenewableTls, type TlsSettings } from '@lic/sockets/node';
 import { isBindable } from '../../config/address.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
+import { CertificateWatch } from '../../daemon/certificate-watch.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { readText } from '../../files/read-file.ts';
-import { type CertificateFiles, readCertificate, renewTls } from '../../keys/certificate-files.ts';
+import { type CertificateFiles, readCertificate } from '../../keys/certificate-files.ts';
 import { backgroundOutput } from '../../output/background-output.ts';
 import { withPriority } from '../../output/journal.ts';
 import { plain, print } from '../../output/print.ts';
@@ -17,7 +19,8 @@ import { untilInterrupted } from '../../system/interrupted.ts';
 import { notifyReady } from '../../system/readiness.ts';
 import { hasTerminal } from '../../system/terminal.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { openHostingService } from './hosting-service.ts';
+import { type HostingService, openHostingService } from './hosting-service.ts';
+import { isDatabase } from './open-storage.ts';
 
 /** Options of `lic hosting serve`. */
 interface ServeOptions extends CertificateFiles {
@@ -53,17 +56,22 @@ export async function serve(options: ServeOptions): Promise<number> {
   };
   const log = backgroundOutput(2);
   const logger = createPinoLogger('info', { write: (line) => log.write(withPriority(line)) });
+  using certificate = new CertificateWatch(tls, { runtime, logger, read: readTls });
   using interrupted = untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
   const hadTerminal = hasTerminal();
   process.on('SIGHUP', () => {
     if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
-    else if (tls.listen !== undefined) void renewTls(tls, readTls, logger);
+    else if (tls.listen !== undefined) void certificate.reread();
   });
   {
-    await using service = await openHostingService({ ...settings, logger });
-    const { address, httpUrl } = service;
-    if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, address, httpUrl }));
-    else announce(address, httpUrl, tls.listen !== undefined);
+    await using service = await openHostingService({
+      ...settings,
+      logger,
+      certificateExpiresAtMs: certificate.expiresAtMs,
+    });
+    const { address, httpUrl, data } = service;
+    if (options.json === true) print(JSON.stringify({ ready: true, pid: process.pid, address, httpUrl, data }));
+    else announce(service, tls.listen !== undefined);
     notifyReady(logger.warn);
     logger.info('the hosting process stops', { signal: await interrupted.first });
   }
@@ -71,14 +79,16 @@ export async function serve(options: ServeOptions): Promise<number> {
   return await exitSoon(0, runtime);
 }
 
-function announce(address: string, httpUrl: string | undefined, hasConsoles: boolean): void {
+function announce({ address, httpUrl, data }: HostingService, hasConsoles: boolean): void {
   print(`Serving hosted seats${hasConsoles ? ' and their consoles' : ''} at ${address}`);
+  const place = isDatabase(data) ? `the database ${data}` : `the directory ${data}, for this process alone`;
+  print(plain(`The customers' data is in ${place}`));
   if (httpUrl !== undefined) print(`The health check is at ${httpUrl}/health, and the metrics are at /metrics`);
 }
 
 function officeUrlOf(text: string): string {
   try {
-    return checkedVendorUrl(text);
+    return checkedVendorUrl(text.trim());
   } catch (error) {
     throw usageError(`--office-url: ${errorMessage(error)}`);
   }
@@ -90,7 +100,7 @@ function checkedListen(option: string, listen: string): string {
 }
 
 async function readSecret(path: string): Promise<HostingSecret> {
-  const secret = parseHostingSecret(await readText(path, fileKinds.token));
+  const secret = parseHostingSecret(pastedSecret(await readText(path, fileKinds.hostingSecret)));
   if (secret !== undefined) return secret;
   throw usageError(`${plain(path)} is not a hosting secret. Write one with lic office hosting-secret -o FILE.`);
 }

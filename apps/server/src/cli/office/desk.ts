@@ -1,6 +1,7 @@
 import { checkedVendorUrl, postToVendor } from '@lic/client/internal';
 import type { LicenseSigner } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
+import { pastedSecret } from '@lic/interfaces/internal';
 import { OfficeDirectory } from '@lic/vendor';
 import {
   type CallContext,
@@ -37,7 +38,7 @@ interface DeskOptions extends SecretOptions {
   readonly signer?: string | undefined;
 }
 
-const isServiceUrl = (place: string): boolean => /^https?:\/\//i.test(place);
+const isServiceUrl = (place: string): boolean => /^\s*https?:\/\//i.test(place);
 
 /** Refuses the URL of a service, for a command that needs the office itself. */
 export function assertNotService(place: string, command: string): void {
@@ -76,10 +77,10 @@ async function localDesk(options: SecretOptions): Promise<Desk> {
 }
 
 function remoteDesk({ office, key, signer }: DeskOptions): Desk {
-  const url = checkedVendorUrl(office);
+  const url = checkedVendorUrl(office.trim());
   if ((key ?? signer) !== undefined)
     throw usageError("The office's service signs with its own keys. Leave out -k and --signer.");
-  const token = process.env['LIC_OFFICE_TOKEN']?.trim() ?? '';
+  const token = pastedSecret(process.env['LIC_OFFICE_TOKEN'] ?? '');
   if (!/^[!-~]+$/.test(token))
     throw usageError("Set LIC_OFFICE_TOKEN to your token for the office's service, from lic office staff add.");
   const proxy = resolveProxy({});

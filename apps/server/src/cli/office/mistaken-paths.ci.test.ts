@@ -127,3 +127,15 @@ describe('a place on another machine', () => {
     },
   );
 });
+
+it('creates nothing under the name of a variable that was not expanded', async () => {
+  const files = allFiles();
+  const commands = [
+    ['office', 'init', '--vendor', 'vendor', '--office', '$DATABASE_URL'],
+    ['office', 'copy', 'office', '$DATABASE_URL'],
+    [...sale, '--secret', '$SECRET_FILE'],
+  ];
+  for (const command of commands)
+    expect(await lic(...command)).toMatchObject({ code: 2, stderr: expect.stringContaining('not expanded') });
+  expect(allFiles()).toEqual(files);
+});

@@ -1,5 +1,5 @@
+import { looksLikeSecret } from '@lic/runtime/internal';
 import { Office } from '@lic/vendor';
-import { looksLikeSecret } from '@lic/vendor/internal';
 import type { OfficeStore } from '@lic/vendor/store';
 import { printError } from '../../output/print.ts';
 import { openDirectory } from './owned-directory.ts';
@@ -25,7 +25,7 @@ export interface SecretOptions extends OfficeOptions {
  * @throws `USAGE` for a place that is neither a directory nor a database, such as `host:path` or another kind of URL.
  */
 export async function openStore(place: string): Promise<OfficeStore> {
-  if (!/^postgres(?:ql)?:/i.test(place)) return openDirectory(place);
+  if (!/^\s*postgres(?:ql)?:/i.test(place)) return openDirectory(place);
   const { PostgresStore } = await import('@lic/office-postgres');
   return new PostgresStore(place);
 }

@@ -8,9 +8,10 @@ import { OfficeService } from '@lic/vendor/service';
 import { catalogName } from '@lic/vendor/store';
 import { hostIn, isBindable } from '../../config/address.ts';
 import { rangesOf } from '../../config/address-ranges.ts';
+import { CertificateWatch } from '../../daemon/certificate-watch.ts';
 import { createPinoLogger } from '../../daemon/logging/pino-logger.ts';
 import { exitSoon } from '../../daemon/thread-pool.ts';
-import { readCertificate, renewTls } from '../../keys/certificate-files.ts';
+import { readCertificate } from '../../keys/certificate-files.ts';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { backgroundOutput } from '../../output/background-output.ts';
 import { withPriority } from '../../output/journal.ts';
@@ -79,13 +80,22 @@ async function serveOffice(
   const signers = await signersOf(options);
   const log = backgroundOutput(2);
   const logger = createPinoLogger('info', { write: (line) => log.write(withPriority(line)) });
-  const settings = { signers, logger, signIn, metricsReaders, version: productVersion, isRestored: options.restored };
+  using certificate = new CertificateWatch(tls, { runtime, logger, read: () => readTls(options) });
+  const settings = {
+    signers,
+    logger,
+    signIn,
+    metricsReaders,
+    version: productVersion,
+    isRestored: options.restored,
+    certificateExpiresAtMs: certificate.expiresAtMs,
+  };
   await using service = await OfficeService.open(office, settings);
   using interrupted = demo?.interrupted ?? untilInterrupted({ signals: ['SIGTERM', 'SIGINT', 'SIGBREAK'] });
   const hadTerminal = hasTerminal();
   process.on('SIGHUP', () => {
     if (hadTerminal && !hasTerminal()) process.emit('SIGTERM', 'SIGTERM');
-    else if (hasTls) void renewTls(tls, () => readTls(options), logger);
+    else if (hasTls) void certificate.reread();
   });
   const listeners: { close(): Promise<void> }[] = [];
   const closeListeners = async (): Promise<void> =>

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { inWords } from '@lic/core';
 import { roles } from '@lic/vendor/internal';
 import type { StaffSignInOptions } from '@lic/vendor/service';
@@ -50,20 +49,8 @@ export async function readStaffSignIn(flags: SignInFlags): Promise<StaffSignInOp
   if (data === undefined)
     throw usageError(error.issues.map(({ path, message }) => `${flagOf(String(path[0]))}: ${message}.`).join('\n'));
   const { nameClaim, rolesClaim } = data;
-  const provider = await asInvoker(() => {
-    assertSecretFileExists(data.clientSecretFile);
-    return readProvider(data, flagOf);
-  });
+  const provider = await asInvoker(() => readProvider(data, flagOf));
   return { provider, pageUrl: new URL(pageUrl).href, nameClaim, rolesClaim, roles: rolesOf(grants) };
-}
-
-/** The message leaves out the path, because a path without a file may be the secret itself. */
-function assertSecretFileExists(path: string | undefined): void {
-  if (path === undefined || existsSync(path)) return;
-  throw usageError(
-    "--sign-in-client-secret-file names no file that this user can reach. It takes a path, not the secret's value.",
-    'CONFIG_INVALID',
-  );
 }
 
 function rolesOf(grants: readonly string[]): StaffSignInOptions['roles'] {

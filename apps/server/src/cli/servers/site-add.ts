@@ -3,6 +3,8 @@ import { resolve } from 'node:path';
 import { portIn } from '../../config/address.ts';
 import { readServerConfig } from '../../config/server-config.ts';
 import { firstConfigPath } from '../../config/site-members.ts';
+import { fileKinds } from '../../files/file-kinds.ts';
+import { readBytes } from '../../files/read-file.ts';
 import { plain, print } from '../../output/print.ts';
 import { askForLicense, type GivenLicense } from '../../site/setup/draft-config.ts';
 import { Questions } from '../../site/setup/questions.ts';
@@ -42,6 +44,8 @@ export async function siteAdd(license: string, options: SiteAddOptions): Promise
 async function configure(given: GivenLicense, options: SiteAddOptions) {
   const config = await readServerConfig(options.config);
   const first = firstConfigPath(options.config, config);
+  // If the key is missing, the system's error would quote its path, which may be the key itself.
+  await readBytes(config.identity, fileKinds.key);
   using _account = await actAsOwnerOf(config.identity);
   const draft = await draftVendor(first, given, options);
   // The settings that are taken over may have secrets, such as the URL of a webhook.

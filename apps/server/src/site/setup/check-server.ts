@@ -13,6 +13,7 @@ import { ListeningNotices } from '../../daemon/listening-notices.ts';
 import { readConfiguredTls, usesOwnCertificate } from '../../daemon/live-settings.ts';
 import { logOptions } from '../../daemon/log-options.ts';
 import { readLdapSettings } from '../../daemon/read-directory.ts';
+import { readSignIn } from '../../daemon/read-sign-in.ts';
 import { certificatePath } from '../../keys/certificate.ts';
 import { type IdentityFile, readIdentity, readVendorKey } from '../../keys/key-files.ts';
 import { readLicenses } from '../../keys/license-input.ts';
@@ -51,6 +52,7 @@ export async function checkServer(config: ServerConfig, licenseText?: string): P
   await check('data', checkData(config));
   await attempt('consensus', logOptions(config));
   await attempt('alerts', readAlerts(config.alerts));
+  if (config.signIn !== undefined) await attempt('signIn', readSignIn(config.signIn));
   await check('directory', checkDirectory(config));
   await check('tls', checkTls(config));
   findings.push(...(await checkCertificates(config)));

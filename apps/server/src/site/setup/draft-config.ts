@@ -9,6 +9,7 @@ import {
   verifyLicenses,
 } from '@lic/core';
 import { errorMessage } from '@lic/interfaces';
+import { redactedPath } from '@lic/runtime/internal';
 import { Document, isScalar, visit } from 'yaml';
 import * as z from 'zod';
 import { configuredServers } from '../../config/configured-servers.ts';
@@ -94,9 +95,10 @@ async function readExisting({ config, force }: DraftOptions): Promise<z.infer<ty
 
 function identityAt(path: string) {
   if (existsSync(path)) return readIdentity(path);
+  const shownPath = redactedPath(path);
   throw usageError(
-    `There is no identity key at ${path}. Name the key that the license was made for with --identity FILE. ` +
-      `If you have no license yet, run lic request --identity ${quoted(dirname(path))} and send its file to the vendor.`,
+    `There is no identity key at ${shownPath}. Name the key that the license was made for with --identity FILE. ` +
+      `If you have no license yet, run lic request --identity ${quoted(dirname(shownPath))} and send its file to the vendor.`,
     'IDENTITY_MISSING',
   );
 }

@@ -1,7 +1,8 @@
 import { LicError } from '@lic/interfaces';
+import { pastedSecret } from '@lic/interfaces/internal';
 import { askFor } from '../../../keys/passphrase.ts';
 import { print } from '../../../output/print.ts';
-import { readToken } from '../../../remote/server-list.ts';
+import { readToken, tokenFromEnvironment } from '../../../remote/server-list.ts';
 import { usageError } from '../../../system/usage-error.ts';
 import { Questions } from '../../setup/questions.ts';
 
@@ -31,9 +32,9 @@ export async function confirmMove({ yes }: MoveOptions): Promise<void> {
 /** An admin's secret. It is never an argument, which other users of the machine could read. */
 export async function administratorsSecret({ tokenFile }: MoveOptions): Promise<string> {
   if (tokenFile !== undefined) return readToken(tokenFile);
-  let secret = process.env['LIC_ADMIN_TOKEN']?.trim();
+  let secret = tokenFromEnvironment();
   if (!secret && process.stdin.isTTY)
-    secret = (await askFor("An administrator's secret (not shown): ", process.stdin, 'secret')).trim();
+    secret = pastedSecret(await askFor("An administrator's secret (not shown): ", process.stdin, 'secret'));
   if (secret) return secret;
   throw new LicError(
     'UNAUTHORIZED',
