@@ -13,10 +13,13 @@ const adviceByCode: Readonly<Record<string, string>> = {
   WRONG_SECRETS: 'Correct the secret that is used there.',
 };
 
+/** Only hosted servers have these notices, so their own advice fits. */
+const hostedCodes: ReadonlySet<string> = new Set(['LICENSE_EXCEEDED', 'TOO_MANY_CLIENTS', 'USAGE_LIMIT']);
+
 /** A report as a hosted customer sees it. */
 export function withHostedNotices<Report extends Health>(report: Report): Report {
   const noticeDetails = (report.noticeDetails ?? []).flatMap(({ server: _, ...notice }): Notice[] => {
-    const advice = adviceByCode[notice.code];
+    const advice = hostedCodes.has(notice.code) ? notice.advice : adviceByCode[notice.code];
     return advice === undefined ? [] : [{ ...notice, advice }];
   });
   return { ...report, noticeDetails };

@@ -53,7 +53,7 @@ function Acknowledged({ at, by, note }: NonNullable<Notice['acknowledged']>) {
 }
 
 function linkFor({ code, feature, server }: Notice) {
-  if (code === 'POOL_FULL' || code === 'MANY_DENIALS')
+  if (code === 'POOL_FULL' || code === 'MANY_DENIALS' || code === 'LICENSE_EXCEEDED')
     return <a href={linkTo('holders', { feature })}>See the holders</a>;
   if (code === 'SEATS_LAPSED') return <RenewLink>Renew</RenewLink>;
   if (isLicenseNotice({ code }) && renewUrl() !== undefined) return <RenewLink>Renew</RenewLink>;
