@@ -70,7 +70,7 @@ it('the vendor backs up the directory, recovers one customer, reads the time, cl
     { label: healthy.label, license: 'healthy-0002', licensee: 'Test', state: 'open', office: 'unknown' },
   ]);
   await hosting('close', healthy.label, '--yes');
-  await expect(healthy.connect()).rejects.toMatchObject({ details: { code: 'ACCESS_REFUSED' } });
+  await expect(healthy.connect()).rejects.toMatchObject({ code: 'ACCESS_REFUSED' });
   await hosting('reopen', healthy.label);
   await healthy.useSeat('bob');
   await writeFile(journal, lines);
