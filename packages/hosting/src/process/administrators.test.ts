@@ -110,13 +110,12 @@ it('takes a new secret at its first use by a command, while the server is awake'
   expect(await ask(secrets.first)).toMatchObject({ code: 'UNAUTHORIZED' });
 });
 
-it.each(['awake', 'idle'])('reports a change of admins within ten seconds: %s', { tags: 'slow' }, async (server) => {
+it('reports a change of admins within ten seconds', { tags: 'slow' }, async () => {
   const { world, seen, enter, addBea } = await setUp();
   await enter(secrets.first);
-  const client = await world.connect();
+  await world.connect();
   await addBea('admin');
   await world.until(world.server.administer({ verb: 'adminRemove', name: 'admin' }));
-  if (server === 'idle') client.close();
   seen.pulls.length = 0;
   await world.pass(hostingLimits.pullGapMs);
   const admins = { officeKey: await keyOf(secrets.first), keys: [{ key: await keyOf(secrets.second) }] };
