@@ -16,9 +16,13 @@ const adviceByCode: Readonly<Record<string, string>> = {
 /** Only hosted servers have these notices, so their own advice fits. */
 const hostedCodes: ReadonlySet<string> = new Set(['LICENSE_EXCEEDED', 'TOO_MANY_CLIENTS', 'USAGE_LIMIT']);
 
+const hasLapsed = (notices: readonly Notice[] = []): boolean => notices.some(({ code }) => code === 'SEATS_LAPSED');
+
 /** A report as a hosted customer sees it. */
 export function withHostedNotices<Report extends Health>(report: Report): Report {
   const noticeDetails = (report.noticeDetails ?? []).flatMap(({ server: _, ...notice }): Notice[] => {
+    // The notice of the lapse says the same.
+    if (notice.code === 'FEATURE_ENDED' && hasLapsed(report.noticeDetails)) return [];
     const advice = hostedCodes.has(notice.code) ? notice.advice : adviceByCode[notice.code];
     return advice === undefined ? [] : [{ ...notice, advice }];
   });
@@ -26,14 +30,14 @@ export function withHostedNotices<Report extends Health>(report: Report): Report
 }
 
 /** The health of hosted seats. */
-export function hostedVerdictOn({ quorum, open, noticeDetails = [] }: Health, isCurrent: boolean): Verdict {
+export function hostedVerdictOn({ quorum, open, noticeDetails }: Health, isCurrent: boolean): Verdict {
   if (!isCurrent)
     return {
       tone: 'critical',
       title: 'No connection',
       text: "If this lasts, check this machine's connection to the internet, and then tell the vendor.",
     };
-  if (noticeDetails.some(({ code }) => code === 'SEATS_LAPSED'))
+  if (hasLapsed(noticeDetails))
     return { tone: 'critical', title: 'Lapsed', text: 'You can still read and export the usage reports.' };
   if (!quorum)
     return {
