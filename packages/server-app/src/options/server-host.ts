@@ -40,6 +40,15 @@ export interface ServerHost {
   beforeUnknownKey?(): Promise<void>;
   /** Resolves once the host has stored the ledger's administrators. A change of them is answered only then. */
   keepAdministrators?(): Promise<void>;
+  /** What the server needs to issue personal keys. */
+  readonly personalKeys?: {
+    /** The customer's label, which is part of each key. */
+    readonly label: string;
+    /** The check value by which the office knows that this customer's server has issued the key. */
+    checkOf(publicKey: string): Promise<string>;
+    /** Resolves once the host has stored the ledger's personal keys. A change of them is answered only then. */
+    keep(): Promise<void>;
+  };
   /** Follows the ledger, for counts that the host keeps outside of it. */
   readonly counter?: {
     /** Called in log order, also for the entries that the log has at the start. */
