@@ -7,6 +7,7 @@ import { protocolLimits } from './limits.ts';
 import { querySchema } from './query-verbs.ts';
 import { recoveryRequestSchema } from './recovery-verbs.ts';
 import { signInRequestSchema } from './sign-in-verbs.ts';
+import { userVerbs } from './user-verbs.ts';
 import { denialSchema, id128Schema, nameSchema } from './values.ts';
 import * as facts from './verb-facts.ts';
 
@@ -296,6 +297,7 @@ export const controlRequestSchema = /* @__PURE__ */ ifUsed(() =>
       fields: {},
       result: () => z.object({}),
     }),
+    ...userVerbs(),
     verb('acknowledge', {
       help: 'Acknowledges a notice for everybody, until it changes',
       role: 'operator',

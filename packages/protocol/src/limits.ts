@@ -31,6 +31,8 @@ export const protocolLimits = {
   borrowMsMax: 31_622_400_000,
   /** The longest validity of an administrator's role, if it expires at all: ten years. */
   rightMsMax: 316_224_000_000,
+  /** The maximum number of names in one request about personal keys. */
+  usersPerRequestMax: 500,
   countMax: 1_000_000,
   /** The maximum number of features in one checkout, besides its first. */
   moreFeaturesMax: 31,

@@ -19,6 +19,8 @@ const byVerb: { readonly [Name in Verb]?: Permission } = {
   revoke: 'manageSeats',
   remove: 'manageSeats',
   name: 'manageSeats',
+  userKeys: 'seeNames',
+  userRemove: 'manageSeats',
 };
 
 /** Whether a request starts or finishes a sign-in. Its sender needs no role. */

@@ -16,6 +16,11 @@ export const customerVerbs: readonly Verb[] = [
   'return',
   'names',
   'name',
+  // Personal keys.
+  'userKeys',
+  'userAdd',
+  'userRemove',
+  'userRequire',
   // The policy.
   'policyCheck',
   'policyApply',

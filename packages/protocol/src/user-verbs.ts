@@ -1,0 +1,80 @@
+import * as z from 'zod';
+import { publicKey, verb } from './declare-verb.ts';
+import { protocolLimits } from './limits.ts';
+import { nameSchema } from './values.ts';
+import * as facts from './verb-facts.ts';
+
+const batchOf = <Item extends z.ZodType>(item: Item) => z.array(item).min(1).max(protocolLimits.usersPerRequestMax);
+const isRequired = () => z.boolean().describe('the license key takes no seats');
+
+/** The verbs for personal keys. Only the servers of hosted seats carry them out. */
+export const userVerbs = () =>
+  [
+    verb('userKeys', {
+      help: 'The users and jobs that have a personal key',
+      role: 'viewer',
+      fields: {
+        names: batchOf(nameSchema).optional().describe('only these, compared as a policy compares names'),
+      },
+      result: () =>
+        z.object({
+          users: z.array(
+            z.object({
+              name: z.string(),
+              isJob: z.boolean(),
+              until: facts.instant().optional(),
+              hasExpired: z.boolean(),
+              seats: z.number().describe('in use under this name'),
+            }),
+          ),
+          isRequired: isRequired(),
+        }),
+    }),
+    verb('userAdd', {
+      help: 'Issues personal keys to the names that have none. It can be repeated with the same keys',
+      role: 'admin',
+      fields: {
+        users: batchOf(z.strictObject({ name: nameSchema, key: publicKey() })).describe(
+          'each has a `name`, and as `key` the public key of a new secret',
+        ),
+        isJob: z.boolean().optional().describe('the keys are for jobs; by default a name stays what it was'),
+        forMs: z
+          .int()
+          .min(1)
+          .max(protocolLimits.rightMsMax)
+          .optional()
+          .describe('how long the keys are valid; by default they never expire'),
+        replace: z.boolean().optional().describe('names that have a key get the new one instead'),
+        dryRun: z.boolean().optional().describe('gives the same answer, and changes nothing'),
+      },
+      result: () =>
+        z.object({
+          label: z.string().describe("the customer's label, which is a part of each personal key"),
+          added: z.array(z.object({ name: z.string(), key: z.string(), check: z.string(), isReplaced: z.boolean() })),
+          skipped: facts.texts().describe('names that have another key already'),
+          until: facts.instant().optional(),
+          isRequired: isRequired(),
+        }),
+    }),
+    verb('userRemove', {
+      help: 'Removes the personal keys of names, and ends their grants',
+      role: 'operator',
+      fields: { names: batchOf(nameSchema) },
+      result: () =>
+        z.object({
+          removed: facts.texts(),
+          unknown: facts.texts().describe('names that have no key'),
+          borrows: z
+            .array(z.object({ ...facts.holder(), feature: z.string(), count: z.number(), until: facts.instant() }))
+            .describe('they stay valid until they run out'),
+          namedSeats: z.array(z.object({ user: z.string(), ...facts.pool() })).describe('they keep their owners'),
+          isRequired: isRequired(),
+        }),
+    }),
+    verb('userRequire', {
+      help: 'Sets whether seats need a personal key',
+      role: 'admin',
+      fields: { isRequired: isRequired() },
+      result: () => z.object({ isRequired: isRequired() }),
+    }),
+  ] as const;
