@@ -21,6 +21,19 @@ export {
   parseHostingSecret,
   pullTokenOf,
 } from './hosting/hosting-secret.ts';
+export {
+  formatPersonalKey,
+  generationOfCheck,
+  hasPersonalKey,
+  type PersonalKey,
+  parsePersonalKey,
+  personalAccessIdOf,
+  personalCheckOf,
+  personalPublicKeyOf,
+  personalSecretBytes,
+  personalSecretOf,
+  publicKeyOfAccessId,
+} from './hosting/personal-key.ts';
 export type { SurplusView } from './ledger/contract/views.ts';
 export type { Holding, HoldingViews, Shortage } from './ledger/queries/holdings.ts';
 export { builtInFacts } from './license/servers/host-id.ts';

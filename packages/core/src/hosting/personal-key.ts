@@ -1,0 +1,86 @@
+import { hkdf } from '@noble/hashes/hkdf.js';
+import { sha256 } from '@noble/hashes/sha2.js';
+import { ed25519Scheme, hmacSha256 } from '#crypto';
+import { encodeHex } from '../crypto/hex.ts';
+import type { HostingSecret } from './hosting-secret.ts';
+
+/** The parts of the key with which one person or job takes hosted seats. It is entered where the license key is. */
+export interface PersonalKey {
+  /** The customer's label. */
+  readonly label: string;
+  /** From {@link personalSecretOf}. The ledger stores only its public key. */
+  readonly secret: string;
+  /** From {@link personalCheckOf}. It shows the office that a hosting process has issued the key. */
+  readonly check: string;
+}
+
+/** The number of random bytes that {@link personalSecretOf} needs. */
+export const personalSecretBytes = 32;
+
+const checkBytes = 16;
+const publicKeyPrefix = 'ed25519:';
+/** Domain separation: the same secret gives an administrator another key. */
+const info = new TextEncoder().encode('lic-personal-key-1');
+/** A key without its dashes. */
+const keyPattern = /licuser([\da-z]{20})([\da-f]{64})([1-9]\d{0,5}x[\da-f]{32})/g;
+
+/** The secret of a new personal key, for {@link personalSecretBytes} random bytes. */
+export function personalSecretOf(random: Uint8Array): string {
+  if (random.length !== personalSecretBytes) throw new RangeError(`expected ${personalSecretBytes} random bytes`);
+  return encodeHex(random);
+}
+
+/** The public key of a personal key's secret, as `ed25519:…`. */
+export async function personalPublicKeyOf(secret: string): Promise<string> {
+  const seed = hkdf(sha256, new TextEncoder().encode(secret), undefined, info, 32);
+  return (await ed25519Scheme.generate(seed)).publicKey;
+}
+
+/** The check value of a personal key. It names its generation, so the office can verify it after a new hosting secret. */
+export function personalCheckOf({ generation, value }: HostingSecret, label: string, publicKey: string): string {
+  const mac = hmacSha256(value, `personal ${label} ${publicKey}`);
+  return `${generation}x${encodeHex(mac.subarray(0, checkBytes))}`;
+}
+
+/** The generation of the hosting secret that a check value names. */
+export function generationOfCheck(check: string): number {
+  return Number.parseInt(check, 10);
+}
+
+/** The text that a user enters. It has at most 134 characters. */
+export function formatPersonalKey({ label, secret, check }: PersonalKey): string {
+  return `lic-user-${label}-${secret}-${check}`;
+}
+
+/**
+ * Reads a pasted personal key. The text may be in any case, with any spaces, line breaks and marks, and other words may
+ * stand around the key. Undefined unless the text has exactly one complete key.
+ */
+export function parsePersonalKey(text: string): PersonalKey | undefined {
+  const [first, ...others] = keysIn(text);
+  if (first === undefined) return undefined;
+  const [whole, label, secret, check] = first;
+  if (label === undefined || secret === undefined || check === undefined) return undefined;
+  return others.every(([other]) => other === whole) ? { label, secret, check } : undefined;
+}
+
+/** Whether a text has a personal key, or the beginning of one. */
+export function hasPersonalKey(text: string): boolean {
+  return /\blic\p{Dash}user\p{Dash}[\da-z]{8}/iu.test(text) || keysIn(text).length > 0;
+}
+
+/** The access id that names the public key of a personal key. */
+export function personalAccessIdOf(label: string, publicKey: string): string {
+  return `${label}.user-${publicKey.slice(publicKeyPrefix.length)}`;
+}
+
+/** The public key that an access id names. Undefined for the access id of a license key. */
+export function publicKeyOfAccessId(accessId: string): string | undefined {
+  const encoded = /^[\da-z]{20}\.user-([\w-]{43})$/.exec(accessId)?.[1];
+  return encoded === undefined ? undefined : `${publicKeyPrefix}${encoded}`;
+}
+
+function keysIn(text: string): RegExpExecArray[] {
+  const lowerCase = text.normalize('NFKC').toLowerCase();
+  return [...lowerCase.replace(/[^\da-z]/g, '').matchAll(keyPattern)];
+}
