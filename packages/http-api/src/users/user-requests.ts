@@ -1,0 +1,13 @@
+import { type AdminRequest, protocolLimits } from '@lic/protocol';
+import type { VerbResult } from '@lic/protocol/api';
+
+type UserRequest = Extract<AdminRequest, { verb: 'userKeys' | 'userAdd' | 'userRemove' }>;
+
+/** Sends a request about personal keys, and returns its result. */
+export type AskUsers = <Request extends UserRequest>(request: Request) => Promise<VerbResult<Request['verb']>>;
+
+/** Splits a list into parts that each fit one request. */
+export function* batchesOf<Item>(items: readonly Item[]): Generator<Item[]> {
+  const size = protocolLimits.usersPerRequestMax;
+  for (let start = 0; start < items.length; start += size) yield items.slice(start, start + size);
+}
