@@ -54,8 +54,8 @@ export interface CustomerServerOptions {
   readonly dailyUsage?: DailyUsageOptions | undefined;
   /** Lets the process delete old usage files, until the server calls the returned function. */
   readonly joinRetention?: ((deleteOld: DeleteOldUsage) => () => Promise<void>) | undefined;
-  /** The highest ledger version that the server may use. Default: the highest that it knows. */
-  readonly ledgerVersionMax?: number | undefined;
+  /** The highest ledger version that the server may use at present. Default: the highest that it knows. */
+  readonly ledgerVersionMax?: (() => number) | undefined;
   /** The customer moves out, so the server refuses clients everything but a backup. */
   readonly isMovingOut?: boolean | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */

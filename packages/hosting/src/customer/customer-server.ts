@@ -249,7 +249,12 @@ class RunningCustomer implements CustomerServer {
       adviceFor: (notice) => hostedAdvice(notice, this.#options.renewUrl?.()),
       timing,
       settings,
-      ...(ledgerVersionMax !== undefined && { ledgerVersions: { min: ledgerVersions.min, max: ledgerVersionMax } }),
+      ledgerVersions: {
+        min: ledgerVersions.min,
+        get max() {
+          return ledgerVersionMax?.() ?? ledgerVersions.max;
+        },
+      },
       ...(version !== undefined && { version }),
     });
   }

@@ -176,7 +176,10 @@ export interface CommonServerOptions extends LimitedOptions {
    * (`lan`: 10 s).
    */
   readonly failbackAfterMs?: number;
-  /** The ledger versions that this server knows. Default: all that it implements. For tests of upgrades. */
+  /**
+   * The ledger versions that this server knows. Default: all that it implements. For tests of upgrades, and for a host,
+   * whose `max` rises once all its processes are upgraded.
+   */
   readonly ledgerVersions?: LedgerVersionRange;
   /**
    * How long it takes to reconnect one client, ms. Default: 2, and 8 with TLS. Lets a simulation model a reconnect

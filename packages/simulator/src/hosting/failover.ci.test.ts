@@ -219,10 +219,11 @@ describe('an upgrade', () => {
       expect(cluster.checker.ledgerVersion).toBe(older);
 
       await second.stop();
-      await cluster.pass(runningMs + minuteMs);
-      await holder(customer);
-      await cluster.pass(minuteMs);
+      // This seat keeps the server from sleeping, so the server has to raise the version while it runs.
+      const ann = await holder(customer);
+      await cluster.pass(runningMs + 2 * minuteMs);
       expect(cluster.checker.ledgerVersion).toBe(ledgerVersions.max);
+      expect(ann.holds).toBe(true);
       await expect(second.start()).rejects.toMatchObject({ code: 'STORE_VERSION' });
     }, older));
 });

@@ -58,6 +58,11 @@ export class Confirmer {
     return this.#state;
   }
 
+  /** The store's ledger version, unless the others have raised it beyond this process's while that was frozen. */
+  get usableLedgerVersion(): number {
+    return Math.min(this.#state.ledgerVersion, this.#parts.ledgerVersionMax);
+  }
+
   /** What keeps the process from taking customers. */
   get problems(): SharingProblem[] {
     const { runtime, ledgerVersionMax } = this.#parts;

@@ -227,7 +227,7 @@ class SharedStorage implements HostingStorage, Sharing {
       storage,
       lossNoticedAtMs: state.epoch,
       lossAgeMs: Math.max(0, state.nowMs - state.epoch),
-      ledgerVersionMax: this.#confirmer.state.ledgerVersion,
+      ledgerVersionMax: () => this.#confirmer.usableLedgerVersion,
       get hasEnded() {
         return writer.hasEnded;
       },

@@ -172,7 +172,9 @@ export function composeMemberCluster(
     calls,
     consensus,
     propose,
-    versionMax: (options.ledgerVersions ?? ledgerVersions).max,
+    get versionMax() {
+      return (options.ledgerVersions ?? ledgerVersions).max;
+    },
     absentMsMax: logRules.versionWaitMs.upgrade,
   });
   const rivals = new RivalWatch({

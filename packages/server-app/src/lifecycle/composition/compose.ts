@@ -1,3 +1,4 @@
+import { ledgerVersions } from '@lic/core';
 import { DirectorySync } from '../../admin/directory/directory-sync.ts';
 import type { MemberContext } from '../../cluster/replica/context.ts';
 import { AcknowledgementSweeper } from '../../observe/status/acknowledgement-sweeper.ts';
@@ -102,10 +103,12 @@ export function composeMember(server: ComposedServer, joined: JoinedLog, parts: 
   const disk = new DiskWatch({ options, runtime, timing, consensus, activeClock });
   const readiness = new Readiness({ runtime, timing, status, consensus }, disk);
   const sweeper = new AcknowledgementSweeper({ runtime, logger, ledger, status, propose, reports, demand });
+  // A hosted server raises the ledger version when it wakes, but one that wakes during an upgrade may never sleep again.
+  const awaitsUpgrade = (options.ledgerVersions ?? ledgerVersions).max < ledgerVersions.max;
   // A hosted server has no peers, directory or disk to watch, and its process pays for each timer thousands of times.
   const tasks =
     host !== undefined
-      ? [members, term, signer, localActions, sweeper, rollbacks]
+      ? [members, term, signer, localActions, sweeper, rollbacks, ...(awaitsUpgrade ? [versions] : [])]
       : [
           failback,
           states,
