@@ -52,11 +52,19 @@ export {
   leaseExtensionVersion,
   ledgerVersions,
   movedSeatsVersion,
+  personalKeysVersion,
   recoverVersion,
   signInsVersion,
   termsVersion,
 } from './ledger/contract/ledger-versions.ts';
 export { ledgerLimits } from './ledger/contract/limits.ts';
+export {
+  type KeyStanding,
+  licenseKeyCredential,
+  type PersonalKeyView,
+  type PersonalKeyViews,
+  type UserHoldings,
+} from './ledger/contract/personal-keys.ts';
 export type { LedgerReply, LedgerResult, RefusalCode } from './ledger/contract/replies.ts';
 export type * from './ledger/contract/views.ts';
 export { createLedger, type LedgerOptions } from './ledger/create-ledger.ts';

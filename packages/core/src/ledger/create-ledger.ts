@@ -6,6 +6,7 @@ import type { PolicyDocument } from '../policy/document.ts';
 import { administratorBy } from './apply/administrator-commands.ts';
 import { applyCommand, notFormed } from './apply/apply-command.ts';
 import { installable } from './apply/license-commands.ts';
+import { needsPersonalKeys } from './apply/personal-key-commands.ts';
 import { needsSignIns } from './apply/sign-in-commands.ts';
 import { borrowBy } from './borrows/borrow-records.ts';
 import { viewReturns } from './borrows/early-returns.ts';
@@ -20,9 +21,11 @@ import {
   knowsVersion,
   type LedgerVersionRange,
   ledgerVersions,
+  personalKeysVersion,
   signInsVersion,
 } from './contract/ledger-versions.ts';
 import { ledgerLimits } from './contract/limits.ts';
+import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import { serialOf } from './contract/public-ids.ts';
 import { rejected } from './contract/replies.ts';
 import type { AssignableView, GrantView, PoolView } from './contract/views.ts';
@@ -33,6 +36,7 @@ import { viewPool } from './pools/pool-view.ts';
 import { isTaken } from './pools/pools.ts';
 import { forecast } from './queries/forecast.ts';
 import { type HoldingViews, holdingsOf, sessionsInTheWay } from './queries/holdings.ts';
+import { personalKeyViews } from './queries/personal-key-views.ts';
 import { explainPolicy, previewPolicy } from './queries/policy-report.ts';
 import { replyWithoutEffect } from './queries/reply-without-effect.ts';
 import { viewReserved } from './queries/reserved-seats.ts';
@@ -85,7 +89,7 @@ export interface LedgerOptions {
 }
 
 /** Creates an empty ledger. The first command initializes it. */
-export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & HoldingViews {
+export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & HoldingViews & PersonalKeyViews {
   const { versions = ledgerVersions } = options;
   const readLicense = options.readLicense?.bind(options);
   let state = new LedgerState(versions, readLicense);
@@ -207,6 +211,7 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     shownDenial: (denial, attempt) => shownDenial(state, denial, attempt),
     holdingsOf: (session, shortage) => holdingsOf(state, session, shortage),
     sessionsInTheWay: (who, shortage) => sessionsInTheWay(state, who, shortage),
+    ...personalKeyViews(() => state),
     administrators: () => sortedAdministrators(state.administrators),
     administratorBy: (key) => administratorBy(state, key),
     signIns: () => [...state.signIns.values()].filter(({ untilMs }) => state.timeMs < untilMs),
@@ -252,6 +257,8 @@ function decode(state: LedgerState, bytes: Uint8Array): LedgerCommand | LicError
       return new LicError('BAD_COMMAND', `Acknowledgements need ledger version ${acknowledgementsVersion}.`);
     if (command.kind === 'members' && state.version < directoryVersion)
       return new LicError('BAD_COMMAND', `Directory groups need ledger version ${directoryVersion}.`);
+    if (state.version < personalKeysVersion && needsPersonalKeys(command))
+      return new LicError('BAD_COMMAND', `Personal keys need ledger version ${personalKeysVersion}.`);
     return command;
   } catch (error) {
     if (error instanceof LicError) return error;

@@ -5,6 +5,7 @@ import type { DirectoryLookup, UserGroup } from '../policy/user-groups.ts';
 import type { UsageHead } from '../usage/usage-chain.ts';
 import type { InstallCommand, LedgerCommand, LedgerSettings } from './commands/commands.ts';
 import type { Denial } from './contract/denial.ts';
+import type { PersonalKeyViews } from './contract/personal-keys.ts';
 import type { LedgerReply, LedgerResult } from './contract/replies.ts';
 import type {
   Acknowledgement,
@@ -28,12 +29,13 @@ import type { DeniedAttempt } from './queries/shown-denial.ts';
  * The replicated state of a triad: pure and deterministic, with views for the server that hosts it. Views reflect the
  * last applied command, cost O(1) or O(log n) unless noted, and are copies that stay valid.
  */
-export interface Ledger extends StateMachine<LedgerResult> {
+export interface Ledger extends StateMachine<LedgerResult>, Partial<PersonalKeyViews> {
   summary(): LedgerSummary;
   /**
    * A snapshot, with its state hash, for a reader that knows ledger versions up to `versionMax`. A snapshot for version
    * 8 lacks the ids of superseded licenses and whether the ledger yields, and one for 8 or 9 lacks acknowledgements.
-   * One for a version before 11 lacks sign-ins, and administrators with the role `helpdesk`.
+   * One for a version before 11 lacks sign-ins, and administrators with the role `helpdesk`. One for a version before
+   * 13 lacks personal keys.
    * If the license needs a later version, the snapshot has the version in force.
    */
   snapshotFor(versionMax: number): { readonly hash: string; readonly chunks: AsyncIterable<Uint8Array> };

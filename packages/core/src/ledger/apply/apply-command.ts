@@ -16,6 +16,7 @@ import { applyInitialize, applyInstall } from './license-commands.ts';
 import { applyMembers } from './members-command.ts';
 import { applyName } from './name-command.ts';
 import { applyNotice } from './notice-command.ts';
+import { applyUserAdd, applyUserRemove, applyUserRequire } from './personal-key-commands.ts';
 import { applyPolicy } from './policy-command.ts';
 import { usageRecordOf } from './recorded-events.ts';
 import { applyResume } from './resume-command.ts';
@@ -91,7 +92,7 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
     case 'opened':
       return applyEnableCheckouts(state);
     case 'recover':
-      return applyRecover(state);
+      return applyRecover(state, command);
     case 'yield':
       return applyYield(state, command);
     case 'install':
@@ -104,6 +105,12 @@ function applyFormed(state: LedgerState, command: Exclude<LedgerCommand, { kind:
       return applyAdmin(state, command);
     case 'act':
       return applyAct(state, command);
+    case 'userAdd':
+      return applyUserAdd(state, command);
+    case 'userRemove':
+      return applyUserRemove(state, command);
+    case 'userRequire':
+      return applyUserRequire(state, command);
     case 'signIn':
       return applySignIn(state, command);
     case 'signOut':

@@ -120,6 +120,9 @@ const recordOf: Recording = {
     ...(key && { key }),
     ...(untilMs === undefined ? {} : { until: instant(untilMs) }),
   }),
+  // The administrator's action has a record of its own.
+  personalKey: () => undefined,
+  personalKeysRequired: () => undefined,
   incident: ({ kind, code, text }) => ({ kind, code, text }),
   signed: ({ kind, signed, head, key, signature }) => ({ kind, signed, head, key, signature }),
 };

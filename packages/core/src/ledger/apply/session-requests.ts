@@ -16,6 +16,7 @@ import type { Denial } from '../contract/denial.ts';
 import { boundedDenialsVersion, termsVersion } from '../contract/ledger-versions.ts';
 import { serialOf } from '../contract/public-ids.ts';
 import { type LedgerReply, refused, refuseEnded, refuseSession, superseded } from '../contract/replies.ts';
+import { namedByKey } from '../denials/key-denials.ts';
 import { noteDenial } from '../denials/repeated-denials.ts';
 import { denyMoreSessions } from '../denials/server-denials.ts';
 import { answerConsumption, rejectConsumeVersion, runConsume } from '../meters/consume-request.ts';
@@ -27,6 +28,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 import { kinds } from '../state/record-kinds.ts';
 import { viewGrant, viewQueuedCheckout } from '../state/record-views.ts';
 import type { Grant, Outcome, Session } from '../state/records.ts';
+import { checkCredential } from './request-credential.ts';
 import { endSession } from './session-end.ts';
 
 type Request =
@@ -101,14 +103,15 @@ function applyUnknown(state: LedgerState, request: Request): LedgerReply {
   // Only a checkout, borrow or consumption with an opening begins a session.
   if (!mayOpen(request) || request.opening === undefined)
     return refused('REFUSED', 'The first request of a session needs "opening".');
+  const opening = namedByKey(state, request.opening, request);
   const leavesNothing = state.version >= boundedDenialsVersion;
   const denial = denyMoreSessions(state, request);
   if (denial !== undefined) {
-    noteDenial(state, request.opening, request, { code: denial.code, address: request.address });
+    noteDenial(state, opening, request, { code: denial.code, address: request.address });
     if (leavesNothing) rememberEnd(state, request.session, 'denied', state.leases.longestHoldMs);
     return { kind: 'denied', epoch: 0, denial };
   }
-  const session = beginSession(state, request.session, request.opening, request.attempt);
+  const session = beginSession(state, request.session, opening, request.attempt);
   session.lastSeq = lastSeqOf(state, request);
   const reply = run(state, session, request);
   if (!leavesNothing || (reply.kind !== 'denied' && reply.kind !== 'refused')) return reply;
@@ -144,11 +147,11 @@ function mayOpen(request: Request): request is CheckoutCommand | BorrowCommand |
 function run(state: LedgerState, session: Session, request: Request): LedgerReply {
   switch (request.kind) {
     case 'checkout':
-      return runCheckout(state, session, request);
+      return checkCredential(state, session, request) ?? runCheckout(state, session, request);
     case 'borrow':
-      return runBorrow(state, session, request);
+      return checkCredential(state, session, request) ?? runBorrow(state, session, request);
     case 'consume':
-      return runConsume(state, session, request);
+      return checkCredential(state, session, request) ?? runConsume(state, session, request);
     case 'cancel': {
       if (request.checkoutSeq >= request.seq)
         return rememberRefusal(state, session, request, 'A cancel names an earlier checkout of its session.');

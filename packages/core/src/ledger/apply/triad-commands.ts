@@ -1,5 +1,12 @@
 import { isQualified } from '../../policy/user-domains.ts';
-import type { DrainCommand, ExtendLeasesCommand, RaiseVersionCommand, YieldCommand } from '../commands/commands.ts';
+import { forgetQueuedKeys } from '../checkout/queued-keys.ts';
+import type {
+  DrainCommand,
+  ExtendLeasesCommand,
+  RaiseVersionCommand,
+  RecoverCommand,
+  YieldCommand,
+} from '../commands/commands.ts';
 import {
   knowsVersion,
   leaseExtensionVersion,
@@ -26,7 +33,7 @@ export function applyEnableCheckouts(state: LedgerState): LedgerReply {
 }
 
 /** Applies a recovery. Clients may still hold grants of the lost servers, so checkouts close for one longest hold. */
-export function applyRecover(state: LedgerState): LedgerReply {
+export function applyRecover(state: LedgerState, { isHosted }: RecoverCommand): LedgerReply {
   if (state.version < recoverVersion)
     return rejected('LEDGER_VERSION', `Recovery needs ledger version ${recoverVersion}: ${state.version} is in force.`);
   state.isOpen = false;
@@ -34,6 +41,7 @@ export function applyRecover(state: LedgerState): LedgerReply {
   state.recoveredAtMs = state.timeMs;
   // All sign-ins end, because the recovered log may lack their sign-outs.
   if (state.version >= lostEntriesVersion) state.signIns.clear();
+  if (isHosted !== true) forgetQueuedKeys(state);
   state.events.push({ kind: 'recovered' });
   return ok;
 }

@@ -5,6 +5,7 @@ import type { CheckoutCommand } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import type { LedgerEvent } from '../contract/events.ts';
 import { ledgerLimits } from '../contract/limits.ts';
+import { personalKeyIn } from '../denials/key-denials.ts';
 import { sourcesFor } from '../policy/access.ts';
 import { countQueued, uncountQueued } from '../policy/tallies.ts';
 import { claimOn, type Need } from '../pools/claims.ts';
@@ -47,6 +48,7 @@ export function enqueue(
       booking: command.booking,
       books,
       keepsFromMs: books.length > 1 ? state.timeMs + passedMs : 0,
+      personalKey: personalKeyIn(state, command),
     },
     request.feature,
   );
@@ -78,6 +80,8 @@ export function newQueuedCheckout(fields: Omit<FieldsOf<'queued'>, 'feature'>, f
     booking: fields.booking,
     books: fields.books,
     keepsFromMs: fields.keepsFromMs,
+    personalKey: fields.personalKey,
+    keyExpiry: undefined,
     isBooking: fields.books.length > 0,
     priority: 0,
     heapIndex: -1,
@@ -100,6 +104,19 @@ export function linkQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   state.deadlines.add(entry);
   awaitSeats(state, entry);
   awaitBooking(state, entry);
+  awaitKeyExpiry(state, entry);
+}
+
+function awaitKeyExpiry(state: LedgerState, entry: QueuedCheckout): void {
+  const untilMs = entry.personalKey === undefined ? undefined : state.personalKeys.get(entry.personalKey)?.untilMs;
+  if (untilMs === undefined) return;
+  entry.keyExpiry = { untilMs, serial: entry.serial, heapIndex: -1 };
+  state.keyExpiries.add(entry.keyExpiry);
+}
+
+export function forgetKeyExpiry(state: LedgerState, entry: QueuedCheckout): void {
+  if (entry.keyExpiry !== undefined) state.keyExpiries.delete(entry.keyExpiry);
+  entry.keyExpiry = undefined;
 }
 
 /** Registers a queue entry with all pools that could serve it. */
@@ -157,6 +174,7 @@ export function dropQueuedCheckout(state: LedgerState, entry: QueuedCheckout): v
   session.queued--;
   dropLease(session, entry.leaseMs, entry.holdMs);
   state.deadlines.delete(entry);
+  forgetKeyExpiry(state, entry);
   const pools = sourcesFor(state, entry).map(({ pool }) => pool);
   for (const pool of pools) {
     pool.waiting--;

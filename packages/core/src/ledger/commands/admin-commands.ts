@@ -2,6 +2,7 @@ import { isDirectoryName, isMemberName, isPolicyDocument } from '../../policy/ch
 import { policyLimits } from '../../policy/document.ts';
 import { type AdminRole, adminRoles } from '../contract/admin-roles.ts';
 import { ledgerLimits } from '../contract/limits.ts';
+import { licenseKeyCredential } from '../contract/personal-keys.ts';
 import {
   adminName,
   boolean,
@@ -19,6 +20,9 @@ import {
 const license = text(ledgerLimits.licenseCharsMax);
 
 const role = check<AdminRole>((value) => adminRoles.some((one) => one === value));
+
+const user = check<string>((value) => name(value) && value !== '');
+const personalKey = check<string>((value) => name(value) && value !== '' && value !== licenseKeyCredential);
 
 export const licenses = {
   /** The signed license file's text. Verified in `prepare`, parsed in `apply`. */
@@ -90,9 +94,9 @@ export const adminCommandFields = {
     /** Selects the pool if several versions of the feature have named users. */
     version: optional(name),
     /** The user whose seat is freed. Their grants of it become *ending*. */
-    free: optional(check<string>((value) => name(value) && value !== '')),
+    free: optional(user),
     /** The user who gets a seat: the freed one, unless another is available without counting as a change. */
-    user: optional(check<string>((value) => name(value) && value !== '')),
+    user: optional(user),
   },
 
   /** Drains or undrains a server. */
@@ -109,7 +113,34 @@ export const adminCommandFields = {
    * An operator's `lic recover`: entries that only other servers had may be lost. Nothing is granted until `opened` is
    * committed again. Unknown sessions are answered `ENDED` with the reason `recovered`. From ledger version 2 on.
    */
-  recover: {},
+  recover: {
+    /** Set by a hosted server. Otherwise queued checkouts no longer depend on their personal keys. */
+    isHosted: optional(boolean),
+  },
+
+  /**
+   * Issues personal keys to the names that have none. Of equal names, only the first counts. A repeat changes nothing.
+   * Answered `ok`, or `rejected` as a whole: `KEY_IN_USE`, `TOO_MANY_USERS`. From ledger version 13 on.
+   */
+  userAdd: {
+    /** Each name with its new public key. */
+    users: list(object({ name: user, key: personalKey }), ledgerLimits.usersPerCommandMax),
+    /** If absent, a name stays what it was, and a new name is a person's. */
+    isJob: optional(boolean),
+    /** License time at which the keys expire; absent: never. */
+    untilMs: optional(countable),
+    /** Names that have a key get the new one instead. Otherwise they are skipped. */
+    replace: optional(boolean),
+  },
+
+  /**
+   * Removes all personal keys that the names have had: their grants become *ending*, and their queued checkouts are
+   * denied. Answered `ok`, even for unknown names. From ledger version 13 on.
+   */
+  userRemove: { names: list(name, ledgerLimits.usersPerCommandMax) },
+
+  /** Sets whether the license key is denied `KEY_REQUIRED`, also in the queue. From ledger version 13 on. */
+  userRequire: { on: boolean },
 
   /**
    * Grants or revokes an administrator's role. Answered `ok`, or `rejected`: `UNKNOWN_ADMINISTRATOR`,

@@ -81,6 +81,14 @@ const halted = {
   isHalted: optional(boolean),
 };
 
+const credential = {
+  /**
+   * The key of the request's connection: `licenseKeyCredential`, or the public key of a personal key. Only a hosted
+   * server sets it. Without it, and before ledger version 13, personal keys are neither checked nor required.
+   */
+  credential: optional(name),
+};
+
 const pastQueue = {
   /**
    * Lets the request skip the queue. The leader sets it if no queued session is bound to the leader and the first
@@ -114,6 +122,7 @@ export const clientCommandFields = {
     takeOver: optional(boolean),
     ...pastQueue,
     ...halted,
+    ...credential,
   },
 
   /**
@@ -175,6 +184,7 @@ export const clientCommandFields = {
     untilMs: ms,
     ...pastQueue,
     ...halted,
+    ...credential,
   },
 
   /**
@@ -190,6 +200,7 @@ export const clientCommandFields = {
     /** The smallest number of units that the client accepts. Default: `count`. */
     countMin: optional(number),
     ...halted,
+    ...credential,
   },
 
   /**

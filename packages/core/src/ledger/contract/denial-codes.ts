@@ -202,6 +202,37 @@ export const denialCodes = {
     explanation:
       'The servers remember each consumption for some minutes, and that limit is reached. Consume several units at once.',
   },
+  KEY_REMOVED: {
+    source: 'server',
+    field: 'personalKey',
+    states: 'a removed key takes no seats',
+    explanation: 'The administrator has removed the key. Ask the administrator for a new one.',
+  },
+  KEY_EXPIRED: {
+    source: 'server',
+    field: 'personalKey',
+    states: 'an expired key takes no seats',
+    explanation: 'The key has expired. Ask the administrator for a new one.',
+  },
+  KEY_REPLACED: {
+    source: 'server',
+    field: 'personalKey',
+    states: 'only the newest key of a name takes seats',
+    explanation: 'The administrator has replaced the key. Enter the new one.',
+  },
+  KEY_REQUIRED: {
+    source: 'server',
+    field: 'personalKey',
+    states: 'required by the administrator',
+    explanation:
+      'Each user needs a personal key. Ask the administrator for yours, and enter it in place of the license key.',
+  },
+  KEY_OTHER_USER: {
+    source: 'server',
+    field: 'personalKey',
+    states: 'a key takes seats only under its own name',
+    explanation: 'The program started under another name than that of its personal key. Restart the program.',
+  },
 } as const satisfies Record<string, DenialCodeEntry>;
 
 export type DenialCode = keyof typeof denialCodes;

@@ -81,6 +81,14 @@ export type LedgerEvent =
       readonly fields?: ActionFields;
       readonly doneMs?: number;
     }
+  /** A name got the public key `key`, or was removed while it had that key. */
+  | {
+      readonly kind: 'personalKey';
+      readonly change: 'added' | 'replaced' | 'removed';
+      readonly name: string;
+      readonly key: string;
+    }
+  | { readonly kind: 'personalKeysRequired'; readonly on: boolean }
   | { readonly kind: 'incident'; readonly code: string; readonly text: string }
   | { readonly kind: 'drainChanged'; readonly server: string; readonly on: boolean }
   /** The usage record is signed up to the record `signed`, by a server's identity key. */

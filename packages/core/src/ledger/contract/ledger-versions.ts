@@ -8,7 +8,7 @@ export interface LedgerVersionRange {
  * The ledger versions that this code knows. The version in force is in the log (guarantee M8 Ledger
  * versions).
  */
-export const ledgerVersions = { min: 1, max: 12, current: 12 } as const satisfies LedgerVersionRange & {
+export const ledgerVersions = { min: 1, max: 13, current: 13 } as const satisfies LedgerVersionRange & {
   /** The version of a new triad, if all its servers know it. */
   readonly current: number;
 };
@@ -73,6 +73,9 @@ export const lostEntriesVersion = 12;
 export const formerLicensesVersion = 12;
 /** Policies may set `patterns` and `domains`, and the exclusion of a user holds under any domain. */
 export const nameMatchingVersion = 12;
+
+/** Personal keys for hosted seats, and the switch that requires them. */
+export const personalKeysVersion = 13;
 
 /** These versions were never in force on a released server. */
 const unreleasedVersions: readonly number[] = [3, 4];

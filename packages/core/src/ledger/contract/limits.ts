@@ -64,6 +64,12 @@ export const ledgerLimits = {
   consumptionRememberedMs: 300_000,
   /** The maximum number of administrators. */
   administratorsMax: 1_000,
+  /** Names with a personal key; more are rejected `TOO_MANY_USERS`. */
+  personalKeysMax: 10_000,
+  /** Replaced and removed personal keys that are remembered. The oldest is forgotten first, and stays denied. */
+  formerPersonalKeysMax: 20_000,
+  /** The most names that one command may give a personal key, or remove. */
+  usersPerCommandMax: 500,
   /** Sign-ins at one time; one more is rejected `TOO_MANY_SIGN_INS`. */
   signInsMax: 2_000,
   /** Sign-ins of one person at one time; one more ends the person's oldest. */

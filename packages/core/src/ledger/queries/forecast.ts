@@ -5,6 +5,7 @@ import { decideAll, itemsOf } from '../checkout/multi-feature-checkout.ts';
 import type { CheckoutCommand, CheckoutItem, SessionOpening } from '../commands/commands.ts';
 import type { Denial } from '../contract/denial.ts';
 import type { SeatsTaken } from '../contract/views.ts';
+import { denyCredential, namedByKey } from '../denials/key-denials.ts';
 import { denyMoreSessions } from '../denials/server-denials.ts';
 import { decideConsumption } from '../meters/consume-request.ts';
 import { needOf } from '../pools/claims.ts';
@@ -15,7 +16,7 @@ import type { LedgerState } from '../state/ledger-state.ts';
 /** A hypothetical checkout, with the fields that the leader would add. */
 export type SupposedCheckout = CheckoutItem &
   Omit<SessionOpening, 'secretHash'> &
-  Pick<CheckoutCommand, 'more' | 'booking' | 'pastQueue' | 'isHalted'> & {
+  Pick<CheckoutCommand, 'more' | 'booking' | 'pastQueue' | 'isHalted' | 'credential'> & {
     /** Forecasts a consumption of metered units instead of a checkout. */
     readonly isConsumption?: boolean;
     /** Forecasts a borrow until this license time instead of a checkout. */
@@ -58,7 +59,9 @@ export function forecast(state: LedgerState, supposed: SupposedCheckout): Foreca
     ...(project === undefined ? {} : { project }),
     ...(product === undefined ? {} : { product }),
   };
-  const session = openedSession(state, opening, { serial: 0, id: '', attempt: 1 });
+  const session = openedSession(state, namedByKey(state, opening, command), { serial: 0, id: '', attempt: 1 });
+  const barred = denyCredential(state, session.user, command);
+  if (barred !== undefined) return { granted: false, denial: barred };
   if (isConsumption === true) {
     const found = decideConsumption(state, session, command);
     if ('code' in found) return { granted: false, denial: found };

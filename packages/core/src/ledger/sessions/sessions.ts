@@ -42,6 +42,7 @@ export function openedSession(
     lastSeq: 0,
     awaited: 1,
     reportedSerial: 0,
+    hasPersonalKey: undefined,
   });
 }
 
@@ -66,6 +67,7 @@ export function newSession(fields: FieldsOf<'session'>): Session {
     lastSeq: fields.lastSeq,
     awaited: fields.awaited,
     reportedSerial: fields.reportedSerial,
+    hasPersonalKey: fields.hasPersonalKey,
     outcomes: new SortedOutcomes(),
     grants: 0,
     queued: 0,

@@ -1,4 +1,4 @@
-import { bookingsVersion, movedSeatsVersion } from '../contract/ledger-versions.ts';
+import { bookingsVersion, movedSeatsVersion, personalKeysVersion } from '../contract/ledger-versions.ts';
 import type { LedgerState } from '../state/ledger-state.ts';
 import type { LedgerRecord } from '../state/records.ts';
 
@@ -23,6 +23,10 @@ export function inEarlierForm<Result>(state: LedgerState, version: number, read:
     for (const table of [grants, queuedCheckouts, lingers]) for (const record of table.walk()) hide(record, 'booking');
   if (version < movedSeatsVersion)
     for (const table of [grants, borrows, namedSeats]) for (const record of table.walk()) hide(record, 'origin');
+  if (version < personalKeysVersion) {
+    for (const session of state.sessions.walk()) hide(session, 'hasPersonalKey');
+    for (const entry of queuedCheckouts.walk()) hide(entry, 'personalKey');
+  }
   state.version = version;
   try {
     return read();

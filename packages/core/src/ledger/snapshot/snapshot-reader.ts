@@ -22,6 +22,7 @@ import { fitPools } from '../terms/fit-pools.ts';
 import { isSweepLeft } from '../terms/sweep.ts';
 import { ByteReader } from './byte-reader.ts';
 import { directoryTag } from './directory-blocks.ts';
+import { personalKeysTag } from './personal-key-blocks.ts';
 import { endTag, kindsOf, snapshotFormats, snapshotMagic } from './snapshot-writer.ts';
 
 /** An upper bound for any block. The largest is the first, with the licenses of one command and a policy. */
@@ -119,6 +120,10 @@ class SnapshotReader {
     const tag = source.byte();
     if (tag === directoryTag && this.#kind < 0) {
       this.#state.directory.readBlock(source);
+      return;
+    }
+    if (tag === personalKeysTag && this.#kind < 0) {
+      this.#state.personalKeys.readBlock(source);
       return;
     }
     if (tag !== kinds.pool) this.#fitPools();

@@ -6,6 +6,7 @@ import { writeRecord } from '../state/record-fields.ts';
 import { firstKinds, kinds } from '../state/record-kinds.ts';
 import { ByteWriter } from './byte-writer.ts';
 import { directoryBlocks } from './directory-blocks.ts';
+import { personalKeyBlocks } from './personal-key-blocks.ts';
 
 /** The magic bytes of the first block. */
 export const snapshotMagic = 'lic ledger';
@@ -42,6 +43,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
   writeHead(writer, state);
   const head = writer.take();
   const members = directoryBlocks(state, writer, blockBytes);
+  const keys = personalKeyBlocks(state, writer, blockBytes);
   const view = new FrozenView(state);
   const kindsInSnapshot = kindsOf(formatOf(state));
   let isAborted = false;
@@ -53,6 +55,7 @@ export function writeSnapshot(state: LedgerState, onEnd: (snapshot: PendingSnaps
     try {
       for (let at = 0; at < head.length; at += chunkBytesMax) yield head.subarray(at, at + chunkBytesMax);
       yield* members;
+      yield* keys;
       for (const kind of kindsInSnapshot) {
         for (let block = nextBlock(kind); block !== undefined; block = nextBlock(kind)) yield block;
       }

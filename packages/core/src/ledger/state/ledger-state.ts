@@ -21,6 +21,7 @@ import {
   leaseExtensionVersion,
   ledgerVersions,
   nameMatchingVersion,
+  personalKeysVersion,
   recoverVersion,
   signInsVersion,
   supersededVersion,
@@ -35,6 +36,7 @@ import {
 } from './administrator-fields.ts';
 import { DirectoryGroups } from './directory-groups.ts';
 import { type FieldStream, streamPairs } from './field-stream.ts';
+import { PersonalKeyTable } from './personal-key-table.ts';
 import { flag, names, writeRecord } from './record-fields.ts';
 import { kinds } from './record-kinds.ts';
 import type {
@@ -43,6 +45,7 @@ import type {
   Feature,
   Grant,
   Holder,
+  KnownEnd,
   LedgerRecord,
   Linger,
   NamedSeat,
@@ -81,6 +84,10 @@ export interface LicenseSet {
 
 /** The number of changed records that triggers a hash update. That is a few milliseconds of work. */
 const dirtyMax = 4_096;
+
+function endsEarlier(a: KnownEnd, b: KnownEnd): boolean {
+  return a.untilMs < b.untilMs || (a.untilMs === b.untilMs && a.serial < b.serial);
+}
 
 /** Notified before each record changes, so that a frozen view can copy it. */
 export interface StateObserver {
@@ -124,6 +131,7 @@ export class LedgerState {
   /** The policy's groups of users. Undefined if there never was a policy. */
   userGroups: UserGroups | undefined;
   readonly directory = new DirectoryGroups();
+  readonly personalKeys = new PersonalKeyTable();
   /** Identity keys of drained servers. */
   readonly drained = new Set<string>();
   /** Administrators by name, from ledger version 7 on. */
@@ -194,14 +202,12 @@ export class LedgerState {
   readonly deniedSessions = new RecordTable<EndedSession>();
   readonly endingGrants = new RecordTable<Grant>();
   /** Queue entries by deadline, then by serial, so that every server ends them in the same order. */
-  readonly deadlines = new IndexedHeap<QueuedCheckout>(
-    (a, b) => a.untilMs < b.untilMs || (a.untilMs === b.untilMs && a.serial < b.serial),
-  );
+  readonly deadlines = new IndexedHeap<QueuedCheckout>(endsEarlier);
+  /** The expiries of the personal keys of queue entries, the earliest first. */
+  readonly keyExpiries = new IndexedHeap<KnownEnd>(endsEarlier);
   readonly shares = new RecordTable<Share>();
   /** Lingering seats, ordered by the time at which they become free. */
-  readonly lingerEnds = new IndexedHeap<Linger>(
-    (a, b) => a.untilMs < b.untilMs || (a.untilMs === b.untilMs && a.serial < b.serial),
-  );
+  readonly lingerEnds = new IndexedHeap<Linger>(endsEarlier);
   readonly borrowsById = new IdIndex<Borrow>();
   readonly deniedByKey = new Map<string, DeniedCheckout>();
   /** The number of entries in `deniedByKey` for each address. */
@@ -350,6 +356,7 @@ export class LedgerState {
     this.policyJson = json;
     const document = JSON.parse(json) as PolicyDocument;
     this.userGroups = new UserGroups(document, this.directory.lookup, this.userNamesOf(document));
+    this.personalKeys.compareBy(this.userGroups.names);
     this.policy = document.rules.length === 0 ? undefined : new PolicyIndex(document, this.userGroups);
     this.#recordHash.begin();
     for (const part of [text, json]) this.#recordHash.text(part);
@@ -366,6 +373,7 @@ export class LedgerState {
     sink.text(this.#licenseDigest);
     if (this.policyJson !== '') sink.text(this.#policyDigest);
     if (this.version >= directoryVersion) this.directory.hashInto(sink);
+    if (this.version >= personalKeysVersion) sink.text(this.personalKeys.digest());
     sink.end();
     return this.#hash.hexWith(sink);
   }
@@ -421,6 +429,7 @@ export function streamGlobals(stream: FieldStream, state: LedgerState): void {
   if (state.version >= acknowledgementsVersion) streamAcknowledgements(stream, state.acknowledgements);
   if (state.version >= signInsVersion) streamSignIns(stream, state.signIns, state.usedTokens);
   if (state.version >= formerLicensesVersion) state.formerLicenseHashes = names(stream, state.formerLicenseHashes);
+  if (state.version >= personalKeysVersion) state.personalKeys.isRequired = flag(stream, state.personalKeys.isRequired);
 }
 
 /** The error for a snapshot that a newer server has written. */

@@ -47,8 +47,12 @@ const limitFollows = 2 ** 22;
 const originFollows = 2 ** 23;
 /** Added to the count of a queue entry: the fields about a booking follow. */
 const bookingFollows = 2 ** 21;
+/** Added to the count of a queue entry: its personal key follows. */
+const keyFollows = 2 ** 22;
 /** Appended to a session's secret hash: project and product follow. */
 const moreMark = '+';
+/** Precedes the secret hash of a session that has used a personal key. */
+const keyMark = '!';
 /**
  * Flags of a grant. The lower bits hold 1 if it ends on a disconnect, plus 2 × (index of the reason + 1) if it is
  * *ending*.
@@ -81,7 +85,11 @@ export const recordFields = {
     const serial = stream.uint(session.serial);
     const id = stream.text(session.id);
     const isMarked = session.project !== '' || session.product !== '';
-    const secret = stream.text(isMarked ? session.secretHash + moreMark : session.secretHash);
+    const marked = stream.text(
+      (session.hasPersonalKey ? keyMark : '') + session.secretHash + (isMarked ? moreMark : ''),
+    );
+    const hasPersonalKey = marked.startsWith(keyMark) || undefined;
+    const secret = hasPersonalKey ? marked.slice(keyMark.length) : marked;
     const hasMore = secret.endsWith(moreMark);
     return {
       serial,
@@ -99,6 +107,7 @@ export const recordFields = {
       reportedSerial: stream.uint(session.reportedSerial),
       project: hasMore ? stream.name(session.project) : '',
       product: hasMore ? stream.name(session.product) : '',
+      hasPersonalKey,
     };
   },
 
@@ -157,11 +166,14 @@ export const recordFields = {
     const session = sessionOf(stream, entry.session);
     const feature = stream.name(entry.feature.name);
     const versionText = stream.name(entry.version?.text ?? '');
-    const marks = (hasMoreFields(entry) ? moreFollows : 0) + (entry.booking === undefined ? 0 : bookingFollows);
+    const marks =
+      (hasMoreFields(entry) ? moreFollows : 0) +
+      (entry.booking === undefined ? 0 : bookingFollows) +
+      (entry.personalKey === undefined ? 0 : keyFollows);
     const marked = stream.uint(entry.count + marks);
-    if (marked >= 2 * bookingFollows) throw new RangeError('marks that do not exist');
+    if (marked >= 2 * keyFollows) throw new RangeError('marks that do not exist');
     const hasMore = (marked & moreFollows) !== 0;
-    const hasBooking = marked >= bookingFollows;
+    const hasBooking = (marked & bookingFollows) !== 0;
     const count = marked % moreFollows;
     return {
       serial,
@@ -181,6 +193,7 @@ export const recordFields = {
       booking: hasBooking ? stream.text(entry.booking ?? '') : undefined,
       books: hasBooking ? names(stream, entry.books) : noNames,
       keepsFromMs: hasBooking ? stream.uint(entry.keepsFromMs) : 0,
+      personalKey: (marked & keyFollows) === 0 ? undefined : stream.text(entry.personalKey ?? ''),
     };
   },
 
@@ -393,7 +406,8 @@ export function flag(stream: FieldStream, is: boolean): boolean {
   return value === 1;
 }
 
-function oneOf<T>(stream: FieldStream, values: readonly T[], value: T, what: string): T {
+/** Streams a value as its index in `values`. */
+export function oneOf<T>(stream: FieldStream, values: readonly T[], value: T, what: string): T {
   return known(values[stream.uint(values.indexOf(value))], what);
 }
 

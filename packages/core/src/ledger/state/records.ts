@@ -197,7 +197,7 @@ export interface Share {
   heapIndex: number;
 }
 
-/** A time at which seats will be free, whatever their holder does. */
+/** A time at which seats will be free or a queue entry will end, whatever their holder does. */
 export interface KnownEnd {
   readonly untilMs: number;
   readonly serial: number;
@@ -290,6 +290,8 @@ export interface Session extends RecordBase {
   awaited: number;
   /** The serial up to which the latest resume has reported ended grants. 0 if no report awaits confirmation. */
   reportedSerial: number;
+  /** Set once a request of the session came with a valid personal key, whose name is `user`. */
+  hasPersonalKey: true | undefined;
   // Derived.
   /** The outcome of each remembered sequence number. */
   readonly outcomes: Outcomes;
@@ -377,7 +379,11 @@ export interface QueuedCheckout extends RecordBase {
   readonly books: readonly string[];
   /** For a booking of several features: the license time from which free seats are kept for it. */
   readonly keepsFromMs: number;
+  /** The public key of the personal key with which the checkout was made. */
+  personalKey: string | undefined;
   // Derived.
+  /** When that key expires, with the serial of this entry. */
+  keyExpiry: KnownEnd | undefined;
   readonly isBooking: boolean;
   readonly releasedAtMs: number | undefined;
   /** The priority that the policy gives the checkout. A higher priority is served first. */

@@ -1,6 +1,7 @@
 import { returnToBooking, trimBookings } from '../bookings/booked-seats.ts';
 import { endBorrow } from '../borrows/borrow-records.ts';
 import { leaveQueue } from '../checkout/queue.ts';
+import { denyExpiredKeys } from '../checkout/queued-keys.ts';
 import { ledgerLimits } from '../contract/limits.ts';
 import { denyWaitOver } from '../denials/queue-denials.ts';
 import { recordRepeats } from '../denials/repeated-denials.ts';
@@ -30,6 +31,8 @@ export function advanceTime(state: LedgerState, at: number): void {
     endBorrow(state, borrow, 'expired');
     budget--;
   }
+  // The budget does not apply here, since an entry that stayed in the queue could still be served.
+  denyExpiredKeys(state);
   for (let entry = dueEntry(state); entry !== undefined && budget > 0; entry = dueEntry(state)) {
     leaveQueue(state, entry, { why: 'waitOver', denial: denyWaitOver(state, entry) });
     budget--;
@@ -60,6 +63,7 @@ export function nextDeadlineMs(state: LedgerState): number | null {
   const next = Math.min(
     state.boundaryMs,
     state.deadlines.first()?.untilMs ?? Number.POSITIVE_INFINITY,
+    state.keyExpiries.first()?.untilMs ?? Number.POSITIVE_INFINITY,
     state.lingerEnds.first()?.untilMs ?? Number.POSITIVE_INFINITY,
     state.borrowEnds.first()?.freeMs ?? Number.POSITIVE_INFINITY,
     // Counters restart without a command, but reports show the state after the last command.

@@ -1,0 +1,46 @@
+import type { PersonalKeyView, PersonalKeyViews, UserHoldings } from '../contract/personal-keys.ts';
+import type { GrantView, NamedSeatView } from '../contract/views.ts';
+import type { LedgerState } from '../state/ledger-state.ts';
+import { type StoredKey, standingOf } from '../state/personal-key-table.ts';
+import { viewBorrow, viewNamedSeat } from '../state/record-views.ts';
+import { seatsAsked } from '../state/records.ts';
+
+/** @param state Returns the present state, which a restored snapshot replaces. */
+export function personalKeyViews(state: () => LedgerState): PersonalKeyViews {
+  const table = () => state().personalKeys;
+  const view = (stored: StoredKey): PersonalKeyView => {
+    const { name, key, isJob, untilMs } = stored;
+    const lasting = { name, key, isJob, standing: standingOf(stored, state().timeMs) };
+    return untilMs === undefined ? lasting : { ...lasting, untilMs };
+  };
+  return {
+    personalKeys: () => [...table().current.values()].map(view).sort((a, b) => (a.name < b.name ? -1 : 1)),
+    formerPersonalKeys: () => [...table().former.values()].map(view),
+    personalKeyBy(key) {
+      const stored = table().get(key);
+      return stored && view(stored);
+    },
+    personalKeysOf: (name) => table().of(name).map(view),
+    requiresPersonalKeys: () => table().isRequired,
+    canonicalUser: (name) => table().canonical(name),
+    holdingsOfUsers: (names) => holdingsOfUsers(state(), names),
+  };
+}
+
+function holdingsOfUsers(state: LedgerState, names: readonly string[]): ReadonlyMap<string, UserHoldings> {
+  const found = new Map<string, { seats: number; borrows: GrantView[]; namedSeats: NamedSeatView[] }>();
+  for (const name of names) found.set(state.personalKeys.canonical(name), { seats: 0, borrows: [], namedSeats: [] });
+  const heldBy = (user: string) => found.get(state.personalKeys.canonical(user));
+  for (const grant of state.grants.walk()) {
+    const held = heldBy(grant.session.user);
+    if (held !== undefined) held.seats += seatsAsked(grant);
+  }
+  for (const borrow of state.borrows.walk()) {
+    const held = heldBy(borrow.user);
+    if (held === undefined) continue;
+    held.seats += seatsAsked(borrow);
+    held.borrows.push(viewBorrow(borrow));
+  }
+  for (const seat of state.namedSeats.walk()) if (!seat.isFree) heldBy(seat.user)?.namedSeats.push(viewNamedSeat(seat));
+  return new Map(names.map((name) => [name, heldBy(name)!]));
+}

@@ -1,0 +1,124 @@
+import type { UserNames } from '../../policy/user-names.ts';
+import { ledgerLimits } from '../contract/limits.ts';
+import type { KeyStanding } from '../contract/personal-keys.ts';
+import type { FieldStream } from './field-stream.ts';
+import { flag, oneOf } from './record-fields.ts';
+import { MultisetHash, RecordHash } from './state-hash.ts';
+
+/** Stored as the index in this list: only ever append. */
+const statuses = ['current', 'replaced', 'removed'] as const;
+
+/** A stored personal key. It is never changed in place, so a list of keys stays valid. */
+export interface StoredKey {
+  readonly name: string;
+  readonly key: string;
+  readonly isJob: boolean;
+  /** License time at which the key expires; undefined: never. */
+  readonly untilMs: number | undefined;
+  readonly status: (typeof statuses)[number];
+}
+
+/** A placeholder for the key while reading. Its values are ignored. */
+const unread: StoredKey = { name: '', key: '', isJob: false, untilMs: undefined, status: 'current' };
+
+/** The personal keys of a customer with hosted seats. From ledger version 13 on. */
+export class PersonalKeyTable {
+  /** Whether the license key takes no seats. */
+  isRequired = false;
+  /** The newest key of each name, by its public key, the oldest first. */
+  readonly current = new Map<string, StoredKey>();
+  /** Replaced and removed keys by their public key, in the order in which they ended. */
+  readonly former = new Map<string, StoredKey>();
+  /** The current keys by their canonical name. Derived. */
+  readonly #byName = new Map<string, readonly StoredKey[]>();
+  #names: UserNames | undefined;
+  readonly #sum = new MultisetHash();
+  readonly #hash = new RecordHash();
+
+  get(key: string): StoredKey | undefined {
+    return this.current.get(key) ?? this.former.get(key);
+  }
+
+  /** The current keys of all equal names: that of the same spelling, then the oldest first. */
+  of(name: string): readonly StoredKey[] {
+    return [...this.#equalTo(name)].sort((a, b) => Number(b.name === name) - Number(a.name === name));
+  }
+
+  canonical(name: string): string {
+    return this.#names?.canonical(name) ?? name;
+  }
+
+  /** Compares names by the rules of a new policy. O(names). */
+  compareBy(names: UserNames): void {
+    this.#names = names;
+    this.#byName.clear();
+    for (const stored of this.current.values()) this.#index(stored);
+  }
+
+  /** Adds a key, or changes its status. Beyond the limit, the oldest former key is forgotten. */
+  set(stored: StoredKey): void {
+    const before = this.get(stored.key);
+    if (before !== undefined) this.#sum.subtract(this.#hashOf(before));
+    if (this.current.delete(stored.key)) this.#unindex(stored);
+    this.#sum.add(this.#hashOf(stored));
+    if (stored.status === 'current') {
+      this.current.set(stored.key, stored);
+      this.#index(stored);
+      return;
+    }
+    this.former.set(stored.key, stored);
+    if (this.former.size <= ledgerLimits.formerPersonalKeysMax) return;
+    const oldest = this.former.values().next().value!;
+    this.former.delete(oldest.key);
+    this.#sum.subtract(this.#hashOf(oldest));
+  }
+
+  /** A hash of all keys. O(1). */
+  digest(): string {
+    this.#hash.begin();
+    this.#hash.end();
+    return this.#sum.hexWith(this.#hash);
+  }
+
+  /** Reads a block of a snapshot. */
+  readBlock(source: FieldStream & { readonly isAtEnd: boolean }): void {
+    while (!source.isAtEnd) this.set(streamKey(source, unread));
+  }
+
+  #equalTo(name: string): readonly StoredKey[] {
+    return this.#byName.get(this.canonical(name)) ?? [];
+  }
+
+  #index(stored: StoredKey): void {
+    this.#byName.set(this.canonical(stored.name), [...this.#equalTo(stored.name), stored]);
+  }
+
+  #unindex({ name, key }: StoredKey): void {
+    const others = this.#equalTo(name).filter((other) => other.key !== key);
+    if (others.length === 0) this.#byName.delete(this.canonical(name));
+    else this.#byName.set(this.canonical(name), others);
+  }
+
+  #hashOf(stored: StoredKey): RecordHash {
+    this.#hash.begin();
+    streamKey(this.#hash, stored);
+    this.#hash.end();
+    return this.#hash;
+  }
+}
+
+/** Streams the stored fields of a key. */
+export function streamKey(stream: FieldStream, stored: StoredKey): StoredKey {
+  return {
+    name: stream.text(stored.name),
+    key: stream.text(stored.key),
+    isJob: flag(stream, stored.isJob),
+    untilMs: stream.uint(stored.untilMs ?? 0) || undefined,
+    status: oneOf(stream, statuses, stored.status, 'status of a key'),
+  };
+}
+
+export function standingOf({ status, untilMs }: StoredKey, timeMs: number): KeyStanding {
+  if (status !== 'current') return status;
+  return untilMs !== undefined && untilMs <= timeMs ? 'expired' : 'valid';
+}
