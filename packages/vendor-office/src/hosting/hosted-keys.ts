@@ -1,4 +1,4 @@
-import { accessSecretOf, labelOfAccessId } from '@lic/core/internal';
+import { accessSecretOf, hasPersonalKey, labelOfAccessId, publicKeyOfAccessId } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
@@ -10,8 +10,14 @@ import { reachedNow } from '../store/clocks.ts';
 import { issueHostedFile } from './hosted-file.ts';
 import type { HostedRecord, KeyRequest, TokenRequest } from './messages.ts';
 import { openMoveOf, wasHosted } from './moving/move-state.ts';
+import { type KeyedSale, saleOfPersonalKey } from './personal-keys.ts';
 
 const tokenPurpose = 'hosted';
+/**
+ * Of the records with one `licenseId`, a client uses that with the highest `issuedAtMs`, which it never reads as a time.
+ * With this lead, a personal key outranks a license key of the whole machine, and a later personal key an earlier one.
+ */
+const personalLeadMs = 36_500 * dayMs;
 const claimSchema = z.object({ customer: z.string(), accessId: z.string(), moveId: z.string().optional() });
 
 /** The content of a token for hosted seats. */
@@ -31,25 +37,17 @@ export class HostedKeys {
   }
 
   /**
-   * Activates a key for hosted seats. Its first use issues the customer's first file. Resolves to undefined for another
-   * kind of key, if the request has a host id.
+   * Activates a license key or a personal key for hosted seats. The first use issues the customer's first file. Resolves
+   * to undefined for another kind of key, if the request has a host id.
    *
    * @throws `SALE_ENDED`, `NEEDS_CLERK`, `NO_COMMON_VENDOR_KEY`, and as `Activations.find` does.
    */
-  async activate({
-    key,
-    vendor,
-    vendorKeys,
-    hostId,
-    forAdministration,
-  }: KeyRequest): Promise<HostedRecord | undefined> {
+  async activate(request: KeyRequest): Promise<HostedRecord | undefined> {
+    const { vendorKeys, forAdministration } = request;
     const context = this.#context;
-    const sale = await context.saleOf(key, undefined);
-    if (!wasHosted(sale)) {
-      if (hostId === undefined) throw wrongKind(sale.kind, 'hosted');
-      return undefined;
-    }
-    if (sale.start.sale?.vendor !== vendor) throw unknownKey();
+    const found = await this.#find(request);
+    if (found === undefined) return undefined;
+    const { sale, accessId } = found;
     const whyNot = whyEnded(sale, await reachedNow(context.office.store));
     if (whyNot !== undefined) return this.#recordAfterEnd(sale, whyNot, { forAdministration });
     assertNotMoving(sale);
@@ -63,7 +61,19 @@ export class HostedKeys {
         'The vendor has signed this license with a key that this product does not know. Update the product, or ask the vendor.',
       );
     context.logger.info('a key for hosted seats is activated', { customer: sale.customer });
-    return this.#recordOf(sale);
+    return this.#recordOf(sale, accessId);
+  }
+
+  async #find({ key, vendor, hostId, forAdministration }: KeyRequest): Promise<KeyedSale | undefined> {
+    // For an administrator, the search for a license key refuses a personal key with advice.
+    if (hasPersonalKey(key) && forAdministration !== true) return saleOfPersonalKey(this.#context, key, vendor);
+    const sale = await this.#context.saleOf(key, undefined);
+    if (!wasHosted(sale)) {
+      if (hostId === undefined) throw wrongKind(sale.kind, 'hosted');
+      return undefined;
+    }
+    if (sale.start.sale?.vendor !== vendor) throw unknownKey();
+    return { sale, accessId: accessIdOf(sale.label, sale.key) };
   }
 
   /** The content of a token. Undefined unless this office has made it for hosted seats. */
@@ -91,11 +101,11 @@ export class HostedKeys {
     // A restore has lost the move. The hosted addresses would take the product away from the customer's own servers.
     if (moveId !== undefined && signedMoveOf(sale) === undefined) throw restored();
 
-    const isCurrent = accessIdOf(sale.label, sale.key) === accessId;
+    const isCurrent = isCurrentAccess(sale, accessId);
     const whyNot = whyEnded(sale, await reachedNow(office.store));
     if (isCurrent && whyNot === undefined) {
       assertNotMoving(sale);
-      return this.#recordOf(sale);
+      return this.#recordOf(sale, accessId);
     }
     const isRecorded = sale.history.activity?.some(
       (one) => one.type === 'key' && accessIdOf(sale.label, one) === accessId,
@@ -106,6 +116,7 @@ export class HostedKeys {
     // The token's key has replaced the first one in the lost time, and the pool's next pull brings it back.
     if (!isCurrent && labelOfAccessId(accessId) === sale.label && sale.key.number === 1) throw restored();
     if (!isCurrent || whyNot === undefined) throw unknownToken();
+    if (isPersonal(accessId)) throw new LicError('SALE_ENDED', whyNot);
     return this.#recordAfterEnd(sale, whyNot, purpose);
   }
 
@@ -114,24 +125,24 @@ export class HostedKeys {
     const hasHostedServer = sale.kind === 'hosted' && sale.head.servers.length > 0 && openMoveOf(sale) === undefined;
     if (forAdministration !== true || !hasHostedServer) throw new LicError('SALE_ENDED', reason);
     const renewUrl = renewUrlIn(await this.#context.office.catalog());
-    return { ...(await this.#recordOf(sale)), lapse: { reason, renewUrl } };
+    const record = await this.#recordOf(sale, accessIdOf(sale.label, sale.key));
+    return { ...record, lapse: { reason, renewUrl } };
   }
 
-  async #recordOf(sale: HostedSale): Promise<HostedRecord> {
-    const { customer, label, key, head } = sale;
+  async #recordOf(sale: HostedSale, accessId: string): Promise<HostedRecord> {
+    const { customer, label, head } = sale;
     const { office, startup } = this.#context;
     const secret = await startup.secret();
-    const accessId = accessIdOf(label, key);
-    const issuedAtMs = Math.floor(office.store.runtime.now());
+    const nowMs = Math.floor(office.store.runtime.now());
     const lastPaidDay = paidUntil(head);
     return {
       kind: 'hosted',
       licenseId: `hosted-${label}`,
       licensee: head.licensee,
-      issuedAtMs,
+      issuedAtMs: isPersonal(accessId) ? nowMs + personalLeadMs : nowMs,
       token: secret.seal({ customer, accessId, moveId: signedMoveOf(sale) } satisfies HostedClaim, tokenPurpose),
       ...(lastPaidDay !== null && { paidUntilMs: (dayOf(lastPaidDay) + 1) * dayMs }),
-      refreshAtMs: issuedAtMs + dayMs,
+      refreshAtMs: nowMs + dayMs,
       ...(await this.#wayToSeats(sale, accessId)),
     };
   }
@@ -148,6 +159,13 @@ export class HostedKeys {
       access: { id, secret: accessSecretOf(secret, id) },
     };
   }
+}
+
+const isPersonal = (accessId: string): boolean => publicKeyOfAccessId(accessId) !== undefined;
+
+/** A personal key outlasts the license key. Only the customer's ledger knows whether it has ended. */
+function isCurrentAccess({ label, key }: HostedSale, accessId: string): boolean {
+  return isPersonal(accessId) ? labelOfAccessId(accessId) === label : accessIdOf(label, key) === accessId;
 }
 
 /** The hosted server refuses every user during a move, and only the service can say why. */

@@ -1,14 +1,26 @@
 import { cp } from 'node:fs/promises';
 import { parseLicense, splitLicenses } from '@lic/core';
-import { accessSecretOf, hostedIdentityOf, labelOfAccessId, parseHostingSecret, pullTokenOf } from '@lic/core/internal';
+import {
+  accessSecretOf,
+  formatPersonalKey,
+  hostedIdentityOf,
+  labelOfAccessId,
+  parseHostingSecret,
+  personalAccessIdOf,
+  personalCheckOf,
+  personalPublicKeyOf,
+  pullTokenOf,
+} from '@lic/core/internal';
 import { silentLogger } from '@lic/interfaces';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describe, expect, it, vi } from 'vitest';
 import { revokedList } from '../customers/revocations.ts';
 import { dayOf } from '../input/calendar.ts';
 import { parseCatalog } from '../input/catalog.ts';
+import { hasLicenseKey } from '../input/license-key.ts';
 import type { Order } from '../input/order.ts';
 import { Startup } from '../lifecycle/startup.ts';
+import { search } from '../lookup/search.ts';
 import { Office } from '../office/office.ts';
 import { saleIn } from '../sales/sale.ts';
 import { Sales } from '../sales/sales.ts';
@@ -380,5 +392,69 @@ describe("a hosting process's pull", () => {
     expect(body.isFirstStart).toBe(false);
     expect(body.file).toBeGreaterThan(lost.file);
     expect(body.revision).toBeGreaterThan(lost.revision);
+  });
+});
+
+describe('a personal key', () => {
+  const secret = 'c'.repeat(64);
+
+  async function keyIn({ label, firstSecret }: Awaited<ReturnType<typeof hostingOffice>>): Promise<string> {
+    const check = personalCheckOf(firstSecret, label, await personalPublicKeyOf(secret));
+    return formatPersonalKey({ label, secret, check });
+  }
+
+  it("gets a record that outranks the license key's, and leaves no trace", async () => {
+    await using office = await hostingOffice();
+    const { body: shared } = await office.redeem();
+    const { revision } = (await office.pull()).body;
+    const { body } = await office.redeem(await keyIn(office));
+    const id = personalAccessIdOf(office.label, await personalPublicKeyOf(secret));
+    const access = { id, secret: accessSecretOf(office.firstSecret, id) };
+    expect(body).toEqual({ ...shared, access, token: body.token, issuedAtMs: body.issuedAtMs });
+    expect(body.issuedAtMs).toBeGreaterThan(Date.parse('2100-01-01'));
+    expect((await office.refresh(body.token)).body).toEqual(body);
+    expect((await office.pull()).body.revision).toBe(revision);
+    expect(JSON.stringify([office.log, body])).not.toContain(secret);
+  });
+
+  it('outlasts a new license key and a new hosting secret, and pauses with the sale', async () => {
+    await using office = await hostingOffice();
+    const key = await keyIn(office);
+    const { token, access } = (await office.redeem(key)).body;
+    const answers = async () => [
+      await office.redeem(key),
+      await office.ask('/v1/refresh', { token, vendorKeys, forAdministration: true }),
+    ];
+    await new Sales(office.clerk).key('acme', { replace: true });
+    await office.sample.sell(products, { hosting: { addresses, generation: 2 } });
+    const next = { id: access.id, secret: accessSecretOf(await office.readSecret(), access.id) };
+    for (const { body } of await answers()) expect(body.access).toEqual(next);
+
+    office.sample.today = '2027-06-01';
+    expect((await answers()).map(codeOf)).toEqual(['SALE_ENDED', 'SALE_ENDED']);
+    await office.order({ renew: '1y' });
+    for (const { body } of await answers()) expect(body.access).toEqual(next);
+  });
+
+  it('is refused if it was changed, and wherever the license key is needed', async () => {
+    await using office = await hostingOffice();
+    const key = await keyIn(office);
+    for (const changed of [key.replace(secret, 'd'.repeat(64)), key.replace('-1x', '-2x')])
+      expect(codeOf(await office.redeem(changed))).toBe('LICENSE_KEY_UNKNOWN');
+    expect(codeOf(await office.redeem(key, { vendor: 'other' }))).toBe('LICENSE_KEY_UNKNOWN');
+    expect((await office.redeem(key.slice(0, 64))).body.error).toMatchObject(refusal('LICENSE_KEY_INVALID', 'cut off'));
+
+    const refused = [
+      await office.redeem(key, { forAdministration: true }),
+      await office.ask('/v1/servers/sale', { key }),
+      await office.ask('/v1/move/sale', { key }),
+    ];
+    for (const { body } of refused)
+      expect(body.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'only takes seats'));
+    expect((await office.activate(key)).body.error.message).toContain('Update the product');
+    expect((await office.postForm({ key })).body).toContain('only takes seats');
+    expect((await search(office.clerk.store, key)).matches).toMatchObject([{ customer: 'acme' }]);
+    expect(hasLicenseKey(key)).toBe(true);
+    expect(JSON.stringify(office.log)).not.toContain(secret);
   });
 });

@@ -17,7 +17,7 @@ import {
   renewUrlIn,
   revisionOf,
 } from '../sales/hosted-sale.ts';
-import { saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
+import { signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { folders } from '../store/documents.ts';
@@ -25,8 +25,8 @@ import { FileReplacement } from './file-replacement.ts';
 import { mayHaveEarlierPool, noteLosses } from './found-pools.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { answerAfterMove, fieldsDuringMove, noteMove, noteRefusal } from './moving/move-pulls.ts';
-import { wasHosted } from './moving/move-state.ts';
 import { noteAdmins } from './moving/present-admins.ts';
+import { saleWithLabel } from './personal-keys.ts';
 import { sealReceipt, unsealReceipt } from './receipt.ts';
 import { FigureWriter } from './seat-figures.ts';
 
@@ -116,10 +116,7 @@ export class HostingDesk {
     const scope = known === undefined ? { customers: [], mentioning: [label] } : { customers: [known] };
     const journal = await office.store.journal(scope);
     problems.noteForks(journal);
-    const sale = [...journal.customers.keys()]
-      .map((customer) => saleIn(journal, customer))
-      .filter(wasHosted)
-      .find((one) => one.label === label);
+    const sale = saleWithLabel(journal, label);
     if (sale === undefined) throw new LicError('NOT_FOUND', 'The office has no hosted customer with this label.');
     this.#customers.set(label, sale.customer);
     // No file has all orders of a fork, so the process keeps the one that it has.

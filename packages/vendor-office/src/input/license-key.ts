@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { hasPersonalKey } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 
 /** Crockford's base 32, which has no letter that looks like a digit. */
@@ -43,9 +44,14 @@ const shapes = [
  * The text may be in any case, with any spaces and marks, with O for 0 and I or L for 1, and with Cyrillic or Greek
  * letters that look like Latin ones. Other words may stand around one key.
  *
- * @throws `LICENSE_KEY_INVALID`, whose message does not contain the key.
+ * @throws `LICENSE_KEY_INVALID`, or `LICENSE_KEY_WRONG_KIND` for a personal key. No message contains the key.
  */
 export function parseLicenseKey(text: string): string {
+  if (hasPersonalKey(text))
+    throw new LicError(
+      'LICENSE_KEY_WRONG_KIND',
+      "This is a personal key, which only takes seats. Enter it in the product, on a machine with a network. Everything else needs your organization's license key, which your administrator has.",
+    );
   const { whole, candidates } = readTyped(text);
   const [key, other] = new Set(candidates.filter(isKey));
   if (other !== undefined) throw invalid('The text has more than one license key. Enter only one.');
@@ -57,9 +63,9 @@ export function parseLicenseKey(text: string): string {
   throw invalid(`A license key has ${randomChars + 1} letters and digits, but this one has ${whole.length}.`);
 }
 
-/** Whether a text has a license key in any form that {@link parseLicenseKey} reads, or several keys. */
+/** Whether a text has a license key in any form that {@link parseLicenseKey} reads, several keys, or a personal key. */
 export function hasLicenseKey(text: string): boolean {
-  return readTyped(text).candidates.some(isKey);
+  return hasPersonalKey(text) || readTyped(text).candidates.some(isKey);
 }
 
 /** All letters and digits of a text, and those of each part that has the shape of a key. */

@@ -1,6 +1,8 @@
+import { hasPersonalKey, parsePersonalKey } from '@lic/core/internal';
 import { isLicError } from '@lic/interfaces';
 import type { Customer } from '../customers/customer-list.ts';
 import { Emails, parseMailbox } from '../customers/emails.ts';
+import { saleWithLabel } from '../hosting/personal-keys.ts';
 import { dayOf } from '../input/calendar.ts';
 import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
 import { type SaleState, saleIn, shopPrefix } from '../sales/sale.ts';
@@ -85,6 +87,7 @@ async function emailsWith(store: OfficeStore, query: string): Promise<Map<string
 /** The store finds a key by its hash, so this needs no summaries. */
 async function ownersOfKey(store: OfficeStore, typed: string): Promise<Match[]> {
   try {
+    if (hasPersonalKey(typed)) return await ownersOfPersonalKey(store, typed);
     const hash = hashOfKey(parseLicenseKey(typed));
     const journal = await store.journal({ customers: [], mentioning: [hash] });
     return [...journal.customers.values()]
@@ -95,6 +98,14 @@ async function ownersOfKey(store: OfficeStore, typed: string): Promise<Match[]> 
     if (isLicError(error, 'LICENSE_KEY_INVALID') || isLicError(error, 'JOURNAL_INVALID')) return [];
     throw error;
   }
+}
+
+/** A personal key names its customer's label. Only the customer's ledger knows whose it is, and whether it is valid. */
+async function ownersOfPersonalKey(store: OfficeStore, typed: string): Promise<Match[]> {
+  const label = parsePersonalKey(typed)?.label;
+  if (label === undefined) return [];
+  const sale = saleWithLabel(await store.journal({ customers: [], mentioning: [label] }), label);
+  return sale === undefined ? [] : [matchOf(store, sale, "personal key, which the customer's administrator manages")];
 }
 
 function matchOf(store: OfficeStore, sale: SaleState, matched: string): Match {

@@ -55,12 +55,16 @@ export class ServiceContext {
 
   /** Finds the sale of a license key. Throws as `Activations.find` does. */
   async saleOf(key: string, kind: Sale['kind'] | undefined): Promise<SaleState> {
-    const mentioning = [hashOfKey(parseLicenseKey(key))];
+    return saleOfKey(await this.journalMentioning(hashOfKey(parseLicenseKey(key))), key, kind);
+  }
+
+  /** The journals that have a key's hash, or a label. */
+  async journalMentioning(text: string): Promise<Journal> {
     await this.startup.complete();
-    const journal = await this.office.store.journal({ customers: [], mentioning });
+    const journal = await this.office.store.journal({ customers: [], mentioning: [text] });
     this.problems.noteForks(journal);
     if (journal.customers.size === 0) await this.#assertNoLostKeys();
-    return saleOfKey(journal, key, kind);
+    return journal;
   }
 
   /** A damaged journal may have lost the line of any key, so meanwhile no key is called unknown. */

@@ -1,4 +1,4 @@
-import { hostingPull } from '@lic/core/internal';
+import { hasPersonalKey, hostingPull } from '@lic/core/internal';
 import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
 import { HostedKeys } from '../hosting/hosted-keys.ts';
@@ -7,6 +7,7 @@ import { hostedRecordSchema, keyRequestSchema, tokenRequestSchema } from '../hos
 import type { MoveDesk } from '../hosting/moving/move-desk.ts';
 import type { Activations } from '../sales/activations.ts';
 import { activateRequestSchema, activationRecordSchema, deactivateRequestSchema } from '../sales/messages.ts';
+import { wrongKind } from '../sales/service-context.ts';
 import { serverCalls } from '../servers/messages.ts';
 import { moveCalls } from '../servers/move-messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
@@ -54,6 +55,7 @@ export function productRoutes(activations: Activations): Route[] {
       }),
     ),
     post({ path: '/v1/activate', summary: 'Activate a license key', body: keyRequestSchema, answer }, async (body) => {
+      if (body.hosted !== true && hasPersonalKey(body.key)) throw wrongKind('hosted', 'desktops');
       const record = body.hosted === true ? await hosted.activate(body) : undefined;
       return record ?? activations.activate(checkBody(activateRequestSchema, body));
     }),

@@ -1,5 +1,6 @@
 import { checkedVendorUrl, HostedWays, keyVariable } from '@lic/client/internal';
 import { parseBySchema } from '@lic/core';
+import { hasPersonalKey } from '@lic/core/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { pastedSecret } from '@lic/interfaces/internal';
 import { callerSchema } from '@lic/protocol/api';
@@ -39,8 +40,7 @@ export function hostedLogin(url: string, options: AdminOptions): Promise<number>
     const { vendor, vendorKeys: announced } = await vendorAt(url, proxy);
     const vendorKeys = options.vendorKey === undefined ? announced : [await readVendorKey(options.vendorKey)];
     const service = { url, vendor, vendorKeys };
-    const variable = keyVariable(vendor);
-    const key = process.env[variable]?.trim() || (await typed('license key', `Set ${variable}.`));
+    const key = await licenseKey(keyVariable(vendor));
     const record = await recordOfKey(service, key, proxy);
     const secret = given ?? (await typedSecret());
     const { name, role } = await callerOf({ ...service, record, secret }, options);
@@ -61,6 +61,17 @@ export async function hostedLogout(profile: HostedProfile, options: AdminOptions
   const { name } = profile;
   printAnswer({ message: `The profile of ${name} is deleted from this machine.`, result: { name } }, options, () => {});
   return 0;
+}
+
+async function licenseKey(variable: string): Promise<string> {
+  const inVariable = process.env[variable]?.trim();
+  const key = inVariable || (await typed('license key', `Set ${variable}.`));
+  if (!hasPersonalKey(key)) return key;
+  const subject = inVariable ? `${variable} has` : 'This is';
+  throw new LicError(
+    'LICENSE_KEY_WRONG_KIND',
+    `${subject} a personal key, which only takes seats. lic login needs your organization's license key in its place, and an administrator's secret. To take seats, use lic activate.`,
+  );
 }
 
 async function typedSecret(): Promise<string> {

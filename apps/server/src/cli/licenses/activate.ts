@@ -1,5 +1,7 @@
 import { activateLicense } from '@lic/client/node';
 import { endText } from '@lic/core';
+import { hasPersonalKey } from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
 import { plain, print, printError } from '../../output/print.ts';
 import { resolveProxy, resolveVendorKey } from '../../remote/server-list.ts';
 import { vendorAt } from '../../remote/vendor-at.ts';
@@ -11,12 +13,13 @@ export async function activate(
   key: string,
   options: InstallOptions & { readonly proxy?: string },
 ): Promise<number> {
+  const scope = scopeFor(key, options);
   const proxy = resolveProxy(options);
   // LIC_VENDOR_KEY is not read, since it may be that of another vendor's servers.
   const named = options.vendorKey === undefined ? undefined : await resolveVendorKey(options);
   const { vendor, vendorKeys } = await vendorAt(url, proxy);
   const trust = { vendor, vendorKey: named ?? vendorKeys };
-  const activation = await activateLicense({ activation: url, key, ...trust, proxy, scope: scopeOf(options) });
+  const activation = await activateLicense({ activation: url, key, ...trust, proxy, scope });
   const { licenseId, licensee, paidUntilMs = Infinity, fileEndsAtMs = Infinity } = activation;
   const paid = paidUntilMs === Infinity ? 'permanent' : `paid until ${endText(paidUntilMs)}`;
   const file =
@@ -30,4 +33,15 @@ export async function activate(
       'Note: Products read HTTPS_PROXY, not --proxy or LIC_PROXY. Set it, so that they can refresh the license.',
     );
   return 0;
+}
+
+/** Without a scope, the client would use the machine's directory if the user's can't be written. */
+function scopeFor(key: string, options: InstallOptions): ReturnType<typeof scopeOf> {
+  const scope = scopeOf(options);
+  if (!hasPersonalKey(key)) return scope;
+  if (scope !== 'machine') return 'user';
+  throw new LicError(
+    'LICENSE_KEY_WRONG_KIND',
+    'This is a personal key, so all users of this machine would take seats under its name. Run lic activate with --user, in the account that runs the product.',
+  );
 }

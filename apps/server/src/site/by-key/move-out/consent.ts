@@ -17,6 +17,8 @@ const consequences = [
   'used units, administrators and usage record.',
   '  - Once the vendor has accepted, checkouts pause for at least six minutes.',
   '  - Running seats may end.',
+  '  - Your own servers ignore personal keys and lic user require. Every key, even a removed one, then leads to them,',
+  '    and whoever reaches them takes seats under the name that the program claims.',
   '  - Until the license is signed, the same command with --call-off ends the move. Afterwards there is no way back.',
 ];
 

@@ -1,0 +1,65 @@
+// The office stores nothing about personal keys, and learns no name. The customer's ledger decides which are valid.
+import { timingSafeEqual } from 'node:crypto';
+import {
+  generationOfCheck,
+  parsePersonalKey,
+  personalAccessIdOf,
+  personalCheckOf,
+  personalPublicKeyOf,
+} from '@lic/core/internal';
+import { LicError } from '@lic/interfaces';
+import type { Journal } from '../journal/journal.ts';
+import type { HostedSale } from '../sales/hosted-sale.ts';
+import { saleIn } from '../sales/sale.ts';
+import type { ServiceContext } from '../sales/service-context.ts';
+import { wasHosted } from './moving/move-state.ts';
+
+/** The sale that a key leads to, and the access id that its holder gets. */
+export interface KeyedSale {
+  readonly sale: HostedSale;
+  readonly accessId: string;
+}
+
+/**
+ * Verifies a personal key, and finds its sale. An invented key causes no search of the journal.
+ *
+ * @throws `LICENSE_KEY_INVALID` or `LICENSE_KEY_UNKNOWN`, whose messages do not contain the key.
+ */
+export async function saleOfPersonalKey(context: ServiceContext, text: string, vendor: string): Promise<KeyedSale> {
+  const key = parsePersonalKey(text);
+  if (key === undefined)
+    throw new LicError(
+      'LICENSE_KEY_INVALID',
+      'This personal key is cut off, or has a typing error. Paste the whole key. If the product takes too few characters, ask the vendor.',
+    );
+  const { label, secret, check } = key;
+  const publicKey = await personalPublicKeyOf(secret);
+  // A replaced generation stays valid here: whoever has stolen it can only invent keys, which no ledger has.
+  const hostingSecret = (await context.startup.secret()).hostingSecret(generationOfCheck(check));
+  const expected = personalCheckOf(hostingSecret, label, publicKey);
+  if (!timingSafeEqual(Buffer.from(check), Buffer.from(expected))) throw unknownPersonalKey();
+
+  const sale = saleWithLabel(await context.journalMentioning(label), label);
+  if (sale === undefined)
+    throw new LicError(
+      'LICENSE_KEY_UNKNOWN',
+      'The vendor has no record of the seats that this personal key is for. Your administrator has to ask the vendor.',
+    );
+  if (sale.start.sale?.vendor !== vendor) throw unknownPersonalKey();
+  return { sale, accessId: personalAccessIdOf(label, publicKey) };
+}
+
+/** The sale that has, or has had, the hosted server with this label. */
+export function saleWithLabel(journal: Journal, label: string): HostedSale | undefined {
+  return [...journal.customers.keys()]
+    .map((customer) => saleIn(journal, customer))
+    .filter(wasHosted)
+    .find((one) => one.label === label);
+}
+
+function unknownPersonalKey(): LicError {
+  return new LicError(
+    'LICENSE_KEY_UNKNOWN',
+    "This personal key has a typing error, or is for another vendor's product. Paste it again, or ask your administrator for a new one.",
+  );
+}
