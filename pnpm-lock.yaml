@@ -57,6 +57,9 @@ importers:
 
   apps/console:
     dependencies:
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../packages/core
       '@lic/http-api':
         specifier: workspace:*
         version: link:../../packages/http-api

@@ -58,7 +58,7 @@ export const mayImport = {
   ],
   'packages/http-api': ['packages/interfaces', 'packages/overload', 'packages/protocol', 'packages/core'],
   'packages/simulator': 'everything',
-  'apps/console': ['packages/interfaces', 'packages/protocol', 'packages/http-api'],
+  'apps/console': ['packages/interfaces', 'packages/core', 'packages/protocol', 'packages/http-api'],
   'apps/server': 'everything',
   'labs/support': [
     'packages/client',

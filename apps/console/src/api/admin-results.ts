@@ -19,6 +19,15 @@ type LicenseChange = VerbResult<'licenseAdd' | 'licenseRemove'>;
 /** Whether a change of licenses has a preview. A dry run has all its fields, unless nothing would change. */
 export const hasPreview = (result: LicenseChange): result is LicenseChange & ChangePreview => result.dryRun === true;
 
+const undecided: readonly unknown[] = ['NO_ANSWER', 'UNKNOWN', 'INTERNAL', 'PEER_TIMEOUT', 'PEER_UNREACHABLE'];
+
+/** Whether a request that has failed with this error may have been carried out. An answer that broke off has no code. */
+export function isOutcomeUnknown(error: unknown): boolean {
+  if (!isLicError(error)) return true;
+  const { outcome, reason } = error.details;
+  return outcome === 'unknown' || undecided.includes(error.code) || undecided.includes(reason);
+}
+
 /** The errors for which a policy was refused; undefined for any other failure. They have the type of remarks. */
 export function policyIssuesOf(error: unknown): PolicyIssues | undefined {
   const issues = isLicError(error) ? error.details['issues'] : undefined;

@@ -9,6 +9,7 @@ export type ViewName =
   | 'license'
   | 'groups'
   | 'servers'
+  | 'administrators'
   | 'audit'
   | PageName;
 /** Views that are not in the menu. The pages of a user and of a feature have the parameter `name`. */

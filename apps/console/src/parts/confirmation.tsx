@@ -29,8 +29,10 @@ export interface Action {
     readonly isSecret?: boolean;
     readonly isOptional?: boolean;
   };
+  /** Shown below the input. `run` gets the values of the named fields in it. */
+  readonly details?: ComponentChildren;
   /** Resolves to the message to show, if there is one. */
-  run(input: string): Promise<string | undefined>;
+  run(input: string, form: FormData): Promise<string | undefined>;
 }
 
 // Both outlive the row that they came from, which a live list may remove at any time.
@@ -44,6 +46,12 @@ function dismiss(): void {
 /** Sends an admin request, and resolves to the server's message. */
 export const send = async (request: ControlRequest): Promise<string> => (await connection.admin(request)).message;
 
+/** Opens the confirmation of an action, in place of one that is open. */
+export function askToConfirm(action: Action): void {
+  dismiss();
+  pending.value = { action, id: (pending.value?.id ?? 0) + 1 };
+}
+
 /** Opens the confirmation of an action. */
 export function ActionButton({
   action,
@@ -52,10 +60,6 @@ export function ActionButton({
   readonly action: Action;
   readonly look?: 'small' | 'primary' | 'plain' | 'grave';
 }) {
-  const open = () => {
-    dismiss();
-    pending.value = { action, id: (pending.value?.id ?? 0) + 1 };
-  };
   return (
     <button
       type="button"
@@ -63,7 +67,7 @@ export function ActionButton({
       aria-label={plain(action.title)}
       title={action.hint}
       aria-haspopup="dialog"
-      onClick={open}
+      onClick={() => askToConfirm(action)}
     >
       {action.icon && <Icon name={action.icon} />}
       <span>{action.buttonText}</span>
@@ -74,6 +78,13 @@ export function ActionButton({
 /** The open confirmation, and the outcome of the last one. */
 export function Confirmations() {
   useLayoutEffect(() => route.subscribe(dismiss), []);
+  // Administrators who remove themselves are signed out, perhaps before the dialog has closed.
+  useLayoutEffect(
+    () => () => {
+      pending.value = undefined;
+    },
+    [],
+  );
   return (
     <>
       {pending.value && <Dialog key={pending.value.id} {...pending.value} />}
@@ -94,18 +105,19 @@ export function Confirmations() {
 }
 
 function Dialog({ action, id }: { readonly action: Action; readonly id: number }) {
-  const { buttonText, title, effect, isHarmful, input } = action;
+  const { buttonText, title, effect, isHarmful, input, details } = action;
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState(input?.initial ?? '');
   const task = useTask();
   useLayoutEffect(() => dialog.current?.showModal(), []);
 
   const close = () => dialog.current?.close();
-  const submit = (event: Event) => {
+  const submit = (event: Event & { readonly currentTarget: HTMLFormElement }) => {
     event.preventDefault();
     if (task.isRunning) return;
+    const form = new FormData(event.currentTarget);
     task.run(async () => {
-      outcome.value = await action.run(text.trim());
+      outcome.value = await action.run(text.trim(), form);
       close();
     });
   };
@@ -139,6 +151,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
             />
           </label>
         )}
+        {details}
         <Failure error={task.error} />
         {errorCode(task.error) === 'NO_ANSWER' && (
           <p>The request may still have arrived. Check the page before you repeat it.</p>

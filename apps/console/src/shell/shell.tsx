@@ -7,6 +7,7 @@ import { useLicenses } from '../page/use-answer.ts';
 import { Callout, type Parent } from '../parts/blocks.tsx';
 import { Confirmations } from '../parts/confirmation.tsx';
 import { Icon } from '../parts/icon.tsx';
+import { Receipts } from '../parts/receipt.tsx';
 import { Message, Moment, Name } from '../parts/texts.tsx';
 import { userZone } from '../text/times.ts';
 import { withHostedNotices } from '../views/overview/hosted-health.ts';
@@ -16,7 +17,13 @@ import { menu, type View, viewNamed } from './views.ts';
 
 /** The whole page. */
 export function Shell() {
-  return isHosted() && connection.session.value?.me.role === null ? <HostedSignIn /> : <Console />;
+  const needsSecret = isHosted() && connection.session.value?.me.role === null;
+  return (
+    <>
+      {needsSecret ? <HostedSignIn /> : <Console />}
+      <Receipts />
+    </>
+  );
 }
 
 /** The menu, the tools, and the view that the URL names. */

@@ -2,6 +2,7 @@ import type { StatusEvent } from '@lic/http-api';
 import type { FunctionComponent } from 'preact';
 import { isHosted } from '../page/connection.ts';
 import type { PageName, ViewName } from '../page/route.ts';
+import { AdministratorsView } from '../views/administrators/administrators-view.tsx';
 import { AuditView } from '../views/audit/audit-view.tsx';
 import { FeatureView } from '../views/feature/feature-view.tsx';
 import { GroupsView } from '../views/groups/groups-view.tsx';
@@ -36,6 +37,13 @@ const views: readonly [MenuView, ...MenuView[]] = [
   { name: 'license', label: 'License', heading: 'License and policy', Content: LicenseView },
   { name: 'groups', label: 'Groups', heading: 'Groups', Content: GroupsView, isForViewers: true },
   { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },
+  {
+    name: 'administrators',
+    label: 'Administrators',
+    heading: 'Administrators',
+    Content: AdministratorsView,
+    isForViewers: true,
+  },
   { name: 'audit', label: 'Audit', heading: 'Audit trail', Content: AuditView, isForViewers: true },
 ];
 

@@ -5,7 +5,17 @@ import type { Locator, Page } from 'playwright-core';
 // biome-ignore lint/performance/useDomNodeTextContent: `textContent` would join the numbers of neighbouring cells.
 export const textOf = (locator: Locator): Promise<string> => locator.innerText();
 
-export const views = ['Overview', 'Seats', 'Holders', 'Usage', 'License', 'Groups', 'Servers', 'Audit'] as const;
+export const views = [
+  'Overview',
+  'Seats',
+  'Holders',
+  'Usage',
+  'License',
+  'Groups',
+  'Servers',
+  'Administrators',
+  'Audit',
+] as const;
 
 /** The console in a tab. Everything is found by its role and name, as with a screen reader. */
 export class ConsoleTab implements AsyncDisposable {
@@ -57,14 +67,30 @@ export class ConsoleTab implements AsyncDisposable {
   /** Presses a button and confirms. Returns the dialog's text, and throws if the action is refused. */
   async confirm(button: string, input?: string): Promise<string> {
     await this.button(button).click();
-    const dialog = this.page.getByRole('dialog');
+    const { dialog } = this;
     const said = await textOf(dialog);
-    if (input !== undefined) await dialog.locator('input').fill(input);
-    await dialog.locator('[type=submit]').click();
+    if (input !== undefined) await dialog.locator('input').first().fill(input);
+    await this.submit();
     await this.page.locator('dialog:not(:has([role=alert]))').waitFor({ state: 'detached' });
     if (await dialog.getByRole('alert').isVisible()) throw new Error(await textOf(dialog.getByRole('alert')));
     await dialog.waitFor({ state: 'detached' });
     return said;
+  }
+
+  get dialog(): Locator {
+    return this.page.getByRole('dialog');
+  }
+
+  /** Confirms the open dialog, which may lead to another. */
+  submit(): Promise<void> {
+    return this.dialog.locator('[type=submit]').click();
+  }
+
+  /** Waits for a new secret or key, and closes its dialog. */
+  async takeSecret(): Promise<string> {
+    const secret = await textOf(this.dialog.locator('.secret'));
+    await this.button('Done').click();
+    return secret;
   }
 
   async signIn(token: string): Promise<void> {

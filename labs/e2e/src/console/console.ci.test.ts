@@ -46,6 +46,23 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     }
   });
 
+  it('adds an administrator whose secret works, and removes her', async () => {
+    await using tab = await site.open(`${site.urlOf(1)}#/administrators`);
+    await tab.signIn(token);
+    await tab.button('Add an administrator').click();
+    await tab.dialog.getByLabel('Name').fill('vera');
+    await tab.submit();
+    const secret = await tab.takeSecret();
+
+    await using veraTab = await site.open(`${site.urlOf(1)}#/administrators`);
+    await veraTab.signIn(secret);
+    await veraTab.row('Administrators', /vera.*You.*viewer/).waitFor();
+    expect(await veraTab.button('Remove the administrator olga').count()).toBe(0);
+    await tab.confirm('Remove the administrator vera');
+    await veraTab.shows('Your token is not valid');
+    await expect(tab.confirm('Add an administrator', 'olga')).rejects.toThrow('is an administrator already');
+  });
+
   it('shows whom a policy would deny, and applies it', async () => {
     await using tab = await site.open(`${site.urlOf(1)}#/license`);
     await tab.signIn(token);

@@ -1,8 +1,8 @@
 import { type Notice, serversVariable } from '@lic/protocol';
 import { useRef } from 'preact/hooks';
 import { useLicenses } from '../../page/use-answer.ts';
-import { useTask } from '../../page/use-task.ts';
 import { Card } from '../../parts/blocks.tsx';
+import { CopyButton } from '../../parts/copy-button.tsx';
 import { Name } from '../../parts/texts.tsx';
 import type { Server } from './server-card.tsx';
 
@@ -15,7 +15,6 @@ interface UserSettingProps {
 export function UserSetting({ servers, noticeDetails = [] }: UserSettingProps) {
   const vendor = useLicenses().value?.licenses[0]?.vendor;
   const code = useRef<HTMLElement>(null);
-  const task = useTask<string>();
   if (vendor === undefined) return null;
   if (noticeDetails.some(({ code }) => code === 'ADDRESS_OUTDATED'))
     return (
@@ -24,24 +23,11 @@ export function UserSetting({ servers, noticeDetails = [] }: UserSettingProps) {
       </Card>
     );
   const setting = `${serversVariable(vendor)}=${servers.flatMap(({ addresses }) => addresses.slice(0, 1)).join()}`;
-  const copy = async () => {
-    // A page without TLS has no access to the clipboard, but its user can copy a selection.
-    getSelection()?.selectAllChildren(code.current!);
-    await navigator.clipboard.writeText(setting);
-    return 'Copied.';
-  };
   return (
     <Card
       title="Setting for users"
       note="Set this environment variable on each machine that runs the product."
-      aside={
-        <div class="row">
-          <small aria-live="polite">{task.error === undefined ? task.value : 'Press Ctrl+C or ⌘C to copy it.'}</small>
-          <button type="button" class="small" onClick={() => task.run(copy)}>
-            Copy
-          </button>
-        </div>
-      }
+      aside={<CopyButton text={setting} shownIn={code} />}
     >
       <code ref={code} class="setting">
         <Name text={setting} />

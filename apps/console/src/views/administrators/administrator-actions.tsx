@@ -1,0 +1,128 @@
+import { adminKeyOf, adminNamePattern, adminRoles, encodeBase64url } from '@lic/core';
+import { errorMessage, LicError, plain } from '@lic/interfaces';
+import type { VerbResult } from '@lic/protocol/api';
+import { isOutcomeUnknown } from '../../api/admin-results.ts';
+import { random } from '../../page/clock.ts';
+import { connection, isHosted, isThroughCommand, type Role } from '../../page/connection.ts';
+import { usesSignIn } from '../../page/sign-in.ts';
+import { Callout } from '../../parts/blocks.tsx';
+import { type Action, send } from '../../parts/confirmation.tsx';
+import { ValidityField, validityMsIn } from '../../parts/expiry.tsx';
+import { Secret, showReceipt } from '../../parts/receipt.tsx';
+import { Message } from '../../parts/texts.tsx';
+
+export type Administrator = VerbResult<'admins'>['administrators'][number];
+
+const secretBytes = 32;
+
+const roleTexts: Readonly<Record<Role, string>> = {
+  viewer: 'sees everything, and changes nothing',
+  helpdesk: 'sees who has seats, and frees them',
+  operator: 'sees everything, and does the daily work',
+  admin: 'may do everything',
+};
+
+export const isMe = (name: string): boolean => connection.current.me.name === name;
+
+export const addAdministrator: Action = {
+  buttonText: 'Add an administrator',
+  title: 'Add an administrator',
+  effect: 'Your browser generates a secret, and shows it once. Only its public key is stored.',
+  input: { label: 'Name' },
+  details: <RoleFields present={{ role: 'viewer' }} />,
+  async run(name, form) {
+    if (!adminNamePattern.test(name))
+      throw new LicError('INVALID_ARGUMENT', 'A name has up to 64 letters and digits, with . _ - or @ between them.');
+    const { result } = await connection.admin({ verb: 'admins' });
+    if (result.administrators.some((one) => one.name === name))
+      throw new LicError('INVALID_ARGUMENT', `${name} is an administrator already. Use "Replace" in that row.`);
+    return issueSecret(name, form);
+  },
+};
+
+export const replaceSecret = (present: Administrator): Action => ({
+  buttonText: 'Replace',
+  title: `Replace the secret of ${present.name}`,
+  hint: 'A new secret, role or expiry',
+  effect: plain(
+    `${present.name} gets a new secret, with this role and expiry. The present secret stops working at once.`,
+  ),
+  isHarmful: true,
+  details: <RoleFields present={present} />,
+  run: (_input, form) => issueSecret(present.name, form),
+});
+
+export const removeAdministrator = (name: string): Action => ({
+  buttonText: 'Remove',
+  title: `Remove the administrator ${name}`,
+  effect: isMe(name)
+    ? 'Your own secret stops working at once, and you are signed out.'
+    : plain(`The secret of ${name} stops working at once.`),
+  isHarmful: true,
+  async run() {
+    await send({ verb: 'adminRemove', name });
+    return `${name} is no longer an administrator.`;
+  },
+});
+
+export const endSignIns = (name: string): Action => ({
+  buttonText: 'Sign out',
+  title: `Sign out ${name}`,
+  effect: plain(`${name} is signed out everywhere, and can sign in again while the identity provider gives a role.`),
+  isHarmful: true,
+  run: () => send({ verb: 'adminSignOut', name }),
+});
+
+function RoleFields({ present }: { readonly present: Pick<Administrator, 'role' | 'until'> }) {
+  return (
+    <>
+      <fieldset class="options">
+        <legend>Role</legend>
+        {Object.entries(roleTexts).map(([role, text]) => (
+          <label key={role} class="check">
+            <input type="radio" name="role" value={role} defaultChecked={role === present.role} />
+            <span>
+              <b>{role}</b> {text}
+            </span>
+          </label>
+        ))}
+      </fieldset>
+      <ValidityField until={present.until} />
+    </>
+  );
+}
+
+/** The new secret is discarded only if the request has certainly failed: it may have replaced the only valid one. */
+async function issueSecret(name: string, form: FormData): Promise<undefined> {
+  const role = adminRoles.find((one) => one === form.get('role')) ?? 'viewer';
+  const isOfThisTab = isMe(name) && !isThroughCommand() && !usesSignIn();
+  const secret = encodeBase64url(random(secretBytes));
+  const { publicKey: key } = await adminKeyOf(secret);
+  let doubt: string | undefined;
+  try {
+    await send({ verb: 'adminAdd', name, key, role, forMs: validityMsIn(form) });
+    if (isOfThisTab) connection.setToken(secret);
+  } catch (error) {
+    if (!isOutcomeUnknown(error)) throw error;
+    doubt = errorMessage(error);
+  }
+  const command = isHosted() ? '`lic login`' : 'the option `--token-file`';
+  showReceipt({
+    title: `The secret of ${name}`,
+    content: (
+      <>
+        {doubt === undefined ? (
+          <p>
+            <Message text={`${name} has the role ${role}. The secret works in this console, and with ${command}.`} />
+          </p>
+        ) : (
+          <Callout tone="warning" isAlert>
+            <Message text={doubt} /> Keep this secret, and try to sign in with it. If that works, it has replaced any
+            earlier one. If it is refused, repeat the action.
+          </Callout>
+        )}
+        <Secret text={secret} />
+      </>
+    ),
+  });
+}
