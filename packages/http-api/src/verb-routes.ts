@@ -36,7 +36,6 @@ const queryPaths: { readonly [Name in Verb['verb']]?: string } = {
   queue: '/api/v1/queue',
   denials: '/api/v1/denials',
   users: '/api/v1/users',
-  userKeys: '/api/v1/users/keys',
   history: '/api/v1/history',
   usageSummary: '/api/v1/usage',
   usageCurve: '/api/v1/usage/curve',

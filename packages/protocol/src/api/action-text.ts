@@ -29,6 +29,12 @@ const server = (name: string | undefined, otherwise = 'the server') => (name ? `
 const noted = (text: string | undefined) => (text ? `: "${text}"` : '');
 /** Formats a reason, unless it is the default that the commands send. */
 const because = (reason?: string) => noted(reason?.replace(/^(revoked|removed) by an administrator$/, ''));
+const keysFor = ({ names }: ActionFields, noun: string) =>
+  typeof names === 'object' && names.length === 1 ? `a ${noun}` : `${noun}s`;
+const switchTexts = new Map<string | undefined, string>([
+  ['true', ' on'],
+  ['false', ' off'],
+]);
 
 const wordings: Readonly<Record<string, Wording>> = {
   drain: { forms: ['drained', 'drain'], object: (all) => server(all['server']) },
@@ -77,6 +83,19 @@ const wordings: Readonly<Record<string, Wording>> = {
   adminSignOut: {
     forms: ['ended', 'end'],
     object: ({ name = 'a person' }) => `the sign-ins of ${name}`,
+  },
+  userAdd: {
+    forms: ['issued', 'issue'],
+    object: ({ isJob, replace }, fields) =>
+      `${keysFor(fields, replace === 'true' ? 'new personal key' : 'personal key')} to ${listed(isJob === 'true' ? 'job' : 'user', fields, 'names')}`,
+  },
+  userRemove: {
+    forms: ['removed', 'remove'],
+    object: (_, fields) => `${keysFor(fields, 'personal key')} of ${listed('user', fields, 'names')}`,
+  },
+  userRequire: {
+    forms: ['switched', 'switch'],
+    object: ({ isRequired }) => `the requirement of personal keys${switchTexts.get(isRequired) ?? ''}`,
   },
   signIn: {
     forms: ['signed', 'sign'],

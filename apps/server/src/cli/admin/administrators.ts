@@ -33,14 +33,10 @@ export async function addAdministrator(name: string, { role, expires, out, ...op
       `${JSON.stringify(name)} can't be the name of an administrator: use letters, digits, and . _ - @ between them.`,
     );
   if (options.json === true && out === undefined) throw usageError('--json needs a file for the secret: -o FILE.');
-  const forMs = expires === undefined ? undefined : parseDurationMs(expires);
-  if (expires !== undefined && (forMs === undefined || forMs < 1 || forMs > protocolLimits.rightMsMax))
-    throw usageError(
-      `--expires takes a duration such as 90d or 12h, of at most ten years, not ${JSON.stringify(expires)}.`,
-    );
+  const validity = validityOf(expires);
   const secret = Buffer.from(runtime.random(secretBytes)).toString('base64url');
   const { publicKey: key } = await adminKeyOf(secret);
-  const request = { verb: 'adminAdd' as const, name, key, role, ...(forMs === undefined ? {} : { forMs }) };
+  const request = { verb: 'adminAdd' as const, name, key, role, ...validity };
   const showSecret = (): void =>
     print(out === undefined ? `The secret of ${name}, which is shown only now:\n${secret}` : `The secret is in ${out}`);
   return administering(options, async (ask) => {
@@ -58,6 +54,17 @@ export async function addAdministrator(name: string, { role, expires, out, ...op
     printAnswer(answer, options, showSecret);
     return 0;
   });
+}
+
+/** The field of a request for the option `--expires`. */
+export function validityOf(expires: string | undefined): { readonly forMs?: number } {
+  if (expires === undefined) return {};
+  const forMs = parseDurationMs(expires);
+  if (forMs === undefined || forMs < 1 || forMs > protocolLimits.rightMsMax)
+    throw usageError(
+      `--expires takes a duration such as 90d or 12h, of at most ten years, not ${JSON.stringify(expires)}.`,
+    );
+  return { forMs };
 }
 
 /**

@@ -41,6 +41,7 @@ export const commandGroups = {
     policy: 'show, check and change who may have how many seats',
     directory: 'show and sync groups from LDAP or Active Directory',
     name: 'list or change the owners of named seats',
+    user: 'issue, list and remove personal keys for hosted seats',
     import: "convert FlexNet's license and options files",
   },
   Reports: {

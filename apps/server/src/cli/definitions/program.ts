@@ -13,6 +13,7 @@ import { addSeatCommands } from './seat-commands.ts';
 import { addServerCommands } from './server-commands.ts';
 import { addSlurmCommands } from './slurm-commands.ts';
 import { doubtsAboutNames } from './typed-names.ts';
+import { addUserCommands } from './user-commands.ts';
 
 /**
  * Builds the command line. `setExitCode` receives the exit code of the command; usage errors are thrown as
@@ -40,6 +41,7 @@ export function buildProgram(setExitCode: (code: number) => void): Command {
   addSlurmCommands(commandLine);
   addReportCommands(commandLine);
   addAdminCommands(commandLine);
+  addUserCommands(commandLine);
   joinRepeatedLists(program);
   addHelp(program);
   return program;

@@ -61,5 +61,17 @@ export function actionOf(
   subject?: string,
 ): Pick<ActCommand, 'by' | 'verb' | 'role' | 'about' | 'fields'> {
   const { verb } = request;
-  return { by, verb, role: roleFor(verb), ...actionDetails(ledger.summary().ledgerVersion, request, subject) };
+  return {
+    by,
+    verb,
+    role: roleFor(verb),
+    ...actionDetails(ledger.summary().ledgerVersion, recordedPartOf(request), subject),
+  };
+}
+
+/** The public keys of users say nothing to people. */
+function recordedPartOf(request: AdminRequest): object {
+  if (request.verb !== 'userAdd') return request;
+  const { users, ...terms } = request;
+  return { names: users.map(({ name }) => name), ...terms };
 }

@@ -9,6 +9,7 @@ import * as licenseVerbs from './license-verbs.ts';
 import * as namedSeatVerbs from './named-seat-verbs.ts';
 import * as policyVerbs from './policy-verbs.ts';
 import * as serverVerbs from './server-verbs.ts';
+import * as userVerbs from './user-verbs.ts';
 import type { Verb } from './verbs.ts';
 
 /** The handler of each admin request at the leader. The functions have the names of the verbs. */
@@ -21,6 +22,7 @@ export const leaderVerbs: { readonly [Name in ControlRequest['verb']]: Verb<Name
   ...namedSeatVerbs,
   ...policyVerbs,
   ...serverVerbs,
+  ...userVerbs,
   acknowledge,
   alertsTest,
 };

@@ -1,0 +1,118 @@
+import { rm } from 'node:fs/promises';
+import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/users';
+import { LicError } from '@lic/interfaces';
+import { runtime } from '@lic/runtime';
+import { replaceFile } from '../../../files/replace-file.ts';
+import { writeNew } from '../../../keys/key-files.ts';
+import { plain, print } from '../../../output/print.ts';
+import { momentText } from '../../../output/readable.ts';
+import { isOutcomeUnknown } from '../../../remote/requests.ts';
+import { untilInterrupted } from '../../../system/interrupted.ts';
+import { usageError } from '../../../system/usage-error.ts';
+import { type AdminOptions, type Ask, administering, printAnswer } from '../admin.ts';
+import { validityOf } from '../administrators.ts';
+import { readStaffFile } from './staff-file.ts';
+import { askingUsers, keysText, withProgress } from './user-requests.ts';
+
+type AddUsersOptions = AdminOptions & {
+  readonly from?: string;
+  readonly column?: string;
+  readonly job?: boolean;
+  readonly expires?: string;
+  readonly replace?: boolean;
+  readonly out?: string;
+};
+
+/** `lic user add`: generates secrets, and sends the server only their public keys. */
+export async function addUsers(user: string | undefined, options: AddUsersOptions): Promise<number> {
+  const { job, replace, expires } = options;
+  const terms = { ...(job && { isJob: true }), ...(replace && { replace }), ...validityOf(expires) };
+  const names = await namesOf(user, options);
+  return administering(options, async (ask) => {
+    const keys = await prepareKeys({ ask: askingUsers(ask), random: (bytes) => runtime.random(bytes) }, names, terms);
+    const { issued, until } = await saveAndIssue(ask, keys, { terms, options });
+    const summary = user === undefined ? summaryOfList(issued, names) : summaryOfUser(user, issued);
+    const expiry = until === undefined ? '' : ` The expiry is ${momentText(until)}.`;
+    const result = { added: issued.map(({ name }) => name), until };
+    printAnswer({ message: `${summary}${expiry}`, result }, options, () => showKeys(issued, options));
+    return 0;
+  });
+}
+
+async function namesOf(user: string | undefined, options: AddUsersOptions): Promise<readonly string[]> {
+  const { from, column, out, json } = options;
+  if (from !== undefined) {
+    if (user !== undefined) throw usageError('Give either a name or --from, not both.');
+    if (out === undefined) throw usageError('--from needs a file for the keys: -o FILE.');
+    return readStaffFile(from, column);
+  }
+  if (user === undefined) throw usageError('Who gets a key? Give a name, or a list of staff with --from FILE.');
+  if (column !== undefined) throw usageError('--column needs --from.');
+  if (json === true && out === undefined) throw usageError('--json needs a file for the key: -o FILE.');
+  return [user];
+}
+
+/** The keys are on disk before they become valid. A key is discarded only if it has certainly not been issued. */
+async function saveAndIssue(
+  ask: Ask,
+  keys: readonly NewKey[],
+  { terms, options }: { readonly terms: KeyTerms; readonly options: AddUsersOptions },
+) {
+  const { out } = options;
+  using interrupted = untilInterrupted();
+  if (out !== undefined && keys.length > 0) await writeNew(out, fileText(keys, options), 0o600);
+  const { issued, until, failure } = await issueKeys(askingUsers(ask, interrupted.signal), keys, terms);
+  const uncertain = failure !== undefined && isOutcomeUnknown(failure.error) ? failure.keys : [];
+  const kept = [...issued, ...uncertain];
+  if (out !== undefined && kept.length < keys.length) {
+    if (kept.length === 0) await rm(out, { force: true });
+    else await replaceFile(out, fileText(kept, options), 0o600);
+  }
+  if (failure === undefined) return { issued, until };
+  if (kept.length === 0) throw failure.error;
+  if (out === undefined) showKeys(kept, options);
+  const facts = { issued: issued.length, uncertain: uncertain.length, keyFile: out };
+  throw withProgress(failure.error, adviceAfterFailure(facts, options), facts);
+}
+
+function adviceAfterFailure(
+  { issued, uncertain }: { readonly issued: number; readonly uncertain: number },
+  { from, out }: AddUsersOptions,
+): string[] {
+  if (from === undefined) {
+    return out === undefined
+      ? ['The key above may be valid. For one that certainly is, repeat the command with --replace.']
+      : [
+          `The key in ${out} may be valid. For one that certainly is, repeat the command with --replace and another file.`,
+        ];
+  }
+  const keep = `Keep ${out}, which has ${keysText(issued + uncertain)}, and repeat the command with another file.`;
+  return uncertain === 0 ? [keep] : [keep, 'If a name is then in both files, only its newer key is valid.'];
+}
+
+function fileText(keys: readonly NewKey[], { from }: AddUsersOptions): string {
+  return from === undefined ? keys.map(({ text }) => `${text}\n`).join('') : keysCsv(keys);
+}
+
+function summaryOfList(issued: readonly NewKey[], names: readonly string[]): string {
+  if (issued.length === 0) return 'Every name has a key already, so no file was written.';
+  const others = names.length - issued.length;
+  return `Issued ${keysText(issued.length)}.${others === 0 ? '' : ` ${others} of the names had a key already.`}`;
+}
+
+/** Throws if the user has got no key. */
+function summaryOfUser(user: string, [key]: readonly NewKey[]): string {
+  if (key === undefined)
+    throw new LicError('ADMIN_FAILED', `${user} has a personal key already. To issue a new one, add --replace.`, {
+      details: { reason: 'USER_HAS_KEY' },
+    });
+  return key.isReplaced
+    ? `${user} has a new personal key. The previous key gets nothing new, but its running seats go on.`
+    : `${user} has a personal key.`;
+}
+
+function showKeys(keys: readonly NewKey[], { out }: AddUsersOptions): void {
+  if (out === undefined) {
+    for (const { name, text } of keys) print(`The key of ${plain(name)}, which is shown only now:\n${text}`);
+  } else if (keys.length > 0) print(`${keys.length === 1 ? 'The key is' : 'The keys are'} in ${out}`);
+}

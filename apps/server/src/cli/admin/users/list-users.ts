@@ -1,0 +1,32 @@
+import { type VerbResult, verbResults } from '@lic/protocol/api';
+import { plain, print, printTable, style } from '../../../output/print.ts';
+import { momentText } from '../../../output/readable.ts';
+import { type AdminOptions, administering, printAnswer } from '../admin.ts';
+import { warnOfLicenseKey } from './user-requests.ts';
+
+type User = VerbResult<'userKeys'>['users'][number];
+
+/** `lic user list`. */
+export function listUsers(options: AdminOptions): Promise<number> {
+  return administering(options, async (ask) => {
+    const answer = await ask({ verb: 'userKeys' });
+    const result = verbResults.userKeys.parse(answer.result);
+    printAnswer(answer, options, () => printUsers(result.users));
+    warnOfLicenseKey(result);
+    return 0;
+  });
+}
+
+function printUsers(users: readonly User[]): void {
+  if (users.length === 0) return;
+  print('');
+  printTable(
+    ['NAME', 'KIND', 'EXPIRES', 'SEATS'],
+    users.map((user) => [plain(user.name), user.isJob ? 'job' : 'person', expiryText(user), String(user.seats)]),
+  );
+}
+
+function expiryText({ until, hasExpired }: User): string {
+  if (until === undefined) return 'never';
+  return hasExpired ? style('yellow', `expired ${momentText(until)}`) : momentText(until);
+}

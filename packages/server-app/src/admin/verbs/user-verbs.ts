@@ -1,0 +1,177 @@
+import { type Ledger, type PersonalKeyViews, personalKeysVersion, type UserHoldings } from '@lic/core';
+import { LicError } from '@lic/interfaces';
+import type { ControlRequest } from '@lic/protocol';
+import type { ServerHost } from '../../options/server-host.ts';
+import type { Verb, VerbContext } from './verbs.ts';
+
+type Issuer = NonNullable<ServerHost['personalKeys']>;
+type AddRequest = Extract<ControlRequest, { verb: 'userAdd' }>;
+
+/** Nobody could tell a name with such characters from the one without them. */
+const invisible = /^\s|\s$|[\p{Cc}\p{Cs}]/u;
+
+export const userKeys: Verb<'userKeys'> = async (context, { names }) => {
+  const { keys } = personalKeysIn(context);
+  await context.consensus.readBarrier();
+  const found = names === undefined ? keys.personalKeys() : keysOfNames(keys, names);
+  const holdings = keys.holdingsOfUsers(found.map(({ name }) => name));
+  const nowMs = context.clock.stampMs();
+  const users = found.map(({ name, isJob, untilMs }) => ({
+    name,
+    isJob,
+    ...expiryOf(untilMs),
+    hasExpired: untilMs !== undefined && untilMs <= nowMs,
+    seats: holdings.get(name)!.seats,
+  }));
+  const isRequired = keys.requiresPersonalKeys();
+  const message = `${keysText(users.length)}.${isRequired ? ' The license key takes no seats.' : ''}`;
+  return { message, result: { users, isRequired } };
+};
+
+export const userAdd: Verb<'userAdd'> = async (context, request) => {
+  const { keys, issuer } = personalKeysIn(context);
+  const { users, isJob, forMs, replace, dryRun } = request;
+  for (const { name } of users) checkName(name);
+  const untilMs = forMs === undefined ? undefined : Math.round(context.clock.stampMs()) + forMs;
+  // The check values come first, because a failure after the commit would pass for a refusal.
+  const candidates = await Promise.all(
+    users.map(async (user) => ({
+      ...user,
+      isReplaced: hasOtherKey(keys, user),
+      check: await issuer.checkOf(user.key),
+    })),
+  );
+  if (dryRun !== true) {
+    await context.commit({
+      kind: 'userAdd',
+      users,
+      ...(isJob !== undefined && { isJob }),
+      ...(untilMs !== undefined && { untilMs }),
+      ...(replace !== undefined && { replace }),
+    });
+    await keepAtHost(issuer);
+  }
+  // The ledger decides, because another administrator may have been faster.
+  const added =
+    dryRun === true
+      ? firstOfEachName(keys, candidates).filter(({ isReplaced }) => replace === true || !isReplaced)
+      : candidates.filter((user) => hasKey(keys, user));
+  const skipped = candidates.filter((user) => !added.includes(user)).map(({ name }) => name);
+  // A repeated request leaves the first expiry in force.
+  const stored = added[0] && keys.personalKeyBy(added[0].key);
+  const expiry = expiryOf(stored === undefined ? untilMs : stored.untilMs);
+  return {
+    message: `${dryRun === true ? 'This would issue' : 'Issued'} ${keysText(added.length)}.`,
+    result: { label: issuer.label, added, skipped, ...expiry, isRequired: keys.requiresPersonalKeys() },
+  };
+};
+
+export const userRemove: Verb<'userRemove'> = async (context, { names }) => {
+  const { keys, issuer } = personalKeysIn(context);
+  const removed = keysOfNames(keys, names).map(({ name }) => name);
+  const unknown = names.filter((name) => keys.personalKeysOf(name).length === 0);
+  await context.commit({ kind: 'userRemove', names });
+  await keepAtHost(issuer);
+  // Equal names share one object.
+  const holdings = [...new Set(keys.holdingsOfUsers(removed).values())];
+  return {
+    message: `Removed ${keysText(removed.length)}.`,
+    result: { removed, unknown, ...remainderOf(holdings), isRequired: keys.requiresPersonalKeys() },
+  };
+};
+
+export const userRequire: Verb<'userRequire'> = async (context, { isRequired }) => {
+  const { keys, issuer } = personalKeysIn(context);
+  await context.commit({ kind: 'userRequire', on: isRequired });
+  await keepAtHost(issuer);
+  if (!isRequired) return { message: 'The license key takes seats under any name.', result: { isRequired } };
+  const hasValidKey = keys.personalKeys().some(({ standing }) => standing === 'valid');
+  const caution = hasValidKey ? '' : ' Nobody has a valid personal key, so nobody gets a new seat.';
+  return {
+    message: `The license key takes no more seats. Its running seats and the administration go on.${caution}`,
+    result: { isRequired },
+  };
+};
+
+/** Throws on a customer's own servers, and before the ledger version of personal keys. */
+function personalKeysIn({ options, ledger }: VerbContext): { keys: PersonalKeyViews; issuer: Issuer } {
+  const issuer = options.host?.personalKeys;
+  if (issuer === undefined || !hasKeyViews(ledger))
+    throw new LicError(
+      'ADMIN_FAILED',
+      'Personal keys are only for hosted seats. Your own servers ignore them, and go by the name that a client reports. To keep a user out, exclude that name in the policy.',
+      { details: { reason: 'ONLY_FOR_HOSTED_SEATS' } },
+    );
+  const { ledgerVersion } = ledger.summary();
+  if (ledgerVersion < personalKeysVersion)
+    throw new LicError(
+      'LEDGER_VERSION',
+      `Personal keys need ledger version ${personalKeysVersion}: ${ledgerVersion} is in force. Try again once your vendor has upgraded all hosting processes.`,
+    );
+  return { keys: ledger, issuer };
+}
+
+function hasKeyViews<One extends Pick<Ledger, 'personalKeys'>>(ledger: One): ledger is One & PersonalKeyViews {
+  return ledger.personalKeys !== undefined;
+}
+
+/** The change is in the ledger already. A failure must not pass for a refusal, after which new keys are discarded. */
+async function keepAtHost(issuer: Issuer): Promise<void> {
+  try {
+    await issuer.keep();
+  } catch (cause) {
+    throw new LicError('UNKNOWN', 'The change of personal keys could not be stored completely.', { cause });
+  }
+}
+
+function checkName(name: string): void {
+  if (!invisible.test(name)) return;
+  const message = `The name ${JSON.stringify(name)} has a control character, or begins or ends with a space.`;
+  throw new LicError('ADMIN_FAILED', message, { details: { reason: 'NAME_INVALID' } });
+}
+
+function hasKey(keys: PersonalKeyViews, { name, key }: AddRequest['users'][number]): boolean {
+  return keys.personalKeysOf(name).some((held) => held.key === key);
+}
+
+function hasOtherKey(keys: PersonalKeyViews, user: AddRequest['users'][number]): boolean {
+  return keys.personalKeysOf(user.name).length > 0 && !hasKey(keys, user);
+}
+
+function firstOfEachName<User extends { name: string }>(keys: PersonalKeyViews, users: readonly User[]): User[] {
+  const first = new Map<string, User>();
+  for (const user of users) {
+    const name = keys.canonicalUser(user.name);
+    if (!first.has(name)) first.set(name, user);
+  }
+  return [...first.values()];
+}
+
+function keysOfNames(keys: PersonalKeyViews, names: readonly string[]) {
+  const found = names.flatMap((name) => keys.personalKeysOf(name));
+  return [...new Map(found.map((one) => [one.key, one])).values()];
+}
+
+/** What a removal does not end. */
+function remainderOf(holdings: readonly UserHoldings[]) {
+  const borrows = holdings.flatMap((held) => held.borrows);
+  const namedSeats = holdings.flatMap((held) => held.namedSeats);
+  return {
+    borrows: borrows.map(({ user, host, feature, count, untilMs }) => ({
+      user,
+      host,
+      feature,
+      count,
+      until: new Date(untilMs!).toISOString(),
+    })),
+    namedSeats: namedSeats.map(({ user, feature, version }) => ({ user, feature, version })),
+  };
+}
+
+function expiryOf(untilMs: number | undefined): { until?: string } {
+  return untilMs === undefined ? {} : { until: new Date(untilMs).toISOString() };
+}
+
+function keysText(count: number): string {
+  return `${count} personal key${count === 1 ? '' : 's'}`;
+}
