@@ -3,10 +3,14 @@ import { ledgerLimits } from '../ledger/contract/limits.ts';
 
 const publicKey = z.string().max(200);
 
-/** The public keys of a hosted customer's administrators with the role `admin`. It names nobody. */
+/** What a move depends on: the public keys of a customer's admins, and its ledger's version. It names nobody. */
 export const hostedAdminsSchema = z.object({
   atMs: z.int().min(0).describe('when the process has read the keys'),
   officeKey: publicKey.optional().describe("the office's `adminKey` that the customer's server has added last"),
+  ledgerVersionMin: z
+    .int()
+    .optional()
+    .describe('the ledger version that new servers need, if that of 0.7.0 is too low'),
   keys: z
     .array(
       z.object({

@@ -37,6 +37,7 @@ export const moveCalls = {
     answer: serverCalls.sale.answer.extend({
       customer: customerIdSchema,
       label: z.string(),
+      checksLedgerVersion: z.boolean().optional().describe('whether `move` takes `ledgerVersionMax`'),
       trial: z
         .object({ addresses: z.array(z.string()), access, vendorKeys: z.array(z.string()) })
         .optional()
@@ -48,6 +49,7 @@ export const moveCalls = {
     summary: 'Register a server that takes over hosted seats, report its backup, and get the license once it is signed',
     body: registrationSchema.safeExtend({
       backupOf: moveId.optional().describe('from rank 1: the move of which it has verified and stored a backup'),
+      ledgerVersionMax: z.int().min(1).optional().describe('the highest that this machine knows; default: 12'),
       admin,
     }),
     answer: z.object({
@@ -59,6 +61,7 @@ export const moveCalls = {
           addresses: z.array(z.string()),
           access: access.describe('valid only for this move'),
           serverKey: z.string().describe("the hosted server's identity key"),
+          ledgerVersionMax: z.int().optional().describe('the highest that all new servers know, for the backup'),
           license: z.string().describe("the hosted server's last file"),
           vendorKey: z.string().describe('the public key that has signed it'),
         })

@@ -8,6 +8,11 @@ import { headLine, ledgerLine } from './backup-file.ts';
 
 type Ask = (request: AdminRequest) => Promise<Readonly<Record<string, unknown>>>;
 
+export interface BackupForm {
+  /** The highest ledger version that the backup may have. Default: the highest that this `lic` knows. */
+  readonly ledgerVersionMax?: number | undefined;
+}
+
 /**
  * The lines of a backup: a snapshot of the leader's ledger, then the usage record up to that snapshot, which
  * `usageThrough` supplies.
@@ -16,6 +21,7 @@ export async function* fetchBackup(
   connection: Pick<ServerConnection, 'admin'>,
   token: string,
   usageThrough: (last: number) => AsyncIterable<readonly string[]>,
+  { ledgerVersionMax = ledgerVersions.max }: BackupForm = {},
 ): AsyncGenerator<readonly string[]> {
   const ask: Ask = async (request) => {
     try {
@@ -25,7 +31,7 @@ export async function* fetchBackup(
       throw new LicError('PROTOCOL_UNSUPPORTED', 'The server runs a version without backups. Upgrade it first.');
     }
   };
-  const first = await ask({ verb: 'backup', ledgerVersionMax: ledgerVersions.max }).catch((error: unknown) => {
+  const first = await ask({ verb: 'backup', ledgerVersionMax }).catch((error: unknown) => {
     // Servers before 0.2.0 refuse `ledgerVersionMax`.
     if (!isLicError(error, 'PROTOCOL_UNSUPPORTED')) throw error;
     return ask({ verb: 'backup' });

@@ -4,7 +4,7 @@ import { connect, tokenMissing } from '../../remote/requests.ts';
 import type { Access, KnownServer } from '../../remote/server-list.ts';
 import { writeBackup } from './backup-file.ts';
 import { copyUsage, type DamagedCopy } from './copy-usage.ts';
-import { fetchBackup } from './fetch-backup.ts';
+import { type BackupForm, fetchBackup } from './fetch-backup.ts';
 import { type Backup, readBackup } from './read-backup.ts';
 import { ServerCopy } from './server-copy.ts';
 
@@ -20,6 +20,7 @@ export interface TakenBackup {
 interface Task {
   readonly file: string;
   readonly access: Access;
+  readonly form: BackupForm;
   readonly isDamageAccepted: boolean;
 }
 
@@ -29,13 +30,18 @@ const damagedCode = 'USAGE_RECORD_DAMAGED';
  * Writes a backup. Its usage record is damaged only if no server could supply a whole one. Throws the most informative
  * error of all servers.
  */
-export async function takeBackup(file: string, known: readonly KnownServer[], access: Access): Promise<TakenBackup> {
+export async function takeBackup(
+  file: string,
+  known: readonly KnownServer[],
+  access: Access,
+  form: BackupForm = {},
+): Promise<TakenBackup> {
   const servers = known.filter(({ token }) => token !== undefined);
   try {
-    return await fromAnyServer(servers, { file, access, isDamageAccepted: servers.length === 1 });
+    return await fromAnyServer(servers, { file, access, form, isDamageAccepted: servers.length === 1 });
   } catch (error) {
     if (!isLicError(error, damagedCode)) throw error;
-    return fromAnyServer(servers, { file, access, isDamageAccepted: true });
+    return fromAnyServer(servers, { file, access, form, isDamageAccepted: true });
   }
 }
 
@@ -54,7 +60,7 @@ async function fromAnyServer(servers: readonly KnownServer[], task: Task): Promi
     const damaged: DamagedCopy[] = [];
     const usageThrough = (last: number) => copyUsage(copies, last, (copy) => damaged.push(copy));
     try {
-      const pages = fetchBackup(connection, server.token ?? '', usageThrough);
+      const pages = fetchBackup(connection, server.token ?? '', usageThrough, task.form);
       const written = await writeBackup(task.file, pages, (draft) => verify(draft, task));
       return { ...written, damagedCopies: firstOfEach([...suspects, ...damaged]) };
     } catch (error) {

@@ -35,7 +35,11 @@ export interface SetupTask extends VendorRoute {
 }
 
 /** The vendor's description of a sale, and how far this machine's clock is from the vendor's, at least. */
-export type TimedSale = ServerAnswer<'sale'> & { readonly clockOffsetMs: number; readonly isHosted?: boolean };
+export type TimedSale = ServerAnswer<'sale'> & {
+  readonly clockOffsetMs: number;
+  readonly isHosted?: boolean;
+  readonly checksLedgerVersion?: boolean | undefined;
+};
 
 /** The first request to the vendor. Throws `ACTIVATION_UNAVAILABLE` if it fails, while later outages are waited out. */
 export async function askForSale(task: SetupTask): Promise<TimedSale> {

@@ -16,13 +16,17 @@ import { pullAgeMsMax, type ServerDesk } from '../../servers/server-desk.ts';
 import { reachedNow } from '../../store/clocks.ts';
 import type { OfficeStore } from '../../store/office-store.ts';
 import { issueForPresentKey } from '../hosted-file.ts';
-import { type Ending, type MoveDocument, readMove, removeMove, writeMove } from './move-document.ts';
+import { acceptedMachines, type Ending, type MoveDocument, readMove, removeMove, writeMove } from './move-document.ts';
 import { moveAccessIdOf, openMoveOf, wasHosted } from './move-state.ts';
+import { isAnyOutdated, versionKnownBy } from './move-versions.ts';
 import { Moves, moveOrderOf, moveSigned } from './moves.ts';
-import { readAdminTest } from './present-admins.ts';
+import { readAdminTest, readReport } from './present-admins.ts';
 
 const withVendor =
   'The request is with the vendor. Waiting until the vendor accepts it. You can interrupt and repeat this command.';
+
+const tooOld =
+  'is too old for seats that have had personal keys, or require them. The seats stay hosted. Upgrade lic on all new servers, and repeat this command there.';
 
 /** Answers the requests with which `lic setup` moves a hosted customer out. move-messages.ts has their order. */
 export class MoveDesk {
@@ -52,7 +56,17 @@ export class MoveDesk {
     const servers = accepted ?? (await readMove(this.#store, sale)).machines.at(-1)?.servers ?? [];
     const trial = open === undefined ? await this.#wayForTrial(sale) : undefined;
     const nowMs = this.#store.runtime.now();
-    return { vendor, nowMs, isIssued: false, servers, identities: [], customer, label, trial };
+    return {
+      vendor,
+      nowMs,
+      isIssued: false,
+      servers,
+      identities: [],
+      customer,
+      label,
+      trial,
+      checksLedgerVersion: true,
+    };
   }
 
   /**
@@ -127,14 +141,15 @@ export class MoveDesk {
     const message = hasBackup
       ? 'The backup is reported. Waiting until the hosted server reports that it is closed.'
       : 'The vendor has accepted the move. Waiting until the first server has a backup of the hosted one.';
-    return { state: 'accepted', message, moveId: open.id, hosted: await this.#wayToHosted(sale, open) };
+    const hosted = await this.#wayToHosted(sale, open, versionKnownBy([body, ...acceptedMachines(document, open)]));
+    return { state: 'accepted', message, moveId: open.id, hosted };
   }
 
   async #register(sale: HostedSale, body: MoveBody<'move'>, open: MoveEntry | undefined): Promise<MoveDocument> {
     const before = await readMove(this.#store, sale);
     const ended = before.endedRuns.find(({ run }) => run === body.run);
     if (ended !== undefined) throw calledOff(ended);
-    if (open === undefined) await this.#assertServerCount(body.servers.length);
+    if (open === undefined) await this.#assertSuitable(sale, body);
     else assertAccepted(open, body);
     const machines = withRegistration(before.machines, { ...body, at: this.#store.now(), signer: body.admin?.key });
     if (machines !== before.machines) await writeMove(this.#store, { ...before, machines });
@@ -175,13 +190,18 @@ export class MoveDesk {
     };
   }
 
-  async #wayToHosted(sale: HostedSale, { id: moveId }: MoveEntry): Promise<MoveAnswer<'move'>['hosted']> {
+  async #wayToHosted(
+    sale: HostedSale,
+    { id: moveId }: MoveEntry,
+    ledgerVersionMax: number,
+  ): Promise<MoveAnswer<'move'>['hosted']> {
     const { addresses, secret, serverKey } = await this.#hosting(sale);
     const id = moveAccessIdOf(sale, moveId);
     return {
       addresses: addresses.map((address) => addressFor(address, sale.label)),
       access: { id, secret: accessSecretOf(secret, id) },
       serverKey,
+      ledgerVersionMax,
       license: await this.#store.readFile(sale.head.file),
       vendorKey: this.#signerOf(sale).publicKey,
     };
@@ -217,7 +237,10 @@ export class MoveDesk {
     );
   }
 
-  async #assertServerCount(count: number): Promise<void> {
+  async #assertSuitable(sale: HostedSale, body: MoveBody<'move'>): Promise<void> {
+    if (isAnyOutdated([body], await readReport(this.#context, sale)))
+      throw new LicError('REQUEST_INVALID', `This machine's lic ${tooOld}`);
+    const count = body.servers.length;
     const { serverCounts } = await this.#context.office.catalog();
     if (serverCounts.includes(count)) return;
     throw new LicError(
@@ -251,7 +274,9 @@ function assertAccepted({ servers }: MoveEntry, body: MoveBody<'move'>): void {
   );
 }
 
-function calledOff({ by, isSignerRemoved }: Ending): LicError {
+function calledOff({ by, isSignerRemoved, isOutdated }: Ending): LicError {
+  if (isOutdated === true)
+    return new LicError('NEEDS_CLERK', `This move is called off, because a new server's lic ${tooOld}`);
   if (isSignerRemoved === true)
     return new LicError(
       'NEEDS_CLERK',

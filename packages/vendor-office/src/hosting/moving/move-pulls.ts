@@ -4,8 +4,9 @@ import { type HostedSale, revisionOf } from '../../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf } from '../../sales/sale.ts';
 import { readSale } from '../../sales/sales.ts';
 import type { ServiceContext } from '../../sales/service-context.ts';
-import { readMove, writeMove } from './move-document.ts';
+import { acceptedMachines, type Ending, readMove, writeMove } from './move-document.ts';
 import { moveAccessIdOf, moveEntriesOf, openMoveOf, wasHosted } from './move-state.ts';
+import { isAnyOutdated } from './move-versions.ts';
 import { Moves } from './moves.ts';
 
 /** The whole answer for a customer who has moved out. It has no file, and counts as ended, so its data may be erased. */
@@ -37,27 +38,39 @@ export async function fieldsDuringMove(
   const fields = { accessIds: [moveAccessIdOf(sale, open.id)], move: { id: open.id, isSigned: false } };
   // If the new servers may have their license, the hosted one has to close, whoever has asked for the move.
   if (await new Moves(office).mayBeSigned(sale, open)) return fields;
-  const { machines } = await readMove(office.store, sale);
-  const accepted = new Set(open.servers?.map(({ key }) => key));
-  const present = machines.filter(({ identity, replacedBy }) => accepted.has(identity) && replacedBy === undefined);
+  const present = acceptedMachines(await readMove(office.store, sale), open);
   return { ...fields, moveSigners: [...new Set(present.flatMap(({ signer }) => signer ?? []))] };
 }
 
-/** Calls off the move that a process has refused, unless it may be signed, and returns the sale as it is then. */
+/**
+ * Calls off a move that a process has refused, or whose machines are too old for the ledger that it reports, unless the
+ * move may be signed. The pull's answer then closes nothing. Returns the sale as it is afterwards.
+ */
 export async function noteRefusal(
   { office, logger }: ServiceContext,
   known: HostedSale,
-  { refusedMove }: HostingPullBody,
+  { refusedMove, admins }: HostingPullBody,
 ): Promise<HostedSale> {
-  if (refusedMove === undefined) return known;
   const { customer } = known;
   const moves = new Moves(office);
+  const endingOf = async (sale: HostedSale): Promise<Ending | undefined> => {
+    const open = openMoveOf(sale);
+    if (open === undefined || (await moves.mayBeSigned(sale, open))) return undefined;
+    if (open.id === refusedMove) return { by: 'customer', isSignerRemoved: true };
+    const machines = acceptedMachines(await readMove(office.store, sale), open);
+    return isAnyOutdated(machines, admins) ? { by: 'customer', isOutdated: true } : undefined;
+  };
+  if ((await endingOf(known)) === undefined) return known;
+
   await office.store.exclusively(async (journal) => {
     const sale = saleIn(journal, customer);
-    const open = openMoveOf(sale);
-    if (!wasHosted(sale) || open?.id !== refusedMove || (await moves.mayBeSigned(sale, open))) return;
-    await moves.callOff(sale, { by: 'customer', isSignerRemoved: true });
-    logger.warn('a move is called off, because its signer is no admin of the customer', { customer });
+    if (!wasHosted(sale)) return;
+    const ending = await endingOf(sale);
+    if (ending === undefined) return;
+    await moves.callOff(sale, ending);
+    const reason =
+      ending.isOutdated === true ? "a new server's lic is too old" : 'its signer is no admin of the customer';
+    logger.warn(`a move is called off, because ${reason}`, { customer });
   }, customer);
   const sale = await readSale(office.store, customer);
   return wasHosted(sale) ? sale : known;

@@ -52,7 +52,10 @@ async function movingOffice() {
       const { backupOf, server = identities[rank - 1] ?? stranger, signer = await administrator() } = options;
       const run = `run-${rank}-${world.attempt}-${server.publicKey.slice(-8)}`.padEnd(20, '0');
       const fields = { licSetup: 1 as const, key, servers, rank, run, backupOf, hostId: hostIdOf(rank) };
-      const body = await moveBody(fields, { server, administrator: signer === 'none' ? undefined : signer });
+      const body = await moveBody(
+        { ...fields, ledgerVersionMax: options.ledgerVersionMax },
+        { server, administrator: signer === 'none' ? undefined : signer },
+      );
       return (await served.ask(moveCalls.move.path, body)).body;
     },
     async callOff(signer?: KeyPair) {
@@ -112,6 +115,7 @@ type KeyPair = typeof stranger;
 
 interface AskOptions {
   readonly backupOf?: string;
+  readonly ledgerVersionMax?: number;
   readonly server?: KeyPair;
   readonly signer?: KeyPair | 'none';
 }
@@ -434,5 +438,34 @@ describe('an office that has lost the license of a move in a restore', () => {
     await office.sales.approve();
     expect((await office.callOff()).error).toMatchObject(refusal('NEEDS_CLERK', 'restored'));
     expect((await office.ask(1, { backupOf })).state).toBe('signed');
+  });
+});
+
+describe('a move with a lic setup of 0.7.0 on one machine', () => {
+  const upgraded = { ledgerVersionMax: 13 };
+  const withKeys = { admins: { atMs: 0, keys: [], ledgerVersionMin: 13 } };
+
+  it('is refused on that machine if the seats have personal keys, and goes on after its upgrade', async () => {
+    await using office = await movingOffice();
+    await office.pull(withKeys);
+    for (const rank of [1, 2, 3] as const) {
+      expect((await office.ask(rank)).error).toMatchObject(refusal('REQUEST_INVALID', 'Upgrade lic'));
+      await office.ask(rank, upgraded);
+    }
+    await office.call('acceptServers', await office.decision());
+    expect(await office.pull(withKeys)).toHaveProperty('move');
+    expect((await office.ask(1, upgraded)).hosted.ledgerVersionMax).toBe(13);
+  });
+
+  it('gets a backup that it can read, but is called off before the closing if keys were issued since', async () => {
+    await using office = await movingOffice();
+    const { accessIds } = await office.pull();
+    for (const rank of [1, 2, 3] as const) await office.ask(rank, rank === 2 ? {} : upgraded);
+    await office.call('acceptServers', await office.decision());
+    expect((await office.ask(1, upgraded)).hosted.ledgerVersionMax).toBe(12);
+
+    const answer = await office.pull(withKeys);
+    expect([answer.move, answer.accessIds]).toEqual([undefined, accessIds]);
+    expect((await office.ask(1, upgraded)).error).toMatchObject(refusal('NEEDS_CLERK', 'Upgrade lic'));
   });
 });

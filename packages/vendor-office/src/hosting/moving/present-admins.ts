@@ -11,10 +11,15 @@ import { openMoveOf, wasHosted } from './move-state.ts';
 
 const documentOf = ({ label }: HostedSale): string => `${folders.admins}/${label}.json`;
 
+/** The last report of a hosting process, if one was worth storing. */
+export function readReport({ office }: ServiceContext, sale: HostedSale): Promise<HostedAdmins | undefined> {
+  return readJson(office.store, documentOf(sale), hostedAdminsSchema);
+}
+
 /** Returns a test of whether a key has the role `admin`. Without a report, only the first administrator's has it. */
 export async function readAdminTest(context: ServiceContext, sale: HostedSale): Promise<(key: string) => boolean> {
   const { store } = context.office;
-  const admins = await readJson(store, documentOf(sale), hostedAdminsSchema);
+  const admins = await readReport(context, sale);
   const officeKey = await firstAdminKeyOf(sale, await context.startup.secret());
   return (key) => isPresentAdmin(key, admins, { officeKey, nowMs: store.runtime.now() });
 }
@@ -39,13 +44,15 @@ export async function noteAdmins(context: ServiceContext, sale: HostedSale, repo
 
 function isNews(reported: HostedAdmins, stored: HostedAdmins | undefined, nowMs: number): boolean {
   // Most customers keep only their first administrator, and need no document.
-  if (stored === undefined) return reported.keys.some(({ key }) => key !== reported.officeKey);
+  if (stored === undefined)
+    return reported.ledgerVersionMin !== undefined || reported.keys.some(({ key }) => key !== reported.officeKey);
   // A report from the future comes from a wrong clock, and must not keep later ones out.
   const isOvertaken = reported.atMs < stored.atMs && stored.atMs <= nowMs;
   return !isOvertaken && essenceOf(reported) !== essenceOf(stored);
 }
 
-const essenceOf = ({ officeKey, keys }: HostedAdmins): string => JSON.stringify([officeKey, keys]);
+const essenceOf = ({ officeKey, keys, ledgerVersionMin }: HostedAdmins): string =>
+  JSON.stringify([officeKey, keys, ledgerVersionMin]);
 
 /** No clerk should be asked on behalf of a removed administrator. An accepted move is left to the process's check. */
 async function dropRequestsOfRemoved(context: ServiceContext, known: HostedSale): Promise<void> {

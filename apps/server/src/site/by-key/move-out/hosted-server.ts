@@ -13,6 +13,8 @@ interface WayToHosted {
   readonly addresses: readonly string[];
   readonly access: Access['access'];
   readonly vendorKey: string | readonly string[];
+  /** The highest ledger version that all new servers know. */
+  readonly ledgerVersionMax?: number | undefined;
 }
 
 /** A customer's hosted server, as rank 1 reaches it for the trial and for the backup. */
@@ -20,9 +22,15 @@ export class HostedServer {
   readonly #servers: readonly KnownServer[];
   readonly #ways: HostedWays;
   readonly #access: Access;
+  readonly #ledgerVersionMax: number | undefined;
 
-  constructor({ addresses, access, vendorKey }: WayToHosted, token: string, { proxy, isSiteProxy }: VendorRoute) {
+  constructor(
+    { addresses, access, vendorKey, ledgerVersionMax }: WayToHosted,
+    token: string,
+    { proxy, isSiteProxy }: VendorRoute,
+  ) {
     this.#servers = addresses.map((address) => ({ address, name: '', rank: undefined, token }));
+    this.#ledgerVersionMax = ledgerVersionMax;
     this.#ways = new HostedWays(httpProxy(isSiteProxy === true ? undefined : proxy));
     this.#access = { vendorKey, access, transports: this.#ways.over(transportsWith()) };
   }
@@ -40,7 +48,7 @@ export class HostedServer {
   }
 
   async backUpTo(file: string): Promise<Backup> {
-    return (await takeBackup(file, this.#servers, this.#access)).backup;
+    return (await takeBackup(file, this.#servers, this.#access, { ledgerVersionMax: this.#ledgerVersionMax })).backup;
   }
 
   /** A hosting process that was restarted reports the closed server to the vendor's service only after a connection. */

@@ -1,4 +1,4 @@
-import { adminKeyOf } from '@lic/core';
+import { adminKeyOf, ledgerVersions } from '@lic/core';
 import { errorCode, errorMessage, isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { callOffBody, moveBody } from '@lic/vendor/internal';
@@ -35,13 +35,15 @@ async function register(task: MoveTask, sale: TimedSale, secret: string): Promis
   const ownRank = await firstRank(task, sale, server);
   const fields = { licSetup: 1, key: task.key, ...ownRank, hostId: server.hostId, run: newRunId() } as const;
   const signers = { server, administrator: await adminKeyOf(secret) };
+  // A service of version 0.7.0 refuses this field.
+  const ledgerVersionMax = sale.checksLedgerVersion === true ? ledgerVersions.max : undefined;
   const { vendor } = sale;
   const { rank } = ownRank;
   // No clerk can accept a move before rank 1 has registered.
   const progress: Progress = rank === 1 ? await tryHostedServer(task, secret) : { rank };
 
   async function advance(): Promise<SignedMove | string> {
-    const body = await moveBody({ ...fields, backupOf: progress.backupOf }, signers);
+    const body = await moveBody({ ...fields, ledgerVersionMax, backupOf: progress.backupOf }, signers);
     const answer = await callForMove(task, 'move', body).catch((error: unknown) => {
       if (!awaitsReport(errorCode(error), progress, runtime.monotonic())) throw error;
     });

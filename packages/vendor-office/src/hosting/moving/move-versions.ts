@@ -1,0 +1,19 @@
+// Whether the new servers can take over the hosted ledger. All functions are pure.
+import type { HostedAdmins } from '@lic/core/internal';
+
+/** The highest ledger version of 0.7.0, whose `lic setup` names none. */
+const unnamedVersion = 12;
+
+interface Machine {
+  readonly ledgerVersionMax?: number | undefined;
+}
+
+/** The highest ledger version that all of the machines know. */
+export function versionKnownBy(machines: readonly Machine[]): number {
+  return Math.min(...machines.map(({ ledgerVersionMax = unnamedVersion }) => ledgerVersionMax));
+}
+
+/** Whether a backup that all of the machines can read would lack a part of the hosted ledger. */
+export function isAnyOutdated(machines: readonly Machine[], report: HostedAdmins | undefined): boolean {
+  return report?.ledgerVersionMin !== undefined && versionKnownBy(machines) < report.ledgerVersionMin;
+}
