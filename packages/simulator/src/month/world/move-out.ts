@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { connectTo, type ServerConnection } from '@lic/client';
 import { encodeConfiguration } from '@lic/consensus';
-import { adminKeyOf, createLedger, type Ledger, ledgerVersions, ledgerVersions, verifyLicenses } from '@lic/core';
+import { adminKeyOf, createLedger, type Ledger, ledgerVersions, verifyLicenses } from '@lic/core';
 import { isLicError } from '@lic/interfaces';
 import { backupHeadSchema, verbResults } from '@lic/protocol/api';
 import { restoreDataFolder } from '@lic/server-app';
@@ -138,7 +138,10 @@ export class MoveOut {
     if (server === undefined) throw new Error(`No server has rank ${rank}.`);
     const servers = this.#named.map(({ address }) => address);
     const fields = { licSetup: 1, key, servers, rank, run: `${this.#run}-${rank}`, backupOf } as const;
-    const body = await moveBody({ ...fields, ledgerVersionMax: ledgerVersions.max }, { server, administrator: await adminKeyOf(adminSecret) });
+    const body = await moveBody(
+      { ...fields, ledgerVersionMax: ledgerVersions.max },
+      { server, administrator: await adminKeyOf(adminSecret) },
+    );
     return moveCalls.move.answer.parse(await this.#post(moveCalls.move.path, body));
   }
 }
