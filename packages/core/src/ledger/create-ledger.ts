@@ -16,6 +16,7 @@ import type { InitializeCommand, InstallCommand, LedgerCommand } from './command
 import {
   acknowledgementsVersion,
   directoryVersion,
+  earlyReturnsVersion,
   firstBackupVersion,
   incidentsVersion,
   knowsVersion,
@@ -131,7 +132,8 @@ export function createLedger(options: LedgerOptions): Ledger & DirectoryViews & 
     snapshot,
     snapshotFor(versionMax) {
       const { version, license } = state;
-      const fits = versionMax >= firstBackupVersion && license !== null && !limitsReturns(license);
+      const versionMin = license !== null && limitsReturns(license) ? earlyReturnsVersion : firstBackupVersion;
+      const fits = license !== null && versionMax >= versionMin;
       // The parts of a snapshot that depend on the ledger version are captured synchronously, within `take`.
       const take = () => ({ hash: state.hash(), chunks: snapshot() });
       return fits && versionMax < version ? inEarlierForm(state, versionMax, take) : take();
