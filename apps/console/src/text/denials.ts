@@ -10,6 +10,8 @@ const titles: Readonly<Record<string, string>> = {
   COUNT_TOO_HIGH: 'More than licensed',
   UNKNOWN_FEATURE: 'Not licensed',
   USED_UP: 'Units used up',
+  KEY_REQUIRED: 'Personal key required',
+  KEY_OTHER_USER: 'Started under another name',
 };
 
 /** A denial code in a few words. Most codes only need their underscores removed. */

@@ -13,6 +13,7 @@ import {
   bookingStepArbitrary,
   coveredStepArbitrary,
   directoryStepArbitrary,
+  keyStepArbitrary,
   namedStepArbitrary,
   type Step,
   sharingStepArbitrary,
@@ -109,6 +110,7 @@ describe('the ledger against its reference model', () => {
     ['booked seats', bookingStepArbitrary],
     ['new versions', versionStepArbitrary],
     ['directory groups', directoryStepArbitrary],
+    ['personal keys', keyStepArbitrary],
     ['roles and sign-ins', administratorStepArbitrary],
   ])(
     'gives the same replies, queues and state for any command sequence, with %s',
@@ -146,7 +148,11 @@ describe('the ledger against its reference model', () => {
 
   it('has a generator for every kind of command', () => {
     const both = new LedgerAndModel();
-    const kinds = fc.sample(stepArbitrary, { numRuns: 2000, seed: 1 }).map((step) => commandOf(step, both).kind);
+    const steps = [
+      ...fc.sample(stepArbitrary, { numRuns: 2000, seed: 1 }),
+      ...fc.sample(keyStepArbitrary, { numRuns: 200, seed: 1 }),
+    ];
+    const kinds = steps.map((step) => commandOf(step, both).kind);
     expect(new Set(kinds)).toEqual(new Set(Object.keys(commandFields)));
   });
 

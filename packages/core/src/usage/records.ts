@@ -162,6 +162,8 @@ export type UsageRecord =
       readonly key?: string;
       readonly until?: string;
     }
+  /** The personal key of a user or job has changed. */
+  | { readonly kind: 'personalKey'; readonly change: 'added' | 'replaced' | 'removed'; readonly user: string }
   /** The servers noticed something that a vendor's audit must see. `code`: the code of the related notice. */
   | { readonly kind: 'incident'; readonly code: string; readonly text: string }
   /**

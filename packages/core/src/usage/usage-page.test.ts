@@ -51,6 +51,7 @@ const fields: { readonly [Of in Kind]: Readonly<Record<Field<Of>, 1>> } = {
   seatFreed: { feature: 1, version: 1, user: 1 },
   act: { by: 1, verb: 1, about: 1, text: 1, done: 1 },
   administrator: { name: 1, role: 1, key: 1, until: 1 },
+  personalKey: { change: 1, user: 1 },
   drain: { server: 1, key: 1, on: 1 },
   recovered: {},
   incident: { code: 1, text: 1 },

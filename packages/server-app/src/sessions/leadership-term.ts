@@ -164,7 +164,7 @@ export class LeadershipTerm {
     // A server that does not know these rules is fenced until it is updated.
     if (ledger.summary().ledgerVersion < recoverVersion)
       await propose({ kind: 'raiseVersion', ledgerVersion: recoverVersion });
-    const { reply } = await propose({ kind: 'recover' });
+    const { reply } = await propose({ kind: 'recover', ...(this.#parts.hosted && { isHosted: true }) });
     if (reply.kind === 'rejected') throw new LicError(reply.code, reply.message);
     rivals.recoveredMs = runtime.monotonic();
     await recovery.done();

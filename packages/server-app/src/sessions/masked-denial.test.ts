@@ -5,6 +5,7 @@ import {
   encodeCommand,
   type LedgerCommand,
   ledgerVersions,
+  licenseKeyCredential,
   type PolicyDocument,
   termsVersion,
 } from '@lic/core';
@@ -97,6 +98,15 @@ function randomRequest(random: SeededRandom, session: string, atMs: number) {
   ] as const);
 }
 
+/** After these commands, each of the credentials is denied with a code of its own. */
+const keyCommands: readonly Unstamped[] = [
+  { kind: 'userAdd', users: [{ name: 'zqowner', key: 'replaced' }] },
+  { kind: 'userAdd', users: [{ name: 'zqowner', key: 'valid' }], replace: true },
+  { kind: 'userAdd', users: [{ name: 'zqguest', key: 'expired' }], untilMs: startMs },
+  { kind: 'userRequire', on: true },
+];
+const credentials = ['replaced', 'replaced', 'valid', 'expired', 'unknown', licenseKeyCredential];
+
 /** The denials of a real ledger: replies, replies to repeats, and the results of queued checkouts. */
 function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly claimed: Claimed }[] {
   const ledger = createLedger({ verifyLicense: () => undefined });
@@ -126,6 +136,13 @@ function denialsOf(random: SeededRandom): { readonly denial: Denial; readonly cl
     apply(request);
     if (random.chance(0.2)) apply(random.pick(requests));
   }
+  for (const command of keyCommands) apply(command);
+  for (const session of [...ledger.sessionIds()].slice(0, 1))
+    for (const [at, credential] of credentials.entries()) {
+      // The session's first request has used one or two sequence numbers, so the first credential comes twice.
+      const request = { session, seq: 2 + at, awaited: 1, attempt: 1, epoch: 1 };
+      apply({ kind: 'checkout', ...request, feature: 'floating', count: 1, credential });
+    }
   return found;
 }
 

@@ -11,6 +11,10 @@ const unsimulated: ReadonlySet<string> = new Set<LedgerCommand['kind']>([
   'yield',
   'incident',
   'raiseVersion',
+  // Only hosted servers propose these, so the searches on hosted seats generate them.
+  'userAdd',
+  'userRemove',
+  'userRequire',
 ]);
 
 /** A rare path for each other kind of command, so that a kind without a generator fails a long search. */

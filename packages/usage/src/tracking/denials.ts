@@ -52,6 +52,16 @@ function sentenceOf({ code, feature }: Denied, { id, terms, level, count }: Gaug
       return 'The policy allowed the feature only for other clients.';
     case 'MAX_REACHED':
       return 'A limit of the policy was reached.';
+    case 'KEY_REMOVED':
+      return 'The personal key had been removed.';
+    case 'KEY_EXPIRED':
+      return 'The personal key had expired.';
+    case 'KEY_REPLACED':
+      return 'The personal key had been replaced.';
+    case 'KEY_REQUIRED':
+      return 'The client used the license key while personal keys were required.';
+    case 'KEY_OTHER_USER':
+      return 'The program had started under another name than that of its personal key.';
     default:
       return undefined;
   }

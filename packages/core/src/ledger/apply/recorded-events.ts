@@ -120,8 +120,9 @@ const recordOf: Recording = {
     ...(key && { key }),
     ...(untilMs === undefined ? {} : { until: instant(untilMs) }),
   }),
+  // The public key is left out, because it would identify the person in a masked report.
+  personalKey: ({ kind, change, name }) => ({ kind, change, user: name }),
   // The administrator's action has a record of its own.
-  personalKey: () => undefined,
   personalKeysRequired: () => undefined,
   incident: ({ kind, code, text }) => ({ kind, code, text }),
   signed: ({ kind, signed, head, key, signature }) => ({ kind, signed, head, key, signature }),

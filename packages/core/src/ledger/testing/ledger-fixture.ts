@@ -162,6 +162,7 @@ export type CheckoutOptions = Partial<
     | 'takeOver'
     | 'pastQueue'
     | 'isHalted'
+    | 'credential'
     | 'awaited'
     | 'attempt'
   >

@@ -53,7 +53,7 @@ export class ModelCheckouts extends ModelGrants {
 
   /** Queues all features of a checkout, or none if one of them is denied. */
   #enqueue(asks: readonly Ask[], command: CheckoutCommand): ModelDenial | undefined {
-    const { waitMs = 0 } = command;
+    const { waitMs = 0, credential } = command;
     const keepsFromMs = this.timeMs + Math.min(ledgerLimits.bookingPassedMsMax, Math.ceil(waitMs / 2));
     const joint = asks.length > 1 ? { features: asks.map(({ feature }) => feature), keepsFromMs } : undefined;
     const before = this.waiting;
@@ -66,7 +66,10 @@ export class ModelCheckouts extends ModelGrants {
       const leaseMs = leaseOf(this.fitting(ask)[0]!, this.settings);
       const seq = command.seq + at;
       const times = { untilMs: this.timeMs + Math.ceil(waitMs), leaseMs, holdMs: holdOf(leaseMs, this.settings) };
-      this.waiting = [...this.waiting, { ...found.wanted, key: keyOf(ask.session, seq), seq, joint, ...times }];
+      this.waiting = [
+        ...this.waiting,
+        { ...found.wanted, key: keyOf(ask.session, seq), seq, joint, credential, ...times },
+      ];
     }
     return undefined;
   }

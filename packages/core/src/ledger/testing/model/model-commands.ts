@@ -3,6 +3,7 @@ import { ledgerVersions } from '../../contract/ledger-versions.ts';
 import type { Ledger } from '../../ledger.ts';
 import { anyHash, initializeCommand, licenseText, secretHash, serverKeys, sessionId } from '../ledger-fixture.ts';
 import { administratorCommandOf } from './model-administrator-commands.ts';
+import { credentialOf, keyCommandOf } from './model-key-commands.ts';
 import { licenses, more, policies } from './model-licenses.ts';
 import { keyOf } from './model-replies.ts';
 import { names, type Step } from './model-steps.ts';
@@ -34,6 +35,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       const request = requestOf(step, whereabouts);
       const opening = openingOf(step);
       const wanted = {
+        ...credentialOf(step, model),
         feature,
         count,
         waitMs,
@@ -132,6 +134,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       return {
         kind: 'borrow',
         ...request,
+        ...credentialOf(step, model),
         ...(request.seq === 1 && step.pick !== 1 ? { opening: openingOf(step) } : {}),
         borrow: sessionId(`borrow-${step.pick % 6}`),
         feature,
@@ -150,6 +153,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
       return {
         kind: 'consume',
         ...request,
+        ...credentialOf(step, model),
         ...(request.seq === 1 && step.pick !== 1 ? { opening: openingOf(step) } : {}),
         consumption: sessionId(`consumption-${step.pick}`),
         // Most other features have seats.
@@ -189,6 +193,10 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'signOut':
     case 'notice':
       return administratorCommandOf(step.kind, step, at);
+    case 'userAdd':
+    case 'userRemove':
+    case 'userRequire':
+      return keyCommandOf(step.kind, step, whereabouts);
     case 'open':
       return initializeCommand([], { at });
     case 'raiseVersion':
@@ -205,6 +213,7 @@ export function commandOf(step: Step, whereabouts: Whereabouts): LedgerCommand {
     case 'incident':
       return { kind: 'incident', at, code: 'OTHER_INSTANCE', text: `incident ${step.pick}` };
     case 'recover':
+      return { kind: 'recover', at, isHosted: step.isHosted === true && step.isProper };
     case 'opened':
     case 'acceptTime':
     case 'tick':

@@ -39,7 +39,7 @@ export class ModelMeters extends ModelBorrows {
       client.past.set(seq, { type: 'refused' });
       return refused('REFUSED');
     }
-    if (this.#remembered(id) === undefined) {
+    if (this.remembered(id) === undefined) {
       const ask = { ...command, feature, session: client.id };
       const found = countMin > count ? denial('INVALID_REQUEST', ask) : this.#unitsFor(ask, countMin);
       const part = 'code' in found ? this.placed(found) : found;
@@ -54,7 +54,7 @@ export class ModelMeters extends ModelBorrows {
   }
 
   protected override giveBack(id: string): ModelReply {
-    if (this.#remembered(id) !== undefined) this.used = this.used.filter((one) => one.id !== id);
+    if (this.remembered(id) !== undefined) this.used = this.used.filter((one) => one.id !== id);
     return super.giveBack(id);
   }
 
@@ -104,12 +104,12 @@ export class ModelMeters extends ModelBorrows {
     });
   }
 
-  #remembered(id: string): Used | undefined {
+  protected remembered(id: string): Used | undefined {
     return this.used.find((one) => one.id === id && this.timeMs < one.atMs + ledgerLimits.consumptionRememberedMs);
   }
 
   #consumedNow({ epoch }: Client, id: string): ModelReply {
-    const used = this.#remembered(id);
+    const used = this.remembered(id);
     return used === undefined ? refused('REFUSED') : { kind: 'consumed', epoch, consumption: used.view };
   }
 }

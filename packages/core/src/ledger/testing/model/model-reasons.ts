@@ -117,6 +117,11 @@ const wheres: Partial<Record<DenialCode, (feature: string) => string>> = {
   CHANGES_USED: (name) => `license features[${name}].named.changesMax`,
   NOT_OPEN_YET: () => 'server opening',
   OTHER_INSTANCE: () => 'server instance',
+  KEY_REMOVED: () => 'server personalKey',
+  KEY_EXPIRED: () => 'server personalKey',
+  KEY_REPLACED: () => 'server personalKey',
+  KEY_REQUIRED: () => 'server personalKey',
+  KEY_OTHER_USER: () => 'server personalKey',
   INVALID_REQUEST: () => 'server request',
 };
 

@@ -119,6 +119,7 @@ export interface Waiting {
   readonly book?: boolean | undefined;
   /** For a booking of several features: the same object in all their entries. */
   readonly joint?: Joint | undefined;
+  credential?: string | undefined;
   readonly untilMs: number;
   readonly leaseMs: number;
   readonly holdMs: number;
@@ -144,6 +145,7 @@ export interface Client {
   readonly host: string;
   readonly project?: string;
   readonly product?: string;
+  hasPersonalKey?: boolean;
   epoch: number;
   floor: number;
   openAttempt: number;

@@ -7,12 +7,13 @@ import type {
   SessionRequest,
 } from '../../commands/commands.ts';
 import { granted, itemsOf } from './model-checkouts.ts';
-import { ModelMeters } from './model-meters.ts';
+import { ModelKeys } from './model-keys.ts';
+import { denial } from './model-reasons.ts';
 import type { Client } from './model-records.ts';
 import { keyOf, type ModelReply, refused } from './model-replies.ts';
 
 /** The model's session requests: run in order and once each. Repeats are answered from the current state. */
-export class ModelRequests extends ModelMeters {
+export class ModelRequests extends ModelKeys {
   protected answer(request: Extract<LedgerCommand, SessionRequest>): ModelReply {
     if (request.awaited > request.seq) return refused('REFUSED');
     let client = this.clients.get(request.session);
@@ -27,6 +28,7 @@ export class ModelRequests extends ModelMeters {
       client = {
         id,
         ...request.opening,
+        user: this.keyBy(request.credential)?.name ?? request.opening.user,
         epoch: 1,
         floor: 0,
         openAttempt,
@@ -82,11 +84,11 @@ export class ModelRequests extends ModelMeters {
     };
     switch (request.kind) {
       case 'checkout':
-        return this.checkout(client, request);
+        return this.#checkKey(client, request) ?? this.checkout(client, request);
       case 'borrow':
-        return this.borrow(client, request);
+        return this.#checkKey(client, request) ?? this.borrow(client, request);
       case 'consume':
-        return this.consume(client, request);
+        return this.#checkKey(client, request) ?? this.consume(client, request);
       case 'cancel':
         if (request.checkoutSeq >= request.seq) return refuse();
         client.past.set(request.seq, { type: 'done' });
@@ -113,6 +115,19 @@ export class ModelRequests extends ModelMeters {
         this.endClient(client, 'sessionEnded');
         return done;
     }
+  }
+
+  #checkKey(client: Client, request: CheckoutCommand | BorrowCommand | ConsumeCommand): ModelReply | undefined {
+    if (request.kind === 'borrow' && this.borrowed.some(({ id }) => id === request.borrow)) return undefined;
+    if (request.kind === 'consume' && this.remembered(request.consumption) !== undefined) return undefined;
+    const code = this.keyProblem(client.user, request.credential);
+    if (code === undefined) {
+      client.hasPersonalKey ||= this.keyBy(request.credential) !== undefined;
+      return undefined;
+    }
+    const why = denial(code, request);
+    client.past.set(request.seq, { type: 'denied', denial: why });
+    return { kind: 'denied', epoch: client.epoch, denial: why };
   }
 
   /** The session is unknown and has no remembered end: a recovery may have lost it. */

@@ -10,6 +10,7 @@ export const names = ['p', 'q', 'r'];
 const bookingUses = [undefined, undefined, undefined, undefined, undefined, 'draw', 'book'] as const;
 
 export const administratorKinds = ['admin', 'act', 'signIn', 'signOut', 'notice'] as const;
+export const keyKinds = ['userAdd', 'userRemove', 'userRequire'] as const;
 const triadKinds = ['open', 'raiseVersion', 'drain', 'sign', 'acceptTime', 'yield'] as const;
 
 /** The kind of a random step. Its meaning depends on the current state. */
@@ -158,5 +159,19 @@ export const versionStepArbitrary = fc.oneof(
 );
 /** Roles, sign-ins, and the actions that need them. */
 export const administratorStepArbitrary = stepsOfKind(...administratorKinds, 'snapshot' as const);
+/** Personal keys come and go while their seats are held, shared, booked and waited for. */
+export const keyStepArbitrary = fc
+  .oneof(
+    { weight: 6, arbitrary: stepOf(fc.constantFrom('a', 'b', 'h', 'o')) },
+    { weight: 2, arbitrary: bookingStepArbitrary },
+    { weight: 2, arbitrary: stepsOfKind(...keyKinds, 'userAdd' as const, 'userAdd' as const, 'snapshot' as const) },
+  )
+  .map((step): Step => ({ ...step, isHosted: true }));
+
+type UsualStep = typeof stepArbitrary extends fc.Arbitrary<infer S> ? S : never;
 /** One step of a random run. */
-export type Step = typeof stepArbitrary extends fc.Arbitrary<infer S> ? S : never;
+export interface Step extends Omit<UsualStep, 'kind'> {
+  readonly kind: UsualStep['kind'] | (typeof keyKinds)[number];
+  /** Requests have a credential. */
+  readonly isHosted?: boolean;
+}

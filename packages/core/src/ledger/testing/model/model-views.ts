@@ -24,6 +24,11 @@ export function viewsOfModel(model: ReferenceModel) {
     reserved: reservedFeatures(model).map((name) => model.reserved(name)),
     signIns: model.administrators.signInsAt(model.timeMs).map(({ key, role }) => `${key} ${role}`),
     acknowledged: [...model.administrators.acknowledged],
+    personalKeys: model.issued.map((one) => {
+      const { name, key, isJob, untilMs } = one;
+      return { name, key, isJob, untilMs, standing: model.standingOf(one) };
+    }),
+    requiresKeys: model.requiresKeys,
   };
 }
 
@@ -42,6 +47,8 @@ export function viewsOfLedger(ledger: Ledger, model: ReferenceModel, { keyOf: ke
     reserved: reservedFeatures(model).map((name) => ledger.explainPolicy(name, nobody).keptForOthers),
     signIns: ledger.signIns?.().map(({ key, role }) => `${key} ${role}`),
     acknowledged: ledger.acknowledgements().map(({ id }) => id),
+    personalKeys: model.issued.map(({ key }) => ledger.personalKeyBy?.(key)),
+    requiresKeys: ledger.requiresPersonalKeys?.(),
   };
 }
 

@@ -172,6 +172,12 @@ export class ReferenceModel extends ModelMoves {
         return this.administrators.signOut(command, this.timeMs);
       case 'notice':
         return this.administrators.notice(command, this.timeMs);
+      case 'userAdd':
+        return this.addUsers(command);
+      case 'userRemove':
+        return this.removeUsers(command.names);
+      case 'userRequire':
+        return this.requireKeys(command.on);
       case 'yield':
         this.isYielding = command.on;
         return { kind: 'ok' };
@@ -180,6 +186,7 @@ export class ReferenceModel extends ModelMoves {
         this.isOpen = false;
         this.recoveredAtMs = this.timeMs;
         this.administrators.signOutAll();
+        if (command.isHosted !== true) for (const entry of this.waiting) entry.credential = undefined;
         return { kind: 'ok' };
       case 'extendLeases':
         this.leaseExtensionMs = command.byMs;
@@ -220,6 +227,7 @@ export class ReferenceModel extends ModelMoves {
       this.refill(over.booking, over.pool, over.count);
     }
     this.borrowed = this.borrowed.filter(({ untilMs }) => untilMs + this.borrowMarginMs > this.timeMs);
+    this.denyWaiting();
     for (const entry of [...this.waiting].sort((a, b) => a.untilMs - b.untilMs)) {
       if (entry.untilMs > this.timeMs || !this.waiting.includes(entry)) continue;
       const facts = { ...this.seats(entry), queued: this.queueFor(entry.feature).length - 1 };
