@@ -15,6 +15,8 @@ export const connectionLimits = {
   nextServerMs: 100,
   /** The pause once all servers have failed. */
   retryMs: 1_000,
+  /** How long a request that outlives its session waits for its answer. */
+  answerMs: 60_000,
 } as const;
 
 const tokenRefusals = ['UNAUTHORIZED', 'TLS_REQUIRED', 'ORIGIN_REFUSED'];
@@ -114,6 +116,13 @@ export class TriadConnection {
     request: ControlRequest & { readonly verb: Verb },
   ): Promise<OutcomeOf<Verb>> {
     return this.current.endpoint.admin<Verb>(request, this.#requestSignal);
+  }
+
+  /** Like {@link admin}, but still waits for the answer if the session ends, as the request itself may make it do. */
+  adminBeyondSession<Verb extends ControlRequest['verb']>(
+    request: ControlRequest & { readonly verb: Verb },
+  ): Promise<OutcomeOf<Verb>> {
+    return this.current.endpoint.admin<Verb>(request, AbortSignal.timeout(connectionLimits.answerMs));
   }
 
   /** The latest session. Throws `NO_ANSWER` before the first one. */

@@ -8,6 +8,7 @@ export type ViewName =
   | 'usage'
   | 'license'
   | 'groups'
+  | 'keys'
   | 'servers'
   | 'administrators'
   | 'audit'

@@ -14,6 +14,8 @@ import { Message } from './texts.tsx';
 export interface Action {
   /** The text of its buttons. */
   readonly buttonText: string;
+  /** Replaces it in a dialog that only leads to a preview. */
+  readonly submitText?: string;
   readonly title: string;
   readonly effect: ComponentChildren;
   /** The action is destructive. */
@@ -105,7 +107,7 @@ export function Confirmations() {
 }
 
 function Dialog({ action, id }: { readonly action: Action; readonly id: number }) {
-  const { buttonText, title, effect, isHarmful, input, details } = action;
+  const { buttonText, submitText = buttonText, title, effect, isHarmful, input, details } = action;
   const dialog = useRef<HTMLDialogElement>(null);
   const [text, setText] = useState(input?.initial ?? '');
   const task = useTask();
@@ -161,7 +163,7 @@ function Dialog({ action, id }: { readonly action: Action; readonly id: number }
             Cancel
           </button>
           <button type="submit" class={isHarmful ? 'danger' : 'primary'} aria-disabled={task.isRunning}>
-            {buttonText}
+            {submitText}
           </button>
         </div>
       </form>

@@ -9,6 +9,7 @@ const paths = {
   servers: 'M4 4h16v6H4zM4 14h16v6H4zM7 7h1M7 17h1',
   groups: 'M9 5a3 3 0 1 0 0 6 3 3 0 0 0 0-6zM3 19c1-6 11-6 12 0M16 5a3 3 0 0 1 0 6M18 15c2 1 3 2 3 4',
   administrators: 'M12 3l8 3v6c0 5-4 8-8 9-4-1-8-4-8-9V6zM9 12l2 2 4-4',
+  keys: 'M8 12a4 4 0 1 0 0 8 4 4 0 0 0 0-8zM11 13l9-9M18 6l3 3M15 9l2 2',
   audit: `${ring}M12 7v5l3 2`,
   search: 'M11 5a6 6 0 1 0 0 12 6 6 0 0 0 0-12zM16 16l4 4',
   menu: 'M4 6h16M4 12h16M4 18h16',

@@ -2,6 +2,7 @@ import { plain } from '@lic/interfaces';
 import { signal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
+import { useLeaveWarning } from '../page/use-leave-warning.ts';
 import { CopyButton } from './copy-button.tsx';
 
 /** The result of an action that can't be shown again, such as a new secret. */
@@ -29,12 +30,8 @@ export function Receipts() {
 function ReceiptDialog({ title, content }: Receipt) {
   const dialog = useRef<HTMLDialogElement>(null);
   const open = () => dialog.current?.showModal();
-  useLayoutEffect(() => {
-    open();
-    const listening = new AbortController();
-    addEventListener('beforeunload', (event) => event.preventDefault(), listening);
-    return () => listening.abort();
-  }, []);
+  useLayoutEffect(open, []);
+  useLeaveWarning();
   return (
     <dialog ref={dialog} aria-labelledby="receipt-title" onClose={open}>
       <div class="stack">

@@ -7,6 +7,7 @@ import { AuditView } from '../views/audit/audit-view.tsx';
 import { FeatureView } from '../views/feature/feature-view.tsx';
 import { GroupsView } from '../views/groups/groups-view.tsx';
 import { HoldersView } from '../views/holders/holders-view.tsx';
+import { KeysView } from '../views/keys/keys-view.tsx';
 import { LicenseView } from '../views/license/license-view.tsx';
 import { OverviewView } from '../views/overview/overview-view.tsx';
 import { SearchView } from '../views/search/search-view.tsx';
@@ -36,6 +37,7 @@ const views: readonly [MenuView, ...MenuView[]] = [
   { name: 'usage', label: 'Usage', heading: 'Usage and advice', Content: UsageView, isForViewers: true },
   { name: 'license', label: 'License', heading: 'License and policy', Content: LicenseView },
   { name: 'groups', label: 'Groups', heading: 'Groups', Content: GroupsView, isForViewers: true },
+  { name: 'keys', label: 'Personal keys', heading: 'Personal keys', Content: KeysView },
   { name: 'servers', label: 'Servers', heading: 'Servers', Content: ServersView },
   {
     name: 'administrators',
@@ -53,8 +55,8 @@ const pages: readonly View[] = [
   { name: 'feature', label: 'Feature', Content: FeatureView },
 ];
 
-/** The views of the menu. A hosted customer has no servers. */
-export const menu = (): readonly MenuView[] => views.filter(({ name }) => name !== 'servers' || !isHosted());
+/** The views of the menu. A hosted customer has no servers, and only hosted seats have personal keys. */
+export const menu = (): readonly MenuView[] => views.filter(({ name }) => name !== (isHosted() ? 'servers' : 'keys'));
 
 /** An unknown name leads to the overview. */
 export const viewNamed = (name: string): View => [...menu(), ...pages].find((view) => view.name === name) ?? views[0];

@@ -86,6 +86,14 @@ export class ConsoleTab implements AsyncDisposable {
     return this.dialog.locator('[type=submit]').click();
   }
 
+  /** Starts an action on a list of staff, and asks for its preview. */
+  async previewList(button: string, text: string): Promise<void> {
+    await this.button(button).click();
+    const file = { name: 'staff.csv', mimeType: 'text/csv', buffer: Buffer.from(text) };
+    await this.dialog.getByLabel('List of staff').setInputFiles(file);
+    await this.submit();
+  }
+
   /** Waits for a new secret or key, and closes its dialog. */
   async takeSecret(): Promise<string> {
     const secret = await textOf(this.dialog.locator('.secret'));

@@ -75,8 +75,8 @@ export class HostedSite implements AsyncDisposable {
     return tab;
   }
 
-  /** The product of a user who has entered the customer's key. */
-  async client({ key }: Customer, user: string): Promise<Client> {
+  /** The product of a user who has entered the customer's key, or a personal one. */
+  async client({ key }: Pick<Customer, 'key'>, user: string): Promise<Client> {
     const { vendor } = this.cluster;
     const { addresses, access } = await vendor.redeem(key);
     const client = createClient({

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { whyNoHostingCluster } from '@lic/support/hosting-cluster';
 import { until } from '@lic/support/waiting';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -6,7 +7,7 @@ import { type ConsoleTab, textOf, views } from './console-tab.ts';
 import { type Customer, HostedSite, renewUrl } from './hosted-site.ts';
 
 const whySkipped = needsChromium + (whyNoHostingCluster === undefined ? '' : ` (${whyNoHostingCluster})`);
-const hostedViews = views.filter((view) => view !== 'Servers');
+const hostedViews = views.map((view) => (view === 'Servers' ? 'Personal keys' : view));
 const aboutOwnServers =
   /triad|server|admin\.token|failover|quorum|license file|lic (license|serve|recover|time|reload)/i;
 const tenMinutesMs = 600_000;
@@ -144,5 +145,62 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await tab.shows('You can still read and export the usage reports.');
     expect(await tab.page.getByRole('link', { name: 'Renew' }).first().getAttribute('href')).toBe(renewUrl);
     await site.picture(tab, 'lapsed');
+  });
+
+  it('issues personal keys, requires them, and lets a new help desk remove the leavers', async () => {
+    const east = await site.sell('east', '1y');
+    await using tab = await site.signIn(east);
+    await tab.go('Personal keys');
+    await tab.shows('The license key still takes seats');
+    await tab.button('Issue a key').click();
+    await tab.dialog.getByLabel('User name').fill('nightly');
+    await tab.dialog.getByLabel('Days until it expires').fill('7');
+    await tab.dialog.getByLabel('For a job').check();
+    await tab.submit();
+    await tab.shows('It is shown only now.');
+    await tab.page.keyboard.press('Escape');
+    await site.picture(tab, 'key-issued');
+    const job = await site.client({ key: await tab.takeSecret() }, 'root');
+    await job.checkout('viewer');
+
+    await tab.previewList('Issue from a list', 'Team;Login\r\nA;ann\r\nA;bob\r\nB;eve\r\nB;nightly\r\n');
+    await tab.shows('Issue 3 keys');
+    await site.picture(tab, 'keys-preview');
+    const [download] = await Promise.all([tab.page.waitForEvent('download'), tab.submit()]);
+    const [, key] = /^ann,(\S+)/m.exec(await readFile(await download.path(), 'utf8'))!;
+    await tab.button('Done').click();
+    const grant = await (await site.client({ key: key! }, 'bob')).checkout('render');
+    const ended = new Promise((resolve) => grant.on('ended', resolve));
+    await tab.confirm('Require personal keys');
+    await tab.shows('Seats need a personal key.');
+    expect(await textOf(tab.row('Personal keys', 'nightly'))).toMatch(/Job.*Soon\s+1\s/s);
+    await site.picture(tab, 'keys');
+    expect(await tab.flaws()).toEqual([]);
+    await expect((await site.client(east, 'eve')).checkout('viewer')).rejects.toMatchObject({ code: 'KEY_REQUIRED' });
+
+    await tab.go('Administrators');
+    await tab.button('Add an administrator').click();
+    await tab.dialog.getByLabel('Name').fill('hedy');
+    await tab.dialog.getByLabel('helpdesk').check();
+    await site.picture(tab, 'administrator-new');
+    await tab.submit();
+    await using desk = await site.signIn({ ...east, adminSecret: await tab.takeSecret() });
+    await desk.go('Personal keys');
+    await desk.previewList('Remove leavers', 'bob\n');
+    await desk.dialog.getByLabel('more than half').check();
+    await site.picture(desk, 'leavers');
+    await desk.submit();
+    await desk.shows('1 person and 1 job');
+    await ended;
+    expect(await desk.page.getByRole('button', { name: /^(Issue|Replace|Allow)/ }).count()).toBe(0);
+
+    // The new secret must stay on the page, although the session of the old one ends.
+    await tab.button('Replace the secret of admin').click();
+    await tab.submit();
+    const secret = await tab.takeSecret();
+    expect(await tab.page.evaluate("sessionStorage.getItem('lic.token')")).toBe(secret);
+    await tab.page.reload();
+    await tab.confirm('Remove the administrator hedy');
+    await desk.page.getByRole('heading', { name: 'Sign in' }).waitFor();
   });
 });

@@ -60,7 +60,7 @@ export const removeAdministrator = (name: string): Action => ({
     : plain(`The secret of ${name} stops working at once.`),
   isHarmful: true,
   async run() {
-    await send({ verb: 'adminRemove', name });
+    await connection.adminBeyondSession({ verb: 'adminRemove', name });
     return `${name} is no longer an administrator.`;
   },
 });
@@ -100,7 +100,8 @@ async function issueSecret(name: string, form: FormData): Promise<undefined> {
   const { publicKey: key } = await adminKeyOf(secret);
   let doubt: string | undefined;
   try {
-    await send({ verb: 'adminAdd', name, key, role, forMs: validityMsIn(form) });
+    const request = { verb: 'adminAdd', name, key, role, forMs: validityMsIn(form) } as const;
+    await connection.adminBeyondSession(request);
     if (isOfThisTab) connection.setToken(secret);
   } catch (error) {
     if (!isOutcomeUnknown(error)) throw error;

@@ -1,0 +1,174 @@
+import { doubtAbout } from '@lic/core';
+import { issueKeys, type KeyTerms, keysCsv, type NewKey, prepareKeys } from '@lic/http-api/users';
+import { errorMessage, LicError, plain } from '@lic/interfaces';
+import { isOutcomeUnknown } from '../../api/admin-results.ts';
+import { random } from '../../page/clock.ts';
+import { saveFile } from '../../page/save-file.ts';
+import { Callout } from '../../parts/blocks.tsx';
+import { type Action, askToConfirm } from '../../parts/confirmation.tsx';
+import { ValidityField, validityMsIn } from '../../parts/expiry.tsx';
+import { Secret, showReceipt } from '../../parts/receipt.tsx';
+import { Message, Moment } from '../../parts/texts.tsx';
+import { countText } from '../../text/numbers.ts';
+import { type KeyOwner, Progress, withRequests } from './key-requests.tsx';
+import { Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
+
+const fileName = 'keys.csv';
+
+export const issueKey: Action = {
+  buttonText: 'Issue a key',
+  title: 'Issue a key',
+  effect:
+    'The key takes seats under this name, which the policy and the reports use. Your browser generates it, and shows it once.',
+  input: { label: 'User name' },
+  details: <TermFields />,
+  run: (name, form) => issueOne(name, termsIn(form)),
+};
+
+export const replaceKey = (owner: KeyOwner): Action => ({
+  buttonText: 'Replace',
+  title: `Replace the key of ${owner.name}`,
+  hint: 'For a key that is lost or expires',
+  effect: plain(`${owner.name} gets a new key. The present key takes no more seats, but its running seats go on.`),
+  details: <TermFields present={owner} />,
+  run: (_input, form) => issueOne(owner.name, { ...termsIn(form), isJob: form.has('job'), replace: true }),
+});
+
+export const issueFromList: Action = {
+  buttonText: 'Issue from a list',
+  submitText: 'Preview',
+  title: 'Issue from a list',
+  effect: 'Each name in the list that has no key gets one. You see these names first.',
+  details: (
+    <>
+      <StaffListFields />
+      <TermFields />
+      <label class="check">
+        <input type="checkbox" name="replace" />
+        Also replace the keys that these names have
+      </label>
+      <Progress />
+    </>
+  ),
+  async run(_input, form) {
+    const list = await staffListIn(form);
+    const terms = { ...termsIn(form), replace: form.has('replace') };
+    const keys = await prepare(list.names, terms);
+    if (keys.length === 0) return `${staffListText(list)} Each has a key already.`;
+    const replaced = keys.filter(({ isReplaced }) => isReplaced).length;
+    const losses = replaced === 0 ? [] : [`${countText(replaced, 'present key')} will take no more seats.`];
+    askToConfirm({
+      buttonText: 'Issue and save',
+      title: `Issue ${countText(keys.length, 'key')}`,
+      effect: `${staffListText(list)} Your browser saves the new keys as ${fileName}.`,
+      isHarmful: replaced > 0,
+      details: (
+        <>
+          <Warnings texts={[...losses, ...list.warnings]} />
+          <Names title="Who gets a key" names={keys.map(({ name }) => name)} />
+          <Progress />
+        </>
+      ),
+      run: () => issueMany(keys, terms),
+    });
+    return undefined;
+  },
+};
+
+function TermFields({ present }: { readonly present?: KeyOwner }) {
+  return (
+    <>
+      <ValidityField until={present?.until} />
+      <label class="check">
+        <input type="checkbox" name="job" defaultChecked={present?.isJob} />
+        For a job, which stays when leavers are removed
+      </label>
+    </>
+  );
+}
+
+function termsIn(form: FormData): KeyTerms {
+  return { forMs: validityMsIn(form), ...(form.has('job') && { isJob: true }) };
+}
+
+function prepare(names: readonly string[], terms: KeyTerms): Promise<NewKey[]> {
+  return withRequests(names.length, (ask) => prepareKeys({ ask, random }, names, terms));
+}
+
+/** Issues keys, and returns all that are valid or may be. Throws if certainly none is. */
+async function issue(keys: readonly NewKey[], terms: KeyTerms) {
+  const { issued, until, failure } = await withRequests(keys.length, (ask) => issueKeys(ask, keys, terms));
+  if (failure === undefined) return { kept: issued, uncertain: [], until };
+  const uncertain = isOutcomeUnknown(failure.error) ? failure.keys : [];
+  const kept = [...issued, ...uncertain];
+  if (kept.length === 0) throw failure.error;
+  return { kept, uncertain, until, whyStopped: errorMessage(failure.error) };
+}
+
+async function issueOne(name: string, terms: KeyTerms): Promise<undefined> {
+  if (name === '') throw new LicError('INVALID_ARGUMENT', 'Enter a user name.');
+  const { kept, until, whyStopped } = await issue(await prepare([name], terms), terms);
+  const [key] = kept;
+  if (key === undefined)
+    throw new LicError('INVALID_ARGUMENT', `${name} has a key already. Use "Replace" in that row for a new one.`);
+  const doubt = doubtAbout(name, { of: 'user' });
+  showReceipt({
+    title: `The key of ${key.name}`,
+    content: (
+      <>
+        {whyStopped !== undefined && (
+          <Callout tone="warning" isAlert>
+            <Message text={whyStopped} /> The key may have been issued, so keep it and try it. If it is refused, repeat
+            the action.
+          </Callout>
+        )}
+        {doubt !== undefined && <Warnings texts={[`Check the name: ${doubt}`]} />}
+        <p>
+          Enter this key in the product, in place of the license key. <Validity until={until} />
+        </p>
+        <Secret text={key.text} />
+      </>
+    ),
+  });
+}
+
+async function issueMany(keys: readonly NewKey[], terms: KeyTerms): Promise<string | undefined> {
+  const { kept, uncertain, until, whyStopped } = await issue(keys, terms);
+  if (kept.length === 0) return 'Each of these names has got another key meanwhile.';
+  const save = () => saveFile(fileName, new Blob([keysCsv(kept)], { type: 'text/csv' }));
+  showReceipt({
+    title: countText(kept.length, 'new key'),
+    content: (
+      <>
+        {whyStopped !== undefined && (
+          <Callout tone="warning" isAlert>
+            <Message text={whyStopped} />{' '}
+            {uncertain.length > 0 && `The last ${countText(uncertain.length, 'key')} in the file may not be valid. `}
+            Keep the file, and issue from the same list again. If a name is then in both files, use its later key.
+          </Callout>
+        )}
+        <p>
+          Your browser has saved <b>{fileName}</b>. Give each person only their own key, and then delete the file.{' '}
+          <Validity until={until} />
+        </p>
+        <div class="spread">
+          <b>The keys can be saved only now.</b>
+          <button type="button" class="small" onClick={save}>
+            Save again
+          </button>
+        </div>
+      </>
+    ),
+  });
+  save();
+  return undefined;
+}
+
+function Validity({ until }: { readonly until: string | undefined }) {
+  if (until === undefined) return null;
+  return (
+    <>
+      The expiry is <Moment at={until} />.
+    </>
+  );
+}

@@ -1,0 +1,148 @@
+import { findLeavers, removeUsers } from '@lic/http-api/users';
+import { errorMessage, plain } from '@lic/interfaces';
+import type { VerbResult } from '@lic/protocol/api';
+import { Callout } from '../../parts/blocks.tsx';
+import { type Action, askToConfirm } from '../../parts/confirmation.tsx';
+import { showReceipt } from '../../parts/receipt.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Message, Moment, Name } from '../../parts/texts.tsx';
+import { countText, numberText } from '../../text/numbers.ts';
+import { Progress, withRequests } from './key-requests.tsx';
+import { licenseKeyWarning } from './requirement.tsx';
+import { Names, StaffListFields, staffListIn, staffListText, Warnings } from './staff-list.tsx';
+
+type Removal = VerbResult<'userRemove'>;
+
+/** A borrow, or without `until` a named seat, that outlasts its user's key. */
+interface Remainder {
+  readonly user: string;
+  readonly feature: string;
+  readonly until?: string;
+}
+
+const consequences = 'Running programs are told to stop, and queued checkouts are denied.';
+
+const remainderColumns: readonly Column<Remainder>[] = [
+  { title: 'User', cell: ({ user }) => <Name text={user} /> },
+  { title: 'Feature', cell: ({ feature }) => <Name text={feature} /> },
+  {
+    title: 'Keeps',
+    kind: 'half',
+    cell: ({ until }) =>
+      until === undefined ? (
+        'a named seat'
+      ) : (
+        <>
+          a borrow until <Moment at={until} length="local" />
+        </>
+      ),
+  },
+];
+
+export const removeKey = (name: string): Action => ({
+  buttonText: 'Remove',
+  title: `Remove the key of ${name}`,
+  effect: plain(`No key that ${name} has had takes a seat again. ${consequences}`),
+  isHarmful: true,
+  run: () => remove([name]),
+});
+
+export const removeLeavers: Action = {
+  buttonText: 'Remove leavers',
+  submitText: 'Preview',
+  title: 'Remove leavers',
+  effect: 'Choose a list of all who stay. Everybody else loses their key, except for jobs. You see these names first.',
+  details: (
+    <>
+      <StaffListFields />
+      <Progress />
+    </>
+  ),
+  async run(_input, form) {
+    const list = await staffListIn(form);
+    const { names, people, isMoreThanHalf, respelled } = await withRequests(list.names.length, (ask) =>
+      findLeavers(ask, list.names),
+    );
+    const spellings = respelled.map(({ name, listed }) => `${name} keeps the key, because the list has "${listed}".`);
+    const warnings = <Warnings texts={[...spellings, ...list.warnings]} />;
+    if (names.length === 0) {
+      showReceipt({
+        title: 'Nobody has left',
+        content: (
+          <>
+            <p>{staffListText(list)} Nobody who has a key is missing from it.</p>
+            {warnings}
+          </>
+        ),
+      });
+      return undefined;
+    }
+    askToConfirm({
+      buttonText: 'Remove',
+      title: `Remove ${countText(names.length, 'key')}`,
+      effect: `${staffListText(list)} It lacks ${numberText(names.length)} of the ${numberText(people)} people who have a key. ${consequences}`,
+      isHarmful: true,
+      details: (
+        <>
+          {warnings}
+          <Names title="Who loses the key" names={names} />
+          {isMoreThanHalf && (
+            <label class="check">
+              <input type="checkbox" required />
+              <b>Yes, remove more than half of all people</b>
+            </label>
+          )}
+          <Progress />
+        </>
+      ),
+      run: () => remove(names),
+    });
+    return undefined;
+  },
+};
+
+/** Removes keys. If a later batch fails, what remains of the earlier ones is still shown. */
+async function remove(names: readonly string[]): Promise<string | undefined> {
+  const batches: Removal[] = [];
+  try {
+    await withRequests(names.length, async (ask) => {
+      for await (const batch of removeUsers(ask, names)) batches.push(batch);
+    });
+  } catch (error) {
+    if (batches.length === 0) throw error;
+    return report(batches, errorMessage(error));
+  }
+  return report(batches);
+}
+
+/** Returns the outcome as a message, or shows a receipt if there is more to read. */
+function report(batches: readonly Removal[], whyStopped?: string): string | undefined {
+  const title = `Removed ${countText(batches.flatMap(({ removed }) => removed).length, 'key')}`;
+  const warnings = batches.every(({ isRequired }) => isRequired) ? [] : [licenseKeyWarning];
+  const remainders = batches.flatMap(({ borrows, namedSeats }): Remainder[] => [...borrows, ...namedSeats]);
+  if (remainders.length === 0 && whyStopped === undefined) return [`${title}.`, ...warnings].join(' ');
+  showReceipt({
+    title,
+    content: (
+      <>
+        {whyStopped !== undefined && (
+          <Callout tone="critical" isAlert>
+            <Message text={whyStopped} /> Repeat the action to remove the other keys.
+          </Callout>
+        )}
+        <Warnings texts={warnings} />
+        <p>
+          A borrow stays valid until it runs out. A named seat keeps its owner until you free it on its feature's page.
+        </p>
+        <Table
+          label="What remains"
+          rows={remainders}
+          columns={remainderColumns}
+          limit={5}
+          empty="These users have neither."
+        />
+      </>
+    ),
+  });
+  return undefined;
+}

@@ -1,0 +1,65 @@
+import { readStaffList } from '@lic/http-api/users';
+import { LicError, plain } from '@lic/interfaces';
+import { Callout } from '../../parts/blocks.tsx';
+import { type Column, Table } from '../../parts/table.tsx';
+import { Name } from '../../parts/texts.tsx';
+import { bytesText, countText } from '../../text/numbers.ts';
+
+type StaffList = ReturnType<typeof readStaffList>;
+
+/** Enough for 10 000 rows of a directory's export with all its columns. */
+const fileBytesMax = 64 * 1024 * 1024;
+const warningsShownMax = 5;
+
+export function StaffListFields() {
+  return (
+    <>
+      <label class="field">
+        <span>List of staff: a CSV file, or one name on each line</span>
+        <input type="file" name="staff" required />
+      </label>
+      <label class="field">
+        <span>Column with the user names: its heading or number</span>
+        <input type="text" name="column" placeholder="Automatic" maxLength={256} autocomplete="off" />
+      </label>
+    </>
+  );
+}
+
+/** Reads the file of a form's {@link StaffListFields} in the browser, so its other columns are sent nowhere. */
+export async function staffListIn(form: FormData): Promise<StaffList> {
+  const file = form.get('staff');
+  if (!(file instanceof File) || file.size > fileBytesMax)
+    throw new LicError('INVALID_ARGUMENT', `Choose a list of staff of at most ${bytesText(fileBytesMax)}.`);
+  const entered = form.get('column');
+  const column = typeof entered === 'string' ? entered.trim() : '';
+  return readStaffList(new Uint8Array(await file.arrayBuffer()), {
+    subject: `The list of staff ${file.name}`,
+    column: column === '' ? undefined : column,
+  });
+}
+
+/** Says what was read, so that a wrong column is noticed. */
+export function staffListText({ names, heading }: StaffList): string {
+  const place = heading === undefined ? '' : ` in the column "${plain(heading)}"`;
+  return `The list has ${countText(names.length, 'name')}${place}.`;
+}
+
+export function Warnings({ texts }: { readonly texts: readonly string[] }) {
+  if (texts.length === 0) return null;
+  const more = texts.length - warningsShownMax;
+  return (
+    <Callout tone="warning">
+      {texts.slice(0, warningsShownMax).map((text) => (
+        <p key={text}>{plain(text)}</p>
+      ))}
+      {more > 0 && <p>The list has {countText(more, 'more warning')}.</p>}
+    </Callout>
+  );
+}
+
+/** The names that an action concerns. */
+export function Names({ title, names }: { readonly title: string; readonly names: readonly string[] }) {
+  const column: Column<string> = { title, cell: (name) => <Name text={name} /> };
+  return <Table label={title} rows={names} columns={[column]} limit={5} empty="Nobody." />;
+}
