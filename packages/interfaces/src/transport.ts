@@ -49,6 +49,8 @@ export interface RemoteEnd {
    * set it.
    */
   readonly hasRole?: boolean | undefined;
+  /** A hosting process has verified that the client has the personal key with this public key. Transports never set it. */
+  readonly personalKey?: string | undefined;
   /** The other end has connected through a proxy that the listener trusts. */
   readonly isProxied?: boolean | undefined;
 }

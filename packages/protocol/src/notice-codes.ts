@@ -373,6 +373,17 @@ export const noticeCodes = {
       'The members of a directory group are unknown, as after restoring a backup that an older `lic` took. Its exclusions apply to everybody.',
     advice: 'Let the server in control read the directory, or remove the group from the policy.',
   },
+  KEYS_EXPIRING: {
+    severity: 'warning',
+    meaning: 'Personal keys of hosted seats expire within two weeks.',
+    advice: 'Replace the keys that are still needed, and have the new ones entered.',
+  },
+  KEYS_RESTORED: {
+    severity: 'warning',
+    meaning: 'The vendor has restored hosted seats within two weeks, which may have undone changes of personal keys.',
+    advice:
+      'Check the list of users, and whether personal keys are required. Repeat recent removals and replacements, and issue missing keys again.',
+  },
   TOO_MANY_CLIENTS: {
     severity: 'warning',
     isPublic: true,

@@ -4,6 +4,7 @@ import { LicError, type Runtime } from '@lic/interfaces';
 import { TokenBucket } from '@lic/overload';
 import type { AdminMessage, ClientMessage } from '@lic/protocol';
 import type { ServerHost } from '@lic/server-app';
+import { isAdministrative } from '@lic/server-app/internal';
 import { type ClientRoom, roomLimits } from './client-room.ts';
 import { backupVerbs, whyWithheld } from './customer-verbs.ts';
 import type { QueryBudget } from './query-budget.ts';
@@ -32,7 +33,8 @@ type Refusal = ReturnType<ServerHost['refusalOf']>;
 interface CustomerRulesParts {
   readonly runtime: Pick<Runtime, 'monotonic'>;
   readonly ledger: () => Pick<Ledger, 'summary' | 'session'>;
-  readonly room: Pick<ClientRoom, 'admitsSession' | 'clientsMax'>;
+  /** Absent for clients to whom the ledger gives no session. */
+  readonly room?: Pick<ClientRoom, 'admitsSession' | 'clientsMax'>;
   readonly queries: Pick<QueryBudget, 'isCrowded'>;
   readonly isMovingOut: boolean | undefined;
   readonly isLapsed?: (() => boolean) | undefined;
@@ -49,14 +51,19 @@ export class CustomerRules implements Pick<ServerHost, 'refusalOf' | 'delayAfter
     this.#parts = parts;
   }
 
-  refusalOf(message: ClientMessage): Refusal {
+  refusalOf(message: ClientMessage, personalKey?: string): Refusal {
     const { ledger, room, isMovingOut } = this.#parts;
+    if (personalKey !== undefined && isAdministrative(message))
+      return {
+        code: 'UNAUTHORIZED',
+        message: 'A personal key only takes seats. Administration needs the license key.',
+      };
     if (isMovingOut === true) return this.#refusalWhileMoving(message);
     if (message.t === 'admin') return refusalOfVerb(message) ?? this.#refusalOfReport(message);
     if (message.t === 'status') return this.#refusalOfReport(message);
     // Any client can say that it is a command, and the file of a revoked sale still has seats.
     if (this.#parts.isLapsed?.() === true) return { code: 'ACCESS_REFUSED', message: 'These hosted seats have ended.' };
-    if (!('opening' in message) || message.opening === undefined) return undefined;
+    if (room === undefined || !('opening' in message) || message.opening === undefined) return undefined;
     // A repeated first request has its session already.
     if (ledger().session(message.session) !== undefined || room.admitsSession()) return undefined;
     return { code: 'BUSY', message: `Hosted seats serve at most ${room.clientsMax} clients at a time. Close some.` };

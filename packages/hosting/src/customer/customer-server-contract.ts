@@ -1,7 +1,7 @@
 import type { HostedFigures } from '@lic/core/internal';
 import type { Connection, Logger, Runtime } from '@lic/interfaces';
 import type { ApiAccess } from '@lic/protocol/api';
-import type { HostControls } from '@lic/server-app';
+import type { HostControls, ServerHost } from '@lic/server-app';
 import type { HostedReports } from '../reports/hosted-reports.ts';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
 import type { ConnectionPurpose } from './client-room.ts';
@@ -56,6 +56,8 @@ export interface CustomerServerOptions {
   readonly joinRetention?: ((deleteOld: DeleteOldUsage) => () => Promise<void>) | undefined;
   /** The highest ledger version that the server may use at present. Default: the highest that it knows. */
   readonly ledgerVersionMax?: (() => number) | undefined;
+  /** Default: the server issues no personal keys. */
+  readonly keyIssuer?: Omit<NonNullable<ServerHost['personalKeys']>, 'keep'> | undefined;
   /** The customer moves out, so the server refuses clients everything but a backup. */
   readonly isMovingOut?: boolean | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
@@ -70,13 +72,16 @@ export interface CustomerServerOptions {
   readonly beforeUnknownKey?: (() => Promise<void>) | undefined;
   /** Called when a change of the administrators' keys is stored. */
   readonly onAdminsChanged?: (() => void) | undefined;
-  /** Called when the server is open for checkouts, and has neither sessions nor connections. The process may then stop it. */
+  /** Called when the server is open for checkouts, and has neither sessions nor connections with a valid key. */
   readonly onIdle: () => void;
   /** Called when the server can't go on, as after damage to its log. The process then stops it. */
   readonly onFailed: (error: unknown) => void;
   /** The product's version, for status. */
   readonly version?: string | undefined;
 }
+
+/** A personal key has `ended` if it was removed or replaced, or has expired. */
+export type KeyValidity = 'valid' | 'ended';
 
 /** The running server of one customer. */
 export interface CustomerServer {
@@ -85,9 +90,11 @@ export interface CustomerServer {
   readonly sessions: number;
   readonly longestHoldMs: number;
   /** Whether the customer's limit allows one more connection. If it does not, the administrator gets a notice. */
-  hasRoomFor(purpose: ConnectionPurpose): boolean;
-  /** Takes a connection whose access is proved. Its first frame must be the client's hello. */
-  accept(connection: Connection): void;
+  hasRoomFor(purpose: ConnectionPurpose, personalKey?: string): boolean;
+  /** Takes a connection whose access is proved, by default with the license key. Its first frame must be the hello. */
+  accept(connection: Connection, personalKey?: string): void;
+  /** Undefined if the ledger has no personal key with this public key. */
+  validityOf(personalKey: string): KeyValidity | undefined;
   /** Authenticates an HTTP caller, as `ApiBackend.access` does. The rules of the customer's connections apply to it. */
   access(address: string, secret: string): Promise<ApiAccess>;
   /**

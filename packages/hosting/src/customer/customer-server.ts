@@ -1,27 +1,27 @@
-import { ed25519Scheme, ledgerVersions } from '@lic/core';
 import type { HostedFigures } from '@lic/core/internal';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { ApiAccess, ApiBackend } from '@lic/protocol/api';
-import { createServer, type HostControls, type Server, type ServerHost } from '@lic/server-app';
+import type { HostControls, Server, ServerHost } from '@lic/server-app';
+import { isKeyValid } from '@lic/server-app/internal';
 import type { CustomerReports } from '../reports/hosted-reports.ts';
 import { AdministratorKeys } from './administrator-keys.ts';
 import { ClientRoom, type ConnectionPurpose } from './client-room.ts';
 import { customerAccess } from './customer-access.ts';
+import { CustomerConnections } from './customer-connections.ts';
 import { CustomerRules } from './customer-rules.ts';
-import type { CustomerServer, CustomerServerOptions } from './customer-server-contract.ts';
+import type { CustomerServer, CustomerServerOptions, KeyValidity } from './customer-server-contract.ts';
 import { DailyUsage } from './daily-usage.ts';
-import { InProcessTransport, inProcessAddress } from './in-process-transport.ts';
+import { createHostedServer } from './hosted-server.ts';
+import { InProcessTransport } from './in-process-transport.ts';
 import { decideOpening, type Opening } from './opening.ts';
+import { PersonalKeyList } from './personal-key-list.ts';
+import { expiryNotices, restoreNotices } from './personal-key-notices.ts';
 import { QueryBudget } from './query-budget.ts';
-import { hostedAdvice, lapseNotices } from './renewal-notices.ts';
+import { lapseNotices } from './renewal-notices.ts';
 import { SeatFigures } from './seat-figures.ts';
 import { SurplusWatch } from './surplus-watch.ts';
 
-/** The default lease is five minutes, so that a short outage of the process or the internet stops nobody. */
-const settings = { leaseMs: 300_000, drift: 0.2, marginMs: 1_000, allowShortLeases: false };
-/** There are no peers. A long round makes periodic work rare. */
-const timing = { roundMs: 1_000, electionTimeoutMinMs: 5_000, electionTimeoutMaxMs: 10_000 };
 /** The longest time until a server serves, ms. */
 const startMsMax = 60_000;
 
@@ -40,7 +40,11 @@ class RunningCustomer implements CustomerServer {
   readonly #transport: InProcessTransport;
   readonly #server: Server;
   readonly #rules: CustomerRules;
+  /** Ended personal keys have rate limits of their own, so that they slow nobody else. */
+  readonly #rulesOfEndedKeys: CustomerRules;
   readonly #room: ClientRoom;
+  readonly #connections: CustomerConnections;
+  readonly #keyList: PersonalKeyList;
   readonly #queries: QueryBudget;
   /** The server sets it before it serves. */
   #backend!: ApiBackend;
@@ -58,8 +62,10 @@ class RunningCustomer implements CustomerServer {
   /** What the server takes for its license file, and the keys that may have signed it. */
   #file: Pick<CustomerServerOptions, 'license' | 'vendorKeys'>;
   #phase: 'starting' | 'serving' | 'over' = 'starting';
-  /** The open connections, and the reports and the vendor's requests in flight. Each keeps the server awake. */
+  /** The reports and the vendor's requests in flight. Each keeps the server awake. */
   #users = 0;
+  /** Idleness is reported once, because each report postpones the sleep, and the denials of ended keys must not. */
+  #isIdleReported = false;
   #report: Timer | undefined;
 
   constructor(options: CustomerServerOptions, opening: Opening) {
@@ -78,14 +84,17 @@ class RunningCustomer implements CustomerServer {
     const ledger = () => this.#server.inspect().ledger;
     this.#room = new ClientRoom(runtime, ledger);
     this.#queries = new QueryBudget(runtime);
-    this.#rules = new CustomerRules({
+    const ruleParts = { runtime, ledger, isMovingOut, isLapsed, queries: this.#queries };
+    this.#rules = new CustomerRules({ ...ruleParts, room: this.#room });
+    this.#rulesOfEndedKeys = new CustomerRules(ruleParts);
+    this.#connections = new CustomerConnections({
       runtime,
-      ledger,
-      isMovingOut,
-      isLapsed,
       room: this.#room,
-      queries: this.#queries,
+      isValid: (personalKey) => this.validityOf(personalKey) === 'valid',
+      sessions: () => this.sessions,
+      onChange: () => this.#usersChanged(),
     });
+    this.#keyList = new PersonalKeyList({ storage, ledger });
     this.#administrators = new AdministratorKeys({
       storage,
       logger,
@@ -96,11 +105,20 @@ class RunningCustomer implements CustomerServer {
     this.#figures = new SeatFigures({ storage, ledger });
     this.#surplus = new SurplusWatch({ runtime: options.runtime, logger, storage, ledger });
     this.#dailyUsage = new DailyUsage({ ...options.dailyUsage, runtime, logger, usage: storage.usage, ledger });
-    this.#server = this.#createServer(opening);
+    this.#server = createHostedServer(options, {
+      host: this.#hostOf(opening),
+      transport: this.#transport,
+      reports: this.#reports,
+      file: () => this.#file,
+      isNew: opening.isNew,
+      onBackend: (backend) => {
+        this.#backend = backend;
+      },
+    });
   }
 
   get isIdle(): boolean {
-    if (this.#phase !== 'serving' || this.#users > 0) return false;
+    if (this.#phase !== 'serving' || this.#users > 0 || !this.#connections.isEmpty) return false;
     const { isOpen, sessions } = this.#server.inspect().ledger.summary();
     return isOpen && sessions === 0;
   }
@@ -141,6 +159,7 @@ class RunningCustomer implements CustomerServer {
     this.#surplus.opened();
     await this.#figures.opened(this.#loadedIndex);
     await this.#administrators.open(this.#loadedIndex);
+    await this.#keyList.open();
     if (adminKey !== undefined) await this.#administrators.install(adminKey, administer);
   }
 
@@ -170,18 +189,19 @@ class RunningCustomer implements CustomerServer {
     return this.#surplus.revokeOverdue(this.administer);
   }
 
-  hasRoomFor(purpose: ConnectionPurpose): boolean {
-    return this.#room.admitsConnection(purpose);
+  validityOf(personalKey: string): KeyValidity | undefined {
+    const key = this.#server.inspect().ledger.personalKeyBy?.(personalKey);
+    if (key === undefined) return undefined;
+    return isKeyValid(key, this.#options.runtime.now()) ? 'valid' : 'ended';
   }
 
-  accept(connection: Connection): void {
-    this.#users++;
-    this.#room.connected();
-    connection.onClose(() => {
-      this.#room.disconnected();
-      this.#release();
-    });
-    this.#transport.accept(connection);
+  hasRoomFor(purpose: ConnectionPurpose, personalKey?: string): boolean {
+    return this.#connections.hasRoomFor(purpose, personalKey);
+  }
+
+  accept(connection: Connection, personalKey?: string): void {
+    this.#connections.add(connection, personalKey);
+    this.#transport.accept(connection, personalKey);
   }
 
   async access(address: string, secret: string): Promise<ApiAccess> {
@@ -216,72 +236,47 @@ class RunningCustomer implements CustomerServer {
   async stop(): Promise<void> {
     this.#phase = 'over';
     this.#report?.cancel();
+    this.#connections.stop();
     await Promise.all([this.#reports?.close(), this.#leaveRetention?.(), this.#server.stop({ handover: false })]);
-    await Promise.all([this.#administrators.settled(), this.#figures.settled(), this.#surplus.keep()]);
-  }
-
-  #createServer(opening: Opening): Server {
-    const { runtime, logger, storage, identity, version, ledgerVersionMax } = this.#options;
-    const file = () => this.#file;
-    return createServer({
-      runtime,
-      logger,
-      host: this.#hostOf(opening),
-      transports: [() => this.#transport],
-      listen: [inProcessAddress],
-      // The process answers HTTP for all customers, and needs only the backend.
-      http: ({ backend }) => {
-        this.#backend = backend;
-        return (exchange) => exchange.abort();
-      },
-      consensus: storage.consensus(),
-      usage: { ...storage.usage, reader: this.#reports?.reader },
-      scheme: ed25519Scheme,
-      identity,
-      get vendorKey() {
-        return file().vendorKeys;
-      },
-      readLicense: async () => file().license,
-      // Nobody ever learns this token, so only administrators in the ledger have a role.
-      adminToken: Buffer.from(runtime.random(32)).toString('base64url'),
-      isNew: opening.isNew,
-      retriesStart: false,
-      adviceFor: (notice) => hostedAdvice(notice, this.#options.renewUrl?.()),
-      timing,
-      settings,
-      ledgerVersions: {
-        min: ledgerVersions.min,
-        get max() {
-          return ledgerVersionMax?.() ?? ledgerVersions.max;
-        },
-      },
-      ...(version !== undefined && { version }),
-    });
+    await Promise.all([
+      this.#administrators.settled(),
+      this.#keyList.settled(),
+      this.#figures.settled(),
+      this.#surplus.keep(),
+    ]);
   }
 
   #hostOf({ recovery, openingWaitMs }: Opening): ServerHost {
-    const { runtime, silentSinceMs } = this.#options;
-    const rules = this.#rules;
+    const { runtime, silentSinceMs, keyIssuer } = this.#options;
+    const rulesOf = (personalKey: string | undefined): CustomerRules =>
+      personalKey === undefined || this.validityOf(personalKey) === 'valid' ? this.#rules : this.#rulesOfEndedKeys;
+    const keep = (): Promise<void> => {
+      this.#connections.review();
+      return this.#keyList.keep();
+    };
     return {
       recovery,
       openingWaitMs,
       silentForMs: () => (silentSinceMs === undefined ? 0 : runtime.monotonic() - silentSinceMs),
       isOverloaded: () => this.#options.load?.isOverloaded ?? false,
       returnMs: () => this.#options.load?.returnMs ?? 0,
-      refusalOf: (message) => rules.refusalOf(message) ?? this.#dailyUsage.refusalOf(message),
-      delayAfter: (message) => rules.delayAfter(message),
+      refusalOf: (message, key) => rulesOf(key).refusalOf(message, key) ?? this.#dailyUsage.refusalOf(message),
+      delayAfter: (message, key) => rulesOf(key).delayAfter(message),
       nextQuerySlice: () => this.#queries.nextSlice(),
-      checkPolicy: (document) => rules.checkPolicy(document),
+      checkPolicy: (document) => this.#rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
       notices: () => [
         ...lapseNotices(this.#options),
         ...this.#room.notices(),
         ...this.#surplus.notices(),
         ...this.#dailyUsage.notices(),
+        ...expiryNotices(this.#server.inspect().ledger.personalKeys?.() ?? [], runtime.now()),
+        ...restoreNotices(this.#keyList.restoredAtMs, runtime.now()),
       ],
       renewUrl: () => this.#options.renewUrl?.(),
       beforeUnknownKey: async () => this.#options.beforeUnknownKey?.(),
       keepAdministrators: () => this.#administrators.keep(),
+      ...(keyIssuer && { personalKeys: { ...keyIssuer, keep } }),
       counter: {
         applied: (result, index) => {
           // The server takes control only after it has applied its whole log.
@@ -305,12 +300,13 @@ class RunningCustomer implements CustomerServer {
     try {
       return await work(await this.#controls);
     } finally {
-      this.#release();
+      this.#users--;
+      this.#usersChanged();
     }
   }
 
-  #release(): void {
-    this.#users--;
+  #usersChanged(): void {
+    this.#isIdleReported = false;
     this.#changed();
   }
 
@@ -320,8 +316,10 @@ class RunningCustomer implements CustomerServer {
     // A server that has served can't be replaced as the leader, so any other state is a failure of its storage.
     const hasFailed = this.#phase === 'serving' ? consensus?.state !== 'in-control' : consensus?.state === 'fenced';
     if (hasFailed) this.#fail(new LicError('STORE_FAILED', consensus?.trouble ?? "The customer's log has stopped."));
-    else if (this.isIdle)
+    else if (!this.isIdle) this.#isIdleReported = false;
+    else if (!this.#isIdleReported)
       this.#reportSoon(() => {
+        this.#isIdleReported = this.isIdle;
         if (this.isIdle) this.#options.onIdle();
       });
   }

@@ -125,7 +125,7 @@ export type SeatRequest = { readonly t: string } & Record<string, unknown>;
 /** Speaks the protocol over a connection without latency, so that tests decide the order of all messages. */
 export class TestClient {
   readonly connection: Connection;
-  readonly session: string;
+  session: string;
   /** Every frame that the server has sent. */
   readonly frames: string[] = [];
   readonly #user: string;
@@ -134,6 +134,7 @@ export class TestClient {
   #receiver: (frame: Frame) => void = () => {};
   /** The processes that this client reports as ended when it is asked. */
   ended: readonly number[] = [];
+  isClosed = false;
   #id = 0;
   #seq = 0;
   #epoch = 0;
@@ -155,13 +156,14 @@ export class TestClient {
     };
   }
 
-  greet(processId?: number): Promise<ServerMessage> {
+  greet(processId?: number, fields: object = {}): Promise<ServerMessage> {
     return this.#exchange('welcome', {
       t: 'hello',
       protocol: { min: 1, max: 9 },
       nonce: 'a'.repeat(43),
       agent: 'test',
       process: processId === undefined ? undefined : { machine: 'm'.repeat(43), id: processId },
+      ...fields,
     });
   }
 
@@ -177,12 +179,28 @@ export class TestClient {
     return this.send({ session: this.session, seq, awaited: 1, attempt: 1, epoch: this.#epoch, opening, ...request });
   }
 
+  /** Takes over the session of an earlier connection. */
+  resume(earlier: TestClient): Promise<ServerMessage> {
+    this.session = earlier.session;
+    this.#seq = earlier.#seq;
+    const request = String(earlier.#epoch).padStart(22, '0');
+    return this.send({
+      t: 'resume',
+      session: this.session,
+      secret: 'b'.repeat(43),
+      epoch: earlier.#epoch,
+      request,
+      attempt: 1,
+    });
+  }
+
   heartbeat(): Promise<ServerMessage> {
     const number = ++this.#id;
     return this.#exchange(`heartbeat ${number}`, { t: 'heartbeat', session: this.session, epoch: this.#epoch, number });
   }
 
   close(kind: CloseKind = 'orderly'): void {
+    this.isClosed = true;
     for (const listener of this.#closeListeners.splice(0)) listener({ kind, message: kind });
   }
 
@@ -201,7 +219,8 @@ export class TestClient {
       return true;
     }
     if ('epoch' in message) this.#epoch = message.epoch;
-    if (message.t === 'error' && message.id === undefined) throw new Error(message.message);
+    if (message.t === 'error' && this.frames.length === 1) this.#awaited.get('welcome')?.(message);
+    else if (message.t === 'error' && message.id === undefined) throw new Error(message.message);
     this.#awaited.get(keyOfAnswer(message))?.(message);
     return true;
   }

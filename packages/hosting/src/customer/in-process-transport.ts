@@ -29,15 +29,15 @@ export class InProcessTransport implements Transport {
   }
 
   /** Hands a connection to the server, or closes it if the server has stopped. */
-  accept(connection: Connection): void {
+  accept(connection: Connection, personalKey?: string): void {
     if (this.#onConnection === undefined) connection.close();
-    else this.#onConnection(this.#guarded(connection));
+    else this.#onConnection(this.#guarded(connection, personalKey));
   }
 
-  #guarded(connection: Connection): Connection {
+  #guarded(connection: Connection, personalKey: string | undefined): Connection {
     const { remote, certificateSha256 } = connection;
     return {
-      remote,
+      remote: { ...remote, personalKey },
       ...(certificateSha256 !== undefined && { certificateSha256 }),
       send: (frame) => connection.send(typeof frame === 'string' ? this.withoutPath(frame) : frame),
       drained: () => connection.drained(),

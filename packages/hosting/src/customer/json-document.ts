@@ -8,7 +8,11 @@ export async function readDocument<Value>(
   schema: z.ZodType<Value>,
 ): Promise<Value | undefined> {
   const bytes = await storage.read(document);
-  if (bytes === undefined) return undefined;
+  return bytes === undefined ? undefined : parseDocument(bytes, schema);
+}
+
+/** Undefined if the document is damaged. */
+export function parseDocument<Value>(bytes: Uint8Array, schema: z.ZodType<Value>): Value | undefined {
   try {
     return schema.parse(JSON.parse(new TextDecoder().decode(bytes)));
   } catch {

@@ -15,7 +15,13 @@ import {
 
 const present = { monotonicMs: 0, lossNoticedAtMs: 7 };
 const client: Caller = { kind: 'client', accessId: 'listed' };
-const callers: Caller[] = [client, { kind: 'command', accessId: 'listed' }, { kind: 'console' }, { kind: 'vendor' }];
+const callers: Caller[] = [
+  client,
+  { kind: 'person', publicKey: 'issued' },
+  { kind: 'command', accessId: 'listed' },
+  { kind: 'console' },
+  { kind: 'vendor' },
+];
 const fence = { kind: 'fence', moveId: 'first' } as const;
 
 const running: HostingPullAnswer = {

@@ -128,6 +128,8 @@ export function fencedMoveOf(sale: SaleState): string | undefined {
 export type Caller =
   /** A connection that has proved this access id. A `command` says that it takes no seat. */
   | { readonly kind: 'client' | 'command'; readonly accessId: string }
+  /** A connection with a personal key that the customer has issued. The key may have ended: the ledger decides. */
+  | { readonly kind: 'person'; readonly publicKey: string }
   /** An HTTP request with an administrator's secret. */
   | { readonly kind: 'console' }
   /** A command of the vendor, or the process itself. */
@@ -163,6 +165,9 @@ function admits(sale: SaleState, caller: Caller): boolean {
   switch (caller.kind) {
     case 'client':
       return sale.name !== 'lapsed' && lists(sale, caller.accessId);
+    case 'person':
+      // A move lists no access id if the sale has ended.
+      return sale.name === 'active' || ('moveId' in sale && sale.accessIds.length > 0);
     case 'command':
       return lists(sale, caller.accessId);
     case 'console':

@@ -1,24 +1,23 @@
-import { type HostingPullAnswer, type HostingSecret, hostedIdentityOf } from '@lic/core/internal';
-import { errorMessage, LicError, type Logger, type Timer } from '@lic/interfaces';
+import { type HostingPullAnswer, hostedIdentityOf, publicKeyOfAccessId } from '@lic/core/internal';
+import type { LicError, Logger, Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
-import type { CustomerServer } from '../customer/customer-server-contract.ts';
-import type { CustomerStorage, Tenure } from '../storage/hosting-storage.ts';
+import type { CustomerServer, KeyValidity } from '../customer/customer-server-contract.ts';
 import { AdministratorCheck } from './administrator-check.ts';
 import { CustomerPulls } from './customer-pulls.ts';
-import type { CustomerRecord } from './customer-record.ts';
 import type { Caller } from './customer-state.ts';
 import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { MoveWatch } from './move-watch.ts';
 import type { OfficeLink } from './office-link.ts';
+import { PersonalKeyCheck } from './personal-key-check.ts';
 import { type Refusal, refusalError, refuse } from './refusals.ts';
 import { seatsClosedError } from './seats-closed.ts';
 import { type Opened, ServerRunner, type ServerRunnerParts } from './server-runner.ts';
 import { StateMachine } from './state-machine.ts';
+import { VendorWork } from './vendor-work.ts';
 
 /** What all customers of a process share. */
 export interface HostedCustomerParts extends ServerRunnerParts {
-  readonly secret: HostingSecret;
   readonly office: OfficeLink;
   /** Called when the customer holds nothing any more. The object must get no further connection. */
   readonly onAsleep: (label: string) => void;
@@ -26,6 +25,7 @@ export interface HostedCustomerParts extends ServerRunnerParts {
 
 /** One customer, from a proved connection until it sleeps again. It carries out the verdicts of `decideService`. */
 export class HostedCustomer {
+  readonly vendor: VendorWork;
   readonly #label: string;
   readonly #parts: HostedCustomerParts;
   readonly #logger: Logger;
@@ -34,6 +34,7 @@ export class HostedCustomer {
   readonly #state: StateMachine;
   readonly #runner: ServerRunner;
   readonly #administrators: AdministratorCheck;
+  readonly #personalKeys: PersonalKeyCheck;
   readonly #move: MoveWatch;
   /** The connections that the server has. */
   readonly #served = new Map<HeldConnection, Caller>();
@@ -52,7 +53,16 @@ export class HostedCustomer {
     const owner = { label, state, logger: this.#logger, lifecycle: this.#lifecycle, onIdle: () => this.#sleepLater() };
     this.#runner = new ServerRunner(owner, parts);
     this.#administrators = new AdministratorCheck(label, parts);
+    this.#personalKeys = new PersonalKeyCheck(label, parts);
     this.#move = new MoveWatch({ runtime: parts.runtime, logger: this.#logger, state, runner: this.#runner });
+    this.vendor = new VendorWork({
+      state,
+      logger: this.#logger,
+      runner: this.#runner,
+      move: this.#move,
+      open: () => this.#open(),
+      inTurn: (work) => this.#inTurn(work),
+    });
   }
 
   get isAwake(): boolean {
@@ -69,17 +79,32 @@ export class HostedCustomer {
 
   /** Hands the connection to the server, or refuses it. Never rejects. */
   async admit(connection: HeldConnection, accessId: string): Promise<void> {
+    const caller = callerOf(connection, accessId);
     this.#waiting.add(accessId, 1);
-    this.#waitingCount++;
     const isCrowded = this.#waiting.get(accessId) > hostingLimits.waitingConnectionsMax;
-    const caller: Caller = { kind: connection.purpose === 'administration' ? 'command' : 'client', accessId };
-    const refusal = isCrowded ? 'connections' : ((await this.#prepare(caller)) ?? this.#serve(connection, caller));
+    const refusal = isCrowded ? 'connections' : await this.#wakeAndServe(connection, caller);
     if (refusal !== undefined) refuse(connection, refusal);
     this.#parts.counts.connections.add(refusal ?? 'served', 1);
     this.#waiting.add(accessId, -1);
+    // The machines of a replaced or ended key may try for ever, and must not keep the server awake.
+    const isInVain = refusal === 'access' || (caller.kind === 'person' && this.#validityOf(caller) !== 'valid');
+    if (!isInVain || this.#sleepTimer === undefined) this.#sleepLater();
+  }
+
+  async #wakeAndServe(connection: HeldConnection, caller: Caller): Promise<Refusal | undefined> {
+    if (caller.kind === 'person' && this.#validityOf(caller) === undefined) {
+      const refusal = await this.#personalKeys.refusalOf(caller.publicKey);
+      if (refusal !== undefined) return refusal;
+    }
+    this.#waitingCount++;
+    const refusal = (await this.#prepare(caller)) ?? this.#serve(connection, caller);
     this.#waitingCount--;
-    // The machines of a replaced key may try for ever, and must not keep the server awake.
-    if (refusal !== 'access' || this.#sleepTimer === undefined) this.#sleepLater();
+    return refusal;
+  }
+
+  /** Undefined unless the server runs, and its ledger has the key. */
+  #validityOf({ publicKey }: { readonly publicKey: string }): KeyValidity | undefined {
+    return this.#runner.server?.validityOf(publicKey);
   }
 
   /**
@@ -92,32 +117,10 @@ export class HostedCustomer {
     if (this.#sleepTimer === undefined) this.#sleepLater();
     const source = await this.#administrators.sourceOf(publicKey);
     if (source === undefined || this.#isRetired) return false;
-    const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
+    const pulls = (await this.#inTurn(() => this.#open()))?.pulls;
     // Support may have replaced a stored key since the last pull, and a new key must get into the record.
     await (source === 'storage' ? pulls?.pull('routine').endedOrOverdue : pulls?.refresh());
     return this.#runner.server?.isAdministrator(publicKey) ?? (await this.#administrators.isStored(publicKey));
-  }
-
-  /** Wakes the server without a connection, so that it frees the seats of clients that are gone. Never rejects. */
-  adopt(): Promise<void> {
-    return this.#forVendor(async () => {
-      const opened = await this.#open();
-      if (opened === undefined || this.#runner.server !== undefined) return;
-      // The answer may install a license, which runs in this queue, so only the bounded wait is safe here.
-      await opened.pulls.pull('routine').endedOrOverdue;
-      const refusal = await this.#runner.start(opened, { kind: 'vendor' });
-      const lacksFile = refusal === 'office' && opened.pulls.record.sale?.hasEnded === true;
-      if (refusal === 'access' || lacksFile) await this.#abandonSessions();
-    });
-  }
-
-  /** No server can free the seats of a customer who has moved out, or whose ended sale has no file for this secret. */
-  async #abandonSessions(): Promise<void> {
-    try {
-      await this.#runner.withTenure((tenure) => tenure.release(false));
-    } catch (error) {
-      this.#logger.debug('an ended customer stays an orphan for now', { why: errorMessage(error) });
-    }
   }
 
   /** Whether the server serves the console now. */
@@ -146,70 +149,7 @@ export class HostedCustomer {
     await this.#opened?.pulls.settled();
   }
 
-  /** Runs the vendor's work while the server is stopped. Afterwards even a failed server may start at once. */
-  whileStopped<Result>(work: (storage: CustomerStorage) => Promise<Result>): Promise<Result> {
-    return this.#withTenure((tenure) => work(tenure.storage).finally(() => tenure.release(undefined)));
-  }
-
-  /** Runs the vendor's work on the server, which wakes for it. */
-  async withServer<Result>(work: (server: CustomerServer) => Promise<Result>): Promise<Result> {
-    const pulls = (await this.#forVendor(() => this.#open()))?.pulls;
-    const hasSale = this.#state.sale.name !== 'unknown';
-    const verdict = this.#state.verdictFor({ kind: 'vendor' });
-    if (hasSale && (verdict === 'office' || verdict === 'access')) await pulls?.pull('routine').ended;
-    return this.#forVendor(async () => {
-      return work(await this.#runner.requireServer(await this.#open()));
-    });
-  }
-
-  /** Asks the office for the sale now. Undefined if it gives no answer, or an outdated one. */
-  async pullSale(): Promise<CustomerRecord['sale']> {
-    const opened = await this.#forVendor(() => this.#open());
-    return (await opened?.pulls.refresh()) === true ? opened?.pulls.record.sale : undefined;
-  }
-
-  /** Makes the next start of the server wait for an answer of the office. */
-  async distrustRecord(): Promise<void> {
-    await (await this.#forVendor(() => this.#open()))?.pulls.distrust();
-  }
-
-  /** Closes the pool. The takeover comes last, so it deposes any process that has started the server without the mark. */
-  async close(): Promise<void> {
-    await this.#forVendor(async () => (await this.#requirePulls()).mark('closed'));
-    await this.#withTenure((tenure) => tenure.release(false));
-  }
-
-  reopen(): Promise<void> {
-    return this.#forVendor(async () => (await this.#requirePulls()).mark('open'));
-  }
-
-  async #requirePulls(): Promise<CustomerPulls> {
-    const opened = await this.#open();
-    if (opened === undefined) throw new LicError('NOT_READY', "The customer's record can't be read now.");
-    return opened.pulls;
-  }
-
-  /** Removes the customer's data. */
-  erase(): Promise<void> {
-    return this.#withTenure(async (tenure) => {
-      try {
-        const pulls = await this.#requirePulls();
-        // Another process may have closed the pool, and that mark outlasts the erasure.
-        await pulls.reread();
-        this.#move.stop();
-        await pulls.erase(tenure.storage);
-      } finally {
-        // No process must wake the customer later for the sake of its sessions.
-        await tenure.release(false);
-      }
-    });
-  }
-
-  #withTenure<Result>(work: (tenure: Tenure) => Promise<Result>): Promise<Result> {
-    return this.#forVendor(() => this.#runner.withTenure(work));
-  }
-
-  async #forVendor<Result>(work: () => Promise<Result>): Promise<Result> {
+  async #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#waitingCount++;
     try {
       return await this.#lifecycle.run(work);
@@ -262,11 +202,14 @@ export class HostedCustomer {
   #serve(connection: HeldConnection, caller: Caller): Refusal | undefined {
     const server = this.#serverFor(caller);
     if (typeof server === 'string') return server;
-    if (!server.hasRoomFor(connection.purpose)) return 'connections';
+    const personalKey = caller.kind === 'person' ? caller.publicKey : undefined;
+    // The stored list has the key, so another process may have taken the customer, and issued the key since.
+    if (personalKey !== undefined && server.validityOf(personalKey) === undefined) return 'elsewhere';
+    if (!server.hasRoomFor(connection.purpose, personalKey)) return 'connections';
     if (!connection.isOpen) return undefined;
     this.#served.set(connection, caller);
     connection.onClose(() => this.#served.delete(connection));
-    server.accept(connection);
+    server.accept(connection, personalKey);
     return undefined;
   }
 
@@ -342,9 +285,16 @@ export class HostedCustomer {
     if (!this.#isIdle || this.#isRetired) return;
     // The office wakes no server for its figures, so it gets them now, or as soon as the limits allow a pull.
     if (pulls?.hasNews === true) pulls.pull('routine');
-    if (pulls?.hasNews === true || !this.#administrators.isAtRest) return this.#sleepLater();
+    if (pulls?.hasNews === true || !this.#administrators.isAtRest || !this.#personalKeys.isAtRest)
+      return this.#sleepLater();
     if (this.#opened?.pulls.isAtRest === false || this.#move.isWatching) return this.#sleepLater();
     this.#state.apply({ kind: 'retire' });
     this.#parts.onAsleep(this.#label);
   }
+}
+
+function callerOf({ purpose }: HeldConnection, accessId: string): Caller {
+  const publicKey = publicKeyOfAccessId(accessId);
+  if (publicKey !== undefined) return { kind: 'person', publicKey };
+  return { kind: purpose === 'administration' ? 'command' : 'client', accessId };
 }

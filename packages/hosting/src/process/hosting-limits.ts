@@ -14,6 +14,8 @@ export const hostingLimits = {
    * wake-up in this time, and the process needs no rate limiter for a customer who sleeps.
    */
   restMs: 10_000,
+  /** The shortest time between two reads of one customer's list of personal keys. */
+  keyListGapMs: 1_000,
   /** How many wake-ups may be in flight, and for how long one counts as in flight. */
   wakeUps: { inFlightMax: 32, countedMsMax: 250 },
   load: {

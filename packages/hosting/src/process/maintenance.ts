@@ -8,9 +8,9 @@ import type { Salvage } from '../storage/customer-log.ts';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { recordName } from './customer-pulls.ts';
 import { hasMovedOut } from './customer-record.ts';
-import type { HostedCustomer } from './hosted-customer.ts';
 import { markServed, wasServed } from './served-mark.ts';
 import { closePool, listPools, type PoolPage, type PoolParts, reopenPool, stateIfUnknown } from './unknown-pools.ts';
+import type { VendorWork } from './vendor-work.ts';
 
 const timeRequestSchema = z.object({
   verb: z.enum(['time', 'timeReset']),
@@ -52,12 +52,7 @@ interface MaintenanceParts extends PoolParts {
   readonly runtime: Runtime;
   readonly clock: ProcessClock;
   /** Its result is valid only until the next `await`, since a customer that falls asleep is replaced. */
-  readonly customerOf: (
-    label: string,
-  ) => Pick<
-    HostedCustomer,
-    'whileStopped' | 'withServer' | 'pullSale' | 'distrustRecord' | 'erase' | 'close' | 'reopen'
-  >;
+  readonly customerOf: (label: string) => VendorWork;
 }
 
 /** Carries out a request of the vendor in the process, while the other customers are served. */

@@ -1,3 +1,4 @@
+import { type HostingSecret, personalCheckOf } from '@lic/core/internal';
 import { errorMessage, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import type { SerialQueue } from '@lic/overload';
 import type { CustomerServer, CustomerServerOptions } from '../customer/customer-server-contract.ts';
@@ -16,6 +17,7 @@ export interface ServerRunnerParts {
   readonly logger: Logger;
   readonly counts: HostingCounts;
   readonly storage: HostingStorage;
+  readonly secret: HostingSecret;
   readonly version: string | undefined;
   /** When the process began, or last stopped any server that had sessions, in monotonic ms. */
   readonly silence: { sinceMs: number };
@@ -169,7 +171,8 @@ export class ServerRunner {
   }
 
   async #run({ identity, pulls }: Opened, tenure: Tenure): Promise<Running> {
-    const { runtime, storage, silence, version, startServer } = this.#parts;
+    const { runtime, storage, silence, secret, version, startServer } = this.#parts;
+    const { label } = this.#owner;
     const { sale, start } = pulls.record;
     if (sale?.license === undefined) throw new LicError('NOT_READY', 'The storage has no license of the customer.');
     const { lossNoticedAtMs, lossAgeMs, ledgerVersionMax } = tenure;
@@ -179,6 +182,7 @@ export class ServerRunner {
       version,
       lossNoticedAtMs,
       ledgerVersionMax,
+      keyIssuer: { label, checkOf: async (publicKey) => personalCheckOf(secret, label, publicKey) },
       storage: tenure.storage,
       logger: this.#owner.logger,
       vendorKeys: sale.vendorKeys,

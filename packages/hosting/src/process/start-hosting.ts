@@ -19,6 +19,7 @@ import { OrphanWatch } from './orphan-watch.ts';
 import { ProcessLoad } from './process-load.ts';
 import { StorageProbe } from './storage-probe.ts';
 import { UsageRetention } from './usage-retention.ts';
+import type { VendorWork } from './vendor-work.ts';
 import { type WakeCause, WakeQueue } from './wake-queue.ts';
 
 type Administer = CustomerServer['administer'];
@@ -101,7 +102,7 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
       void inTurn(label, isReturning ? 'returningClient' : 'newClient', (customer) => customer.admit(connection, id));
     },
   });
-  const adopt = (label: string): Promise<void> => inTurn(label, 'orphan', (customer) => customer.adopt());
+  const adopt = (label: string): Promise<void> => inTurn(label, 'orphan', (customer) => customer.vendor.adopt());
   const orphans = sharing && new OrphanWatch({ runtime, logger, sharing, adopt });
   const keepDays = options.usageKeepDays;
   const retention =
@@ -140,9 +141,9 @@ export async function startHosting(options: HostingOptions): Promise<Hosting> {
   }
 
   /** A long request of the vendor must wake no server after the others were stopped. */
-  function customerUnlessStopped(label: string): HostedCustomer {
+  function customerUnlessStopped(label: string): VendorWork {
     if (stopped !== undefined) throw new LicError('NOT_READY', 'The hosting process stops.');
-    return customerOf(label);
+    return customerOf(label).vendor;
   }
 
   async function stopAll(): Promise<void> {

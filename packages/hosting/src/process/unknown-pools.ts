@@ -6,9 +6,9 @@ import * as z from 'zod';
 import type { HostingStorage } from '../storage/hosting-storage.ts';
 import { recordName } from './customer-pulls.ts';
 import { type CustomerRecord, decodeRecord, hasMovedOut } from './customer-record.ts';
-import type { HostedCustomer } from './hosted-customer.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import type { OfficeLink } from './office-link.ts';
+import type { VendorWork } from './vendor-work.ts';
 
 const officeViewSchema = z.object({
   /** `waiting`: the sale was entered again, and needs a clerk's approval. */
@@ -43,7 +43,7 @@ export interface PoolParts {
   readonly storage: HostingStorage;
   readonly secret: HostingSecret;
   readonly office: Pick<OfficeLink, 'ask'>;
-  readonly customerOf: (label: string) => Pick<HostedCustomer, 'close' | 'reopen'>;
+  readonly customerOf: (label: string) => Pick<VendorWork, 'close' | 'reopen'>;
 }
 
 /**

@@ -20,9 +20,10 @@ export interface ServerHost {
   /** Why a client's message is not served; undefined if it is. Asked before the sender is authenticated. */
   refusalOf(
     message: ClientMessage,
+    personalKey?: string,
   ): ({ readonly code: ErrorCode } & Pick<ErrorMessage, 'message' | 'details'>) | undefined;
   /** Counts a message, and returns how long the next message of its connection has to wait, ms. */
-  delayAfter(message: ClientMessage): number;
+  delayAfter(message: ClientMessage, personalKey?: string): number;
   /**
    * Resolves when a status or an admin request may work. The host charges the server for the time from then until the
    * request's next wait, so a request calls this again before any costly work that follows a wait.

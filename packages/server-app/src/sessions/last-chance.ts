@@ -17,7 +17,7 @@ import type { RequestContext } from './session-commands.ts';
 interface LastChanceParts extends Pick<MemberContext, 'ledger' | 'signerGuard'> {
   readonly host: Pick<ServerHost, 'beforeDenial'> | undefined;
   readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free'>;
-  readonly contextOf: (features: readonly string[]) => RequestContext;
+  readonly contextOf: (features: readonly string[], link: ClientLink) => RequestContext;
   /** Proposes a request before its first `await`, and answers it. */
   readonly serve: (link: ClientLink, message: SessionMessage) => Promise<void>;
 }
@@ -118,13 +118,13 @@ export class LastChance {
   }
 
   #forecast(
-    { address }: ClientLink,
+    link: ClientLink,
     message: SeatRequest,
     supposed: Pick<Supposition, 'askedBefore' | 'hasBorrowTerms'>,
   ): DenialCode | undefined {
     const { ledger, contextOf } = this.#parts;
-    const { isPastQueue } = contextOf([message.feature]);
-    return forecastDenial(ledger, message, { ...supposed, address, isPastQueue });
+    const { isPastQueue, credential } = contextOf([message.feature], link);
+    return forecastDenial(ledger, message, { ...supposed, address: link.address, isPastQueue, credential });
   }
 
   #count(queue: string, change: number): void {

@@ -6,6 +6,7 @@ import type { Unstamped } from '../cluster/replica/propose.ts';
 import type { ClientLink } from '../edge/clients/client-link.ts';
 import { consensusErrorReply, errorReply } from '../edge/clients/refusals.ts';
 import type { AddressShares } from './address-shares.ts';
+import { credentialOf } from './credentials.ts';
 import type { SeatAssigner } from './seat-assigner.ts';
 import {
   borrowCommand,
@@ -20,6 +21,7 @@ export interface RequestProposerParts
   extends Pick<MemberContext, 'ledger' | 'propose' | 'clock' | 'status' | 'isHalted'> {
   readonly queue: SeatAssigner;
   readonly shares: AddressShares;
+  readonly isHosted: boolean;
 }
 
 const refused = Promise.resolve(undefined);
@@ -78,10 +80,15 @@ export class RequestProposer {
     return undefined;
   }
 
-  /** The context of a request for these features from `address` at this moment. */
-  contextOf(features: readonly string[], address?: string): RequestContext {
-    const { queue, isHalted } = this.#parts;
-    return { isPastQueue: features.every((feature) => queue.mayPass(feature)), isHalted: isHalted(), address };
+  /** The context of a request for these features on this connection at this moment. */
+  contextOf(features: readonly string[], link?: ClientLink): RequestContext {
+    const { ledger, queue, isHalted, isHosted } = this.#parts;
+    return {
+      isPastQueue: features.every((feature) => queue.mayPass(feature)),
+      isHalted: isHalted(),
+      address: link && knownHost(link),
+      credential: isHosted && link !== undefined ? credentialOf(ledger, link) : undefined,
+    };
   }
 
   /** Returns whether `version` of the ledger is in force. If it is not, this sends the client `NOT_READY`. */
@@ -107,11 +114,11 @@ export class RequestProposer {
   #borrowCommand(link: ClientLink, message: BorrowMessage): Unstamped {
     const { ledger, clock } = this.#parts;
     const nowMs = Math.max(ledger.summary().licenseTimeMs, clock.stampMs());
-    return borrowCommand(message, nowMs, this.contextOf([message.feature], knownHost(link)));
+    return borrowCommand(message, nowMs, this.contextOf([message.feature], link));
   }
 
   #consumeCommand(link: ClientLink, message: ConsumeMessage): Unstamped {
-    return consumeCommand(message, { isHalted: this.#parts.isHalted(), address: knownHost(link) });
+    return consumeCommand(message, this.contextOf([], link));
   }
 
   #proposeCheckout(link: ClientLink, message: CheckoutMessage): Promise<LedgerResult | undefined> {
@@ -121,7 +128,7 @@ export class RequestProposer {
     // A client that may not wait is granted or denied at once: its sequence number has to be used either way.
     const mayWait = (name: string) => shares.mayWait(link.address, name);
     const waitMs = message.waitMs !== undefined && features.every(mayWait) ? message.waitMs : 0;
-    const context = this.contextOf(features, knownHost(link));
+    const context = this.contextOf(features, link);
     const why = notInForce(ledger.summary(), { more, isHalted: context.isHalted });
     if (why !== undefined) {
       link.send(errorReply('NOT_READY', why, { id: message.id }));

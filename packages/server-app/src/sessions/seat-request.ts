@@ -24,6 +24,7 @@ export function shortageOf(code: DenialCode, items: Shortage['items']): Shortage
 /** The circumstances of a forecast. */
 export interface Supposition {
   readonly address: string;
+  readonly credential: string | undefined;
   readonly isPastQueue: boolean;
   /** The seats that requests in flight ask for. They are not in the ledger yet, but will take their seats first. */
   readonly askedBefore: number;
@@ -35,7 +36,7 @@ export interface Supposition {
 export function forecastDenial(
   ledger: Pick<Ledger, 'session' | 'forecast' | 'summary'>,
   message: SeatRequest,
-  { address, isPastQueue, askedBefore, hasBorrowTerms }: Supposition,
+  { address, credential, isPastQueue, askedBefore, hasBorrowTerms }: Supposition,
 ): DenialCode | undefined {
   const asker = message.opening ?? ledger.session(message.session);
   if (asker === undefined) return undefined;
@@ -52,6 +53,7 @@ export function forecastDenial(
     ...(ends && { borrowedUntilMs: 'inMs' in ends ? ledger.summary().licenseTimeMs + ends.inMs : ends.atMs }),
     ...(project !== undefined && { project }),
     ...(product !== undefined && { product }),
+    ...(credential !== undefined && { credential }),
     user: asker.user,
     host: asker.host,
     address,

@@ -24,12 +24,14 @@ export interface RequestContext {
   readonly isHalted: boolean;
   /** The client's address. */
   readonly address?: string | undefined;
+  /** The key of the client's connection. Only a hosted server has one. */
+  readonly credential?: string | undefined;
 }
 
 /** Makes the command of a checkout. The log only gets hashes of the session's secret and of a booking's key. */
 export function checkoutCommand(
   message: CheckoutMessage,
-  { isPastQueue, isHalted, address }: RequestContext,
+  { isPastQueue, isHalted, address, credential }: RequestContext,
   waitMs = message.waitMs ?? 0,
 ): Unstamped<CheckoutCommand> {
   const { session, seq, awaited, attempt, epoch, feature, count, opening, more, book, booking } = message;
@@ -47,6 +49,7 @@ export function checkoutCommand(
   if (opening !== undefined) command.opening = openingOf(opening);
   if (more !== undefined) command.more = more.map(itemOf);
   if (address !== undefined) command.address = address;
+  if (credential !== undefined) command.credential = credential;
   const key = book?.key ?? booking;
   if (key !== undefined) command.booking = sha256Hex(key);
   if (book !== undefined) command.book = true;
@@ -73,7 +76,7 @@ export function notInForce(
 export function borrowCommand(
   message: BorrowMessage,
   nowMs: number,
-  { isPastQueue, isHalted, address }: RequestContext,
+  { isPastQueue, isHalted, address, credential }: RequestContext,
 ): Unstamped<BorrowCommand> {
   const { opening, borrow, ends } = message;
   const { shareKey: _shareKey, countMin: _countMin, ...item } = itemOf(message);
@@ -85,6 +88,7 @@ export function borrowCommand(
     ...item,
     untilMs: Math.floor('inMs' in ends ? nowMs + ends.inMs : ends.atMs),
     ...(address === undefined ? {} : { address }),
+    ...(credential === undefined ? {} : { credential }),
     ...(isPastQueue ? { pastQueue: true } : {}),
     ...(isHalted ? { isHalted: true } : {}),
   };
@@ -93,7 +97,7 @@ export function borrowCommand(
 /** Makes the command of a consumption. */
 export function consumeCommand(
   message: ConsumeMessage,
-  { isHalted, address }: Pick<RequestContext, 'isHalted' | 'address'>,
+  { isHalted, address, credential }: Pick<RequestContext, 'isHalted' | 'address' | 'credential'>,
 ): Unstamped<ConsumeCommand> {
   const { opening, consumption } = message;
   const { display: _display, shareKey: _shareKey, ...item } = itemOf(message);
@@ -104,6 +108,7 @@ export function consumeCommand(
     consumption,
     ...item,
     ...(address === undefined ? {} : { address }),
+    ...(credential === undefined ? {} : { credential }),
     ...(isHalted ? { isHalted: true } : {}),
   };
 }

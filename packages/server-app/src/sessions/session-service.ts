@@ -6,6 +6,7 @@ import { isOverHttp } from '../edge/clients/over-http.ts';
 import { errorReply } from '../edge/clients/refusals.ts';
 import type { BorrowRequests } from './borrow-requests.ts';
 import type { ClientActivity } from './client-activity.ts';
+import { closeAfterKeyDenial, isKeyValid } from './credentials.ts';
 import { LastChance } from './last-chance.ts';
 import type { ReturnEstimate } from './return-estimate.ts';
 import { keyReuseOf } from './reused-key.ts';
@@ -42,7 +43,7 @@ export class SessionService {
       signerGuard,
       host: options.host,
       crashes: this.#components.crashes,
-      contextOf: (features) => this.contextOf(features),
+      contextOf: (features, link) => this.#components.proposer.contextOf(features, link),
       serve: (link, message) => this.#serve(link, message),
     });
   }
@@ -75,7 +76,7 @@ export class SessionService {
     }
     if (this.#refusesReusedKey(link, message)) return;
     const { id, seq, session } = message;
-    holds.received(session);
+    this.#renewHold(link, session);
     let reply: LedgerReply | undefined;
     inFlight.began(session);
     try {
@@ -98,6 +99,21 @@ export class SessionService {
       return;
     }
     this.#answer(link, reply.kind === 'denied' ? this.#denied(link, message, reply) : replyMessage({ id, seq }, reply));
+    if (reply.kind === 'denied') closeAfterKeyDenial(this.#parts.runtime, link, reply.denial);
+  }
+
+  /** An ended personal key does not renew a session that holds nothing, since a session keeps a hosted server awake. */
+  #renewHold({ personalKey }: ClientLink, session: string): void {
+    const { ledger, clock } = this.#parts;
+    const hasKeyEnded = personalKey !== undefined && !isKeyValid(ledger.personalKeyBy?.(personalKey), clock.stampMs());
+    if (!hasKeyEnded || this.#mayHoldSeats(session)) this.#components.holds.received(session);
+  }
+
+  #mayHoldSeats(session: string): boolean {
+    const { ledger } = this.#parts;
+    return (
+      ledger.grantsOf(session).length + ledger.queueOf(session).length > 0 || this.#components.inFlight.has(session)
+    );
   }
 
   #denied(link: ClientLink, message: SessionMessage, reply: Extract<LedgerReply, { kind: 'denied' }>): ServerMessage {
@@ -121,10 +137,10 @@ export class SessionService {
 
   /** Binds a session to the connection that asks for it. A resume never takes a seat (I6). */
   async resume(link: ClientLink, message: ResumeMessage): Promise<void> {
-    const { holds, queue, inFlight, crashes, proposer, shares, storm } = this.#components;
+    const { queue, inFlight, crashes, proposer, shares, storm } = this.#components;
     const { id, session } = message;
     // A reclaim that is in flight comes first in the log: the answer lists what the reclaim has left.
-    holds.received(session);
+    this.#renewHold(link, session);
     const features = this.#parts.ledger.queueOf(session).map((entry) => entry.feature);
     for (const feature of features) queue.entering(feature);
     inFlight.began(session);
@@ -146,10 +162,10 @@ export class SessionService {
    * server is the leader.
    */
   async heartbeat(link: ClientLink, message: Message<'heartbeat'>): Promise<void> {
-    const { bindings, holds, receipts, proposer, endings, idle } = this.#components;
+    const { bindings, receipts, proposer, endings, idle } = this.#components;
     const { session, epoch, number } = message;
     if (!bindings.isBoundTo(session, link, epoch)) return this.#refuseHeartbeat(link, message);
-    holds.received(session);
+    this.#renewHold(link, session);
     receipts.renew();
     try {
       await this.#parts.consensus.readBarrier();

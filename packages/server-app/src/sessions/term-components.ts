@@ -70,7 +70,7 @@ export function createTermComponents(parts: SessionServiceParts) {
   const leases = new LeaseExtender({ returnMs: () => bindings.returnMs, runtime, logger, ledger, propose });
   // A host would pay for this timer thousands of times, so its servers check when they answer.
   if (!isHosted) leases.start();
-  const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted });
+  const proposer = new RequestProposer({ queue, shares, ledger, clock, status, propose, isHalted, isHosted });
   const crashes = new CrashedProcesses({
     runtime,
     ledger,
@@ -85,6 +85,7 @@ export function createTermComponents(parts: SessionServiceParts) {
     timedDenial({ options, ledger, clock, activity, holds }, denial, request);
   const events = new SessionEvents({
     options,
+    runtime,
     logger,
     ledger,
     signerGuard,

@@ -14,7 +14,13 @@ const adviceByCode: Readonly<Record<string, string>> = {
 };
 
 /** Only hosted servers have these notices, so their own advice fits. */
-const hostedCodes: ReadonlySet<string> = new Set(['LICENSE_EXCEEDED', 'TOO_MANY_CLIENTS', 'USAGE_LIMIT']);
+const hostedCodes: ReadonlySet<string> = new Set([
+  'KEYS_EXPIRING',
+  'KEYS_RESTORED',
+  'LICENSE_EXCEEDED',
+  'TOO_MANY_CLIENTS',
+  'USAGE_LIMIT',
+]);
 
 const hasLapsed = (notices: readonly Notice[] = []): boolean => notices.some(({ code }) => code === 'SEATS_LAPSED');
 

@@ -14,7 +14,7 @@ import { memoryStorage } from '../../storage/memory-storage.ts';
 import { type Hosting, startHosting } from '../start-hosting.ts';
 
 export const secretOf = (generation: number): HostingSecret => ({ generation, value: String(generation).repeat(64) });
-const certificateSha256 = 'c'.repeat(64);
+export const certificateSha256 = 'c'.repeat(64);
 const nonce = 'n'.repeat(43);
 
 export const labelOf = (customer: number): string => String(customer).padStart(20, '0');
@@ -72,6 +72,8 @@ class EchoServer implements CustomerServer {
   isAdministrator(): boolean {
     return false;
   }
+
+  validityOf(): undefined {}
 
   figures(): undefined {}
 

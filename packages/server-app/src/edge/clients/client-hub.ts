@@ -54,7 +54,8 @@ export class ClientHub {
       pages: parts.pages,
       onEnd: (link, reason) => {
         this.#links.delete(link);
-        if (!link.hasSession && parts.servesSessions() && !parts.isStormExpected()) this.#hellos.count(link.address);
+        if (!link.hasSession && parts.servesSessions() && !parts.isStormExpected())
+          this.#hellos.count(helloSourceOf(link));
         parts.counts.closed(link);
         parts.handlers.closed(link, reason);
       },
@@ -147,9 +148,14 @@ export class ClientHub {
 
   #addClient(connection: Connection, relayedBy?: RelayedBy): HubLink {
     const link = new HubLink(this.#nextId++, connection, this.#linkParts, relayedBy);
-    link.delay(this.#hellos.reserve(link.address));
+    link.delay(this.#hellos.reserve(helloSourceOf(link)));
     this.#links.add(link);
     this.#parts.counts.opened(link);
     return link;
   }
+}
+
+/** The connections of a removed key all end without a session, and must not delay colleagues at the same address. */
+function helloSourceOf({ personalKey, address }: HubLink): string {
+  return personalKey === undefined ? address : `${personalKey} ${address}`;
 }

@@ -38,6 +38,8 @@ export interface ClientLink {
   readonly mayBeRelayed: boolean;
   /** Whether the client is an HTTP caller with the token of an administrator. */
   readonly hasRole?: boolean | undefined;
+  /** The public key of the personal key that the client has proved to the server's host. */
+  readonly personalKey?: string | undefined;
   /** Whether the client has connected through a trusted proxy. */
   readonly isProxied?: boolean | undefined;
   /** Whether the connection uses TLS. */

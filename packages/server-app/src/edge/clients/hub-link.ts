@@ -116,6 +116,10 @@ export class HubLink implements ClientLink, InboxOwner {
     return this.#connection.remote.hasRole;
   }
 
+  get personalKey(): string | undefined {
+    return this.#connection.remote.personalKey;
+  }
+
   get isEncrypted(): boolean {
     return this.#connection.certificateSha256 !== undefined;
   }
@@ -303,6 +307,6 @@ function isOfType(frame: Frame, type: ClientMessage['t']): boolean {
 }
 
 /** Whether a message is for administrators alone. */
-function isAdministrative(message: ClientMessage): boolean {
+export function isAdministrative(message: ClientMessage): boolean {
   return message.t === 'admin' || (message.t === 'status' && (message.token ?? message.proof) !== undefined);
 }

@@ -9,6 +9,7 @@ import { errorReply } from '../../edge/clients/refusals.ts';
 import { WebPages } from '../../edge/clients/web-pages.ts';
 import { Relays } from '../../edge/relay/relays.ts';
 import { choosesServer } from '../../observe/watchers/relay-watch.ts';
+import { withUserOfKey } from '../../sessions/credentials.ts';
 import { ClientRouter } from '../routing/client-router.ts';
 import { makeWelcome } from '../routing/welcome.ts';
 import type { AdminComponents, ComposedServer, EdgeComponents, LayerParts, ObserveComponents } from './components.ts';
@@ -71,11 +72,12 @@ export function composeEdge(
         announcer.announceChanges(link, welcome);
       },
       mayBeLong: (sender) => administrators.mayBeLong(sender),
-      message: (link, message): Promise<void> | undefined => {
+      message: (link, sent): Promise<void> | undefined => {
+        const message = withUserOfKey(ledger, link, sent);
         if (link.relayedBy !== undefined && !isOverHttp(link) && choosesServer(link))
           relayWatch.received(link, link.relayedBy);
-        if (options.host !== undefined) link.delay(options.host.delayAfter(message));
-        const refusal = options.host?.refusalOf(message);
+        if (options.host !== undefined) link.delay(options.host.delayAfter(message, link.personalKey));
+        const refusal = options.host?.refusalOf(message, link.personalKey);
         if (refusal === undefined || message.t === 'processesEnded') return router.receive(link, message);
         const { code, message: text, details } = refusal;
         link.send(errorReply(code, text, { ...('id' in message && { id: message.id }), ...(details && { details }) }));

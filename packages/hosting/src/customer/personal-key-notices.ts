@@ -1,0 +1,38 @@
+import type { PersonalKeyView } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
+import { type Notice, notice } from '@lic/protocol';
+
+/** How long before an expiry, and after a restore, the administrator is told. */
+const shownMs = 14 * dayMs;
+const namesShownMax = 5;
+
+const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+
+/** One notice for each day on which keys expire, so that an acknowledgement hides no later expiry. */
+export function expiryNotices(keys: readonly PersonalKeyView[], nowMs: number): Notice[] {
+  const namesByDay = new Map<string, string[]>();
+  for (const { name, untilMs } of keys) {
+    if (untilMs === undefined || untilMs <= nowMs || untilMs > nowMs + shownMs) continue;
+    const day = dayOf(untilMs);
+    const names = namesByDay.get(day) ?? [];
+    names.push(name);
+    namesByDay.set(day, names);
+  }
+  return [...namesByDay]
+    .sort(([one], [other]) => one.localeCompare(other))
+    .map(([day, names]) => notice('KEYS_EXPIRING', expiryText(names, day), { about: day }));
+}
+
+function expiryText(names: readonly string[], day: string): string {
+  const shown = names.slice(0, namesShownMax).join(', ');
+  if (names.length === 1) return `The personal key of ${shown} expires on ${day} (UTC).`;
+  const more = names.length > namesShownMax ? ` and ${names.length - namesShownMax} more` : '';
+  return `The personal keys of ${shown}${more} expire on ${day} (UTC).`;
+}
+
+/** The notice that a restore may have undone removals. */
+export function restoreNotices(restoredAtMs: number | undefined, nowMs: number): Notice[] {
+  if (restoredAtMs === undefined || nowMs >= restoredAtMs + shownMs) return [];
+  const text = `These hosted seats started from restored data on ${dayOf(restoredAtMs)} (UTC). Removed personal keys and the license key may take seats again, and the newest keys may be missing.`;
+  return [notice('KEYS_RESTORED', text, { about: String(restoredAtMs) })];
+}

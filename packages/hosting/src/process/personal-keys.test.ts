@@ -1,0 +1,190 @@
+import { adminKeyOf } from '@lic/core';
+import { personalAccessIdOf } from '@lic/core/internal';
+import { dayMs } from '@lic/interfaces';
+import { describe, expect, it } from 'vitest';
+import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
+import { requireRecovery } from '../customer/opening.ts';
+import { checkout, KeyedCustomer, label } from './personal-keys.test.fixture.ts';
+import { accessIdOf } from './testing/hosting-world.ts';
+
+/** The secret that `TestCustomer.administrator` adds. */
+const token = 'the-secret-of-the-administrator';
+const inventedKey = (number: number): string =>
+  personalAccessIdOf(label, `ed25519:${String(number).padStart(43, 'A')}`);
+
+describe('a personal key', () => {
+  it('takes seats after a sleep without the office, until it is removed', async () => {
+    const customer = await KeyedCustomer.start();
+    customer.isOfficeUp = false;
+    const ann = await customer.issue('ann');
+    await customer.pass(minuteMs);
+    expect(await customer.attempt(ann)).toBe('granted');
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    await customer.pass(minuteMs);
+    expect(await customer.attempt(ann)).toBe('KEY_REMOVED');
+    expect(customer.seen.starts).toBe(3);
+  });
+
+  it("reads no names, not even with an administrator's secret or a claimed name", { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    await customer.administrator();
+    await customer.ask('eve', checkout);
+    const ann = await customer.dial(await customer.issue('ann'));
+    expect(await customer.outcome(ann.send({ t: 'status', token }))).toBe('UNAUTHORIZED');
+    expect(await customer.outcome(ann.send({ t: 'admin', token, request: { verb: 'userKeys' } }))).toBe('UNAUTHORIZED');
+    expect(await customer.until(ann.send({ t: 'status' }))).toHaveProperty('report');
+    expect(await customer.outcome(ann.request(checkout))).toBe('NO_SEATS');
+    expect(ann.frames.join()).not.toContain('"eve"');
+  });
+
+  it('frees the seat of its crashed program, whichever user that has claimed', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    const crashed = await customer.dial(ann, 7);
+    await customer.until(crashed.request(checkout));
+    crashed.close('reset');
+    const restarted = await customer.dial(ann, 8);
+    restarted.ended = [7];
+    expect(await customer.outcome(restarted.request(checkout))).toBe('granted');
+  });
+
+  it('wakes no lapsed server, and outlasts a renewal with a new license key', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.administer({ verb: 'userRequire', isRequired: true });
+    await customer.pass(minuteMs);
+    Object.assign(customer.sale, { revision: 2, hasEnded: true });
+    expect(await customer.attempt(ann)).toBe('ACCESS_REFUSED');
+    expect(customer.seen.starts).toBe(1);
+
+    Object.assign(customer.sale, { revision: 3, hasEnded: false, accessIds: [accessIdOf(1, 2)] });
+    await customer.pass(minuteMs);
+    expect(await customer.attempt(ann)).toBe('granted');
+    expect(await customer.attempt(accessIdOf(1, 2))).toBe('KEY_REQUIRED');
+  });
+
+  it('is not locked out by a damaged list', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.pass(minuteMs);
+    await customer.hostingStorage.customer(label).write('personal-keys', new Uint8Array(3));
+    expect(await customer.attempt(ann)).toBe('granted');
+    await customer.pass(minuteMs);
+    expect(await customer.attempt(inventedKey(1))).toBe('ACCESS_REFUSED');
+  });
+});
+
+it('wakes no server for invented keys, pulls nothing, and reads once a second', { tags: 'slow' }, async () => {
+  const customer = await KeyedCustomer.start();
+  await customer.issue('ann');
+  await customer.pass(minuteMs);
+  const before = { ...customer.seen };
+  const answers = [];
+  for (let number = 0; number < 20; number++) {
+    answers.push(customer.open(inventedKey(number)).answer);
+    await customer.pass(90);
+  }
+  for (const answer of answers) expect(await customer.outcome(answer)).toBe('ACCESS_REFUSED');
+  await customer.pass(minuteMs);
+  expect(customer.seen).toEqual({ ...before, reads: before.reads + 3 });
+  expect(customer.hosting.customersInMemory).toBe(0);
+});
+
+describe('an ended key', () => {
+  it('loses its connection after a denial, and keeps its running seat', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const old = await customer.issue('ann');
+    const holder = await customer.dial(old);
+    const waiter = await customer.dial(old);
+    await customer.until(holder.request(checkout));
+    await customer.until(waiter.request({ ...checkout, waitMs: minuteMs }));
+    await customer.issue('ann');
+    expect(await customer.outcome(holder.request(checkout))).toBe('KEY_REPLACED');
+    await customer.pass(10);
+    expect(waiter.frames.at(-1)).toContain('KEY_REPLACED');
+    expect([holder.isClosed, waiter.isClosed]).toEqual([true, true]);
+
+    const resumed = await customer.dial(old);
+    expect(await customer.until(resumed.resume(holder))).toMatchObject({ grants: [{ state: 'active' }] });
+    for (let beats = 0; beats < 3; beats++) {
+      await customer.pass(holdMs / 2);
+      expect(await customer.outcome(resumed.heartbeat())).toBe('heartbeatAnswer');
+    }
+  });
+
+  it('keeps no server awake with an open connection and an empty session', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const job = await customer.dial(await customer.issue('nightly', { forMs: minuteMs }));
+    const granted = await customer.until(job.request(checkout));
+    await customer.until(job.request({ t: 'checkin', grant: granted.t === 'granted' && granted.grant.id }));
+    for (let minutes = 0; minutes < 9; minutes++) {
+      void job.heartbeat();
+      await customer.pass(minuteMs);
+    }
+    expect(customer.hosting.customersInMemory).toBe(0);
+  });
+
+  it('postpones no sleep by its attempts', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    for (let attempts = 0; attempts < 3; attempts++) {
+      expect(await customer.attempt(ann)).toBe('KEY_REMOVED');
+      await customer.pass(4_000);
+    }
+    expect(await customer.hosting.metrics()).toMatch(/^lic_hosting_\w*awake\w* 0$/m);
+  });
+
+  it("uses up none of the others' rate limits", { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const old = await customer.issue('ann');
+    const ann = await customer.dial(await customer.issue('ann'));
+    const flood = Array.from({ length: 250 }, () => customer.open(old));
+    await customer.until(Promise.all(flood.map(({ answer }) => answer)));
+    for (const { client } of flood) void client.send({ t: 'status' });
+    await customer.pass(100);
+    const beganMs = customer.runtime.monotonic();
+    await customer.until(ann.request(checkout));
+    await customer.until(ann.request({ t: 'goodbye' }));
+    expect(customer.runtime.monotonic() - beganMs).toBeLessThan(100);
+  });
+});
+
+describe('the administrator', () => {
+  async function keyNotices(customer: KeyedCustomer): Promise<string[]> {
+    const client = await customer.dial(accessIdOf(1));
+    const answer = await customer.until(client.send({ t: 'status', token }));
+    client.close();
+    if (!('report' in answer)) throw new Error('The status was refused.');
+    return (answer.report.noticeDetails ?? []).filter(({ code }) => code.startsWith('KEYS_')).map(({ text }) => text);
+  }
+
+  it('is told of a key that expires within two weeks', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    await customer.administrator();
+    await customer.issue('nightly', { forMs: 14 * dayMs + minuteMs });
+    expect(await keyNotices(customer)).toEqual([]);
+    await customer.pass(2 * minuteMs);
+    expect(await keyNotices(customer)).toEqual([expect.stringContaining('The personal key of nightly expires on')]);
+  });
+
+  it('is told of a restore, unless it came before the first key', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const restore = async (): Promise<void> => {
+      await customer.pass(2 * holdMs);
+      await requireRecovery(customer.hostingStorage.customer(label), customer.runtime.now());
+    };
+    await customer.administer({
+      verb: 'adminAdd',
+      name: 'root',
+      key: (await adminKeyOf(token)).publicKey,
+      role: 'admin',
+    });
+    await restore();
+    await customer.issue('ann');
+    await customer.pass(2 * holdMs);
+    expect(await keyNotices(customer)).toEqual([]);
+    await restore();
+    expect(await keyNotices(customer)).toEqual([expect.stringContaining('started from restored data')]);
+  });
+});
