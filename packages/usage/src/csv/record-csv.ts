@@ -15,7 +15,7 @@ export const recordCsvColumns = {
   place: 'the id of the queue entry',
   since: 'when the grant began, in the record of its end',
   until: 'when the borrow or the wait expires, if known',
-  reason: 'why it ended',
+  reason: 'why it ended, or how a personal key has changed',
   note: "an administrator's note",
   code: 'the code of a denial or an incident',
   times: 'the number of equal denials',
@@ -49,5 +49,6 @@ export function recordCsvLine(record: UnchainedRecord): string {
   const { feature: takes, count: takesCount } = ('takes' in record && record.takes) || {};
   // A queue entry has `why` instead of `reason`.
   const values = { ...fields, ...('why' in record ? { reason: record.why } : {}), takes, takesCount };
+  if (record.kind === 'personalKey') values.reason = record.change;
   return csvRow(columns.map((name) => values[name]));
 }
