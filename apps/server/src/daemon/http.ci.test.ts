@@ -190,7 +190,11 @@ it('lets each role send exactly its verbs, and read exactly its paths', async ()
   expect(paths).toEqual(expect.arrayContaining(['usage.csv', 'acts', 'groups', 'licenses/files']));
   for (const [token, allowed, readable] of [
     [undefined, [], []],
-    ['hanna', [...verbs.filter(isPublicVerb), 'names', 'revoke', 'remove', 'name', 'signOut'], []],
+    [
+      'hanna',
+      [...verbs.filter(isPublicVerb), 'names', 'revoke', 'remove', 'name', 'signOut', 'userKeys', 'userRemove'],
+      [],
+    ],
     ['vera', upTo('viewer'), paths],
     ['otto', upTo('viewer', 'operator'), paths],
     [served.token, verbs, paths],

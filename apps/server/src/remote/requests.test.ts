@@ -1,6 +1,7 @@
+import { LicError } from '@lic/interfaces';
 import type { StatusReport } from '@lic/protocol';
 import { expect, it } from 'vitest';
-import { bestReport, type StatusAnswer } from './requests.ts';
+import { bestReport, type StatusAnswer, unwrapped } from './requests.ts';
 
 function answer(isFull: boolean, changes: Partial<StatusReport>): StatusAnswer {
   const report: StatusReport = {
@@ -35,4 +36,10 @@ it('takes the newest report where no server has a quorum', () => {
   const [full, newer] = [answer(true, without), answer(false, { ...without, hashIndex: 103 })];
   expect(bestReport([full, newer])).toMatchObject({ hashIndex: 103 });
   expect(bestReport([newer, answer(false, {})])).toMatchObject({ quorum: true });
+});
+
+it('does not tell a hosted customer to update servers that are too old for a command', () => {
+  const refusal = new LicError('REFUSED', 'Field "request.verb" is wrong.', { details: { code: 'BAD_MESSAGE' } });
+  expect(String(unwrapped(refusal))).toContain('Update all servers');
+  expect(String(unwrapped(refusal, { access: { id: 'id', secret: 'secret' } }))).toContain('your vendor');
 });

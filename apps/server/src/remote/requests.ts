@@ -140,7 +140,7 @@ export async function askAdmin(
   // A server's admin token is always refused by the other servers. That error is less informative than any other
   // refusal, but more so than a failed connection.
   const informative = refusals.filter((error) => refusalCode(error) !== 'UNAUTHORIZED');
-  throw unwrapped([...informative, ...refusals, ...unreached, tokenMissing()][0]);
+  throw unwrapped([...informative, ...refusals, ...unreached, tokenMissing()][0], access);
 }
 
 /** Whether this error of {@link askAdmin} leaves open whether the request was carried out. */
@@ -236,12 +236,16 @@ export function isUnknownCommand(error: unknown): error is LicError {
 }
 
 /** Converts a `REFUSED` error to an error with the server's own code. */
-export function unwrapped(error: unknown): unknown {
+export function unwrapped(error: unknown, { access }: Pick<Access, 'access'> = {}): unknown {
   const code = refusalCode(error);
   if (code === undefined || !isLicError(error)) return error;
   const { code: _, ...details } = error.details;
+  const advice =
+    access === undefined
+      ? 'Update all servers first.'
+      : 'Try again once your vendor has upgraded all hosting processes.';
   const message = isUnknownVerb(error)
-    ? 'The server runs an older version, which does not know this command. Update all servers first.'
+    ? `The server runs an older version, which does not know this command. ${advice}`
     : errorMessage(error);
   return new LicError(code, message, { cause: error, details });
 }

@@ -118,3 +118,9 @@ describe('an administrative command', () => {
     expect((await lic('time', ...at([busy.address, other.address]))).stderr).toContain('(BUSY)');
   });
 });
+
+it.each(['add ann', 'list', 'remove ann', 'require on'])('own servers refuse lic user %s', async (command) => {
+  const { code, stderr } = await lic('user', ...command.split(' '), ...at([server]));
+  expect(code).toBe(1);
+  expect(stderr).toContain('Personal keys are only for hosted seats');
+});

@@ -5,9 +5,10 @@ import { adminActionOf, createMask } from '@lic/usage';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { actionDetails } from './action-details.ts';
+import { recordedPartOf } from './actions.ts';
 
 function recordOf(request: AdminRequest) {
-  const { about, fields } = actionDetails(actionFieldsVersion, request);
+  const { about, fields } = actionDetails(actionFieldsVersion, recordedPartOf(request));
   return { n: 1, at: '', kind: 'act', by: 'olga', verb: request.verb, about, text: JSON.stringify(fields) } as const;
 }
 
@@ -31,6 +32,13 @@ it.each<[string, AdminRequest, string]>([
     { verb: 'acknowledge', notice: 'NO_TLS', undo: true },
     'withdrew the acknowledgement of the notice NO_TLS',
   ],
+  [
+    'a user',
+    { verb: 'userAdd', users: [{ name: 'ann', key: 'k' }], replace: true },
+    'issued a new personal key to user ann',
+  ],
+  ['names', { verb: 'userRemove', names: ['ann', 'bo'] }, 'removed personal keys of users ann, bo'],
+  ['a switch', { verb: 'userRequire', isRequired: false }, 'switched the requirement of personal keys off'],
 ])('an action with %s is read back from its record', (_, request, text) => {
   expect(actionText(adminActionOf(recordOf(request))!)).toBe(text);
 });

@@ -69,8 +69,8 @@ export function actionOf(
   };
 }
 
-/** The public keys of users say nothing to people. */
-function recordedPartOf(request: AdminRequest): object {
+/** A request without the public keys of users, which say nothing to people. */
+export function recordedPartOf(request: AdminRequest): object {
   if (request.verb !== 'userAdd') return request;
   const { users, ...terms } = request;
   return { names: users.map(({ name }) => name), ...terms };

@@ -1,0 +1,120 @@
+import { existsSync } from 'node:fs';
+import { readFile, stat, writeFile } from 'node:fs/promises';
+import { LicError } from '@lic/interfaces';
+import { HostingVendor } from '@lic/support/hosting-vendor';
+import { runLic } from '@lic/support/run-lic';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import * as requests from '../../../remote/requests.ts';
+import { lic } from '../../../testing/printed.ts';
+
+let vendor: HostingVendor;
+let customers = 0;
+
+const at = (name: string): string => vendor.directory.at(`${customers}-${name}`);
+const containing = (text: string): unknown => expect.stringContaining(text);
+const admin = (...args: readonly string[]) => lic(...args, '--activation', vendor.officeUrl);
+const user = (...args: readonly string[]) => admin('user', ...args);
+const homeAt = (home: string) => ({ HOME: home, XDG_STATE_HOME: `${home}/state`, XDG_CONFIG_HOME: `${home}/config` });
+
+beforeAll(async () => {
+  vendor = await HostingVendor.start([
+    {
+      name: 'cad',
+      version: '1',
+      borrow: { longestSeconds: 7_200, countMax: 1 },
+      named: { changesMax: 1, per: 'year' },
+    },
+  ]);
+});
+
+beforeEach(async () => {
+  const { key, adminSecret } = await vendor.sellWithAdmin(`customer${++customers}`);
+  const variables = { ...homeAt(at('desk')), ACME_LICENSE_KEY: key, LIC_ADMIN_TOKEN: adminSecret };
+  for (const [name, value] of Object.entries(variables)) vi.stubEnv(name, value);
+});
+
+afterEach(() => {
+  vi.restoreAllMocks();
+  vi.unstubAllEnvs();
+});
+
+afterAll(() => vendor[Symbol.asyncDispose]());
+
+async function staff(names: readonly string[]): Promise<string> {
+  await writeFile(at('staff.csv'), ['login', ...names].join('\n'));
+  return at('staff.csv');
+}
+
+async function namesWithKeys(): Promise<string[]> {
+  const { users }: { users: { name: string }[] } = JSON.parse((await user('list', '--json')).stdout);
+  return users.map(({ name }) => name);
+}
+
+async function keysIn(file: string): Promise<string[]> {
+  return (await readFile(at(file), 'utf8')).match(/lic-user-\S+/g) ?? [];
+}
+
+it('issues a key, and lets the helpdesk remove it and see what remains', async () => {
+  expect(await user('add', 'ann', '--expires', '90d')).toMatchObject({ code: 0, stdout: containing('lic-user-') });
+  expect(await user('add', 'ann', '-o', at('key'))).toMatchObject({ code: 1, stderr: containing('--replace') });
+  expect(existsSync(at('key'))).toBe(false);
+  expect(await user('add', 'ann', '--replace', '-o', at('key'))).toMatchObject({ code: 0 });
+  expect((await stat(at('key'))).mode & 0o777).toBe(0o600);
+  // The file exists, so the key in it must stay valid.
+  expect((await user('add', 'ann', '--replace', '-o', at('key'))).code).not.toBe(0);
+  const laptop = { ...homeAt(at('laptop')), ACME_LICENSE_KEY: (await keysIn('key')).join(), LIC_ADMIN_TOKEN: '' };
+  const borrowed = await runLic(['borrow', 'cad', '--for', '1h', '--activation', vendor.officeUrl], laptop);
+  expect(borrowed).toMatchObject({ code: 0, stderr: '' });
+
+  await admin('admin', 'add', 'hal', '--role', 'helpdesk', '-o', at('hal'));
+  const helpdesk = (...args: readonly string[]) => user(...args, '--token-file', at('hal'));
+  const stderr = containing('The license key still takes seats under any name');
+  expect(await helpdesk('add', 'bo')).toMatchObject({ code: 1, stderr: containing('needs admin') });
+  expect(await helpdesk('require', 'on')).toMatchObject({ code: 1, stderr: containing('needs admin') });
+  expect(await helpdesk('list')).toEqual({ code: 0, stdout: expect.stringMatching(/ann +person +never +1/), stderr });
+  const remainder = expect.stringMatching(/These borrows.*ann.*cad.*These named seats.*ann +cad/s);
+  expect(await helpdesk('remove', 'ann')).toEqual({ code: 0, stdout: remainder, stderr });
+  expect(await helpdesk('remove', 'ann')).toMatchObject({ code: 1, stderr: containing('no personal key for ann') });
+
+  expect(await user('require', 'on')).toMatchObject({ code: 0, stdout: containing('nobody gets a new seat') });
+  expect(await user('list')).toMatchObject({ code: 0, stderr: '' });
+});
+
+it('removes the people whom a list lacks, unless the list looks wrong', async () => {
+  await writeFile(at('policy'), 'policy: 1\ndomains: [example.com]\n');
+  expect(await admin('policy', 'apply', at('policy'))).toMatchObject({ code: 0 });
+  await user('add', 'nightly', '--job');
+  await user('add', '--from', await staff(['007', 'ann', 'ann@example.com', 'bo', 'cy']), '-o', at('keys'));
+  expect(await keysIn('keys')).toHaveLength(4);
+  const keepOnly = async (names: readonly string[], ...flags: readonly string[]) =>
+    user('remove', '--except', await staff(names), ...flags);
+
+  expect(await keepOnly([], '--yes')).toMatchObject({ code: 2, stderr: containing('no names') });
+  expect(await keepOnly(['Ann Lee', 'nightly'], '--yes')).toMatchObject({ code: 2, stderr: containing('names none') });
+  expect(await keepOnly(['ann'])).toMatchObject({ code: 2, stderr: containing('3 of the 4 people') });
+  expect(await keepOnly(['ann'], '--dry-run')).toMatchObject({ code: 0, stdout: containing('007\n  bo\n  cy') });
+  expect(await namesWithKeys()).toHaveLength(5);
+  expect(await keepOnly(['ann@example.com', '7'])).toMatchObject({ code: 0, stderr: containing('"007" keeps') });
+  expect(await namesWithKeys()).toEqual(['007', 'ann', 'nightly']);
+});
+
+it('serves 10 000 names, and keeps the issued keys after a lost answer and after a refusal', async () => {
+  const list = await staff(Array.from({ length: 10_001 }, (_, index) => `person.${index}@example.com`));
+  const { askAdmin } = requests;
+  const losing = vi.spyOn(requests, 'askAdmin').mockImplementation(async (servers, access, request) => {
+    const answer = await askAdmin(servers, access, request);
+    if ('dryRun' in request) return answer;
+    throw new LicError('UNKNOWN', 'The answer was lost.', { details: { outcome: 'unknown' } });
+  });
+  expect(await user('add', '--from', list, '-o', at('first'))).toMatchObject({ code: 1, stderr: containing('Keep') });
+  expect(await keysIn('first')).toHaveLength(500);
+  losing.mockRestore();
+
+  const second = await user('add', '--from', list, '-o', at('second'));
+  expect(second).toMatchObject({ code: 1, stderr: containing('At most 10000 names') });
+  expect(await keysIn('second')).toHaveLength(9_500);
+  expect((await stat(at('second'))).mode & 0o777).toBe(0o600);
+  expect(await namesWithKeys()).toHaveLength(10_000);
+  expect(await user('remove', '--except', at('first'), '--yes')).toMatchObject({ code: 0 });
+  expect(await namesWithKeys()).toHaveLength(500);
+}, 180_000);
