@@ -35,7 +35,8 @@ it('lets the flood of an ended key take no room, and displace only itself', () =
   const { room, connections, closed, connect } = fullCustomer();
   expect(connections.hasRoomFor('seats', 'removed')).toBe(true);
   connect('expired');
-  for (let count = 0; count < endedKeyLimits.connectionsMax + 2; count++) connect('removed');
+  for (let count = 0; count < endedKeyLimits.connectionsMax + 1; count++) connect('removed');
+  connect('expired');
   expect(closed).toEqual(['removed', 'removed']);
   expect(room.connected).not.toHaveBeenCalled();
 });

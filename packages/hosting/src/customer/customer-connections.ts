@@ -92,18 +92,25 @@ export class CustomerConnections {
     this.#parts.onChange();
   }
 
-  /** Beyond the limit, a key displaces its own oldest connection. So its flood does not reach other keys. */
+  /** Beyond the limit, the key with the most connections loses its oldest. So a flood does not reach other keys. */
   #addEnded(connection: Connection, personalKey: string): void {
     const isFull = this.#ended.size >= endedKeyLimits.connectionsMax + this.#parts.sessions();
-    const displaced = isFull ? this.#oldestPreferring(personalKey) : undefined;
+    const displaced = isFull ? this.#oldestOfBusiestKey() : undefined;
     this.#ended.set(connection, personalKey);
     if (displaced === undefined) return;
     this.#ended.delete(displaced);
     displaced.close();
   }
 
-  #oldestPreferring(personalKey: string): Connection | undefined {
-    for (const [connection, key] of this.#ended) if (key === personalKey) return connection;
-    return this.#ended.keys().next().value;
+  #oldestOfBusiestKey(): Connection | undefined {
+    const byKey = new Map<string, Connection[]>();
+    let busiest: readonly Connection[] = [];
+    for (const [connection, key] of this.#ended) {
+      const connections = byKey.get(key) ?? [];
+      connections.push(connection);
+      byKey.set(key, connections);
+      if (connections.length > busiest.length) busiest = connections;
+    }
+    return busiest[0];
   }
 }
