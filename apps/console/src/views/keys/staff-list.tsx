@@ -7,8 +7,8 @@ import { bytesText, countText } from '../../text/numbers.ts';
 
 type StaffList = ReturnType<typeof readStaffList>;
 
-/** Enough for 10 000 rows of a directory's export with all its columns. */
-const fileBytesMax = 64 * 1024 * 1024;
+/** The same limit as that of `lic user`. */
+const fileBytesMax = 16 * 1024 * 1024;
 const warningsShownMax = 5;
 
 export function StaffListFields() {
