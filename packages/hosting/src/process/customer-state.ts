@@ -166,8 +166,8 @@ function admits(sale: SaleState, caller: Caller): boolean {
     case 'client':
       return sale.name !== 'lapsed' && lists(sale, caller.accessId);
     case 'person':
-      // A move lists no access id if the sale has ended.
-      return sale.name === 'active' || ('moveId' in sale && sale.accessIds.length > 0);
+      // Only a refusal makes a client ask the office, which explains a move and later has the new addresses.
+      return sale.name === 'active';
     case 'command':
       return lists(sale, caller.accessId);
     case 'console':
