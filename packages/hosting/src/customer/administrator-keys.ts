@@ -1,4 +1,4 @@
-import type { Ledger } from '@lic/core';
+import { type Ledger, personalKeysVersion } from '@lic/core';
 import type { HostedAdmins } from '@lic/core/internal';
 import { errorMessage, type Logger } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
@@ -17,6 +17,8 @@ const keysSchema = z.object({
   installed: z.object({ key: z.string(), index: z.int() }).optional(),
   /** The keys of `admin` that the office has replaced, oldest first. */
   replaced: z.array(z.string()).optional(),
+  /** The ledger version that the customer's own servers would need. Pulls report it with the admins, for a move. */
+  ledgerVersionMin: z.int().optional(),
   /** A process of version 0.7.0 writes neither `role` nor `isFirst`, which marks the key of `admin`. */
   keys: z.array(
     z.object({
@@ -53,15 +55,26 @@ export async function readAdmins(
     .filter(({ role }) => role === undefined || role === 'admin')
     .map(({ key, untilMs, isFirst }) => ({ key, untilMs, isFirst }));
   const areRolesKnown = stored.keys.every(({ role }) => role !== undefined);
-  return { admins: { officeKey: stored.installed?.key, keys }, areRolesKnown };
+  return {
+    admins: { officeKey: stored.installed?.key, keys, ledgerVersionMin: stored.ledgerVersionMin },
+    areRolesKnown,
+  };
+}
+
+type LedgerViews = Pick<Ledger, 'administrators' | 'personalKeys' | 'formerPersonalKeys' | 'requiresPersonalKeys'>;
+
+/** Undefined if a backup in the form of 0.7.0 has the whole ledger. */
+function versionNeededBy(ledger: LedgerViews): number | undefined {
+  const hasKeys = [ledger.personalKeys?.(), ledger.formerPersonalKeys?.()].some((keys = []) => keys.length > 0);
+  return hasKeys || ledger.requiresPersonalKeys?.() === true ? personalKeysVersion : undefined;
 }
 
 interface AdministratorKeysParts {
   readonly storage: Pick<CustomerStorage, 'read' | 'write'>;
   readonly logger: Logger;
-  readonly ledger: () => Pick<Ledger, 'administrators'>;
+  readonly ledger: () => LedgerViews;
   readonly appliedIndex: () => number;
-  /** Called when the document's keys have changed, except for the very first one, which the office knows. */
+  /** Called when the keys or the needed version have changed, except for the very first key, which the office knows. */
   readonly onChanged: () => void;
 }
 
@@ -125,10 +138,12 @@ export class AdministratorKeys {
         role,
         ...(name === firstAdministratorName && { isFirst: true }),
       }));
-      const next = { installed: this.#installed, replaced: this.#replaced, keys };
+      const ledgerVersionMin = versionNeededBy(ledger());
+      const next = { installed: this.#installed, replaced: this.#replaced, ledgerVersionMin, keys };
       if (JSON.stringify(next) === JSON.stringify(this.#stored)) return;
       await writeDocument(storage, keysDocument, next);
-      const isNews = this.#stored.keys.length > 0 && JSON.stringify(keys) !== JSON.stringify(this.#stored.keys);
+      const areKeysNew = this.#stored.keys.length > 0 && JSON.stringify(keys) !== JSON.stringify(this.#stored.keys);
+      const isNews = areKeysNew || ledgerVersionMin !== this.#stored.ledgerVersionMin;
       this.#stored = next;
       if (isNews) this.#parts.onChanged();
     });

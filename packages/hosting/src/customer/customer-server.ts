@@ -250,9 +250,9 @@ class RunningCustomer implements CustomerServer {
     const { runtime, silentSinceMs, keyIssuer } = this.#options;
     const rulesOf = (personalKey: string | undefined): CustomerRules =>
       personalKey === undefined || this.validityOf(personalKey) === 'valid' ? this.#rules : this.#rulesOfEndedKeys;
-    const keep = (): Promise<void> => {
+    const keep = async (): Promise<void> => {
       this.#connections.review();
-      return this.#keyList.keep();
+      await Promise.all([this.#keyList.keep(), this.#administrators.keep()]);
     };
     return {
       recovery,

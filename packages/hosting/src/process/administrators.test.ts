@@ -159,6 +159,21 @@ it.each([
   expect(seen.starts).toBe(1);
 });
 
+it.each(['userAdd', 'userRequire'] as const)(
+  'soon reports the ledger version that a move needs after %s',
+  { tags: 'slow' },
+  async (verb) => {
+    const { world, seen, enter } = await setUp();
+    await enter(secrets.first);
+    await world.connect();
+    expect(seen.pulls.at(-1)?.admins?.ledgerVersionMin).toBeUndefined();
+    const users = [{ name: 'ann', key: await keyOf(secrets.second) }];
+    await world.until(world.server.administer(verb === 'userAdd' ? { verb, users } : { verb, isRequired: true }));
+    await world.pass(hostingLimits.pullGapMs);
+    expect(seen.pulls.at(-1)?.admins?.ledgerVersionMin).toBe(13);
+  },
+);
+
 it('sends figures with the pulls of a server that is awake, and before a sleep only if they have changed', async () => {
   const { world, hosting, seen, enter } = await setUp();
   const sent = () => seen.pulls.splice(0).flatMap(({ figures }) => figures?.features ?? []);
