@@ -3,6 +3,7 @@ import { personalAccessIdOf } from '@lic/core/internal';
 import { dayMs } from '@lic/interfaces';
 import { describe, expect, it } from 'vitest';
 import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
+import { customerLimits } from '../customer/customer-rules.ts';
 import { requireRecovery } from '../customer/opening.ts';
 import { checkout, KeyedCustomer, label } from './personal-keys.test.fixture.ts';
 import { accessIdOf } from './testing/hosting-world.ts';
@@ -139,10 +140,12 @@ describe('an ended key', () => {
     const customer = await KeyedCustomer.start();
     const old = await customer.issue('ann');
     const ann = await customer.dial(await customer.issue('ann'));
-    const flood = Array.from({ length: 250 }, () => customer.open(old));
-    await customer.until(Promise.all(flood.map(({ answer }) => answer)));
-    for (const { client } of flood) void client.send({ t: 'status' });
-    await customer.pass(100);
+    // Four requests of this size count as twice the burst of a customer.
+    const request = { verb: 'policyCheck', text: '#'.repeat(customerLimits.policyCharsMax) };
+    for (let count = 0; count < 4; count++) {
+      const flooder = await customer.dial(old);
+      expect(await customer.outcome(flooder.send({ t: 'admin', token, request }))).toBe('UNAUTHORIZED');
+    }
     const beganMs = customer.runtime.monotonic();
     await customer.until(ann.request(checkout));
     await customer.until(ann.request({ t: 'goodbye' }));
