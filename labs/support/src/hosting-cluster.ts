@@ -4,7 +4,7 @@ import { freeBasePort } from './free-ports.ts';
 import { type Backend, type Balancing, HostingBalancer, whyNoHaproxy } from './haproxy.ts';
 import { type HostedRoute, HostingVendor } from './hosting-vendor.ts';
 import { askHttp } from './http-client.ts';
-import { LicProcess } from './lic-process.ts';
+import { lic, RunningProcess } from './lic-process.ts';
 import { PostgresCluster, type PostgresOptions, whyNoPostgres } from './postgres.ts';
 import { until } from './waiting.ts';
 
@@ -37,9 +37,11 @@ export class HostingProcess implements Backend, AsyncDisposable {
   readonly port: number;
   readonly httpPort: number;
   readonly monitoringUrl: string;
+  /** The path of the `lic` that the next start runs. */
+  lic = lic;
   readonly #vendor: HostingVendor;
   readonly #data: string;
-  #child: LicProcess | undefined;
+  #child: RunningProcess | undefined;
 
   constructor(port: number, vendor: HostingVendor, data: string) {
     this.port = port;
@@ -50,7 +52,7 @@ export class HostingProcess implements Backend, AsyncDisposable {
   }
 
   /** The process of the last start. */
-  get child(): LicProcess {
+  get child(): RunningProcess {
     if (this.#child === undefined) throw new Error('The hosting process was never started.');
     return this.#child;
   }
@@ -61,7 +63,8 @@ export class HostingProcess implements Backend, AsyncDisposable {
     const sources = ['--office-url', officeUrl, '--secret', directory.at('hosting.secret'), '--data', this.#data];
     const ports = ['--listen', `127.0.0.1:${this.port}`, '--http-listen', `127.0.0.1:${this.httpPort}`];
     const proxies = ['--trusted-proxy', '127.0.0.1'];
-    this.#child = new LicProcess('hosting', 'serve', ...sources, ...ports, ...proxies, ...options, '--json');
+    const args = ['hosting', 'serve', ...sources, ...ports, ...proxies, ...options, '--json'];
+    this.#child = new RunningProcess(process.execPath, this.lic, ...args);
     await this.#child.line('"ready"');
   }
 

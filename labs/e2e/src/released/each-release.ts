@@ -63,6 +63,11 @@ export function describeLastWithoutHostedSeats(define: DefineTests): void {
   describeReleases(between('0.6.0', '0.6.0'), define);
 }
 
+/** Defines tests of 0.7.0, whose hosted seats have no personal keys. */
+export function describeLastWithoutPersonalKeys(define: DefineTests): void {
+  describeReleases(between('0.7.0', '0.7.0'), define);
+}
+
 /** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
 function describeReleases(subjects: readonly Release[], define: DefineTests): void {
   const chosen = subjects.filter((release) => selectedReleases.includes(release));
