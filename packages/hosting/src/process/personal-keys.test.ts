@@ -147,8 +147,8 @@ describe('an ended key', () => {
       expect(await customer.outcome(flooder.send({ t: 'admin', token, request }))).toBe('UNAUTHORIZED');
     }
     const beganMs = customer.runtime.monotonic();
-    await customer.until(ann.request(checkout));
-    await customer.until(ann.request({ t: 'goodbye' }));
+    // A message delays the next one of its connection, unless it begins a session.
+    for (let count = 0; count < 3; count++) await customer.until(ann.request(checkout));
     expect(customer.runtime.monotonic() - beganMs).toBeLessThan(100);
   });
 });
