@@ -1,4 +1,4 @@
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { type Client, type ClientOptions, createClient, type Grant } from '@lic/client';
 import { createClient as createProduct } from '@lic/client/node';
 import { freeBasePort } from '@lic/support/free-ports';
@@ -9,6 +9,7 @@ import { runLic } from '@lic/support/run-lic';
 import { sleep, until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { expect, it, onTestFinished, vi } from 'vitest';
+import { between, versionOf } from '../released/releases.ts';
 
 const seats = 2;
 const features = [
@@ -42,8 +43,15 @@ async function movingCustomer(vendor: HostingVendor, count: number) {
     servers,
     line,
     own: ['--servers', servers.join(), '--vendor-key', directory.at('vendor.pub')],
-    setUp(rank: number): RunningProcess {
-      const command = new RunningProcess(process.execPath, ...shortRecovery, lic, ...line(rank), ...secret, '--yes');
+    setUp(rank: number, program = lic): RunningProcess {
+      const command = new RunningProcess(
+        process.execPath,
+        ...shortRecovery,
+        program,
+        ...line(rank),
+        ...secret,
+        '--yes',
+      );
       onTestFinished(() => command[Symbol.asyncDispose]());
       return command;
     },
@@ -59,6 +67,13 @@ async function run(args: readonly string[], environment = {}): Promise<string> {
   const { code, stdout, stderr } = await runLic(args, environment);
   expect(code, stdout + stderr).toBe(0);
   return stdout;
+}
+
+/** The last `lic` that knows no personal keys. */
+async function outdatedLic(): Promise<string> {
+  const [release] = between('0.7.0');
+  if (release === undefined) throw new Error('0.7.0 is not among the releases.');
+  return (await versionOf(release)).lic;
 }
 
 /** Activates the key in a new home, and returns the variables of its user. */
@@ -230,17 +245,37 @@ it('moves a customer out to a triad, with each step interrupted, and never excee
   expect(users.violations).toEqual([]);
 });
 
-it('tells a running program of the move, and its seat resumes on the new server', { timeout: 180_000 }, async () => {
+it('resumes a running seat on the new server, which ignores personal keys', { timeout: 180_000 }, async () => {
   // The default lease outlasts the move, so the backup has the seat.
   await using vendor = await HostingVendor.start([{ name: 'compare', version: '1', count: seats }]);
   const customer = await movingCustomer(vendor, 1);
-  await using product = productIn(await activatedHome(vendor, customer.key), vendor);
+  const home = await activatedHome(vendor, customer.key);
+  await run(['user', 'add', 'ann', '-o', vendor.directory.at('ann.key'), ...customer.secret], home);
+  await run(['user', 'require', 'on', ...customer.secret], home);
+  const key = (await readFile(vendor.directory.at('ann.key'), 'utf8')).trim();
+  const refusals = await Promise.all([
+    // No service has this URL, so a missing refusal can't write into the machine's directory.
+    runLic(['activate', `${vendor.officeUrl}/none`, key, '--machine'], home),
+    runLic(['setup', vendor.officeUrl, key, '--dir', vendor.directory.at('lic1')]),
+    runLic(['login', '--activation', vendor.officeUrl, ...customer.secret], { ...home, ACME_LICENSE_KEY: key }),
+  ]);
+  for (const { stderr } of refusals) expect(stderr).toContain('a personal key');
+  // The first pull of a new process reports the keys, which saves the wait between two pulls.
+  await vendor.stopHosting();
+  await vendor.startHosting();
+  await activatedHome(vendor, key);
+  const takeSeat = ['run', '--feature', 'compare', '--', process.execPath, '--version'];
+  await run(takeSeat, home);
+  await customer.setUp(1, await outdatedLic()).line('Upgrade lic on all new servers');
+
+  await using product = productIn(home, vendor);
   const grant = await product.checkout('compare');
   const ends: string[] = [];
   grant.on('ended', ({ code }) => void ends.push(code));
 
   // The move stays open while its command does not run.
   const interrupted = customer.setUp(1);
+  await interrupted.line('Your own servers ignore personal keys');
   await interrupted.line(withVendor);
   await interrupted.stop('SIGKILL');
   await customer.accept();
@@ -259,6 +294,14 @@ it('tells a running program of the move, and its seat resumes on the new server'
   await until('the revocation', async () => ends.length > 0 || (await runLic(revoke)).code === 0);
   await until('the end of the seat', () => ends.length > 0);
   expect(ends).toEqual(['revoked']);
+
+  // The backup has the switch, but a program without a personal key gets a seat, under the name that it claims.
+  const { vendorKey } = vendor;
+  await using keyless = createClient({ servers: customer.servers, vendorKey, identity: bob, transports: [tls()] });
+  await until('open checkouts', () => keyless.checkout('compare'));
+  expect(await run(['status', '--lmstat', ...customer.own, ...customer.secret])).toContain('bob');
+  await keyless.close();
+  await run(takeSeat, home);
 });
 
 it('moves to one server for a later admin, after a call-off without hosting', { timeout: 180_000 }, async () => {
@@ -290,7 +333,8 @@ it('moves to one server for a later admin, after a call-off without hosting', { 
   expect(await run(callOff)).toContain('No move is pending');
   await vendor.startHosting();
 
-  const server = customer.setUp(1);
+  // Seats without personal keys still move to a server of 0.7.0.
+  const server = customer.setUp(1, await outdatedLic());
   await server.line(withVendor);
   await customer.accept();
   await server.line(ready);
