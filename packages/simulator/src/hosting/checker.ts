@@ -1,14 +1,30 @@
-import { checkUsage, decodeCommand, readUsageFileName, type UsageLine } from '@lic/core';
+import { checkUsage, decodeCommand, personalKeysVersion, readUsageFileName, type UsageLine } from '@lic/core';
 import type { SharedStore } from '@lic/hosting';
-import type { VirtualWorld } from '@lic/testkit';
+import { type VirtualWorld, virtualEpochMs } from '@lic/testkit';
 import { sharedLimits } from '../../../hosting/src/storage/shared/shared-limits.ts';
-import type { CustomerChange } from '../../../hosting/src/storage/shared/shared-store.ts';
+import { type CustomerChange, runningMs } from '../../../hosting/src/storage/shared/shared-store.ts';
 import type { MemoryDatabase } from '../../../hosting/src/storage/testing/memory-database.ts';
+import { standingsOf } from './key-model.ts';
 import type { Machine } from './machine.ts';
 import { type Customer, holdMs, vendorKey } from './office.ts';
 import type { User, UserObserver } from './user.ts';
 
-type Rule = 'count' | 'seatsKept' | 'seatsFreed' | 'oneWriter' | 'version' | 'clock' | 'alarm' | 'recovery' | 'usage';
+type Rule =
+  | 'count'
+  | 'seatsKept'
+  | 'seatsFreed'
+  | 'oneWriter'
+  | 'version'
+  | 'clock'
+  | 'alarm'
+  | 'recovery'
+  | 'usage'
+  | 'keyName'
+  | 'keysEnded'
+  | 'keysKept';
+
+/** The time after the last older process has stopped, by which all servers must have the new ledger version. */
+export const versionRisesMs = runningMs + 60_000;
 
 /**
  * What survives a fault. Each level includes those before it.
@@ -47,12 +63,16 @@ export class Checker implements UserObserver {
   readonly #losses: Loss[] = [];
   readonly #grants: { readonly user: User; readonly atMs: number }[] = [];
   readonly #holders = new Map<Customer, User[]>();
+  /** When a process that lacks personal keys has last run. */
+  #olderProcessMs = -Infinity;
 
   constructor(world: VirtualWorld, database: MemoryDatabase, machines: readonly Machine[]) {
     this.#world = world;
     this.#database = database;
     this.#machines = machines;
     world.onEvent(() => {
+      if (machines.some(({ ledgerVersionMax }) => ledgerVersionMax < personalKeysVersion))
+        this.#olderProcessMs = world.nowMs;
       if (!this.#mayOlderGrantsOverlap) for (const customer of this.#holders.keys()) this.#checkCount(customer);
     });
   }
@@ -83,12 +103,30 @@ export class Checker implements UserObserver {
     this.#grants.push({ user, atMs });
     const others = this.#holders.get(customer)?.filter(({ runtime }) => runtime.isAlive) ?? [];
     this.#holders.set(customer, [...others, user]);
+    this.#checkKeyWasValid(user, user.sinceMs);
 
     const loss = this.#losses.at(-1);
     if (loss !== undefined && atMs < loss.noticedAtMs) return;
     this.#checkCount(customer);
     if (loss !== undefined && atMs < loss.restoredAtMs)
       this.report('recovery', `${user.name} got a seat after the loss was noticed, and before the restored start`);
+  }
+
+  onKeyDenied({ name, key, customer, sinceMs }: User, code: string): void {
+    const standings = standingsOf(key, customer.switches, sinceMs);
+    if (standings.some((standing) => standing === code || standing === 'unknown')) return;
+    const rule = standings.includes('valid') ? 'keysKept' : 'keysEnded';
+    this.report(rule, `${name} got ${code} for a key that is ${standings.join(' or ')}`);
+  }
+
+  onRemoved(user: User): void {
+    if (user.key === 'licenseKey' || user.key.removals.length === 0) this.onSetback(user, 'has lost its seat: removed');
+  }
+
+  /** A server has refused a personal key's change because of its ledger version. */
+  onVersionTooLow({ label }: Customer): void {
+    if (this.#world.nowMs > this.#olderProcessMs + versionRisesMs)
+      this.report('version', `${label} can't have personal keys, though all processes support them`);
   }
 
   onSetback(user: User, what: string): void {
@@ -119,21 +157,35 @@ export class Checker implements UserObserver {
   async recordedHolders(customer: Customer): Promise<string[]> {
     const holders = new Set<string>();
     for (const record of await this.#recordsOf(customer)) {
-      if (record.kind === 'granted') holders.add(record.user);
-      if (record.kind === 'ended') holders.delete(record.user);
+      if (record.kind === 'granted') holders.add(record.host);
+      if (record.kind === 'ended') holders.delete(record.host);
     }
     return [...holders];
   }
 
   /** Checks that the usage record has each grant that a user has received, unless the database has lost it. */
   async checkUsageRecord(customer: Customer): Promise<void> {
-    const records = await this.#recordsOf(customer);
+    const records = (await this.#recordsOf(customer)).filter((record) => record.kind === 'granted');
     for (const { user, atMs } of this.#grants) {
       if (user.customer !== customer) continue;
       const mayBeLost = this.#losses.some((loss) => atMs >= loss.keptUntilMs && atMs < loss.noticedAtMs);
-      const isRecorded = records.some((record) => record.kind === 'granted' && record.user === user.name);
-      if (!isRecorded && !mayBeLost) this.report('usage', `the record lacks the grant of ${user.name}`);
+      const record = records.find(({ host }) => host === user.name);
+      if (record !== undefined) this.#checkRecordedGrant(user, record);
+      else if (!mayBeLost) this.report('usage', `the record lacks the grant of ${user.name}`);
     }
+  }
+
+  #checkRecordedGrant(user: User, record: { readonly user: string; readonly at: string }): void {
+    const name = user.key === 'licenseKey' ? user.name : user.key.name;
+    if (record.user !== name) this.report('keyName', `the grant of ${name} is recorded for ${record.user}`);
+    // Only the record shows when a queued checkout was granted, since a fault may delay the answer.
+    this.#checkKeyWasValid(user, Date.parse(record.at) - virtualEpochMs);
+  }
+
+  #checkKeyWasValid({ name, key, customer }: User, sinceMs: number): void {
+    const standings = standingsOf(key, customer.switches, sinceMs);
+    if (!standings.includes('valid'))
+      this.report('keysEnded', `${name} got a seat instead of ${standings.join(' or ')}`);
   }
 
   async #recordsOf({ label }: Customer): Promise<UsageLine[]> {

@@ -3,8 +3,10 @@ import { createMemoryNetwork, createVirtualWorld, type MemoryNetwork, type Virtu
 import { MemoryDatabase } from '../../../hosting/src/storage/testing/memory-database.ts';
 import type { PlantedFault } from '../../../hosting/src/storage/testing/memory-store.ts';
 import { tracingLogger } from '../cluster/tracing-logger.ts';
+import { Administrator } from './administrator.ts';
 import { type BalancerName, Balancers } from './balancers.ts';
 import { Checker } from './checker.ts';
+import type { EnteredKey } from './key-model.ts';
 import { Machine } from './machine.ts';
 import { type Customer, Office } from './office.ts';
 import { User } from './user.ts';
@@ -20,6 +22,8 @@ interface ClusterOptions {
 interface UserOptions {
   readonly preferred?: BalancerName;
   readonly isPatient?: boolean;
+  /** Default: a key that works. */
+  readonly key?: EnteredKey | undefined;
 }
 
 /** No story takes longer on virtual time, unless it hangs. */
@@ -36,6 +40,7 @@ export class HostingCluster {
   readonly checker: Checker;
   readonly logger: Logger;
   readonly users: User[] = [];
+  readonly administrators = new Map<Customer, Administrator>();
 
   constructor({ seed, machines, plantedFault, trace }: ClusterOptions) {
     const world = createVirtualWorld({ seed });
@@ -90,10 +95,21 @@ export class HostingCluster {
     return true;
   }
 
-  addUser(customer: Customer, { preferred = 'east', isPatient = false }: UserOptions = {}): User {
+  /** Lets a customer use personal keys, as soon as the ledger version allows it. */
+  async addAdministrator(customer: Customer): Promise<void> {
+    const administrator = new Administrator(this, customer);
+    this.administrators.set(customer, administrator);
+    this.office.administered.add(customer.label);
+    await administrator.introduceKeys();
+  }
+
+  addUser(customer: Customer, options: UserOptions = {}): User {
+    const { preferred = 'east', isPatient = false } = options;
+    const key = options.key ?? this.administrators.get(customer)?.lastingKey ?? 'licenseKey';
+    const sinceMs = this.world.nowMs;
     const runtime = this.world.runtime(`user${this.users.length + 1}-of-${Number(customer.label)}`);
     const transport = this.balancers.transport(customer.label);
-    const user = new User({ runtime, customer, transport, preferred, isPatient, observer: this.checker });
+    const user = new User({ runtime, customer, key, sinceMs, transport, preferred, isPatient, observer: this.checker });
     this.users.push(user);
     return user;
   }

@@ -6,9 +6,10 @@ const { seed: first, numRuns } = generatedInput({ ...process.env, LIC_LONG: unde
 
 describe('the search on hosting processes that share a database', () => {
   it.for(Array.from({ length: numRuns }, (_, at) => first + at))('finds no broken promise, seed %i', async (seed) => {
-    const { violations, episodes, grants } = await playSeed(seed);
+    const { violations, episodes, grants, keys } = await playSeed(seed);
     expect(violations, episodes.join('; ')).toEqual([]);
     expect(grants).toBeGreaterThan(3);
+    expect(keys).toBeGreaterThan(3);
   });
 
   it.for([

@@ -1,14 +1,16 @@
 import { ledgerVersions } from '@lic/core';
 import type { SeededRandom } from '@lic/testkit';
+import { hostingLimits } from '../../../hosting/src/process/hosting-limits.ts';
 import type { PlantedFault } from '../../../hosting/src/storage/testing/memory-store.ts';
-import type { Promised, Violation } from './checker.ts';
+import type { Administrator } from './administrator.ts';
+import { type Promised, type Violation, versionRisesMs } from './checker.ts';
 import { HostingCluster } from './cluster.ts';
 import { checkSeatIsFree, type FaultName, faultNames, faults, freeingMsMax, type Scene } from './faults.ts';
 import { Workload } from './workload.ts';
 
 interface SearchOptions {
   readonly plantedFault?: PlantedFault;
-  /** Makes this the story's one fault, in its long form. */
+  /** Makes this the story's one fault, in its long form, and leaves personal keys out. */
   readonly only?: FaultName;
   readonly trace?: ((line: string) => void) | undefined;
 }
@@ -18,6 +20,8 @@ interface Outcome {
   /** The faults of each episode. */
   readonly episodes: readonly (readonly FaultName[])[];
   readonly grants: number;
+  /** The number of personal keys that people have received. */
+  readonly keys: number;
 }
 
 /** The time after a fault in which all clients reconnect, and learn what they have lost. */
@@ -36,7 +40,8 @@ export async function playSeed(seed: number, options: SearchOptions = {}): Promi
 
   await cluster.play(async () => {
     await cluster.start();
-    for (const kind of ['steady', 'busy', 'rare'] as const) await workload.addCustomer(kind);
+    await workload.addCustomer('steady');
+    for (const kind of ['busy', 'rare'] as const) await workload.addCustomer(kind, { hasKeys: only === undefined });
     await cluster.pass(random.between(1_000, 30_000));
     let hasSpread = false;
     for (const names of episodes) {
@@ -47,7 +52,8 @@ export async function playSeed(seed: number, options: SearchOptions = {}): Promi
     }
     await checkEnd(cluster, workload);
   });
-  return { violations: cluster.checker.violations, episodes, grants: cluster.checker.grants };
+  const keys = [...cluster.administrators.values()].flatMap((administrator) => administrator.keys).length;
+  return { violations: cluster.checker.violations, episodes, keys, grants: cluster.checker.grants };
 }
 
 /** Any five seeds in a row have all faults. One further fault and the order are random, so each may follow any other. */
@@ -73,23 +79,43 @@ async function playEpisode(names: readonly FaultName[], scene: Omit<Scene, 'mach
   const { checker, machines, logger } = cluster;
   const spared = new Set(machines);
   checker.promised = promisedUnder(names);
-  await Promise.all(
-    names.map(async (name) => {
-      const machine = random.pick([...spared]);
-      spared.delete(machine);
-      await cluster.pass(random.between(0, 10_000));
-      logger.info('a fault begins', { name, machine: machine.name });
-      await faults[name].strike({ ...scene, machine, isAlone: names.length === 1 });
-      logger.info('a fault ends', { name });
-    }),
-  );
-  await cluster.pass(calmMs);
+  // The seats of dead clients must become free while nobody connects.
+  const administrators = names.includes('killWithClients') ? [] : [...cluster.administrators.values()];
+  for (const administrator of administrators) administrator.mayLoseChanges = names.includes('loseCommits');
+  const changes = administrators.map((administrator) => administrator.work());
+  const strikes = names.map(async (name) => {
+    const machine = random.pick([...spared]);
+    spared.delete(machine);
+    await cluster.pass(random.between(0, 10_000));
+    logger.info('a fault begins', { name, machine: machine.name });
+    await faults[name].strike({ ...scene, machine, isAlone: names.length === 1 });
+    logger.info('a fault ends', { name });
+  });
+  await Promise.all([Promise.all(strikes).then(() => cluster.pass(calmMs)), ...changes]);
+  for (const administrator of administrators) administrator.mayLoseChanges = false;
 }
 
 async function checkBalancersAreNotBlamed({ machines, checker }: HostingCluster): Promise<void> {
   for (const machine of machines)
     if ((await machine.health())?.problems.includes('spread'))
       checker.report('alarm', `${machine.name} reports spread, though the balancers are right`);
+}
+
+/** Tries the latest keys after a sleep of their server and a new license key. The checker judges each denial. */
+async function checkKeys(cluster: HostingCluster, administrator: Administrator): Promise<void> {
+  const { customer } = administrator;
+  if (!(await administrator.introduceKeys())) {
+    await cluster.pass(versionRisesMs);
+    await administrator.work();
+  }
+  cluster.office.replaceLicenseKey(customer);
+  await cluster.pass(2 * hostingLimits.restMs);
+  for (const key of [...administrator.keys.slice(-3), 'licenseKey' as const, administrator.lastingKey]) {
+    const user = cluster.addUser(customer, { key });
+    const outcome = await user.checkout();
+    if (outcome !== 'granted') cluster.checker.onKeyDenied(user, outcome);
+    await user.leave();
+  }
 }
 
 async function checkEnd(cluster: HostingCluster, workload: Workload): Promise<void> {
@@ -108,6 +134,7 @@ async function checkEnd(cluster: HostingCluster, workload: Workload): Promise<vo
     await checker.checkUsageRecord(customer);
     await checkSeatIsFree(cluster, customer);
   }
+  await Promise.all([...cluster.administrators.values()].map((administrator) => checkKeys(cluster, administrator)));
 
   for (const machine of machines) {
     const health = await machine.health();

@@ -2,11 +2,16 @@ import { type CheckoutOptions, type Client, createClient, type Grant } from '@li
 import { dayMs, errorCode, type TransportFactory } from '@lic/interfaces';
 import type { VirtualRuntime } from '@lic/testkit';
 import { type BalancerName, balancerNames } from './balancers.ts';
+import type { EnteredKey } from './key-model.ts';
 import { type Customer, feature, vendorKey } from './office.ts';
 
 /** Who is told what happens to users. */
 export interface UserObserver {
   onGranted(user: User): void;
+  /** The user's checkout was denied or refused because of its key. */
+  onKeyDenied(user: User, code: string): void;
+  /** An administrator has ended the user's grant. */
+  onRemoved(user: User): void;
   /** The user has lost a seat or a place in the queue. */
   onSetback(user: User, what: string): void;
   /** The client has left the queue, because it found no server within the default `controlWaitMs`. */
@@ -16,6 +21,9 @@ export interface UserObserver {
 interface UserParts {
   readonly runtime: VirtualRuntime;
   readonly customer: Customer;
+  readonly key: EnteredKey;
+  /** The true time at which the user comes. */
+  readonly sinceMs: number;
   readonly transport: TransportFactory;
   readonly preferred: BalancerName;
   /** Whether its calls look for a server for a whole lease, instead of the default 10 s. */
@@ -28,6 +36,8 @@ export class User {
   readonly name: string;
   readonly customer: Customer;
   readonly runtime: VirtualRuntime;
+  readonly key: EnteredKey;
+  readonly sinceMs: number;
   readonly client: Client;
   grant: Grant | undefined;
   /** The last place in the queue that the client has reported. */
@@ -36,9 +46,11 @@ export class User {
   readonly #isPatient: boolean;
   #isLeaving = false;
 
-  constructor({ runtime, customer, transport, preferred, isPatient, observer }: UserParts) {
+  constructor({ runtime, customer, key, sinceMs, transport, preferred, isPatient, observer }: UserParts) {
     this.name = runtime.name;
     this.customer = customer;
+    this.key = key;
+    this.sinceMs = sinceMs;
     this.runtime = runtime;
     this.#observer = observer;
     this.#isPatient = isPatient;
@@ -48,10 +60,14 @@ export class User {
       vendorKey,
       servers: balancers.map((name) => `mem://${name}:1`),
       transports: [transport],
-      access: customer.access,
-      identity: { user: this.name, host: 'pc' },
+      access: key === 'licenseKey' ? customer.access : key.access,
+      // A personal key replaces the user's name, so the host identifies this run in the usage record.
+      identity: { user: this.name, host: this.name },
       booking: false,
       ...(isPatient && { controlWaitMs: 300_000 }),
+    });
+    this.client.on('serverRefused', ({ code }) => {
+      if (code === 'ACCESS_REFUSED' && key !== 'licenseKey') observer.onKeyDenied(this, code);
     });
   }
 
@@ -71,12 +87,14 @@ export class User {
       this.grant = await this.client.checkout(feature, queues ? { wait: dayMs, onQueued } : {});
     } catch (error) {
       const code = errorCode(error) ?? 'failed';
-      if (this.position !== undefined) this.#leaveQueue(code);
+      if (code.startsWith('KEY_')) this.#observer.onKeyDenied(this, code);
+      else if (this.position !== undefined) this.#leaveQueue(code);
       return code;
     }
     this.grant.on('lost', () => this.#setBack('reports lost'));
     this.grant.on('ended', ({ code }) => {
-      if (code !== 'checkedIn') this.#setBack(`has lost its seat: ${code}`);
+      if (code === 'removed') this.#observer.onRemoved(this);
+      else if (code !== 'checkedIn') this.#setBack(`has lost its seat: ${code}`);
     });
     this.#observer.onGranted(this);
     return 'granted';

@@ -24,10 +24,11 @@ export class Workload {
     this.#cluster = cluster;
   }
 
-  async addCustomer(kind: keyof typeof profiles): Promise<void> {
+  async addCustomer(kind: keyof typeof profiles, { hasKeys } = { hasKeys: false }): Promise<void> {
     const { office, world } = this.#cluster;
     const customer = await office.sell(world.random.between(1, 2));
     this.#profiles.set(customer, profiles[kind]);
+    if (hasKeys) await this.#cluster.addAdministrator(customer);
     this.begin(customer);
   }
 
@@ -52,6 +53,7 @@ export class Workload {
       const user = this.#cluster.addUser(customer, {
         preferred: shift.pick(profile.balancers),
         isPatient: shift.chance(0.5),
+        key: this.#cluster.administrators.get(customer)?.pickKey(),
       });
       await user.checkout({ queues: shift.chance(profile.queueChance) });
       const { grant, runtime } = user;

@@ -3,17 +3,17 @@ import { playMonth } from './month.ts';
 
 describe("the search of a team's month", () => {
   it.for([
-    { seed: 48, kind: 'triad', has: 'restarts of a server' },
-    { seed: 13, kind: 'single', has: 'renewals' },
-    { seed: 3, kind: 'hosted', has: 'restarts of a server' },
-    { seed: 46, kind: 'hosted', has: 'moves' },
+    { seed: 48, kind: 'triad', has: ['restarts of a server'] },
+    { seed: 13, kind: 'single', has: ['renewals'] },
+    { seed: 3, kind: 'hosted', has: ['restarts of a server', 'denials: KEY_REMOVED', 'new keys'] },
+    { seed: 46, kind: 'hosted', has: ['moves', 'leavers', 'keys that became required'] },
     // A laptop has no network during the move, and its requests to the service are swallowed.
-    { seed: 919423991, kind: 'hosted', has: 'moves' },
-  ])('finds no broken promise with $has on the kind $kind, seed $seed', async ({ seed, kind, has }) => {
+    { seed: 919423991, kind: 'hosted', has: ['moves'] },
+  ])('finds no broken promise on the kind $kind, seed $seed', async ({ seed, kind, has }) => {
     const { violations, plan, counts } = await playMonth(seed);
     expect(violations).toEqual([]);
     expect(plan.kind).toBe(kind);
-    expect([...counts.keys()]).toContain(has);
+    expect([...counts.keys()]).toEqual(expect.arrayContaining(has));
   });
 
   it('plays a seed twice in the same way', async () => {

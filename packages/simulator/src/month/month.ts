@@ -4,6 +4,7 @@ import { Knowledge } from './model/knowledge.ts';
 import { type MonthPlan, planMonth } from './plan.ts';
 import { Site } from './site.ts';
 import type { Scene } from './team/computer.ts';
+import { Staff } from './team/staff.ts';
 import { Team } from './team/team.ts';
 import { Internet } from './world/internet.ts';
 import { inSandbox } from './world/sandbox.ts';
@@ -21,6 +22,8 @@ interface Month extends Scene {
   readonly plan: MonthPlan;
   readonly site: Site;
   readonly team: Team;
+  /** Undefined unless the team has bought hosted seats. */
+  readonly staff: Staff | undefined;
 }
 
 /** Plays the month of a seed. Only one month at a time may run in a process. */
@@ -40,12 +43,13 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
       await scene.internet.startGateway();
       const site = new Site(scene, plan);
       const team = new Team(scene, { directory, variables: await site.open() });
-      if (site.sale !== undefined) await team.activate(site.sale.key);
+      const staff = site.sale && new Staff(scene, team, site.sale);
+      await staff?.handOutKeys(plan);
       await team.showStatus();
       for (const beginsMs of plan.episodesMs) {
         await timeline.skip(beginsMs, [...site.processes, ...team.processes]);
         timeline.note('an episode begins');
-        await team.work(() => playHappenings({ ...scene, plan, site, team }, beginsMs));
+        await team.work(() => playHappenings({ ...scene, plan, site, team, staff }, beginsMs));
       }
     });
     const { violations, exceptions, counts } = scene.findings;
@@ -53,7 +57,7 @@ export function playMonth(seed: number, trace?: (line: string) => void): Promise
   });
 }
 
-/** Something that may happen to the servers or the license in an episode. */
+/** Something that may happen to the servers, the license or the keys in an episode. */
 interface Happening {
   readonly name: string;
   readonly chance: number;
@@ -65,14 +69,30 @@ interface Happening {
 /** Plays the happenings of one episode, one after the other. */
 async function playHappenings(month: Month, episodeMs: number): Promise<void> {
   const { timeline, findings } = month;
-  // With a stream of their own, a seed keeps its happenings when the product changes.
-  const random = timeline.world.random.fork(`happenings/${episodeMs}`);
-  for (const { name, chance, isPossible, play } of happeningsOf(month)) {
-    if (!random.chance(chance) || isPossible?.() === false) continue;
-    await timeline.pass(timeline.world.random.between(0, 40_000));
-    findings.count(name);
-    await play();
+  const kinds = [
+    { stream: 'keys', happenings: keyHappeningsOf(month), pauseMsMax: 15_000 },
+    { stream: 'happenings', happenings: happeningsOf(month), pauseMsMax: 40_000 },
+  ];
+  for (const { stream, happenings, pauseMsMax } of kinds) {
+    // With a stream of their own, a seed keeps its happenings when the product changes.
+    const random = timeline.world.random.fork(`${stream}/${episodeMs}`);
+    for (const { name, chance, isPossible, play } of happenings) {
+      if (!random.chance(chance) || isPossible?.() === false) continue;
+      await timeline.pass(timeline.world.random.between(0, pauseMsMax));
+      findings.count(name);
+      await play();
+    }
   }
+}
+
+function keyHappeningsOf({ plan, staff, knowledge }: Month): Happening[] {
+  if (staff === undefined || !plan.hasPersonalKeys || knowledge.place !== 'hosted' || knowledge.hasLapsed) return [];
+  const isSwitchOff = (): boolean => !staff.areKeysRequired;
+  return [
+    { name: 'keys that became required', chance: 0.4, isPossible: isSwitchOff, play: () => staff.requireKeys() },
+    { name: 'new keys', chance: 0.6, play: () => staff.replaceKey() },
+    { name: 'leavers', chance: 0.4, play: () => staff.removeSomebody() },
+  ];
 }
 
 function happeningsOf({ plan, site, team, knowledge, vendor }: Month): Happening[] {

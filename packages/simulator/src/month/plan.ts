@@ -11,6 +11,8 @@ export interface MonthPlan {
   readonly isCrowded: boolean;
   /** Whether people's computers also know the server of another department. */
   readonly hasNeighbor: boolean;
+  /** Whether most people and jobs have personal keys. */
+  readonly hasPersonalKeys: boolean;
   /** The beginnings of the episodes, UTC ms. */
   readonly episodesMs: readonly number[];
   /** The time from which a hosted team wants to move to its own servers. */
@@ -34,6 +36,7 @@ export function planMonth(seed: number, random: SeededRandom): MonthPlan {
     paidUntilMs: virtualEpochMs + paidDays * dayMs,
     isCrowded: isHosted && random.chance(0.4),
     hasNeighbor: isHosted && random.chance(0.2),
+    hasPersonalKeys: isHosted && random.fork('hasPersonalKeys').chance(0.5),
     episodesMs,
     movesAtMs: (movesOut ? episodesMs.at(-2) : undefined) ?? Infinity,
   };

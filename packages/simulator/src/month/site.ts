@@ -61,7 +61,7 @@ export class Site {
       this.#neighbor = await this.#startServers(['lab'], 9, { customer: 'lab', products: { viewer: 1 }, for: '1y' });
     const people: Record<string, string> =
       this.#neighbor === undefined ? {} : { ACME_LICENSE_SERVERS: this.#neighbor.setting };
-    return { people, runners: { ACME_LICENSE_KEY: this.sale.key }, administrator: {} };
+    return { people, runners: {}, administrator: {} };
   }
 
   /** Restarts the hosting process or one server. `meanwhile` is called when it has stopped. */

@@ -1,5 +1,6 @@
 import { isCrashKnown, isSurelyHeld, wrongEarlierProgramIn } from './crash-check.ts';
 import type { FailedCall } from './failed-call.ts';
+import { isTrueKeyDenial, wrongKeyReasonIn } from './key-check.ts';
 import { type Knowledge, promised, type Seat } from './knowledge.ts';
 
 /** A rule returns what is untrue about an error, if anything is. */
@@ -33,8 +34,10 @@ const blamesNoQuorum: AdviceRule = ({ error, beganMs, uplink }, knowledge) => {
   return uplink !== 'working' || knowledge.unsteadyMs < beganMs ? 'the servers have a quorum' : undefined;
 };
 
-const namesMove: AdviceRule = ({ error, beganMs, uplink }, { pausedSinceMs }) => {
-  const isPaused = uplink === 'working' && pausedSinceMs <= beganMs && error.code !== 'NO_SEATS';
+const namesMove: AdviceRule = (call, knowledge) => {
+  const { error, beganMs, uplink } = call;
+  const isDenial = error.code === 'NO_SEATS' || isTrueKeyDenial(call, knowledge);
+  const isPaused = uplink === 'working' && knowledge.pausedSinceMs <= beganMs && !isDenial;
   return isPaused && !/\bmov(e|ing)/.test(error.message) ? 'the seats are being moved' : undefined;
 };
 
@@ -59,6 +62,7 @@ const adviceRules = [
   namesMove,
   tellsWhatIsPaid,
   wrongEarlierProgramIn,
+  wrongKeyReasonIn,
 ];
 
 /** The facts that contradict an error's advice (guarantee D4 True advice). */

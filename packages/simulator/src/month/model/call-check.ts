@@ -1,6 +1,7 @@
 import { freeableSeatOf } from './crash-check.ts';
 import type { FailedCall } from './failed-call.ts';
 import type { ExceptionName } from './findings.ts';
+import { isTrueKeyDenial } from './key-check.ts';
 import { type Knowledge, promised, whyFull } from './knowledge.ts';
 
 /** An outage that ends this early in a call must not make it fail. */
@@ -13,12 +14,13 @@ function hasHit(outageLastMs: number, { beganMs }: FailedCall, nowMs: number): b
 
 /**
  * Judges a failure by guarantee D1 First try. It is `justified` if the promise does not apply: the network does not
- * work, nothing is paid, or all seats are in use. Undefined means that the promise is broken.
+ * work, nothing is paid, the key has ended, or all seats are in use. Undefined means that the promise is broken.
  */
 export function excuseOf(call: FailedCall, knowledge: Knowledge): 'justified' | ExceptionName | undefined {
   const { nowMs } = knowledge;
   const { beganMs, error } = call;
   if (call.uplink !== 'working' || knowledge.hasLapsed || knowledge.revivedAtMs >= beganMs) return 'justified';
+  if (isTrueKeyDenial(call, knowledge)) return 'justified';
   if (error.code === 'NO_SEATS') return excuseOfFullPool(call, knowledge);
   if (error.code === 'NOT_OPEN_YET') return beganMs <= knowledge.opensAtMs ? 'moving' : undefined;
   if (knowledge.moving.lastMs >= beganMs) return 'moving';

@@ -1,5 +1,6 @@
 import type { LicError } from '@lic/interfaces';
 import type { Uplink } from '../world/internet.ts';
+import type { TeamKey } from './key-check.ts';
 import type { Seat } from './knowledge.ts';
 
 /** A call of a program that has failed. The computer's network has stayed the same during it. */
@@ -10,5 +11,9 @@ export interface FailedCall {
   readonly needsOffice: boolean;
   /** The seat that the call has asked for. */
   readonly seat: Seat | undefined;
+  /** The keys that the program may have used. */
+  readonly keys: readonly TeamKey[];
+  /** Whether its user has changed from the license key to a personal key since the program started. */
+  readonly hasChangedName: boolean;
   readonly error: LicError;
 }

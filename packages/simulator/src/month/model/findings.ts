@@ -1,7 +1,13 @@
 import type { Timeline } from '../world/timeline.ts';
 
-/** The promises D1 to D5 of docs/internals/guarantees.md. */
-export type PromiseName = 'firstTry' | 'freedAfterQuit' | 'lostOnlyInOutage' | 'trueAdvice' | 'presentStatus';
+/** The promises D1 to D5 of docs/internals/guarantees.md, and that an ended key takes no seat. */
+export type PromiseName =
+  | 'firstTry'
+  | 'freedAfterQuit'
+  | 'lostOnlyInOutage'
+  | 'trueAdvice'
+  | 'presentStatus'
+  | 'endedKeys';
 
 /** The exceptions, which that page explains. */
 export const exceptionNames = [

@@ -1,5 +1,6 @@
 import type { Grant } from '@lic/client';
 import type { ExceptionName, Findings } from './findings.ts';
+import { type KeyEnd, possibleEndsOf, type TeamKey } from './key-check.ts';
 import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
 import type { Period } from './period.ts';
 
@@ -9,6 +10,8 @@ export interface Holder {
   readonly seat: Seat;
   /** The times in which its computer sleeps, or has no working network. */
   readonly away: Period;
+  /** The keys that it may have used since it started. */
+  readonly keys: () => readonly TeamKey[];
   readonly retakes: boolean;
   /** Whether it reads `holds` each second. Otherwise it only listens to events. */
   readonly readsHolds: boolean;
@@ -55,6 +58,7 @@ export class HolderWatch {
     this.#noteExcuses({ isLost });
     if (!isLost) {
       this.#noteHolding();
+      this.#checkRemoval();
       return;
     }
 
@@ -64,6 +68,20 @@ export class HolderWatch {
     if (lostForMs <= promised.recoveryMs || this.#isReported) return;
     this.#isReported = true;
     this.#findings.report('lostOnlyInOutage', `${seat.owner} is lost, although a server could confirm it`);
+  }
+
+  get #removal(): KeyEnd | undefined {
+    return possibleEndsOf(this.#holder.keys(), this.#knowledge).find(({ code }) => code === 'KEY_REMOVED');
+  }
+
+  /** A leaver's program learns of the end of its grant with its next heartbeat at the latest. */
+  #checkRemoval(): void {
+    const { nowMs, holdMs, place } = this.#knowledge;
+    const { keys, seat } = this.#holder;
+    const mayUseLicenseKey = keys().some(({ name }) => name === undefined);
+    if (this.#removal === undefined || mayUseLicenseKey || place !== 'hosted') return;
+    if (nowMs > Math.max(this.#removal.latestMs, this.#excusedMs) + holdMs / 4)
+      this.#findings.report('endedKeys', `${seat.owner} still holds, although its user was removed`);
   }
 
   #noteHolding(): void {
@@ -116,6 +134,11 @@ export class HolderWatch {
     const { seat, away } = this.#holder;
     const knowledge = this.#knowledge;
     this.#findings.count('ended grants');
+    if (code === 'removed' && this.#removal !== undefined) {
+      this.#findings.count('ended grants of leavers');
+      knowledge.giveBack(seat);
+      return;
+    }
     knowledge.free(seat);
     const wasExcused = knowledge.nowMs - Math.max(this.#excusedMs, away.lastMs) <= promised.recoveryMs;
     if (wasExcused || this.#hasUnnoticedSleep || this.#isReported) return;

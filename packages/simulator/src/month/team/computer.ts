@@ -4,6 +4,7 @@ import type { VirtualRuntime } from '@lic/testkit';
 import { borrowStore } from '../../cluster/borrow-store.ts';
 import { Machine } from '../../workload/machine.ts';
 import type { Findings } from '../model/findings.ts';
+import type { TeamKey } from '../model/key-check.ts';
 import type { Knowledge, Seat } from '../model/knowledge.ts';
 import { Period } from '../model/period.ts';
 import type { Surroundings } from '../world/hosting-process.ts';
@@ -34,7 +35,9 @@ interface Running {
 export class Computer<Program extends Running> {
   readonly name: string;
   readonly kind: ComputerOptions['kind'];
-  readonly environment: Readonly<Record<string, string>>;
+  readonly environment: Record<string, string>;
+  /** The keys that were entered on it, oldest first. */
+  readonly keys: TeamKey[] = [];
   readonly machine: Machine;
   readonly programs = new Set<Program>();
   readonly borrowStore = borrowStore();

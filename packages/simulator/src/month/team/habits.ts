@@ -1,5 +1,6 @@
 import { dayMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
+import type { TeamKey } from '../model/key-check.ts';
 import { whyFull } from '../model/knowledge.ts';
 import { hourMs } from '../world/timeline.ts';
 import type { Computer, Scene } from './computer.ts';
@@ -40,6 +41,30 @@ export class Habits {
     await job.checkout();
     if (job.hasSeat) await this.#pass(2_000, 40_000);
     await job.quit();
+  }
+
+  /** Asks for a seat, if possible in a program that is running already. */
+  async askForSeat(): Promise<void> {
+    const { kind, programs } = this.#computer;
+    const [running] = programs;
+    if (running === undefined) return kind === 'runner' ? this.runJob() : this.startWork();
+    if (running.hasSeat && this.#random.chance(0.5)) return this.startWork();
+    if (running.hasSeat) await running.checkin();
+    await running.checkout();
+  }
+
+  /** Types a key into the product's dialog, or puts it into a runner's variable. */
+  async enterKey(key: TeamKey): Promise<void> {
+    const { kind, keys, programs, environment } = this.#computer;
+    keys.push(key);
+    if (kind === 'runner') {
+      environment['ACME_LICENSE_KEY'] = key.text;
+      return;
+    }
+    const [running] = programs;
+    const program = running ?? (await Program.start(this.#scene, this.#computer));
+    await program.activate(key.text);
+    if (running === undefined) await program.quit();
   }
 
   /** Borrows or returns in a running program, or else with a command. */

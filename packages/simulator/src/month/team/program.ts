@@ -1,6 +1,7 @@
 import type { Grant } from '@lic/client';
 import { type ActivatingClient, createClient } from '@lic/client/node';
 import { isLicError } from '@lic/interfaces';
+import type { AdminRequest } from '@lic/protocol';
 import type { VirtualRuntime } from '@lic/testkit';
 import { vendor as vendorKey } from '../../cluster/cluster-license.ts';
 import { untruthsIn, wrongForecastIn } from '../model/advice-check.ts';
@@ -8,6 +9,7 @@ import { excuseOf } from '../model/call-check.ts';
 import { noteAnnouncedEnd } from '../model/crash-check.ts';
 import type { FailedCall } from '../model/failed-call.ts';
 import { HolderWatch } from '../model/holder-watch.ts';
+import { isLockedOut, isTrueKeyDenial, type TeamKey } from '../model/key-check.ts';
 import { promised, type Seat } from '../model/knowledge.ts';
 import { borrowIdOf, checkStatus } from '../model/status-check.ts';
 import { officeUrl, wireToOffice } from '../world/office-wire.ts';
@@ -35,6 +37,10 @@ export class Program {
   readonly #client: ActivatingClient;
   readonly #retakes: boolean;
   readonly #readsHolds: boolean;
+  /** The index of the key that its computer had when it started. */
+  readonly #firstKey: number;
+  /** The index of the oldest key that its connection may have. A denial closes the connection of an ended key. */
+  #connectedKey: number;
   #holding: Holding | undefined;
   /** When it has last slept, or its connection has gone silent. */
   #disturbedMs = -Infinity;
@@ -49,6 +55,8 @@ export class Program {
     this.process = timeline.world.runtime(this.name);
     this.#retakes = timeline.world.random.chance(0.5);
     this.#readsHolds = timeline.world.random.chance(0.5);
+    this.#firstKey = computer.keys.length - 1;
+    this.#connectedKey = this.#firstKey;
     const stoppedBeforeMs = computer.stoppedMs;
     const processes = computer.machine.add(this.process);
     const runtime = withStops({ ...this.process, processes }, () => computer.stoppedMs - stoppedBeforeMs);
@@ -78,6 +86,11 @@ export class Program {
     return this.#holding !== undefined && this.#holding.grant.ended === undefined;
   }
 
+  /** The keys that it may have used since it started. */
+  get #keys(): TeamKey[] {
+    return this.#computer.keys.slice(this.#firstKey);
+  }
+
   /** What the program does each second. */
   update(): void {
     this.#holding?.watch.update();
@@ -98,6 +111,10 @@ export class Program {
     await this.#call('activation', () => this.#client.activate(key));
   }
 
+  async administer(request: AdminRequest, secret: string): Promise<object> {
+    return (await this.#client.admin(request, secret)).result;
+  }
+
   async checkout(): Promise<void> {
     const { knowledge, findings } = this.#scene;
     const seat = knowledge.take(this.name, this.#computer.name);
@@ -110,7 +127,14 @@ export class Program {
     });
     for (const type of ['lost', 'resumed', 'ended'] as const)
       grant.on(type, (event) => this.#note(`gets the event ${JSON.stringify(event)}`));
-    const holder = { grant, seat, away: this.#computer.away, retakes: this.#retakes, readsHolds: this.#readsHolds };
+    const holder = {
+      grant,
+      seat,
+      away: this.#computer.away,
+      keys: () => this.#keys,
+      retakes: this.#retakes,
+      readsHolds: this.#readsHolds,
+    };
     this.#holding = { grant, seat, watch: new HolderWatch(holder, knowledge, findings) };
   }
 
@@ -222,11 +246,15 @@ export class Program {
     const { knowledge, findings } = this.#scene;
     const { uplink, kind } = this.#computer;
     const beganMs = knowledge.nowMs;
+    const keys = this.#computer.keys.slice(this.#connectedKey);
+    const hasChangedName = new Set(this.#keys.map((key) => key.name)).size > 1;
     findings.count(`calls: ${name}`);
     this.#note(`asks for a ${name}`);
     try {
       const result = await call();
       this.#note(`has its ${name}`);
+      if (seat !== undefined && isLockedOut(keys, beganMs, knowledge))
+        findings.report('endedKeys', `${this.name} has its ${name}, although its key has ended`);
       if (seat !== undefined && knowledge.freePredecessor(seat.computer, beganMs))
         findings.count('seats got back after a crash');
       return result;
@@ -235,7 +263,7 @@ export class Program {
       // A `retake` may have got the last seat just before, and its answer may still be on its way.
       if (error.code === 'NO_SEATS') await this.#scene.timeline.pass(answerInFlightMs);
       const needsOffice = knowledge.place === 'movedOut' || (knowledge.place === 'hosted' && kind === 'runner');
-      this.#judge(name, { beganMs, uplink, needsOffice, seat, error });
+      this.#judge(name, { beganMs, uplink, needsOffice, seat, keys, hasChangedName, error });
       return undefined;
     }
   }
@@ -253,6 +281,11 @@ export class Program {
     const wrongForecast = wrongForecastIn(call, knowledge);
     if (wrongForecast !== undefined) findings.report('presentStatus', `${wrongForecast}, but ${failure}`);
     noteAnnouncedEnd(call, knowledge);
+    if (isTrueKeyDenial(call, knowledge)) {
+      findings.count(`denials: ${error.code}`);
+      this.#connectedKey = this.#computer.keys.length - 1;
+      this.#disturbedMs = knowledge.nowMs;
+    }
 
     if (seat === undefined) return;
     if (uplink === 'working' && unansweredCodes.has(error.code)) knowledge.abandon(seat, 'unansweredCall');

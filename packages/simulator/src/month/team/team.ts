@@ -17,10 +17,10 @@ const numbered = (name: string, count: number): string[] => Array.from({ length:
 
 /** A dozen people, three runners of CI jobs, and an administrator who looks at the status. */
 export class Team {
+  readonly administrator: Computer<Program>;
   readonly #scene: Scene;
   readonly #people: readonly Computer<Program>[];
   readonly #runners: readonly Computer<Program>[];
-  readonly #administrator: Computer<Program>;
   /** What each computer is busy with. */
   readonly #activities = new Map<Computer<Program>, Promise<void>>();
   /** The seats that must be free, and that the administrator has looked for. */
@@ -40,24 +40,37 @@ export class Team {
     ];
     this.#runners = computers('runner', numbered('runner', 3), 'runners');
     const administrator = { name: 'admin', kind: 'desktop', directory, variables: variables.administrator } as const;
-    this.#administrator = new Computer<Program>(scene, administrator);
+    this.administrator = new Computer<Program>(scene, administrator);
   }
 
   get processes(): VirtualRuntime[] {
     return this.#programs.map(({ process }) => process);
   }
 
-  get #programs(): Program[] {
-    return [...this.#people, ...this.#runners, this.#administrator].flatMap(({ programs }) => [...programs]);
+  /** The computers that take seats. */
+  get members(): Computer<Program>[] {
+    return [...this.#people, ...this.#runners];
   }
 
-  /** Everybody types the key of the hosted seats. */
-  async activate(key: string): Promise<void> {
-    for (const computer of [this.#administrator, ...this.#people]) {
-      const program = await Program.start(this.#scene, computer);
-      await program.activate(key);
-      await program.quit();
-    }
+  get #programs(): Program[] {
+    return [...this.members, this.administrator].flatMap(({ programs }) => [...programs]);
+  }
+
+  habitsOf(computer: Computer<Program>): Habits {
+    return new Habits(this.#scene, computer);
+  }
+
+  /** Whether a computer is awake, and busy with nothing. */
+  isAvailable(computer: Computer<Program>): boolean {
+    return !computer.isAsleep && !this.#activities.has(computer);
+  }
+
+  /** Lets somebody do something now, if their computer is available. */
+  async interrupt(computer: Computer<Program>, activity: (habits: Habits) => Promise<void>): Promise<void> {
+    if (!this.isAvailable(computer)) return;
+    const doing = activity(this.habitsOf(computer));
+    this.#occupy(computer, doing);
+    await doing;
   }
 
   /** Plays an episode: people work for as long as `events` last, and then leave. */
@@ -67,7 +80,7 @@ export class Team {
     await Promise.race([watching, this.#workAndLeave(events)]);
     isOver = true;
     await watching;
-    for (const program of this.#administrator.programs) await program.quit();
+    for (const program of this.administrator.programs) await program.quit();
   }
 
   /** Starts a job, if a runner is free. */
@@ -83,8 +96,12 @@ export class Team {
   }
 
   async showStatus(): Promise<void> {
-    const [running] = this.#administrator.programs;
-    await (running ?? (await Program.start(this.#scene, this.#administrator))).showStatus();
+    await (await this.administratorsProgram()).showStatus();
+  }
+
+  async administratorsProgram(): Promise<Program> {
+    const [running] = this.administrator.programs;
+    return running ?? Program.start(this.#scene, this.administrator);
   }
 
   async #workAndLeave(events: () => Promise<void>): Promise<void> {
@@ -105,7 +122,7 @@ export class Team {
     };
     await Promise.all([happening, working()]);
     await Promise.all(this.#activities.values());
-    await Promise.all(this.#people.map((computer) => new Habits(this.#scene, computer).leave()));
+    await Promise.all(this.#people.map((computer) => this.habitsOf(computer).leave()));
     // A server does not count a skip towards a hold, since it takes the skip for a stall of its own.
     await timeline.pass(promised.freeAfterQuitMs + promised.slackMs);
     while (knowledge.isHoldRunning) await timeline.pass(tickMs);
@@ -117,7 +134,7 @@ export class Team {
     const awake = this.#people.filter(({ isAsleep }) => !isAsleep);
     const first = random.pick(['status', 'borrow', 'checkout']);
     if (first === 'status') await this.showStatus();
-    if (first === 'borrow') await new Habits(this.#scene, random.pick(awake)).borrowOrReturn();
+    if (first === 'borrow') await this.habitsOf(random.pick(awake)).borrowOrReturn();
     for (let count = random.between(1, 3); count > 0; count--) this.#begin(awake, (habits) => habits.startWork());
   }
 
@@ -133,7 +150,7 @@ export class Team {
     const idle = candidates.filter((computer) => !this.#activities.has(computer));
     if (idle.length === 0) return;
     const computer = this.#scene.timeline.world.random.pick(idle);
-    this.#occupy(computer, activity(new Habits(this.#scene, computer)));
+    this.#occupy(computer, activity(this.habitsOf(computer)));
   }
 
   #occupy(computer: Computer<Program>, activity: Promise<void>): void {
@@ -147,7 +164,7 @@ export class Team {
 
   async #watch(isOver: () => boolean): Promise<void> {
     const { timeline, knowledge } = this.#scene;
-    while (!isOver() || this.#activities.has(this.#administrator)) {
+    while (!isOver() || this.#activities.has(this.administrator)) {
       for (const program of this.#programs) program.update();
       knowledge.update();
       this.#verifyQuits();
@@ -159,11 +176,11 @@ export class Team {
   #verifyQuits(): void {
     const { knowledge } = this.#scene;
     const { nowMs, serverDown, moving, hasLapsed } = knowledge;
-    if (serverDown.isOn || moving.isOn || hasLapsed || this.#activities.has(this.#administrator)) return;
+    if (serverDown.isOn || moving.isOn || hasLapsed || this.#activities.has(this.administrator)) return;
     const due = knowledge
       .seatsSince(nowMs - knowledge.holdMs)
       .filter((seat) => verifiedStates.has(seat.state) && seat.untilMs <= nowMs && !this.#verified.has(seat));
     for (const seat of due) this.#verified.add(seat);
-    if (due.length > 0) this.#occupy(this.#administrator, this.showStatus());
+    if (due.length > 0) this.#occupy(this.administrator, this.showStatus());
   }
 }
