@@ -19,9 +19,9 @@ it('limits clients by the seats sold, and the rate of all connections together',
   expect(await status()).toContain('serve at most 2000 clients at a time, and have 2001 now.');
   expect(await customer.ask('ann', checkout)).toMatchObject({ code: 'BUSY' });
   expect(await status()).toContain('A client was refused');
-  expect([server.hasRoomFor('seats'), server.hasRoomFor('administration')]).toEqual([false, true]);
+  expect([server.hasRoomFor?.('seats'), server.hasRoomFor?.('administration')]).toEqual([false, true]);
   for (let count = 0; count < roomLimits.administrationConnections; count++) await customer.connect();
-  expect(server.hasRoomFor('administration')).toBe(false);
+  expect(server.hasRoomFor?.('administration')).toBe(false);
 
   const startedMs = customer.world.nowMs;
   const flood = clients.slice(0, 100).flatMap((client) => Array.from({ length: 10 }, () => client.heartbeat()));
@@ -30,7 +30,7 @@ it('limits clients by the seats sold, and the rate of all connections together',
   expect(customer.world.nowMs - startedMs).toBeGreaterThan(floodMs / 2);
 
   await customer.until(server.installLicense(await sell(3_000)));
-  expect(server.hasRoomFor('seats')).toBe(true);
+  expect(server.hasRoomFor?.('seats')).toBe(true);
   expect(await customer.ask('ann', checkout)).toMatchObject({ t: 'granted' });
   expect(await status()).toContain('at most 6000 clients');
 });

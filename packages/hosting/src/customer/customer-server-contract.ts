@@ -54,8 +54,10 @@ export interface CustomerServerOptions {
   readonly dailyUsage?: DailyUsageOptions | undefined;
   /** Lets the process delete old usage files, until the server calls the returned function. */
   readonly joinRetention?: ((deleteOld: DeleteOldUsage) => () => Promise<void>) | undefined;
-  /** The highest ledger version that the server may use at present. Default: the highest that it knows. */
-  readonly ledgerVersionMax?: (() => number) | undefined;
+  /** The highest ledger version that the server may use at its start. Default: the highest that it knows. */
+  readonly ledgerVersionMax?: number | undefined;
+  /** The same at present, since it rises once all processes are upgraded. */
+  readonly presentLedgerVersionMax?: (() => number | undefined) | undefined;
   /** Default: the server issues no personal keys. */
   readonly keyIssuer?: Omit<NonNullable<ServerHost['personalKeys']>, 'keep'> | undefined;
   /** The customer moves out, so the server refuses clients everything but a backup. */
@@ -83,18 +85,18 @@ export interface CustomerServerOptions {
 /** A personal key has `ended` if it was removed or replaced, or has expired. */
 export type KeyValidity = 'valid' | 'ended';
 
-/** The running server of one customer. */
+/** The running server of one customer. A program's own `startServer` may leave out the optional methods. */
 export interface CustomerServer {
   /** Whether the condition of `onIdle` holds now. */
   readonly isIdle: boolean;
   readonly sessions: number;
   readonly longestHoldMs: number;
   /** Whether the customer's limit allows one more connection. If it does not, the administrator gets a notice. */
-  hasRoomFor(purpose: ConnectionPurpose, personalKey?: string): boolean;
+  hasRoomFor?(purpose: ConnectionPurpose, personalKey?: string): boolean;
   /** Takes a connection whose access is proved, by default with the license key. Its first frame must be the hello. */
   accept(connection: Connection, personalKey?: string): void;
   /** Undefined if the ledger has no personal key with this public key. */
-  validityOf(personalKey: string): KeyValidity | undefined;
+  validityOf?(personalKey: string): KeyValidity | undefined;
   /** Authenticates an HTTP caller, as `ApiBackend.access` does. The rules of the customer's connections apply to it. */
   access(address: string, secret: string): Promise<ApiAccess>;
   /**
@@ -112,7 +114,7 @@ export interface CustomerServer {
    * Revokes the newest surplus grants of pools that have been above their count and overdraft for a day. The office must
    * just have confirmed the license in force. A failure is logged.
    */
-  revokeSurplus(): Promise<void>;
+  revokeSurplus?(): Promise<void>;
   /** Carries out an admin request for the vendor. */
   readonly administer: HostControls['administer'];
   /** Closes the connections, and releases everything. Sessions stay in the log. Never rejects. */

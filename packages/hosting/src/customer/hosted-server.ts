@@ -55,7 +55,7 @@ export function createHostedServer(options: CustomerServerOptions, parts: Hosted
     ledgerVersions: {
       min: ledgerVersions.min,
       get max() {
-        return ledgerVersionMax?.() ?? ledgerVersions.max;
+        return options.presentLedgerVersionMax?.() ?? ledgerVersionMax ?? ledgerVersions.max;
       },
     },
     ...(version !== undefined && { version }),

@@ -1,6 +1,7 @@
 import { type HostingPullAnswer, hostedIdentityOf, publicKeyOfAccessId } from '@lic/core/internal';
 import type { LicError, Logger, Timer } from '@lic/interfaces';
 import { KeyedCounter, SerialQueue } from '@lic/overload';
+import { roomLimits } from '../customer/client-room.ts';
 import type { CustomerServer, KeyValidity } from '../customer/customer-server-contract.ts';
 import { AdministratorCheck } from './administrator-check.ts';
 import { CustomerPulls } from './customer-pulls.ts';
@@ -104,7 +105,7 @@ export class HostedCustomer {
 
   /** Undefined unless the server runs, and its ledger has the key. */
   #validityOf({ publicKey }: { readonly publicKey: string }): KeyValidity | undefined {
-    return this.#runner.server?.validityOf(publicKey);
+    return this.#runner.server?.validityOf?.(publicKey);
   }
 
   /**
@@ -204,8 +205,9 @@ export class HostedCustomer {
     if (typeof server === 'string') return server;
     const personalKey = caller.kind === 'person' ? caller.publicKey : undefined;
     // The stored list has the key, so another process may have taken the customer, and issued the key since.
-    if (personalKey !== undefined && server.validityOf(personalKey) === undefined) return 'elsewhere';
-    if (!server.hasRoomFor(connection.purpose, personalKey)) return 'connections';
+    if (personalKey !== undefined && server.validityOf?.(personalKey) === undefined) return 'elsewhere';
+    const hasRoom = server.hasRoomFor?.(connection.purpose, personalKey) ?? this.#served.size < roomLimits.clientsMin;
+    if (!hasRoom) return 'connections';
     if (!connection.isOpen) return undefined;
     this.#served.set(connection, caller);
     connection.onClose(() => this.#served.delete(connection));

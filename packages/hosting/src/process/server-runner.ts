@@ -182,6 +182,7 @@ export class ServerRunner {
       version,
       lossNoticedAtMs,
       ledgerVersionMax,
+      presentLedgerVersionMax: () => tenure.ledgerVersionMax,
       keyIssuer: { label, checkOf: async (publicKey) => personalCheckOf(secret, label, publicKey) },
       storage: tenure.storage,
       logger: this.#owner.logger,
@@ -280,7 +281,7 @@ export class ServerRunner {
   /** Revokes overdue surplus grants, if the server has the file that the office has just confirmed. A move freezes all seats. */
   async revokeSurplus(confirmedFile: number): Promise<void> {
     const running = this.#running;
-    if (running?.file === confirmedFile && running.moveId === undefined) await running.server.revokeSurplus();
+    if (running?.file === confirmedFile && running.moveId === undefined) await running.server.revokeSurplus?.();
   }
 
   #notTaken(refusal: StartRefusal): LicError {

@@ -79,7 +79,7 @@ export interface Tenure {
   /** In a shared storage: at least this many milliseconds have passed since then, by the storage's own clock. */
   readonly lossAgeMs?: number;
   /** In a shared storage: the highest ledger version that all processes know. It rises after an upgrade. */
-  readonly ledgerVersionMax?: () => number;
+  readonly ledgerVersionMax?: number;
   /** Whether the tenure has ended without a release. All further writes fail. */
   readonly hasEnded: boolean;
   /** Gives the customer up, once its server has stopped. Never rejects. Undefined: no server has run. */

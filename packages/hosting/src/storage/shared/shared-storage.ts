@@ -223,11 +223,14 @@ class SharedStorage implements HostingStorage, Sharing {
       this.#giveUp(writer, error),
     );
     if (storage === undefined) return 'unready';
+    const confirmer = this.#confirmer;
     return {
       storage,
       lossNoticedAtMs: state.epoch,
       lossAgeMs: Math.max(0, state.nowMs - state.epoch),
-      ledgerVersionMax: () => this.#confirmer.usableLedgerVersion,
+      get ledgerVersionMax() {
+        return confirmer.usableLedgerVersion;
+      },
       get hasEnded() {
         return writer.hasEnded;
       },
