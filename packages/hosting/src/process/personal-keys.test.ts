@@ -100,7 +100,7 @@ describe('an ended key', () => {
     await customer.until(holder.request(checkout));
     await customer.until(waiter.request({ ...checkout, waitMs: minuteMs }));
     await customer.issue('ann');
-    expect(await customer.outcome(holder.request(checkout))).toBe('KEY_REPLACED');
+    expect(await customer.outcome(holder.request({ ...checkout, attempt: 2 }))).toBe('KEY_REPLACED');
     await customer.pass(10);
     expect(waiter.frames.at(-1)).toContain('KEY_REPLACED');
     expect([holder.isClosed, waiter.isClosed]).toEqual([true, true]);
@@ -111,6 +111,17 @@ describe('an ended key', () => {
       await customer.pass(holdMs / 2);
       expect(await customer.outcome(resumed.heartbeat())).toBe('heartbeatAnswer');
     }
+  });
+
+  it('is not denied before its client could show a newer key', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const holder = await customer.dial(await customer.issue('ann'));
+    await customer.until(holder.request(checkout));
+    await customer.issue('ann');
+    void holder.request(checkout);
+    await customer.pass(10);
+    expect(holder.isClosed).toBe(true);
+    expect(holder.frames.join()).not.toContain('KEY_REPLACED');
   });
 
   it('keeps no server awake with an open connection and an empty session', { tags: 'slow' }, async () => {

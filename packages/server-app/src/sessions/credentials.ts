@@ -9,8 +9,10 @@ import {
   personalKeysVersion,
 } from '@lic/core';
 import type { Runtime } from '@lic/interfaces';
-import type { ClientMessage, HelloMessage } from '@lic/protocol';
+import type { ClientMessage, HelloMessage, SessionMessage } from '@lic/protocol';
 import type { ClientLink } from '../edge/clients/client-link.ts';
+import { isOverHttp } from '../edge/clients/over-http.ts';
+import { isSeatRequest } from './seat-request.ts';
 
 type Request = Exclude<ClientMessage, HelloMessage>;
 type Keyed = Pick<ClientLink, 'personalKey'>;
@@ -36,6 +38,20 @@ export function withUserOfKey(
 /** Whether a personal key gets anything new at this license time. An unknown key does not. */
 export function isKeyValid(key: PersonalKeyView | undefined, nowMs: number): boolean {
   return key?.standing === 'valid' && (key.untilMs === undefined || nowMs < key.untilMs);
+}
+
+/**
+ * Whether the client has to repeat this request on a new connection before its key is denied. A client with a session
+ * stays connected, and reconnects at once after a denial, so its user may have entered another key since the hello.
+ */
+export function mayHaveNewerKey(
+  ledger: Pick<Ledger, 'personalKeyBy' | 'requiresPersonalKeys'>,
+  { link, message, nowMs }: { readonly link: ClientLink; readonly message: SessionMessage; readonly nowMs: number },
+): boolean {
+  const isFirstAttempt = isSeatRequest(message) && message.attempt === 1;
+  if (!isFirstAttempt || link.hasSession !== true || isOverHttp(link)) return false;
+  if (link.personalKey === undefined) return ledger.requiresPersonalKeys?.() === true;
+  return !isKeyValid(ledger.personalKeyBy?.(link.personalKey), nowMs);
 }
 
 /**

@@ -6,7 +6,7 @@ import { isOverHttp } from '../edge/clients/over-http.ts';
 import { errorReply } from '../edge/clients/refusals.ts';
 import type { BorrowRequests } from './borrow-requests.ts';
 import type { ClientActivity } from './client-activity.ts';
-import { closeAfterKeyDenial, isKeyValid } from './credentials.ts';
+import { closeAfterKeyDenial, isKeyValid, mayHaveNewerKey } from './credentials.ts';
 import { LastChance } from './last-chance.ts';
 import type { ReturnEstimate } from './return-estimate.ts';
 import { keyReuseOf } from './reused-key.ts';
@@ -56,6 +56,11 @@ export class SessionService {
 
   /** Answers a request that goes through the log. */
   request(link: ClientLink, message: SessionMessage): Promise<void> {
+    const { options, ledger, clock } = this.#parts;
+    if (options.host !== undefined && mayHaveNewerKey(ledger, { link, message, nowMs: clock.stampMs() })) {
+      link.close();
+      return Promise.resolve();
+    }
     return this.#lastChance.request(link, message);
   }
 

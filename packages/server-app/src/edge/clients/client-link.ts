@@ -47,6 +47,8 @@ export interface ClientLink {
   readonly isOpen: boolean;
   /** How the connection ended; undefined while it has not. */
   readonly end: CloseReason | undefined;
+  /** Whether a session was ever bound to the connection. */
+  readonly hasSession?: boolean;
   /** Called when a session is bound to the connection, which may have more requests in flight from then on. */
   beginSession(): void;
   /** Sends a message, or drops it if the connection has ended. */
