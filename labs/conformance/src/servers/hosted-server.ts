@@ -5,9 +5,16 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { connectTo, type ServerConnection } from '@lic/client';
 import { adminKeyOf } from '@lic/core';
-import { labelOfAccessId } from '@lic/core/internal';
+import {
+  formatPersonalKey,
+  labelOfAccessId,
+  personalPublicKeyOf,
+  personalSecretBytes,
+  personalSecretOf,
+} from '@lic/core/internal';
 import { openDirectoryStorage, startHosting } from '@lic/hosting';
 import { silentLogger } from '@lic/interfaces';
+import { verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { type HostedRoute, HostingVendor } from '@lic/support/hosting-vendor';
 import { askHttp } from '@lic/support/http-client';
@@ -73,6 +80,24 @@ export class HostedServer extends Servers implements AsyncDisposable {
     const key = this.#otherKeys.get(customer) ?? this.vendor.sell(customer, lastDayOfSale);
     this.#otherKeys.set(customer, key);
     return key;
+  }
+
+  /** Issues a personal key, as `lic user add` does. */
+  async addUser(name: string, options: { replace?: boolean; isJob?: boolean; forMs?: number } = {}): Promise<string> {
+    const secret = personalSecretOf(randomBytes(personalSecretBytes));
+    const users = [{ name, key: await personalPublicKeyOf(secret) }];
+    const { label, added } = verbResults.userAdd.parse(await this.admin({ verb: 'userAdd', users, ...options }));
+    const check = added[0]?.check;
+    if (check === undefined) throw new Error(`${name} has a key already.`);
+    return formatPersonalKey({ label, secret, check });
+  }
+
+  async removeUser(name: string): Promise<void> {
+    await this.admin({ verb: 'userRemove', names: [name] });
+  }
+
+  async requirePersonalKeys(): Promise<void> {
+    await this.admin({ verb: 'userRequire', isRequired: true });
   }
 
   /** Connects with the customer's proof. */

@@ -70,6 +70,12 @@ export abstract class Servers implements Target {
     await this.until(`the servers have ${count} checkouts of ${feature} in their queue`, isSo);
   }
 
+  /** The users who hold or have borrowed a feature. */
+  async holdersOf(feature: string): Promise<string[]> {
+    const { grants } = await this.until('the status', () => true);
+    return grants.filter((grant) => grant.feature === feature).map(({ user }) => user);
+  }
+
   /** Revokes the grants of a feature. */
   async revoke(feature: string): Promise<void> {
     const idsIn = ({ grants }: StatusReport) => grants.filter((one) => one.feature === feature).map(({ id }) => id);
@@ -92,9 +98,10 @@ export abstract class Servers implements Target {
   }
 
   /** Repeats the request until it succeeds, because a busy machine may cause an election at any time. */
-  protected async admin(request: AdminRequest): Promise<void> {
+  protected async admin(request: AdminRequest): Promise<unknown> {
     const send = () => this.#ask(({ connection, token }) => connection.admin(request, token));
-    await until(`the servers carry out ${request.verb}`, send);
+    const { result } = await until(`the servers carry out ${request.verb}`, send);
+    return result;
   }
 
   protected disconnect(): void {
