@@ -16,6 +16,8 @@ export function offerFiles(files: readonly File[]): void {
 export function acceptDroppedFiles(): void {
   const onDrag = (event: DragEvent) => {
     if (!event.dataTransfer?.types.includes('Files')) return;
+    // The field for a list of staff takes its file itself.
+    if (event.target instanceof HTMLInputElement && event.target.type === 'file') return;
     event.preventDefault();
     if (isHosted()) return;
     isDraggingFiles.value = event.type === 'dragover';

@@ -47,14 +47,16 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
   });
 
   it('adds an administrator whose secret works, and removes her', async () => {
-    await using tab = await site.open(`${site.urlOf(1)}#/administrators`);
+    // A follower may learn of the new secret a moment after the answer.
+    const url = `${site.urlOf(await site.triad.healthyLeader())}#/administrators`;
+    await using tab = await site.open(url);
     await tab.signIn(token);
     await tab.button('Add an administrator').click();
     await tab.dialog.getByLabel('Name').fill('vera');
     await tab.submit();
     const secret = await tab.takeSecret();
 
-    await using veraTab = await site.open(`${site.urlOf(1)}#/administrators`);
+    await using veraTab = await site.open(url);
     await veraTab.signIn(secret);
     await veraTab.row('Administrators', /vera.*You.*viewer/).waitFor();
     expect(await veraTab.button('Remove the administrator olga').count()).toBe(0);

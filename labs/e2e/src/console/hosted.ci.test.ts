@@ -173,6 +173,7 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     const ended = new Promise((resolve) => grant.on('ended', resolve));
     await tab.confirm('Require personal keys');
     await tab.shows('Seats need a personal key.');
+    await tab.loaded();
     expect(await textOf(tab.row('Personal keys', 'nightly'))).toMatch(/Job.*Soon\s+1\s/s);
     await site.picture(tab, 'keys');
     expect(await tab.flaws()).toEqual([]);
