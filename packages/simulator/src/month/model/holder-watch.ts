@@ -12,6 +12,8 @@ export interface Holder {
   readonly away: Period;
   /** The keys that it may have used since it started. */
   readonly keys: () => readonly TeamKey[];
+  /** Whether its connection is surely intact. */
+  readonly isConnected: () => boolean;
   readonly retakes: boolean;
   /** Whether it reads `holds` each second. Otherwise it only listens to events. */
   readonly readsHolds: boolean;
@@ -136,7 +138,9 @@ export class HolderWatch {
     this.#findings.count('ended grants');
     if (code === 'removed' && this.#removal !== undefined) {
       this.#findings.count('ended grants of leavers');
-      knowledge.giveBack(seat);
+      // The seat stays taken until the client's acknowledgement arrives (guarantee L5 Ending grants).
+      if (this.#holder.isConnected()) knowledge.giveBack(seat);
+      else knowledge.abandon(seat, 'vanishedMachine');
       return;
     }
     knowledge.free(seat);

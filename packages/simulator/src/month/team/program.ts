@@ -91,6 +91,10 @@ export class Program {
     return this.#computer.keys.slice(this.#firstKey);
   }
 
+  get #isConnected(): boolean {
+    return this.#connectedMs > Math.max(this.#disturbedMs, this.#scene.knowledge.unsteadyMs);
+  }
+
   /** What the program does each second. */
   update(): void {
     this.#holding?.watch.update();
@@ -132,6 +136,7 @@ export class Program {
       seat,
       away: this.#computer.away,
       keys: () => this.#keys,
+      isConnected: () => this.#isConnected,
       retakes: this.#retakes,
       readsHolds: this.#readsHolds,
     };
@@ -160,8 +165,7 @@ export class Program {
     this.#computer.endRunningRequests();
     if (this.#holding === undefined) return;
     const { seat } = this.#holding;
-    const isConnected = this.#connectedMs > Math.max(this.#disturbedMs, knowledge.unsteadyMs);
-    if (isConnected && seat.state === 'inUse') seat.crashSeenMs = knowledge.nowMs;
+    if (this.#isConnected && seat.state === 'inUse') seat.crashSeenMs = knowledge.nowMs;
     // A program whose computer has just returned may have sent a last heartbeat.
     if (this.hasSeat && !this.#computer.away.isOn) seat.untilMs = Infinity;
     knowledge.abandon(seat, 'crashedProgram');
