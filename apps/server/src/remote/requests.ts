@@ -187,16 +187,19 @@ async function tryAdmin(
   signal: AbortSignal | undefined,
 ): Promise<Attempt | { readonly result: AdminResult }> {
   let isSent = false;
+  const settled = new AbortController();
   try {
     await using connection = await connect(server, access);
     signal?.throwIfAborted();
     isSent = true;
     const aborted = new Promise<never>((_, reject) =>
-      signal?.addEventListener('abort', () => reject(signal.reason as Error)),
+      signal?.addEventListener('abort', () => reject(signal.reason as Error), { signal: settled.signal }),
     );
     return { result: await Promise.race([connection.admin(request, server.token ?? ''), aborted]) };
   } catch (error) {
     return { isSent, error };
+  } finally {
+    settled.abort();
   }
 }
 
