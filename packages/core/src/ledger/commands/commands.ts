@@ -81,8 +81,11 @@ export type RaiseVersionCommand = CommandOf<'raiseVersion'>;
 export type SignCommand = CommandOf<'sign'>;
 export type AdminCommand = CommandOf<'admin'>;
 export type ActCommand = CommandOf<'act'>;
+/** Issues personal keys. */
 export type UserAddCommand = CommandOf<'userAdd'>;
+/** Removes the personal keys of some names. */
 export type UserRemoveCommand = CommandOf<'userRemove'>;
+/** Sets whether seats need a personal key. */
 export type UserRequireCommand = CommandOf<'userRequire'>;
 export type SignInCommand = CommandOf<'signIn'>;
 export type SignOutCommand = CommandOf<'signOut'>;
