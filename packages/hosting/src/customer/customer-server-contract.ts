@@ -64,6 +64,8 @@ export interface CustomerServerOptions {
   readonly isMovingOut?: boolean | undefined;
   /** Gives the process a chance to install a newer license before a denial. It resolves within a second, and never rejects. */
   readonly beforeDenial: () => Promise<void>;
+  /** Takes its place for a checkout that is queued, and so does not ask again. */
+  readonly onQueued?: (() => void) | undefined;
   /** Whether the sale has ended, so that the server answers only status and admin requests. */
   readonly isLapsed?: (() => boolean) | undefined;
   /** Where the customer renews, according to the office's latest answer. */

@@ -265,6 +265,7 @@ class RunningCustomer implements CustomerServer {
       nextQuerySlice: () => this.#queries.nextSlice(),
       checkPolicy: (document) => this.#rules.checkPolicy(document),
       beforeDenial: () => this.#options.beforeDenial(),
+      onQueued: this.#options.onQueued,
       notices: () => [
         ...lapseNotices(this.#options),
         ...this.#room.notices(),

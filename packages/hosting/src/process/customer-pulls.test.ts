@@ -17,6 +17,17 @@ describe('changes arrive by themselves', () => {
     expect(world.server.licenses).toEqual([file(1), file(2)]);
   });
 
+  it('makes up for the pull of a queued checkout once, when the ten seconds have passed', async () => {
+    const world = await HostingWorld.start();
+    await world.connect(1);
+    world.change(1, { file: 2 });
+    world.server.options.onQueued?.();
+    await world.pass(pullGapMs + pullWaitMsMax);
+    expect(world.server.licenses).toEqual([file(1), file(2)]);
+    await world.pass(2 * pullRetryMs);
+    expect(world.pulls).toHaveLength(2);
+  });
+
   it('pulls at waking, and every ten minutes at times that differ between customers', async () => {
     const world = await HostingWorld.start();
     await world.visit(1);

@@ -66,8 +66,8 @@ export class CustomerPulls {
   #periodic: Timer | undefined;
   /** The figures with which the server has gone to sleep, until a pull takes them. */
   #lastFigures: HostedFigures | undefined;
-  /** Whether the administrators have changed since the last pull began. */
-  #haveAdminsChanged = false;
+  /** The kind of a pull that a limit has prevented, and that has to be made up for. */
+  #owed: PullKind | undefined;
 
   private constructor(parts: CustomerPullsParts, record: CustomerRecord) {
     this.#parts = parts;
@@ -126,7 +126,7 @@ export class CustomerPulls {
     if (answer === undefined) return noPull;
 
     this.#lastFigures = undefined;
-    this.#haveAdminsChanged = false;
+    this.#owed = undefined;
     this.#nextAllowedAtMs = runtime.monotonic() + hostingLimits.pullGapMs;
     this.#isCurrent = false;
     const ended = this.#take(answer, { figures, knownMove }).finally(() => {
@@ -158,17 +158,17 @@ export class CustomerPulls {
     this.#lastFigures = isReported(this.#record, figures) ? undefined : figures;
   }
 
-  /** Pulls as soon as the limits allow, so that the office knows who may move the customer out. */
-  reportAdmins(): void {
-    if (this.#haveAdminsChanged) return;
-    this.#haveAdminsChanged = true;
-    this.pull('routine');
-    if (this.#periodic !== undefined) this.startPeriodic();
+  /** Pulls as soon as the limits allow. That is for a cause that does not ask again, such as a queued checkout. */
+  pullSoon(kind: PullKind): void {
+    const isScheduled = this.#owed !== undefined;
+    this.#owed = kind;
+    this.pull(kind);
+    if (!isScheduled && this.#periodic !== undefined) this.startPeriodic();
   }
 
-  /** Whether figures or a change of administrators wait for a pull. */
+  /** Whether figures or another cause wait for a pull. */
   get hasNews(): boolean {
-    return this.#lastFigures !== undefined || this.#haveAdminsChanged;
+    return this.#lastFigures !== undefined || this.#owed !== undefined;
   }
 
   /** Pulls regularly from now on. */
@@ -177,12 +177,12 @@ export class CustomerPulls {
     const intervalMs = this.#isCurrent ? hostingLimits.pullEveryMs : hostingLimits.pullRetryMs;
     // Customers who woke together, as after a restart, must not pull together for ever.
     const jitter = new DataView(runtime.random(2).slice().buffer).getUint16(0) / 2 ** 16 / 5;
-    const delayMs = this.#haveAdminsChanged ? hostingLimits.pullGapMs : intervalMs * (1 - jitter);
+    const delayMs = this.#owed === undefined ? intervalMs * (1 - jitter) : hostingLimits.pullGapMs;
     this.#periodic?.cancel();
     this.#periodic = runtime.setTimer(delayMs, () => {
       this.#isCurrent = false;
       this.startPeriodic();
-      this.pull('routine');
+      this.pull(this.#owed ?? 'routine');
     });
   }
 

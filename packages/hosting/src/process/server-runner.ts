@@ -195,11 +195,13 @@ export class ServerRunner {
       silentSinceMs: storage.sharing === undefined ? silence.sinceMs : undefined,
       isMovingOut: sale.move !== undefined,
       beforeDenial: () => pulls.pull('denial').endedOrOverdue,
+      onQueued: () => pulls.pullSoon('denial'),
       isLapsed: () => this.#owner.state.sale.name === 'lapsed',
       renewUrl: () => pulls.record.sale?.renewUrl,
       adminKey: sale.adminKey,
       beforeUnknownKey: () => pulls.pull('access').endedOrOverdue,
-      onAdminsChanged: () => pulls.reportAdmins(),
+      // The office has to know who may move the customer out.
+      onAdminsChanged: () => pulls.pullSoon('routine'),
       onIdle: () => this.#owner.onIdle(),
       onFailed: (error) => void this.#owner.lifecycle.run(() => this.#stopIfFailed(tenure, error)),
     });

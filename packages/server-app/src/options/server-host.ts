@@ -33,6 +33,8 @@ export interface ServerHost {
   checkPolicy(document: PolicyDocument): void;
   /** Lets the host install a newer license before a request is denied. Resolves soon, and never rejects. */
   beforeDenial(): Promise<void>;
+  /** Takes the place of `beforeDenial` for a checkout that is queued, and so does not ask again. */
+  readonly onQueued?: (() => void) | undefined;
   /** The host's own notices about this server's seats, for the status. */
   notices?(): readonly Notice[];
   /** Where the customer renews, for the answer to `me`. */

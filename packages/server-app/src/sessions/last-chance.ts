@@ -15,7 +15,7 @@ import {
 import type { RequestContext } from './session-commands.ts';
 
 interface LastChanceParts extends Pick<MemberContext, 'ledger' | 'signerGuard'> {
-  readonly host: Pick<ServerHost, 'beforeDenial'> | undefined;
+  readonly host: Pick<ServerHost, 'beforeDenial' | 'onQueued'> | undefined;
   readonly crashes: Pick<CrashedProcesses, 'isEmpty' | 'hasPredecessor' | 'free'>;
   readonly contextOf: (features: readonly string[], link: ClientLink) => RequestContext;
   /** Proposes a request before its first `await`, and answers it. */
@@ -105,8 +105,10 @@ export class LastChance {
     if (host === undefined) return undefined;
     const code = this.#forecast(link, message, { askedBefore, hasBorrowTerms: false });
     if (code === undefined || !mayPurchaseHelp(code)) return undefined;
-    const chance = host.beforeDenial();
-    return this.#canQueue(link, message) ? undefined : chance;
+    if (!this.#canQueue(link, message)) return host.beforeDenial();
+    if (host.onQueued === undefined) void host.beforeDenial();
+    else host.onQueued();
+    return undefined;
   }
 
   /** A checkout that may wait takes its place in the queue at once, and a new license serves the queue. */

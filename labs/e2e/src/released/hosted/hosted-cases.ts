@@ -93,7 +93,7 @@ export function testHostedSample(sample: string, openStore: OpenStore): void {
   it('installs an add-on, and reports figures that include those from before the snapshot', async () => {
     const served = await serve('inPlace');
     const { team } = served.answers.sales;
-    // This wakes the server without a pull, so the limit of pulls allows the one before the denial.
+    // The server wakes with the stored license, so only a pull for the queued checkout brings the add-on.
     await served.operator('time', '--customer', team.label);
     await using client = served.clientOf(team, 'cleo');
     await served.clerk('issue', 'team', '--add', 'studio=1', '--yes', '-k', served.copy.at('vendor.key'));
