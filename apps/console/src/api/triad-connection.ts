@@ -122,7 +122,10 @@ export class TriadConnection {
   adminBeyondSession<Verb extends ControlRequest['verb']>(
     request: ControlRequest & { readonly verb: Verb },
   ): Promise<OutcomeOf<Verb>> {
-    return this.current.endpoint.admin<Verb>(request, AbortSignal.timeout(connectionLimits.answerMs));
+    const { endpoint } = this.current;
+    const overdue = new AbortController();
+    const timer = this.#options.clock.setTimer(connectionLimits.answerMs, () => overdue.abort());
+    return endpoint.admin<Verb>(request, overdue.signal).finally(() => timer.cancel());
   }
 
   /** The latest session. Throws `NO_ANSWER` before the first one. */
