@@ -86,7 +86,7 @@ describe('what a customer may ask', () => {
     expect(await apply('groups:\n  team: { directory: staff }\n')).toMatchObject(refused('from a directory'));
   });
 
-  it('limits costly requests that come over many connections, and still grants seats', async () => {
+  it('limits costly requests that come over many connections, and still serves seats and the console', async () => {
     const customer = await awake();
     await customer.administrator();
     const request = { verb: 'policyCheck', text: 'policy: 1\n#'.padEnd(customerLimits.policyCharsMax, '#') };
@@ -99,6 +99,8 @@ describe('what a customer may ask', () => {
     expect(answers.at(0)).toMatchObject({ t: 'adminAnswer' });
     expect(answers.at(-1)).toMatchObject({ code: 'BUSY' });
     expect(await customer.ask('ann', checkout)).toMatchObject(granted);
+    const page = await customer.until(customer.server.access('10.0.0.1', 'the-secret-of-the-administrator'));
+    expect(await customer.until(page.run({ verb: 'me' }))).toMatchObject({ result: { role: 'admin' } });
     await customer.pass(customerLimits.delayMsMax);
     expect(await check()).toMatchObject({ t: 'adminAnswer' });
   });

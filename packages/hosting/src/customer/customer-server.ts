@@ -42,6 +42,8 @@ class RunningCustomer implements CustomerServer {
   readonly #rules: CustomerRules;
   /** Ended personal keys have rate limits of their own, so that they slow nobody else. */
   readonly #rulesOfEndedKeys: CustomerRules;
+  /** The console has its own too, so that a leaver's flood with the license key can't lock the administrator out. */
+  readonly #rulesOfConsole: CustomerRules;
   readonly #room: ClientRoom;
   readonly #connections: CustomerConnections;
   readonly #keyList: PersonalKeyList;
@@ -87,6 +89,7 @@ class RunningCustomer implements CustomerServer {
     const ruleParts = { runtime, ledger, isMovingOut, isLapsed, queries: this.#queries };
     this.#rules = new CustomerRules({ ...ruleParts, room: this.#room });
     this.#rulesOfEndedKeys = new CustomerRules(ruleParts);
+    this.#rulesOfConsole = new CustomerRules(ruleParts);
     this.#connections = new CustomerConnections({
       runtime,
       room: this.#room,
@@ -207,7 +210,7 @@ class RunningCustomer implements CustomerServer {
   async access(address: string, secret: string): Promise<ApiAccess> {
     return customerAccess(await this.#whileAwake(() => this.#backend.access(address, secret)), {
       runtime: this.#options.runtime,
-      rules: this.#rules,
+      rules: this.#rulesOfConsole,
       dailyUsage: this.#dailyUsage,
       isServing: () => this.#phase === 'serving',
       whileAwake: (work) => this.#whileAwake(work),
