@@ -6,12 +6,12 @@ import {
   personalSecretBytes,
   personalSecretOf,
 } from '@lic/core/internal';
-import { isLicError } from '@lic/interfaces';
+import { isLicError, type Logger } from '@lic/interfaces';
 import type { AdminRequest } from '@lic/protocol';
 import { verbResults } from '@lic/protocol/api';
-import type { SeededRandom, VirtualRuntime } from '@lic/testkit';
-import { balancerNames } from './balancers.ts';
-import type { HostingCluster } from './cluster.ts';
+import type { SeededRandom, VirtualRuntime, VirtualWorld } from '@lic/testkit';
+import { type Balancers, balancerNames } from './balancers.ts';
+import type { Checker } from './checker.ts';
 import type { Change, EnteredKey, IssuedKey } from './key-model.ts';
 import { accessOf, adminSecret, type Customer, secret, vendorKey } from './office.ts';
 
@@ -19,6 +19,14 @@ const people = ['ann', 'bob'];
 const retryMsMax = 20_000;
 /** No fault keeps an administrator out for so long. */
 const patienceMs = 1_800_000;
+
+interface ClusterParts {
+  readonly world: VirtualWorld;
+  readonly balancers: Balancers;
+  readonly checker: Checker;
+  readonly logger: Logger;
+  pass(ms: number): Promise<void>;
+}
 
 /** A customer's administrator, who issues, replaces and removes personal keys, and sets the switch. */
 export class Administrator {
@@ -29,11 +37,11 @@ export class Administrator {
   readonly customer: Customer;
   /** The keys that people have received, oldest first. */
   readonly keys: IssuedKey[] = [];
-  readonly #cluster: HostingCluster;
+  readonly #cluster: ClusterParts;
   readonly #runtime: VirtualRuntime;
   readonly #random: SeededRandom;
 
-  constructor(cluster: HostingCluster, customer: Customer) {
+  constructor(cluster: ClusterParts, customer: Customer) {
     this.#cluster = cluster;
     this.customer = customer;
     this.#runtime = cluster.world.runtime(`administrator-of-${Number(customer.label)}`);

@@ -2,12 +2,18 @@
 import type { HostingPullBody } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import type { JournalEntry } from '../journal/entries.ts';
-import { foundRevisionOf, type HostedSale, isHostedSale, isOwnFile, revisionOf } from '../sales/hosted-sale.ts';
+import {
+  foundRevisionOf,
+  type HostedSale,
+  isHostedSale,
+  isOwnFile,
+  revisionOf,
+  wasHosted,
+} from '../sales/hosted-sale.ts';
 import { isRepeatable } from '../sales/repeatable-sale.ts';
 import { saleIn } from '../sales/sale.ts';
 import { readSale } from '../sales/sales.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
-import { wasHosted } from './moving/move-state.ts';
 import { lostReplacements, unsealReceipt } from './receipt.ts';
 
 /**

@@ -2,14 +2,14 @@ import { accessSecretOf, hasPersonalKey, labelOfAccessId, publicKeyOfAccessId } 
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
-import { accessIdOf, addressFor, type HostedSale, hostingIn, renewUrlIn } from '../sales/hosted-sale.ts';
+import { accessIdOf, addressFor, type HostedSale, hostingIn, renewUrlIn, wasHosted } from '../sales/hosted-sale.ts';
 import { paidUntil, saleIn, signedMoveOf, whyEnded } from '../sales/sale.ts';
 import { type ServiceContext, unknownKey, wrongKind } from '../sales/service-context.ts';
 import { unknownToken } from '../sales/token.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { issueHostedFile } from './hosted-file.ts';
 import type { HostedRecord, KeyRequest, TokenRequest } from './messages.ts';
-import { openMoveOf, wasHosted } from './moving/move-state.ts';
+import { openMoveOf } from './moving/move-state.ts';
 import { type KeyedSale, saleOfPersonalKey } from './personal-keys.ts';
 
 const tokenPurpose = 'hosted';

@@ -16,6 +16,7 @@ import {
   type HostedSale,
   renewUrlIn,
   revisionOf,
+  saleWithLabel,
 } from '../sales/hosted-sale.ts';
 import { signedMoveOf, whyEnded } from '../sales/sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
@@ -26,7 +27,6 @@ import { mayHaveEarlierPool, noteLosses } from './found-pools.ts';
 import { issueForPresentKey } from './hosted-file.ts';
 import { answerAfterMove, fieldsDuringMove, noteMove, noteRefusal } from './moving/move-pulls.ts';
 import { noteAdmins } from './moving/present-admins.ts';
-import { saleWithLabel } from './personal-keys.ts';
 import { sealReceipt, unsealReceipt } from './receipt.ts';
 import { FigureWriter } from './seat-figures.ts';
 

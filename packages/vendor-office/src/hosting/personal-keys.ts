@@ -8,11 +8,8 @@ import {
   personalPublicKeyOf,
 } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
-import type { Journal } from '../journal/journal.ts';
-import type { HostedSale } from '../sales/hosted-sale.ts';
-import { saleIn } from '../sales/sale.ts';
+import { type HostedSale, saleWithLabel } from '../sales/hosted-sale.ts';
 import type { ServiceContext } from '../sales/service-context.ts';
-import { wasHosted } from './moving/move-state.ts';
 
 /** The sale that a key leads to, and the access id that its holder gets. */
 export interface KeyedSale {
@@ -47,14 +44,6 @@ export async function saleOfPersonalKey(context: ServiceContext, text: string, v
     );
   if (sale.start.sale?.vendor !== vendor) throw unknownPersonalKey();
   return { sale, accessId: personalAccessIdOf(label, publicKey) };
-}
-
-/** The sale that has, or has had, the hosted server with this label. */
-export function saleWithLabel(journal: Journal, label: string): HostedSale | undefined {
-  return [...journal.customers.keys()]
-    .map((customer) => saleIn(journal, customer))
-    .filter(wasHosted)
-    .find((one) => one.label === label);
 }
 
 function unknownPersonalKey(): LicError {

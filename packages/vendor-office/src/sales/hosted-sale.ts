@@ -3,8 +3,8 @@ import { sha256Hex } from '@lic/core';
 import { LicError } from '@lic/interfaces';
 import type { Catalog } from '../input/catalog.ts';
 import type { KeyEntry } from '../journal/entries.ts';
-import type { CustomerHistory } from '../journal/journal.ts';
-import type { SaleState } from './sale.ts';
+import type { CustomerHistory, Journal } from '../journal/journal.ts';
+import { type SaleState, saleIn, signedMoveOf } from './sale.ts';
 
 /** A sale of hosted seats that has its key. */
 export interface HostedSale extends SaleState {
@@ -17,6 +17,20 @@ export type Hosting = NonNullable<Catalog['hosting']>;
 
 export function isHostedSale(sale: SaleState): sale is HostedSale {
   return sale.kind === 'hosted' && sale.label !== undefined && sale.key !== undefined;
+}
+
+/** A sale that has, or has had, hosted seats. */
+export function wasHosted(sale: SaleState): sale is HostedSale {
+  const isOfHosting = sale.kind === 'hosted' || signedMoveOf(sale) !== undefined;
+  return isOfHosting && sale.label !== undefined && sale.key !== undefined;
+}
+
+/** The sale that has, or has had, the hosted server with this label. */
+export function saleWithLabel(journal: Journal, label: string): HostedSale | undefined {
+  return [...journal.customers.keys()]
+    .map((customer) => saleIn(journal, customer))
+    .filter(wasHosted)
+    .find((one) => one.label === label);
 }
 
 /** Throws `CATALOG_INVALID` if the vendor has not set up hosted seats. */

@@ -1,7 +1,7 @@
 import type { LicError } from '@lic/interfaces';
 import type { Uplink } from '../world/internet.ts';
-import type { TeamKey } from './key-check.ts';
 import type { Seat } from './knowledge.ts';
+import type { TeamKey } from './team-key.ts';
 
 /** A call of a program that has failed. The computer's network has stayed the same during it. */
 export interface FailedCall {

@@ -1,8 +1,9 @@
 import type { Grant } from '@lic/client';
 import type { ExceptionName, Findings } from './findings.ts';
-import { type KeyEnd, possibleEndsOf, type TeamKey } from './key-check.ts';
+import { possibleEndsOf } from './key-check.ts';
 import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
 import type { Period } from './period.ts';
+import type { KeyEnd, TeamKey } from './team-key.ts';
 
 /** A program that has been granted a seat. */
 export interface Holder {

@@ -4,9 +4,9 @@ import type { VirtualRuntime } from '@lic/testkit';
 import { borrowStore } from '../../cluster/borrow-store.ts';
 import { Machine } from '../../workload/machine.ts';
 import type { Findings } from '../model/findings.ts';
-import type { TeamKey } from '../model/key-check.ts';
 import type { Knowledge, Seat } from '../model/knowledge.ts';
 import { Period } from '../model/period.ts';
+import type { TeamKey } from '../model/team-key.ts';
 import type { Surroundings } from '../world/hosting-process.ts';
 import type { Uplink } from '../world/internet.ts';
 

@@ -1,7 +1,7 @@
 import { dayMs } from '@lic/interfaces';
 import type { SeededRandom } from '@lic/testkit';
-import type { TeamKey } from '../model/key-check.ts';
 import { whyFull } from '../model/knowledge.ts';
+import type { TeamKey } from '../model/team-key.ts';
 import { hourMs } from '../world/timeline.ts';
 import type { Computer, Scene } from './computer.ts';
 import { Program } from './program.ts';

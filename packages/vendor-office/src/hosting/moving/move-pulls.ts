@@ -1,11 +1,11 @@
 // What a move changes in the pulls of hosting processes.
 import type { HostingPullAnswer, HostingPullBody } from '@lic/core/internal';
-import { type HostedSale, revisionOf } from '../../sales/hosted-sale.ts';
+import { type HostedSale, revisionOf, wasHosted } from '../../sales/hosted-sale.ts';
 import { saleIn, signedMoveOf } from '../../sales/sale.ts';
 import { readSale } from '../../sales/sales.ts';
 import type { ServiceContext } from '../../sales/service-context.ts';
 import { acceptedMachines, type Ending, readMove, writeMove } from './move-document.ts';
-import { moveAccessIdOf, moveEntriesOf, openMoveOf, wasHosted } from './move-state.ts';
+import { moveAccessIdOf, moveEntriesOf, openMoveOf } from './move-state.ts';
 import { isAnyOutdated } from './move-versions.ts';
 import { Moves } from './moves.ts';
 

@@ -4,12 +4,6 @@ import type { MoveEntry } from '../../journal/entries.ts';
 import type { HostedSale } from '../../sales/hosted-sale.ts';
 import { type SaleState, signedMoveOf } from '../../sales/sale.ts';
 
-/** A sale that has, or has had, hosted seats. */
-export function wasHosted(sale: SaleState): sale is HostedSale {
-  const isOfHosting = sale.kind === 'hosted' || signedMoveOf(sale) !== undefined;
-  return isOfHosting && sale.label !== undefined && sale.key !== undefined;
-}
-
 /** The acceptances and call-offs of a customer's moves. */
 export function moveEntriesOf({ history }: SaleState): MoveEntry[] {
   return (history.activity ?? []).filter((one) => one.type === 'move');

@@ -2,12 +2,12 @@
 import { type HostedAdmins, hostedAdminsSchema, isPresentAdmin } from '@lic/core/internal';
 import { errorMessage } from '@lic/interfaces';
 import { firstAdminKeyOf } from '../../sales/first-administrator.ts';
-import type { HostedSale } from '../../sales/hosted-sale.ts';
+import { type HostedSale, wasHosted } from '../../sales/hosted-sale.ts';
 import { saleIn } from '../../sales/sale.ts';
 import type { ServiceContext } from '../../sales/service-context.ts';
 import { folders, parseJsonDocument, readJson } from '../../store/documents.ts';
 import { readMove, writeMove } from './move-document.ts';
-import { openMoveOf, wasHosted } from './move-state.ts';
+import { openMoveOf } from './move-state.ts';
 
 const documentOf = ({ label }: HostedSale): string => `${folders.admins}/${label}.json`;
 
