@@ -53,7 +53,7 @@ describe('changes arrive by themselves', () => {
     expect((await world.connect(999)).outcome).toBe('served');
   });
 
-  it('starts a new customer while the machines of many ended sales keep trying', async () => {
+  it('starts a new customer while the machines of many ended sales keep trying', { tags: 'slow' }, async () => {
     const world = await HostingWorld.start();
     const ended = Array.from({ length: pullRates.routine.burst }, (_, index) => index + 1);
     for (const customer of ended) {

@@ -9,7 +9,7 @@ it.each(Object.entries(scenarioFiles))('the published %s is up to date', (name, 
 });
 
 /** The guarantees that demand nothing of a client. A new guarantee needs a scenario, or a place here. */
-const ofServers = /^(I[124789]|L[238]|L10|D5|B[12]|F[2378]|[TM]\d+)$/;
+const ofServers = /^(I[124789]|L[238]|L10|Q4|D5|B[12]|F[2378]|[TM]\d+)$/;
 
 it('every guarantee that a client has a part in has a scenario', () => {
   const guarantees = ['guarantees.md', 'cluster-guarantees.md']

@@ -22,5 +22,10 @@ function packagesOf(path: string, seen = new Set<string>()): ReadonlySet<string>
 it('loads few modules for a job that has an agent', () => {
   const loaded = ['../../main.ts', './run.ts'].flatMap((file) => [...packagesOf(resolve(import.meta.dirname, file))]);
   const packages = new Set(loaded.filter((name) => !name.startsWith('node:') && !existsSync(name)));
-  expect([...packages].sort()).toEqual(['@commander-js/extra-typings', '@lic/interfaces', '@lic/runtime']);
+  expect([...packages].sort()).toEqual([
+    '@commander-js/extra-typings',
+    '@lic/interfaces',
+    '@lic/runtime',
+    '@lic/runtime/internal',
+  ]);
 });
