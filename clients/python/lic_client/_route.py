@@ -171,7 +171,7 @@ class Route:
 
     def _ask_lender(self, sources: list[Source]) -> Steps[Result]:
         """Servers confirm the return of a borrow that they don't know, so only the lender's answer ends the search."""
-        sources = sorted(sources, key=lambda one: one.hosted is None)
+        sources = sorted(sources, key=lambda one: (self._outage_of(one) is not None, one.hosted is None))
         result = yield from self._walk(sources, {})
         if result is None:
             result = yield from self._review_hosted(sources)

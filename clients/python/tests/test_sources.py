@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import errno
+import json
 import os
 import pickle
 import socket
@@ -20,7 +21,7 @@ from lic_client._lease import Instant
 from lic_client._triad import OUTAGE_S
 
 from .desktop import START_S, DesktopCase, full_disk, local
-from .fake_server import OTHER, FakeServer, license_file
+from .fake_server import OTHER, FakeServer, borrow_token, license_file
 
 TRIAL = local(id="TRIAL", days=30, count=9)
 CONF = "home/acme/license-servers.conf"
@@ -114,6 +115,16 @@ class Servers(DesktopCase):
         client.close()
         for server in (foreign, own):
             server.next("goodbye")
+
+    def test_a_return_asks_servers_that_have_just_failed_last(self) -> None:
+        foreign, own = self.server(vendor="globex", signer=OTHER), self.server()
+        os.environ.update(ACME_LICENSE_SERVERS=foreign.address, LIC_SERVERS=own.address)
+        client = self.client(host="desk")
+        client.consume("render")
+        self.now = Instant(OUTAGE_S / 2, START_S)
+        token = borrow_token("b" * 22, START_S, {"countMax": 1})
+        client.return_borrow(self.write("compare.borrow", json.dumps({"token": token, "markMs": 0})))
+        self.assertEqual((own.next("return")["borrow"], len(foreign.connections)), ("b" * 22, 1))
 
     def test_only_another_vendor_lets_the_trial_start_which_then_outlasts_an_outage(self) -> None:
         port = self.cleanups.enter_context(socket.socket())
