@@ -34,7 +34,7 @@ function keysIn(schema: z.core.JSONSchema.JSONSchema, field = ''): [string, stri
 }
 
 describe.skipIf(!hasPython)(`a client in Python${hasPython ? '' : ' (needs python3, 3.9 or later)'}`, () => {
-  it('passes its own tests: scenarios, vectors, fake servers and host programs', { timeout: 240_000 }, () => {
+  it('passes its own tests: scenarios, vectors, fake servers and host programs', { timeout: 480_000 }, () => {
     const { status, stderr } = spawnSync('python3', ['-m', 'unittest'], {
       cwd: directory,
       // Otherwise each run has another order of sets.

@@ -146,7 +146,7 @@ export class Product {
       try {
         seats.push(await this.checkout(feature));
       } catch (error) {
-        if (!(error instanceof Refusal && ['NO_SERVER', 'NO_QUORUM'].includes(error.code))) throw error;
+        if (!(error instanceof Refusal && ['NO_SERVER', 'NO_QUORUM', 'TIMEOUT'].includes(error.code))) throw error;
       }
     };
     await repeatUntil('a grant', () => seats.length > 0, checkout);

@@ -121,7 +121,7 @@ it('serves its own certificate, rereads it at SIGHUP, and believes only the list
 it.each([
   ['--listen 8080', 'needs HOST:PORT'],
   ['--listen 0.0.0.0:0 --office missing', 'without TLS'],
-  ['--tls-cert cert.pem', 'need each other'],
+  ['--tls-cert /etc/hosts', 'need each other'],
   ['--trusted-proxy proxy', 'needs an IP address'],
   ['--signer a --signer b', 'needs its public key'],
 ])('refuses %s with the exit code that systemd does not restart', async (options, message) => {
