@@ -55,7 +55,7 @@ export interface EngineEvents<Result> {
   /** Reports that the oldest unsent command is being appended at `index`. From now on it may take effect. */
   onSent(index: number, term: number): void;
   /** The commands from `index` on, and all unsent ones, are certainly not in the log. The server still leads. */
-  onRefused(index: number, error: LicError): void;
+  onRefused?(index: number, error: LicError): void;
   onApplied(entry: LogEntry, result: Result): void;
   /** Read rounds up to this one are confirmed, and the entries that were committed then are applied. */
   onReads(throughRound: number): void;

@@ -246,7 +246,7 @@ export class SingleServerEngine<Result> implements Engine {
     this.#unsent = [];
     const message = "The vendor's storage for hosted seats is full, so no seat can be taken or returned now.";
     const error = new LicError('BUSY', message, { retryable: true, details: { reason: 'STORE_FULL' } });
-    this.#parts.events.onRefused(index, error);
+    this.#parts.events.onRefused?.(index, error);
     this.#advance();
   }
 
