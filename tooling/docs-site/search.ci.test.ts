@@ -19,7 +19,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'free trial': /getting-started.html#3|named-and-borrowed.html#trials/,
   'work offline': /named-and-borrowed.html#borrow|sales.html#offline/,
   'who is using a license': /commands.html#lic-status|administrator\/console/,
-  'kick a user': /commands.html#lic-(revoke|remove)|clients.html#grants-that-end-early/,
+  'kick a user': /commands.html#lic-(revoke|remove|user-remove)|clients.html#grants-that-end-early/,
   'reserve seats for a team': /administrator\/policy/,
   'single sign-on': /administrator\/sign-in/,
   'server is down': /operations\/failures/,

@@ -85,6 +85,8 @@ const needs = (): Record<string, string> => ({
   statement: '--month 2020-01',
   return: 'b1',
   remove: '--user ann',
+  'user add': 'ann',
+  'user remove': 'ann',
   login: `--activation http://${address}`,
   setup: `http://${address} ${licenseKey} --dir server --call-off`,
   lmstat: `-c ${address}`,
