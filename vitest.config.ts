@@ -49,7 +49,7 @@ const exclude = [
   ...(isLong ? [] : ['**/*.long.test.ts']),
 ];
 
-/** Hooks of the other tests run compilers, or build the whole repository. */
+/** The other tests and their hooks run compilers, or build the whole repository. */
 const hangMs = isShort ? 120_000 : 360_000;
 
 /** Many tests of CI wait for sockets or processes, so one more worker keeps all CPUs busy. */
@@ -109,7 +109,7 @@ export default defineConfig({
     experimental: { fsModuleCache: true },
     // The timeout is only for tests that hang, so it is long enough for a busy machine. A search with LIC_RUNS has no
     // limit.
-    testTimeout: process.env.LIC_RUNS === undefined ? 120_000 : 0,
+    testTimeout: process.env.LIC_RUNS === undefined ? hangMs : 0,
     hookTimeout: hangMs,
     expect: { poll: { timeout: 60_000 } },
     // Each worker has to load and compile the sources, so the short tests are one group without a spare worker.
