@@ -1,6 +1,6 @@
 import type { Grant } from '@lic/client';
 import type { ExceptionName, Findings } from './findings.ts';
-import { possibleEndsOf } from './key-check.ts';
+import { isLockedOut, possibleEndsOf } from './key-check.ts';
 import { type Knowledge, promised, type Seat, whyFull } from './knowledge.ts';
 import type { Period } from './period.ts';
 import type { KeyEnd, TeamKey } from './team-key.ts';
@@ -114,6 +114,8 @@ export class HolderWatch {
     if (place === 'movedOut' && knowledge.officeDown.isOn) return 'officeDown';
     if (knowledge.mayLackRevival(nowMs)) return 'newOrder';
     if (!retakes) return undefined;
+    // An ended key gets nothing new, so its `retake` is rightly denied.
+    if (isLockedOut(this.#holder.keys(), nowMs, knowledge)) return 'justified';
     if (nowMs <= knowledge.opensAtMs) return 'moving';
     const others = knowledge.seatsSince(nowMs - promised.slackMs).filter((other) => other !== seat);
     return whyFull(others, knowledge.seatsBought) === undefined ? undefined : 'justified';
