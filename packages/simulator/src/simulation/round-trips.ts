@@ -49,14 +49,18 @@ export function withRegions(plan: Plan, random: SeededRandom): Plan {
 }
 
 /**
- * The shortest lease that can't expire before its first heartbeat is answered, without any fault. A lease counts from
- * the checkout's sending (guarantee L1 Lease). The checkout takes a round trip to the leader, and two commits if the
- * window of appends is full. The heartbeat waits for a round, and takes two more round trips. Real leases last 10 s or
- * more.
+ * The shortest lease that can't expire before its first renewal, without any fault. A lease counts from the checkout's
+ * sending (guarantee L1 Lease). Real leases last 10 s or more.
  */
 export function usableLeaseSecondsMin({ latency, sync, timing }: Plan): number {
   const roundTripMs = 2 * latency.maxMs;
-  return Math.ceil((5 * roundTripMs + 2 * sync.maxMs + timing.roundMs) / 1_000);
+  const commitMs = roundTripMs + sync.maxMs;
+  // A checkout waits for a second commit if the window of appends is full.
+  const checkoutMs = roundTripMs + 2 * commitMs;
+  const heartbeatMs = timing.roundMs + 2 * roundTripMs;
+  // A planned transfer is no fault. If it cuts that heartbeat off, the client resumes at the new leader.
+  const resumeMs = roundTripMs + commitMs;
+  return Math.ceil((checkoutMs + heartbeatMs + resumeMs) / 1_000);
 }
 
 /** Lengthens the leases that are shorter than {@link usableLeaseSecondsMin}. */
