@@ -1,3 +1,4 @@
+import type { Denial } from '@lic/core';
 import type { HostedFigures } from '@lic/core/internal';
 import type { Connection, Logger, Runtime } from '@lic/interfaces';
 import type { ApiAccess } from '@lic/protocol/api';
@@ -99,6 +100,8 @@ export interface CustomerServer {
   accept(connection: Connection, personalKey?: string): void;
   /** Undefined if the ledger has no personal key with this public key. */
   validityOf?(personalKey: string): KeyValidity | undefined;
+  /** The denial of any new session of this personal key. Undefined unless the key has ended. */
+  denialOf?(personalKey: string): Denial | undefined;
   /** Authenticates an HTTP caller, as `ApiBackend.access` does. The rules of the customer's connections apply to it. */
   access(address: string, secret: string): Promise<ApiAccess>;
   /**

@@ -1,3 +1,4 @@
+import { type Denial, type DenialCodeEntry, denialCodes } from '@lic/core';
 import type { HostedFigures } from '@lic/core/internal';
 import { type Connection, LicError, type Timer } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
@@ -196,6 +197,15 @@ class RunningCustomer implements CustomerServer {
     const key = this.#server.inspect().ledger.personalKeyBy?.(personalKey);
     if (key === undefined) return undefined;
     return isKeyValid(key, this.#options.runtime.now()) ? 'valid' : 'ended';
+  }
+
+  denialOf(personalKey: string): Denial | undefined {
+    // The ledger checks the key before it reads the rest of a request.
+    const request = { credential: personalKey, feature: 'any', count: 1, user: 'anybody', host: 'anywhere' };
+    const forecast = this.#server.inspect().ledger.forecast(request);
+    if (forecast.granted) return undefined;
+    const { field }: DenialCodeEntry = denialCodes[forecast.denial.code];
+    return field === 'personalKey' ? forecast.denial : undefined;
   }
 
   hasRoomFor(purpose: ConnectionPurpose, personalKey?: string): boolean {

@@ -6,6 +6,7 @@ import type { CustomerServer, KeyValidity } from '../customer/customer-server-co
 import { AdministratorCheck } from './administrator-check.ts';
 import { CustomerPulls } from './customer-pulls.ts';
 import type { Caller } from './customer-state.ts';
+import { EndedKeys } from './ended-keys.ts';
 import type { HeldConnection } from './held-connection.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { MoveWatch } from './move-watch.ts';
@@ -36,6 +37,7 @@ export class HostedCustomer {
   readonly #runner: ServerRunner;
   readonly #administrators: AdministratorCheck;
   readonly #personalKeys: PersonalKeyCheck;
+  readonly #endedKeys: EndedKeys;
   readonly #move: MoveWatch;
   /** The connections that the server has. */
   readonly #served = new Map<HeldConnection, Caller>();
@@ -55,6 +57,7 @@ export class HostedCustomer {
     this.#runner = new ServerRunner(owner, parts);
     this.#administrators = new AdministratorCheck(label, parts);
     this.#personalKeys = new PersonalKeyCheck(label, parts);
+    this.#endedKeys = new EndedKeys(parts.runtime);
     this.#move = new MoveWatch({ runtime: parts.runtime, logger: this.#logger, state, runner: this.#runner });
     this.vendor = new VendorWork({
       state,
@@ -94,6 +97,7 @@ export class HostedCustomer {
 
   async #wakeAndServe(connection: HeldConnection, caller: Caller): Promise<Refusal | undefined> {
     if (caller.kind === 'person' && this.#validityOf(caller) === undefined) {
+      if (await this.#isAnsweredAsleep(connection, caller)) return undefined;
       const refusal = await this.#personalKeys.refusalOf(caller.publicKey);
       if (refusal !== undefined) return refusal;
     }
@@ -101,6 +105,12 @@ export class HostedCustomer {
     const refusal = (await this.#prepare(caller)) ?? this.#serve(connection, caller);
     this.#waitingCount--;
     return refusal;
+  }
+
+  async #isAnsweredAsleep(connection: HeldConnection, caller: Extract<Caller, { kind: 'person' }>): Promise<boolean> {
+    const identity = this.#opened?.identity;
+    if (identity === undefined || this.#state.verdictFor(caller) !== 'wake') return false;
+    return (await this.#endedKeys.answer(connection, caller.publicKey, identity.privateKeyPem)) === 'answered';
   }
 
   /** Undefined unless the server runs, and its ledger has the key. */
@@ -211,6 +221,8 @@ export class HostedCustomer {
     if (!connection.isOpen) return undefined;
     this.#served.set(connection, caller);
     connection.onClose(() => this.#served.delete(connection));
+    if (personalKey !== undefined && server.validityOf?.(personalKey) === 'ended')
+      this.#endedKeys.served(connection, personalKey);
     server.accept(connection, personalKey);
     return undefined;
   }
@@ -282,13 +294,14 @@ export class HostedCustomer {
     const pulls = this.#opened?.pulls;
     const figures = this.#runner.server?.figures();
     if (figures !== undefined) pulls?.leaveFigures(figures);
+    if (this.#runner.server !== undefined) this.#endedKeys.beforeSleep(this.#runner.server);
     await this.#runner.stop();
     // A connection that has come during the stop waits in the queue, and wakes a new server.
     if (!this.#isIdle || this.#isRetired) return;
     // The office wakes no server for its figures, so it gets them now, or as soon as the limits allow a pull.
     if (pulls?.hasNews === true) pulls.pull('routine');
-    if (pulls?.hasNews === true || !this.#administrators.isAtRest || !this.#personalKeys.isAtRest)
-      return this.#sleepLater();
+    const checks = [this.#administrators, this.#personalKeys, this.#endedKeys];
+    if (pulls?.hasNews === true || checks.some((check) => !check.isAtRest)) return this.#sleepLater();
     if (this.#opened?.pulls.isAtRest === false || this.#move.isWatching) return this.#sleepLater();
     this.#state.apply({ kind: 'retire' });
     this.#parts.onAsleep(this.#label);

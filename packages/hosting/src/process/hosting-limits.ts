@@ -16,6 +16,12 @@ export const hostingLimits = {
   restMs: 10_000,
   /** The shortest time between two reads of one customer's list of personal keys. */
   keyListGapMs: 1_000,
+  endedKeys: {
+    /** How long after the start of a sleep the process repeats the denials of ended personal keys. */
+    rememberMs: 300_000,
+    /** The wake-ups for their returns meanwhile, and as many for their other requests that ask for no seats. */
+    wakeUps: { perSecond: 1 / 300, burst: 5 },
+  },
   /** How many wake-ups may be in flight, and for how long one counts as in flight. */
   wakeUps: { inFlightMax: 32, countedMsMax: 250 },
   load: {

@@ -147,6 +147,39 @@ describe('an ended key', () => {
     expect(await customer.hosting.metrics()).toMatch(/^lic_hosting_\w*awake\w* 0$/m);
   });
 
+  it('reads its true reason every ten seconds, while the server sleeps', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.issue('ann');
+    for (let attempts = 0; attempts < 60; attempts++) {
+      expect(await customer.attempt(ann)).toBe('KEY_REPLACED');
+      await customer.pass(10_100);
+    }
+    expect(customer.seen.starts).toBe(2);
+
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    await customer.pass(minuteMs);
+    expect(await customer.attempt(ann)).toBe('KEY_REMOVED');
+    await customer.pass(6 * minuteMs);
+    expect(customer.hosting.customersInMemory).toBe(0);
+  });
+
+  it('wakes the server for a return, also after too many requests for the status', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    const outcomes = [];
+    for (let attempts = 0; attempts < 8; attempts++) {
+      outcomes.push(await customer.outcome((await customer.dial(ann)).send({ t: 'status' })));
+      await customer.pass(20_000);
+    }
+    expect(outcomes).toEqual([...Array(6).fill('statusAnswer'), 'BUSY', 'BUSY']);
+
+    const borrower = await customer.dial(ann);
+    expect(await customer.outcome(borrower.send({ t: 'return', borrow: 'A'.repeat(22) }))).toBe('returned');
+    expect(borrower.frames.filter((frame) => frame.includes('"welcome"'))).toHaveLength(1);
+  });
+
   it("uses up none of the others' rate limits", { tags: 'slow' }, async () => {
     const customer = await KeyedCustomer.start();
     const old = await customer.issue('ann');
