@@ -25,7 +25,7 @@ const installations = [
   'labs/e2e/src/{installed,operations}/*.long.test.ts',
   'labs/e2e/src/{bindings,python-package}.ci.test.ts',
   'labs/e2e/src/c/*.{ci,long}.test.ts',
-  'tooling/release/nuget.ci.test.ts',
+  'tooling/release/nuget.long.test.ts',
 ];
 
 /** These run servers under a measured load, so no other test may run at the same time. */
@@ -97,6 +97,7 @@ export default defineConfig({
     sequence: { sequencer: SlowFirst },
     tags: [
       { name: 'slow', description: 'A plain `npm test` leaves it out, because it is slow or needs the build.' },
+      { name: 'long', description: 'CI leaves it out of its `.ci.test.ts` file, and `npm run test:long` runs it.' },
       { name: 'guarantee', description: 'It is slow, but stays in `npm test` as the proof of a guarantee.' },
     ],
     // Tests keep no state between files, so files can share a process. Importing everything for each file would double

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { selectedReleases } from '@lic/support/releases';
+import { releases } from '@lic/support/releases';
 import { expect, test } from 'vitest';
 import { root } from '../process.mjs';
 import { inTemporaryDirectory, write, writeJson } from '../release/files.mjs';
@@ -26,17 +26,19 @@ const accepted: Record<string, readonly string[]> = {
   ],
 };
 
-test.for(selectedReleases)(
-  'a program written against $version still compiles',
-  async ({ version, commit }, { skip }) => {
-    skip(missingCommit(commit) !== '', missingCommit(commit));
-    await inTemporaryDirectory(async (directory) => {
-      expect(breakingChanges(checkOut(commit, directory), root)).toEqual(accepted[version] ?? []);
-    });
-  },
-);
+/** Each release was compared with those before it, so CI compares only the newest. */
+const compared = process.env.LIC_LONG === '1' ? releases : releases.slice(-1);
 
-test('the comparison finds the options that 0.1.0 made required in @lic/sockets/node', async ({ skip }) => {
+test.for(compared)('a program written against $version still compiles', async ({ version, commit }, { skip }) => {
+  skip(missingCommit(commit) !== '', missingCommit(commit));
+  await inTemporaryDirectory(async (directory) => {
+    expect(breakingChanges(checkOut(commit, directory), root)).toEqual(accepted[version] ?? []);
+  });
+});
+
+test('the comparison finds the options that 0.1.0 made required in @lic/sockets/node', { tags: 'long' }, async ({
+  skip,
+}) => {
   skip(missingCommit('2bdd233') !== '', missingCommit('2bdd233'));
   await inTemporaryDirectory(async (directory) => {
     const found = breakingChanges(checkOut('2bdd233', join(directory, 'a')), checkOut('af39680', join(directory, 'b')));

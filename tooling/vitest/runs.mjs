@@ -39,9 +39,9 @@ const commandTests = [
   'labs/e2e/src/run-and-agent.ci.test.ts',
 ];
 
-/** What shows that a test searches longer, or with other seeds, under LIC_LONG. */
+/** What shows that a file has further tests, longer searches or other seeds under LIC_LONG. */
 const searchPattern =
-  /process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'|\bselectedReleases\b|\/each-release\.ts'/;
+  /\btags\b.*'long'|process\.env\W+LIC_LONG|\bgeneratedInput\(process|from 'fast-check'|\bselectedReleases\b|\/each-release\.ts'/;
 
 /** The test files that run only with LIC_LONG, or search further with it. */
 export const longTests = () =>
@@ -89,7 +89,7 @@ const longProject = (name) => (env) => runVitest([`--project=${name}`, ...longTe
 export const ciRun = {
   env: { LIC_ALL_FILES: '1' },
   parts: {
-    integrations: (env) => runVitest([], { env }),
+    integrations: (env) => runVitest(['--tags-filter=!long'], { env }),
     'newer-etcd': (env) =>
       runAgain('etcd 3.5', missingNewerEtcd(), [
         testsOnNewerEtcd,

@@ -10,6 +10,7 @@ test('the long tests are the long files and all searches', () => {
   expect(paths).toContain('packages/simulator/src/seeds/seeds.ci.test.ts');
   expect(paths).toContain('packages/usage/src/node/independent-count.ci.test.ts');
   expect(paths).toContain('packages/core/src/json/parse-json.test.ts');
+  expect(paths).toContain('labs/e2e/src/setup/replace.ci.test.ts');
   expect(paths).not.toContain('packages/client/src/client.test.ts');
   expect(paths.filter((path) => path.includes('node_modules'))).toEqual([]);
 });

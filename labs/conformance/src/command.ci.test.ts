@@ -29,7 +29,7 @@ const answering = (answer: string): string[] =>
     console.log(${answer});
   })`);
 
-it('the documented command builds and tests a client outside the repository', async () => {
+it('the documented command builds and tests a client outside the repository', { tags: 'long' }, async () => {
   const copy = node("require('fs').copyFileSync('driver.mjs', process.argv[1])");
   const directory = await register({ build: [[...copy, '{out}/go.mjs']], driver: [process.execPath, '{out}/go.mjs'] });
   await javascriptClient(directory.path).build();

@@ -15,6 +15,10 @@ const suiteMsMax = 900_000;
 /** Other test files run at the same time. */
 const timeoutMs = 120_000;
 
+const isLong = process.env.LIC_LONG === '1';
+const caseCount = isLong ? 150 : 25;
+const historyCount = isLong ? 15 : 5;
+
 const directory = await TemporaryDirectory.make();
 const clients = [javascriptClient(directory.path), ...registeredClients()];
 let results: readonly Result[] = [];
@@ -35,7 +39,7 @@ it('the differential test passes its fixed cases and its first seeds', { timeout
     12670240, // A malformed setting does not stop a running client whose last file is removed.
     51702534, // A file that is writable again gives a holder back the seats that it has lost in memory.
   ];
-  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, 150), ...seedsThatFoundBugs];
+  const ids = [...Object.keys(fixedCases), ...seedsFrom(0, caseCount), ...seedsThatFoundBugs];
   const findings = await search({ teams: clients.map((client) => [client]), ids, directory: directory.path });
   expect(findings.map(({ report }) => report)).toEqual([]);
 });
@@ -53,7 +57,7 @@ it('all clients on one home pass the first histories of activation', { timeout: 
   skip(missing !== '', missing);
   const findings = await search({
     teams: [clients],
-    ids: [...seedsFrom(firstActivationSeed, 15), ...seedsFrom(firstHostedSeed, 15)],
+    ids: [...seedsFrom(firstActivationSeed, historyCount), ...seedsFrom(firstHostedSeed, historyCount)],
     directory: directory.path,
   });
   expect(findings.map(({ report }) => report)).toEqual([]);

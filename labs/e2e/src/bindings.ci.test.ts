@@ -90,9 +90,11 @@ describe('C++', { timeout }, () => {
     expect(await outputOf(format, inRepository('.'))).toBe('');
     // These checks look at every name in the standard library, which would take most of the time.
     const slow = '--checks=-bugprone-reserved-identifier,-cert-dcl37-c,-cert-dcl51-cpp,-readability-identifier-naming';
+    // The static analyzer is slow too.
+    const checks = process.env.LIC_LONG === '1' ? slow : `${slow},-clang-analyzer-*`;
     const tidy = ['clang-tidy', '--quiet', '--config-file=clients/c/.clang-tidy', '--header-filter=lic\\.hpp'];
     expect(
-      await outputOf([...tidy, slow, ...sources, '--', '-std=c++17', '-Iclients/c/include'], inRepository('.')),
+      await outputOf([...tidy, checks, ...sources, '--', '-std=c++17', '-Iclients/c/include'], inRepository('.')),
     ).toBe('');
   });
 });

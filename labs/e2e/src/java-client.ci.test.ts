@@ -55,7 +55,9 @@ describe.skipIf(missing !== '')(`the Java client${missing && ` (${missing})`}`, 
     expect(await outputOf([...home, ...java])).toBe(seat);
   });
 
-  it("presents and returns a borrow to the site's servers that have lent what hosted seats lack", async () => {
+  it("presents and returns a borrow to the site's servers that have lent what hosted seats lack", {
+    tags: 'long',
+  }, async () => {
     await using directory = await TemporaryDirectory.make();
     await using vendor = await HostingVendor.start([{ name: 'compare', version: '12.0', count: 1 }]);
     const merge = { name: 'merge', version: '12.0', count: 1, borrow: { longestSeconds: 7200, countMax: 1 } };

@@ -112,7 +112,7 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
     ["can't write .*\\.jsonl", `${used} && chown 0 usage/*.jsonl`],
     ['in a read-only mount', 'chown 7411 .', readOnly('volume')],
     ['has 1 MiB left', 'true', 'mount -t tmpfs -o size=1m,uid=7411 none volume/data'],
-  ])('--check predicts an error of the start: %s (%s)', async (text, script, mounts = '') => {
+  ])('--check predicts an error of the start: %s (%s)', { tags: 'long' }, async (text, script, mounts = '') => {
     await inSite(`cd volume/data && ${script}`);
     const before = await listing();
     const output = expect.stringMatching(new RegExp(`^error +data .*${text}`, 'm'));
@@ -144,23 +144,27 @@ describe.skipIf(!canRun)('as another user (needs Linux and root)', () => {
 
   const token = async () => (await readFile(site.at('volume/data/admin.token'), 'utf8')).trim();
 
-  it.each(['etc', 'etc/license.lic'])('advises updating the source of the read-only mount %s', async (path) => {
-    await inSite('chown 7411 etc/license.lic');
-    await using _server = await serving({ mounts: readOnly(path) });
-    const { servers } = parseLicense(await readFile(site.at('etc/license.lic'), 'utf8'));
-    await writeFile(site.at('next.json'), JSON.stringify({ ...terms, servers, licensee: 'Renamed' }));
-    const next = site.at('next.lic');
-    expect(
-      await licInProcess('sign', site.at('next.json'), '-k', site.at('triad/vendor/vendor.key'), '-o', next),
-    ).toMatchObject({ code: 0 });
-    const admin = [...remote, '--token-file', site.at('volume/data/admin.token')];
-    expect(await licInProcess('reload', next, '--yes', ...admin)).toMatchObject({ code: 0 });
-    const status = async () => (await licInProcess('status', ...admin)).stdout;
-    await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only mount.*source/s);
-    expect(await inSite('ls -A etc')).toBe('config.json\nidentity.key\nlicense.lic\n');
-    await inSite('cat next.lic >etc/license.lic');
-    await expect.poll(status, { timeout: 60_000, interval: 500 }).not.toContain('not the license in force');
-  });
+  it.each(['etc', 'etc/license.lic'])(
+    'advises updating the source of the read-only mount %s',
+    { tags: 'long' },
+    async (path) => {
+      await inSite('chown 7411 etc/license.lic');
+      await using _server = await serving({ mounts: readOnly(path) });
+      const { servers } = parseLicense(await readFile(site.at('etc/license.lic'), 'utf8'));
+      await writeFile(site.at('next.json'), JSON.stringify({ ...terms, servers, licensee: 'Renamed' }));
+      const next = site.at('next.lic');
+      expect(
+        await licInProcess('sign', site.at('next.json'), '-k', site.at('triad/vendor/vendor.key'), '-o', next),
+      ).toMatchObject({ code: 0 });
+      const admin = [...remote, '--token-file', site.at('volume/data/admin.token')];
+      expect(await licInProcess('reload', next, '--yes', ...admin)).toMatchObject({ code: 0 });
+      const status = async () => (await licInProcess('status', ...admin)).stdout;
+      await expect.poll(status, { timeout: 60_000 }).toMatch(/read-only mount.*source/s);
+      expect(await inSite('ls -A etc')).toBe('config.json\nidentity.key\nlicense.lic\n');
+      await inSite('cat next.lic >etc/license.lic');
+      await expect.poll(status, { timeout: 60_000, interval: 500 }).not.toContain('not the license in force');
+    },
+  );
 
   it.each([
     ['before the command is loaded', 'fs', 'existsSync', '"ready":true'],

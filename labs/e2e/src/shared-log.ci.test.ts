@@ -123,6 +123,7 @@ describe.skipIf(missing !== undefined)(title, () => {
   });
 
   it('grant nothing after etcd has lost the log, until an operator runs a recovery', {
+    tags: 'long',
     timeout: 120_000,
   }, async () => {
     await using cluster = await startLocalCluster({ runtime, members: 1 });

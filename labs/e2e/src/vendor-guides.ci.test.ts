@@ -1,4 +1,4 @@
-// Runs the commands of the vendor's guides to keys. three-years.ci.test.ts has the guide to mailed files.
+// Runs the commands of the vendor's guides to keys. three-years.long.test.ts has the guide to mailed files.
 import { readFile, writeFile } from 'node:fs/promises';
 import { excerptPattern } from '@lic/support/console-blocks';
 import { LicProcess, RunningProcess } from '@lic/support/lic-process';
@@ -76,7 +76,10 @@ it('docs/guides/vendor/office.md: three customers with keys', { timeout: 120_000
   expect(stage.unused).toEqual(new Set());
 });
 
-it('docs/guides/vendor/subscriptions.md: from the first invoice to a cancellation', { timeout: 120_000 }, async () => {
+it('docs/guides/vendor/subscriptions.md: from the first invoice to a cancellation', {
+  tags: 'long',
+  timeout: 120_000,
+}, async () => {
   await using stage = await GuideStage.open('vendor/office.md', ['office', 'home']);
   const travelTo = (day: string) => stage.setClock(Date.parse(`${day}T10:00Z`));
   travelTo('2027-01-01');

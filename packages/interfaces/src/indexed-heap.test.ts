@@ -15,7 +15,7 @@ const step = fc.record({
   key: fc.nat(50),
 });
 
-it('has each item once and the lowest first, however items are added, moved and deleted', () => {
+it('has each item once and the lowest first, however items are added, moved and deleted', { tags: 'slow' }, () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 120, size: 'max' }), (steps) => {
       const heap = new IndexedHeap(isBefore);

@@ -77,7 +77,9 @@ describe.skipIf(whyNot !== undefined)(`an old primary that boots again (${whyNot
     await running.refresh(machine);
   });
 
-  it('is not taken while the newer one has no free connection, or for a restore of that one', async () => {
+  it('is not taken while the newer one has no free connection, or for a restore of that one', {
+    tags: 'long',
+  }, async () => {
     const { primary, standby, url, directory } = await pair({ isSynchronous: true });
     const first = await create(url);
     await first.exclusively(() => first.restoreWatch.write({}));
@@ -145,7 +147,9 @@ describe.skipIf(whyNot !== undefined)(`a failover that loses commits (${whyNot ?
     await writer.refresh(machine);
   });
 
-  it('is named while the old primary is silent, but stops no service that has lost only checks of its health', async () => {
+  it('is named while the old primary is silent, but stops no service that has lost only checks of its health', {
+    tags: 'long',
+  }, async () => {
     const { primary, standby, url, cutOffStandby } = await pair({ isSynchronous: false });
     const serve = await servedOffice(url);
     const checked = await serve();

@@ -42,7 +42,7 @@ describe.skipIf(whyNoPostgres !== undefined)(`a stand-by (${whyNoPostgres ?? 're
     expect(await keysOf(service.store, 'second0')).toEqual([]);
   });
 
-  it("that is missing is noticed by a role that can't see what its sessions wait for", async () => {
+  it("that is missing is noticed by a role that can't see what its sessions wait for", { tags: 'long' }, async () => {
     await using cluster = await PostgresCluster.start({ settings: { track_activities: 'off' } });
     const standby = await cluster.addStandby();
     const store = await create(await cluster.createDatabase());

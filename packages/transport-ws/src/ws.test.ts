@@ -115,7 +115,7 @@ describe('a TLS port that also accepts plain connections', () => {
     await listener.close();
   });
 
-  it('drops a request that does not end', async () => {
+  it('drops a request that does not end', { tags: 'slow' }, async () => {
     const listener = await ws({ tls, handshakeMsMax: 200 })(context).listen('wss://127.0.0.1:0', {
       acceptsPlain: true,
       onConnection: () => expect.unreachable(),

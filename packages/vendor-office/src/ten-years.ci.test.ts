@@ -14,11 +14,15 @@ it.each<Pick<Habits, 'years' | 'products' | 'terms'>>([
   { years: Infinity, products: productNames, terms: ['common'] },
   { years: Infinity, products: ['designer'], terms: ['year'] },
   { years: 1, products: productNames, terms: ['common', 'any'] },
-])('ten years of monthly add-ons for $terms, on a license for $years years', slow, async (habits) => {
-  await using directory = await TemporaryDirectory.make();
-  const monthly = { ...habits, addOnChance: 1, eventChance: 0.06, refunds: false };
-  await expect(playTenYears(directory.path, 1, { habits: [monthly] })).resolves.toHaveLength(2);
-});
+])(
+  'ten years of monthly add-ons for $terms, on a license for $years years',
+  { ...slow, tags: 'long' },
+  async (habits) => {
+    await using directory = await TemporaryDirectory.make();
+    const monthly = { ...habits, addOnChance: 1, eventChance: 0.06, refunds: false };
+    await expect(playTenYears(directory.path, 1, { habits: [monthly] })).resolves.toHaveLength(2);
+  },
+);
 
 const seedsThatFoundBugs = [
   18, // A stock keeps the version of an add-on that was taken back.
@@ -51,7 +55,7 @@ it.each([
   ['an undo has left room for named seats', 421340490],
   ["a merge supersedes the other copy's license for the same seats", 645617420],
   ['an undo needs no warning about terms that the seats had in their grace period', 1834372404],
-])('after a hundred orders, %s', slow, async (_, seed) => {
+])('after a hundred orders, %s', { ...slow, tags: 'long' }, async (_, seed) => {
   await using directory = await TemporaryDirectory.make();
   await expect(playTenYears(directory.path, seed)).resolves.toHaveLength(2);
 });

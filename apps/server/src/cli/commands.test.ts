@@ -50,7 +50,7 @@ it('generates keys that only their owner can read, and overwrites none', async (
   });
 });
 
-it('generates an identity once, and prints the same one afterwards', async () => {
+it('generates an identity once, and prints the same one afterwards', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const first = JSON.parse((await lic('identity', '-o', directory.at('s'), '--json')).stdout) as { key: string };
   const again = await lic('identity', '-o', directory.at('s'), '--json');

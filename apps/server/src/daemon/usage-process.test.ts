@@ -12,7 +12,7 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
   else process.stdout.write(answer + waiting);
 });`;
 
-it('asks one process several things at a time, and starts another after it has failed', async () => {
+it('asks one process several things at a time, and starts another after it has failed', { tags: 'slow' }, async () => {
   const reader = processReader('', [process.execPath, ['-e', script]]);
   const ask = (): Promise<unknown> => reader.summary({ nowMs: 0 });
   const [acts, summary] = await Promise.all([reader.acts({ countMax: 1 }), ask()]);

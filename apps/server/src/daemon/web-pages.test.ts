@@ -86,7 +86,9 @@ it('web pages connect and administer as configured, and programs are not treated
   await other.closed;
 });
 
-it("a page loaded without TLS gets plain addresses first, since browsers reject the servers' certificates", async () => {
+it("a page loaded without TLS gets plain addresses first, since browsers reject the servers' certificates", {
+  tags: 'slow',
+}, async () => {
   await using running = await serveOn('wss://127.0.0.1:0', 'accept');
   const told = async (origin?: string) => {
     const { first, close, closed } = await open(running.address.replace('wss:', 'ws:'), origin);

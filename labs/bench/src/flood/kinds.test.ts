@@ -2,7 +2,7 @@ import { decodeClientMessage } from '@lic/protocol';
 import { expect, it } from 'vitest';
 import { firstCheckout, floodKinds, hello, randomText } from './kinds.ts';
 
-it('floods with valid messages, unless the name of the flood says otherwise', () => {
+it('floods with valid messages, unless the name of the flood says otherwise', { tags: 'slow' }, () => {
   const session = randomText(16);
   const isValid = (frame: Buffer): boolean => {
     try {

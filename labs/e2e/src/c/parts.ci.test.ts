@@ -174,8 +174,10 @@ describe.skipIf(missingLinters !== '')(titled('the sources of the C client', mis
     const tidy = (...args: string[]) => outputOf(['nice', 'clang-tidy', '--quiet', ...args, ...flags], cSources);
     // The checks of va_list work only in a process's first file. Later they may take any function for va_start.
     const exceptLists = '--checks=-clang-analyzer-valist.*';
-    expect(await tidy(exceptLists, ...forLinux, '--')).toBe('');
-    expect(await tidy(exceptLists, ...hosts, '--', '-D_GNU_SOURCE')).toBe('');
+    // The static analyzer takes most of the time.
+    const checks = process.env.LIC_LONG === '1' ? exceptLists : '--checks=-clang-analyzer-*';
+    expect(await tidy(checks, ...forLinux, '--')).toBe('');
+    expect(await tidy(checks, ...hosts, '--', '-D_GNU_SOURCE')).toBe('');
     const withLists = await outputOf(
       ['git', 'grep', '--untracked', '-lw', 'va_list', '--', ...forLinux, ...hosts],
       cSources,

@@ -26,6 +26,8 @@ import {
 import { singleSeat, trial } from './licenses.ts';
 import { missingForReleased, releasedBuild, unpackedRelease } from './released.ts';
 
+const isLong = process.env.LIC_LONG === '1';
+
 const features = [
   { name: 'solve', count: 5 },
   { name: 'one', count: 1, leaseSeconds: 86_400 },
@@ -105,10 +107,10 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     await directory[Symbol.asyncDispose]();
   });
 
-  describe.for([
-    ['once it is installed', installedC],
-    ['as it is released', () => unpackedRelease('linux-x64', directory.path)],
-  ] as const)('%s', ([, install]) => {
+  const installed = ['once it is installed', installedC] as const;
+  const released = ['as it is released', () => unpackedRelease('linux-x64', directory.path)] as const;
+
+  describe.for(isLong ? [installed, released] : [released])('%s', ([, install]) => {
     let paths: Readonly<Record<string, string>>;
     beforeAll(async () => {
       const prefix = await install();
@@ -244,10 +246,10 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     });
   });
 
-  describe.for([
-    ['AddressSanitizer and UndefinedBehaviorSanitizer', sanitizedBuild],
-    ['ThreadSanitizer', threadsBuild],
-  ] as const)('under %s', ([, build]) => {
+  const memory = ['AddressSanitizer and UndefinedBehaviorSanitizer', sanitizedBuild] as const;
+  const threads = ['ThreadSanitizer', threadsBuild] as const;
+
+  describe.for(isLong ? [memory, threads] : [memory])('under %s', ([, build]) => {
     let program: string;
     beforeAll(async () => {
       program = join(await build(), 'tests/api');
@@ -269,7 +271,7 @@ describe.skipIf(missing !== '')(titled('the C client', missing), () => {
     );
   });
 
-  it('passes its tests of threads with the OpenSSL of a release', { timeout: 600_000 }, async () => {
+  it('passes its tests of threads with the OpenSSL of a release', { tags: 'long', timeout: 600_000 }, async () => {
     expect(await run(`'${await releasedBuild('linux-x64', ['api'])}/tests/api' threads`)).toBe('');
   });
 

@@ -102,7 +102,7 @@ describe.skipIf(missing !== '')(titled('the released C libraries for linux-x64',
     expect(await callersOf('abort', join(prefix, 'lib/liblic.a'))).toEqual(['OPENSSL_die']);
   });
 
-  it('do not crash if an allocation of OpenSSL fails', () => expectSurvivalOfFailedAllocations(97));
+  it('do not crash if an allocation of OpenSSL fails', { tags: 'long' }, () => expectSurvivalOfFailedAllocations(97));
 
   it('need only glibc, and come with the license texts', async () => {
     expect(await librariesOf(join(prefix, 'lib/liblic.so'))).toEqual(['libc.so.6', 'libdl.so.2', 'libpthread.so.0']);

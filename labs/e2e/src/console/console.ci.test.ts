@@ -101,7 +101,7 @@ describe.skipIf(needsChromium !== '')(`the console${needsChromium}`, () => {
     await tab.shows('All is well');
   });
 
-  it('adds a license beside the others, downloads it, and removes it after a warning', async () => {
+  it('adds a license beside the others, downloads it, and removes it after a warning', { tags: 'long' }, async () => {
     const path = await site.signLicense('ACME-0045', [
       { name: 'merge', version: '12.0', count: 2, startsAt: '2099-03-01' },
     ]);

@@ -122,7 +122,9 @@ describe.skipIf(whySkipped !== '')(`the console of hosted seats${whySkipped}`, {
     await tab.page.getByRole('heading', { name: 'Sign in' }).waitFor();
   });
 
-  it('lets the server sleep after ten minutes without input, resumes, and shows a lapse', async () => {
+  it('lets the server sleep after ten minutes without input, resumes, and shows a lapse', {
+    tags: 'long',
+  }, async () => {
     const awake = () => site.total('lic_hosting_awake_customers');
     const west = await site.sell('west', '1y');
     const before = await awake();

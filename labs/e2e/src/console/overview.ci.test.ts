@@ -92,7 +92,7 @@ describe.skipIf(needsChromium !== '')(`overview, license, groups and audit${need
     await tab.shows('This file is empty');
   });
 
-  it('keep the service apart from a lapsed feature, which can be acknowledged', async () => {
+  it('keep the service apart from a lapsed feature, which can be acknowledged', { tags: 'long' }, async () => {
     await using tab = await signedIn('overview');
     const badges = tab.card('Tools');
     await badges.getByText('Service is healthy').waitFor();

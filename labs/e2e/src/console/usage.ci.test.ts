@@ -236,7 +236,7 @@ describe.skipIf(needsChromium !== '')(`usage in the console${needsChromium}`, ()
     expect(await textOf(tab.card('Timeline'))).toMatch(/Now\s+5\s+From .*\s+none/);
   });
 
-  it('has no flaws on a dark, narrow screen', async () => {
+  it('has no flaws on a dark, narrow screen', { tags: 'long' }, async () => {
     await tab.page.emulateMedia({ colorScheme: 'dark' });
     await tab.page.setViewportSize({ width: 320, height: 640 });
     for (const [route, text] of [

@@ -146,6 +146,7 @@ class GreedyUsers implements AsyncDisposable {
 }
 
 it('moves a customer out to a triad, with each step interrupted, and never exceeds its count', {
+  tags: 'long',
   timeout: 300_000,
 }, async () => {
   await using vendor = await HostingVendor.start(features);
@@ -304,7 +305,10 @@ it('resumes a running seat on the new server, which ignores personal keys', { ti
   await run(takeSeat, home);
 });
 
-it('moves to one server for a later admin, after a call-off without hosting', { timeout: 180_000 }, async () => {
+it('moves to one server for a later admin, after a call-off without hosting', {
+  tags: 'long',
+  timeout: 180_000,
+}, async () => {
   await using vendor = await HostingVendor.start(features);
   const customer = await movingCustomer(vendor, 1);
   const unconfirmed = await runLic([...customer.line(1), ...customer.secret]);

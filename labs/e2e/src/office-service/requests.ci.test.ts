@@ -26,7 +26,10 @@ async function outcomeOf(path: string, request?: HttpRequest): Promise<string> {
   return `${status} ${body.error?.code ?? 'OK'}`;
 }
 
-it('activates 100 machines at once from one address beside a clerk, and writes nothing for refreshes', async () => {
+it('activates 100 machines at once from one address beside a clerk, and writes nothing for refreshes', {
+  tags: 'long',
+  timeout: 120_000,
+}, async () => {
   const key = await served.sell('hundred', { machines: 100 });
   const clerk = served.lic('issue hundred --renew 1y');
   const answers = await Promise.all(Array.from({ length: 101 }, (_, machine) => served.activate(key, machine)));
@@ -42,7 +45,7 @@ it('activates 100 machines at once from one address beside a clerk, and writes n
   const refreshed = await Promise.all(tokens.map((token) => served.refresh(token)));
   expect(refreshed.filter(({ status }) => status === 200)).toHaveLength(100);
   expect(times()).toEqual(before);
-}, 120_000);
+});
 
 it('refuses a guesser, whatever address it claims, and serves the others behind the same proxy', async () => {
   const key = await served.sell('guessed');

@@ -193,7 +193,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     expect(await tab.press('Confirm despite the warnings')).toContain('cancelled');
   });
 
-  it('takes a new clerk through a sale, a correction, a refund and a return, and back', async () => {
+  it('takes a new clerk through a sale, a correction, a refund and a return, and back', { tags: 'long' }, async () => {
     await using tab = await signIn('sales');
     /** Presses a control, and checks that the next view has a clerk's words and suits a phone. */
     async function press(name: string, fields?: Record<string, string>): Promise<string> {

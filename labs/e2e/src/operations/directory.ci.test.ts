@@ -151,7 +151,7 @@ describe.skipIf(missing)(`groups from OpenLDAP${missing}`, { timeout }, () => {
     expect(stdout).toMatch(/Warning.*line 4: the user "“ida”".*line 4: group more: 2 of its entries/s);
   });
 
-  it('takes 50 000 members while checkouts go on, and keeps them in a backup', async () => {
+  it('takes 50 000 members while checkouts go on, and keeps them in a backup', { tags: 'long' }, async () => {
     const client = site.client('user49999');
     const groups = 'groups:\n  all: { directory: everybody }\n';
     const applied = apply(`${policy.replace('groups:\n', groups)}  viewer:\n    max: [{ group: all, count: 1 }]\n`);

@@ -105,8 +105,12 @@ describe.each(Object.entries({ server, file, trial, borrow }))('with the seats o
 });
 
 // A borrow has no lease, and is not counted across processes.
-describe.each(Object.entries({ server, file, trial }))('with the leases of a %s', (_, make) => {
-  it('a terminated worker and a listener that blocks for a whole lease leave the client working', async () => {
+describe.each(Object.entries({ server, file, trial }))('with the leases of a %s', (source, make) => {
+  const tags = source === 'server' ? [] : ['long'];
+
+  it('a terminated worker and a listener that blocks for a whole lease leave the client working', {
+    tags,
+  }, async () => {
     const outcomes = await Promise.all([
       run('terminatedWorker', await make({ count: 1, leaseSeconds: 10, reclaim: 'disconnect' })),
       run('blockingListener', await make({ leaseSeconds: 10 })),

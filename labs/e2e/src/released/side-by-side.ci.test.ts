@@ -24,6 +24,9 @@ const play = async (client: Version, servers: Version, scheme: Scheme, release: 
 describeEachRelease((released, release) => {
   // The schemes alternate from release to release, so each direction is played over both.
   const [one, other] = releases.indexOf(release) % 2 === 0 ? (['tls', 'tcp'] as const) : (['tcp', 'tls'] as const);
-  it(`as client and command, with today's servers over ${one}`, () => play(released(), today, one, release));
-  it(`as servers, with today's client and command over ${other}`, () => play(today, released(), other, release));
+  const tags = release === releases.at(-1) ? [] : ['long'];
+  it(`as client and command, with today's servers over ${one}`, { tags }, () => play(released(), today, one, release));
+  it(`as servers, with today's client and command over ${other}`, { tags }, () =>
+    play(today, released(), other, release),
+  );
 });

@@ -121,75 +121,73 @@ it('pulls from a service of 0.6.0, which refuses to hear what is in force', asyn
   expect(refusals).toBeGreaterThan(0);
 });
 
-it(
-  'tells a single server that has moved and boots again, which keeps granting until the vendor undoes the move',
-  async () => {
-    const [first] = await setUp([1], [1], ready);
-    await first?.stop('SIGINT');
-    const [moved] = await setUp([2], [2], withVendor);
-    await accept();
-    await moved?.line(ready);
+it('tells a single server that has moved and boots again, which keeps granting until the vendor undoes the move', {
+  tags: 'long',
+  timeout: timeoutMs,
+}, async () => {
+  const [first] = await setUp([1], [1], ready);
+  await first?.stop('SIGINT');
+  const [moved] = await setUp([2], [2], withVendor);
+  await accept();
+  await moved?.line(ready);
 
-    // Nobody pulls by hand.
-    const rebooted = await boot(1);
-    await rebooted.line('SERVER_REPLACED');
-    const shown = await ask(1, 'status');
-    expect(shown).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Replaced by the vendor: /) });
-    expect(shown.stdout).toContain(`the license is now for ${address(2)}`);
-    expect(await runLic(['run', '--feature', 'compare', ...access(1), '--', 'true'])).toMatchObject({ code: 0 });
-    expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('has replaced this server') });
+  // Nobody pulls by hand.
+  const rebooted = await boot(1);
+  await rebooted.line('SERVER_REPLACED');
+  const shown = await ask(1, 'status');
+  expect(shown).toMatchObject({ code: 1, stdout: expect.stringMatching(/^Replaced by the vendor: /) });
+  expect(shown.stdout).toContain(`the license is now for ${address(2)}`);
+  expect(await runLic(['run', '--feature', 'compare', ...access(1), '--', 'true'])).toMatchObject({ code: 0 });
+  expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('has replaced this server') });
 
-    await rebooted.stop('SIGTERM');
-    await boot(1);
-    expect(await printedNotices(terminalAt(1), 'SERVER_REPLACED')).toHaveLength(1);
-    const undo = async () => {
-      const request = site.at('request.json');
-      await runLic(['request', '--identity', directory(1), '--address', `tls://${address(1)}`, '-o', request]);
-      await vendor.run('issue', 'example', '--rehost', request, '--replaces', 'primary', '--yes');
-    };
-    await follow(terminalAt(1), 'SERVER_REPLACED', { 'lic license pull': { before: undo } });
-    const { incidents } = JSON.parse((await ask(1, 'report', 'verify', '--json', ...secret(1))).stdout);
-    expect(incidents).toMatchObject([{ code: 'SERVER_REPLACED', times: 1 }]);
-  },
-  timeoutMs,
-);
+  await rebooted.stop('SIGTERM');
+  await boot(1);
+  expect(await printedNotices(terminalAt(1), 'SERVER_REPLACED')).toHaveLength(1);
+  const undo = async () => {
+    const request = site.at('request.json');
+    await runLic(['request', '--identity', directory(1), '--address', `tls://${address(1)}`, '-o', request]);
+    await vendor.run('issue', 'example', '--rehost', request, '--replaces', 'primary', '--yes');
+  };
+  await follow(terminalAt(1), 'SERVER_REPLACED', { 'lic license pull': { before: undo } });
+  const { incidents } = JSON.parse((await ask(1, 'report', 'verify', '--json', ...secret(1))).stdout);
+  expect(incidents).toMatchObject([{ code: 'SERVER_REPLACED', times: 1 }]);
+});
 
-it(
-  'names the set-up line to a clone with another host id, whose original then learns that it was replaced',
-  async ({ skip }) => {
-    const missing = missingForNetworkLab();
-    skip(Boolean(missing), missing);
-    const [original] = await setUp([1], [1], ready);
-    await original?.stop('SIGINT');
-    await cp(directory(1), directory(2), { recursive: true });
-    await writeFile(config(2), (await readFile(config(2), 'utf8')).replaceAll(directory(1), directory(2)));
-    await writeFile(site.at('machine-id'), `${'2b'.repeat(16)}\n`);
-    const onClone = (...args: readonly string[]): RunningProcess => {
-      const script = `mount --bind "$0" /etc/machine-id
+it('names the set-up line to a clone with another host id, whose original then learns that it was replaced', {
+  tags: 'long',
+  timeout: timeoutMs,
+}, async ({ skip }) => {
+  const missing = missingForNetworkLab();
+  skip(Boolean(missing), missing);
+  const [original] = await setUp([1], [1], ready);
+  await original?.stop('SIGINT');
+  await cp(directory(1), directory(2), { recursive: true });
+  await writeFile(config(2), (await readFile(config(2), 'utf8')).replaceAll(directory(1), directory(2)));
+  await writeFile(site.at('machine-id'), `${'2b'.repeat(16)}\n`);
+  const onClone = (...args: readonly string[]): RunningProcess => {
+    const script = `mount --bind "$0" /etc/machine-id
         for path in /sys/class /sys/block /var/lib; do mount -t tmpfs none $path; done; exec "$@"`;
-      const command = ['--mount', 'sh', '-ec', script, site.at('machine-id'), ...licCommand, ...args];
-      const started = new RunningProcess('unshare', ...command);
-      processes.push(started);
-      return started;
-    };
+    const command = ['--mount', 'sh', '-ec', script, site.at('machine-id'), ...licCommand, ...args];
+    const started = new RunningProcess('unshare', ...command);
+    processes.push(started);
+    return started;
+  };
 
-    // With exit code 2, systemd does not start the service again.
-    const refused = onClone('serve', '-c', config(2));
-    expect(await refused.ended()).toBe(2);
-    const printed = /setup \S+ KEY [^"]+/.exec(await refused.line('HOST_ID_MISMATCH'))?.[0] ?? '';
-    expect(await onClone('serve', '--check', '-c', config(2)).line('HOST_ID_MISMATCH')).toContain(printed);
-    const clone = onClone(...printed.replace('KEY', key).replace(address(1), address(2)).split(' '));
-    await clone.line(withVendor);
-    await accept();
-    await clone.line(ready);
-    expect(await onClone('license', 'pull', '--dir', directory(2)).ended()).toBe(0);
+  // With exit code 2, systemd does not start the service again.
+  const refused = onClone('serve', '-c', config(2));
+  expect(await refused.ended()).toBe(2);
+  const printed = /setup \S+ KEY [^"]+/.exec(await refused.line('HOST_ID_MISMATCH'))?.[0] ?? '';
+  expect(await onClone('serve', '--check', '-c', config(2)).line('HOST_ID_MISMATCH')).toContain(printed);
+  const clone = onClone(...printed.replace('KEY', key).replace(address(1), address(2)).split(' '));
+  await clone.line(withVendor);
+  await accept();
+  await clone.line(ready);
+  expect(await onClone('license', 'pull', '--dir', directory(2)).ended()).toBe(0);
 
-    await boot(1);
-    expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('has replaced this server') });
-    await untilStatus(1, /^Replaced by the vendor/);
-  },
-  timeoutMs,
-);
+  await boot(1);
+  expect(await pull(1)).toMatchObject({ code: 1, stderr: expect.stringContaining('has replaced this server') });
+  await untilStatus(1, /^Replaced by the vendor/);
+});
 
 it(
   'replaces two dead machines from the third',
@@ -238,25 +236,29 @@ it(
 it.for([
   { from: 'a backup', hasBackup: true },
   { from: 'nothing', hasBackup: false },
-])('replaces three dead machines, and continues from $from', { timeout: timeoutMs }, async ({ hasBackup }) => {
-  const dead = await setUp([1, 2, 3], [1, 2, 3], ready);
-  const backup = hasBackup ? ['--backup', site.at('backup.gz')] : [];
-  if (hasBackup) expect(await ask(1, 'backup', site.at('backup.gz'), ...secret(1))).toMatchObject({ code: 0 });
-  for (const one of dead) await one.stop('SIGKILL');
+])(
+  'replaces three dead machines, and continues from $from',
+  { tags: 'long', timeout: timeoutMs },
+  async ({ hasBackup }) => {
+    const dead = await setUp([1, 2, 3], [1, 2, 3], ready);
+    const backup = hasBackup ? ['--backup', site.at('backup.gz')] : [];
+    if (hasBackup) expect(await ask(1, 'backup', site.at('backup.gz'), ...secret(1))).toMatchObject({ code: 0 });
+    for (const one of dead) await one.stop('SIGKILL');
 
-  const list = [4, 5, 6];
-  const first = start(...setupLine(4, list), ...backup);
-  const others = await setUp([5, 6], list, withVendor);
-  await first.line(withVendor);
-  // The loss is named before the vendor decides.
-  expect(first.lines.join()).toContain(hasBackup ? 'The backup is restored' : 'Without a backup, borrows');
-  await accept();
-  for (const one of [first, ...others]) await one.line(ready);
+    const list = [4, 5, 6];
+    const first = start(...setupLine(4, list), ...backup);
+    const others = await setUp([5, 6], list, withVendor);
+    await first.line(withVendor);
+    // The loss is named before the vendor decides.
+    expect(first.lines.join()).toContain(hasBackup ? 'The backup is restored' : 'Without a backup, borrows');
+    await accept();
+    for (const one of [first, ...others]) await one.line(ready);
 
-  const healthy = await untilStatus(5, /^In sync/);
-  expect(healthy).toContain(`ACME_LICENSE_SERVERS=${list.map((one) => `tls://${address(one)}`).join()}`);
-  expect(healthy).not.toMatch(/LINK_REFUSED|ADDRESS_|SERVER_|OTHER_INSTANCE/);
-  // A backup brings the administrator of the lost triad. Otherwise the first machine makes a new one.
-  expect(await ask(6, 'admin', 'list', ...secret(hasBackup ? 1 : 4))).toMatchObject({ code: 0 });
-  expect(await pull(6)).toMatchObject({ code: 0 });
-});
+    const healthy = await untilStatus(5, /^In sync/);
+    expect(healthy).toContain(`ACME_LICENSE_SERVERS=${list.map((one) => `tls://${address(one)}`).join()}`);
+    expect(healthy).not.toMatch(/LINK_REFUSED|ADDRESS_|SERVER_|OTHER_INSTANCE/);
+    // A backup brings the administrator of the lost triad. Otherwise the first machine makes a new one.
+    expect(await ask(6, 'admin', 'list', ...secret(hasBackup ? 1 : 4))).toMatchObject({ code: 0 });
+    expect(await pull(6)).toMatchObject({ code: 0 });
+  },
+);

@@ -34,7 +34,10 @@ const ask = (n: number, ...args: string[]) =>
 const requests = async () => JSON.parse(await vendor.run('office', 'orders')).serverRequests;
 const decide = async (how: string) => vendor.run('office', 'orders', 'example', how, (await requests())[0].reference);
 
-it('replaces a dead server with the line of the first set-up, once the vendor and an administrator agree', async () => {
+it('replaces a dead server with the line of the first set-up, once the vendor and an administrator agree', {
+  tags: 'long',
+  timeout: 300_000,
+}, async () => {
   await using first = new LicProcess(...line(1, [1, 2, 3]));
   await using second = new LicProcess(...line(2, [1, 2, 3]));
   await using third = new LicProcess(...line(3, [1, 2, 3]));
@@ -95,7 +98,7 @@ it('replaces a dead server with the line of the first set-up, once the vendor an
   expect(await runLic([...next.split(' '), '--dir', site.at('lic3'), '--yes'])).toMatchObject({ code: 0 });
   await rekeyed.line(ready);
   expect(rekeyed.lines.join()).not.toContain('change this entry');
-}, 300_000);
+});
 
 it('grows a single server into a new triad, which starts only once that server has stopped', async () => {
   await using single = new LicProcess(...line(1, [1]));

@@ -115,7 +115,7 @@ it('writes a request without a way to the vendor, and finishes with the answer',
   expect((await runLic(single(key))).code).toBe(0);
 });
 
-it('lets a server from a file pull, and leaves a loss to the administrator', async () => {
+it('lets a server from a file pull, and leaves a loss to the administrator', { tags: 'long' }, async () => {
   const [request, license, config] = [site.at('request.json'), site.at('acme.lic'), site.at('one/lic.yaml')];
   await runLic(['request', '--identity', site.at('one'), '--address', `tls://${address(1)}`, '-o', request]);
   await vendor.run('issue', 'example', '--request', request, '--product', 'studio=25', '--for', '1y', '-o', license);
@@ -151,7 +151,9 @@ it('lets a server from a file pull, and leaves a loss to the administrator', asy
   expect(await status()).toMatchObject({ pools: [{ count: 20 }] });
 });
 
-it('lets a running server pull a renewal by itself once a repeated set-up has turned that on', async () => {
+it('lets a running server pull a renewal by itself once a repeated set-up has turned that on', {
+  tags: 'long',
+}, async () => {
   const key = JSON.parse(await vendor.run('sell', 'example', '--product', 'studio=25', '--for', '2d')).key;
   await using server = new LicProcess(...single(key), '--no-pull');
   await server.line(ready);

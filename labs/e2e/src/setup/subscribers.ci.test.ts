@@ -64,7 +64,7 @@ async function subscribeOn(day: number, list: readonly number[]): Promise<string
   return list.map((n) => [...line(key, n, list), '--answer', site.at('answer.json')]);
 }
 
-it('loads a saved downgrade by itself in the grace period, while the vendor is down', async () => {
+it('loads a saved downgrade by itself in the grace period, while the vendor is down', { tags: 'long' }, async () => {
   const [setup = []] = await subscribeOn(-32, [1]);
   await issueOn(-20, period(5, -20, -3));
   const paid = await issueOn(-3, period(5, -2, 27));
@@ -81,7 +81,7 @@ it('loads a saved downgrade by itself in the grace period, while the vendor is d
   expect(existsSync(site.at('lic1/data/pulled.lic'))).toBe(false);
 });
 
-it('gives a running triad the license of a new key, once its old one has expired', async () => {
+it('gives a running triad the license of a new key, once its old one has expired', { tags: 'long' }, async () => {
   const triad = [1, 2, 3];
   const [one = [], two = [], three = []] = await subscribeOn(-60, triad);
   await using first = new LicProcess(...one);

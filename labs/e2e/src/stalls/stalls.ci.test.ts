@@ -88,7 +88,7 @@ it.each([
   expect(lab.read(file).trimEnd().split('\n').at(-1)).toContain('a provoked crash');
 });
 
-it('serves, reports and stops while all disks but that of the Raft log hang', { timeout }, async () => {
+it('serves, reports and stops while all disks but that of the Raft log hang', { tags: 'long', timeout }, async () => {
   await using lab = await makeLab();
   const server = await lab.start(`${serve} 2>server.log`);
   await lab.hang('/data/usage', '/configured', 'server.test');

@@ -184,7 +184,7 @@ describe('parseLicense', () => {
     );
   });
 
-  it('lists only the first errors if there are many', () => {
+  it('lists only the first errors if there are many', { tags: 'slow' }, () => {
     const features = Array.from({ length: 300 }, () => ({}));
     const text = JSON.stringify({ ...license, features });
     expect(issuesOf(() => parseLicense(text))).toHaveLength(100);
@@ -389,7 +389,7 @@ describe('the limits of a license', () => {
     ['features[0].version', 9, (n) => ({ features: [{ ...feature, version: '1'.repeat(n) }] })],
     ['features[0].count', countMax, (n) => ({ features: [{ ...feature, count: n }] })],
     ['features[0].leaseSeconds', leaseSecondsMax, (n) => ({ features: [{ ...feature, leaseSeconds: n }] })],
-  ])('%s: %d, and not one more', (path, limit, terms) => {
+  ])('%s: %d, and not one more', { tags: 'slow' }, (path, limit, terms) => {
     expect(termsWith(terms(limit))).toEqual([]);
     expect(termsWith(terms(limit + 1)).map((issue) => issue.path)).toEqual([path]);
   });

@@ -70,7 +70,9 @@ it('counts a line of several files once, and names its files', () => {
   ]);
 });
 
-it('the seats are those of the different lines, however often and in whatever order they are written', () => {
+it('the seats are those of the different lines, however often and in whatever order they are written', {
+  tags: 'slow',
+}, () => {
   const written = fc.record({
     serial: fc.integer({ min: 1, max: 6 }),
     gap: fc.constantFrom(' ', '\t', '   ', ' \\\n\t'),

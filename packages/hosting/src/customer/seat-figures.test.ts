@@ -17,7 +17,9 @@ async function setUp() {
   return { customer, cad, counts: () => cad()?.days.map(({ peak, denials }) => [peak, denials]) };
 }
 
-it('counts each denial once across restarts and snapshots, and writes only for a snapshot', async () => {
+it('counts each denial once across restarts and snapshots, and writes only for a snapshot', {
+  tags: 'slow',
+}, async () => {
   const { customer, cad, counts } = await setUp();
   const { write } = customer.storage;
   let writes = 0;
@@ -70,7 +72,7 @@ it('keeps the features with denials if not all fit into a pull', async () => {
   expect(features.at(-1)).toMatchObject({ feature: last, days: [{ denials: 1 }] });
 });
 
-it('reports all days of sixty features that are in daily use', async () => {
+it('reports all days of sixty features that are in daily use', { tags: 'slow' }, async () => {
   const { customer } = await setUp();
   const names = Array.from({ length: 60 }, (_, at) => `feature-${at}`);
   const terms = { version: '1', count: 1, borrow: { longestSeconds: 40 * 86_400, countMax: 1 } };

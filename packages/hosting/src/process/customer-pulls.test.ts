@@ -43,7 +43,7 @@ describe('changes arrive by themselves', () => {
     expect(Math.max(...times) - Math.min(...times)).toBeGreaterThan(1_000);
   });
 
-  it('limits the pulls of many full pools, and still starts a new customer', async () => {
+  it('limits the pulls of many full pools, and still starts a new customer', { tags: 'slow' }, async () => {
     const world = await HostingWorld.start();
     for (let customer = 1; customer <= pullRates.denial.burst + 20; customer++) await world.connect(customer);
     await world.pass(pullGapMs);

@@ -35,7 +35,7 @@ describe('waking and sleeping', () => {
     expect(world.hosting.customersInMemory).toBe(1);
   });
 
-  it('keeps a customer whose client comes during the stop, also if no pull is allowed', async () => {
+  it('keeps a customer whose client comes during the stop, also if no pull is allowed', { tags: 'slow' }, async () => {
     const world = await HostingWorld.start();
     (await world.connect(1)).connection.close();
     await world.pass(restMs + 50);

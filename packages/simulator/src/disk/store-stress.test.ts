@@ -21,7 +21,7 @@ describe('the log under crashes, faults and corruption', () => {
     for (const seed of recordedSeeds) await runSeed(seed);
   });
 
-  it('leaves the same files again with the same seed', async () => {
+  it('leaves the same files again with the same seed', { tags: 'slow' }, async () => {
     const play = async (seed: number) => {
       const stress = new StoreStress(seed);
       return [await stress.run(), ...[...stress.files].map(([name, bytes]) => [name, sha256Hex(bytes)])];

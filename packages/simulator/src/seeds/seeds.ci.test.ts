@@ -11,7 +11,7 @@ import { runSchedule } from './seeds.ts';
 
 const isLong = process.env.LIC_LONG === '1';
 /** The long search also checks that every rare path is reached. Without `--seed` they are fresh. */
-const seeds = isLong ? ['--seeds', seedsForAllPaths] : ['--seeds', 20, '--seed', 1];
+const seeds = isLong ? ['--seeds', seedsForAllPaths] : ['--seeds', 8, '--seed', 1];
 const seconds = 10;
 
 let directory: string;
@@ -43,12 +43,17 @@ it('runs a seed again exactly, here and in another process', { timeout: 120_000 
   expect((await runSchedule(generateSchedule(8, 2))).traceHash).not.toBe(first.traceHash);
 });
 
-it('does not take a stopped leader for a running one while its next start waits for the disk', async () => {
+it('does not take a stopped leader for a running one while its next start waits for the disk', {
+  tags: 'long',
+}, async () => {
   const { text, code } = await simulate('--seed', 2231900753, '--seconds', 30);
   expect(code, text).toBe(0);
 });
 
-it('keeps seats when many requests meet batches of one entry and a slow disk', { timeout: 120_000 }, async () => {
+it('keeps seats when many requests meet batches of one entry and a slow disk', {
+  tags: 'long',
+  timeout: 120_000,
+}, async () => {
   const { text, code } = await simulate('--seed', 654403761, '--seconds', 30);
   expect(code, text).toBe(0);
 });

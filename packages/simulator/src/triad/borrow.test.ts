@@ -95,7 +95,7 @@ describe('a borrow', () => {
     expect(await link.ask({ t: 'present', id: link.nextId(), token: '{}' })).toMatchObject(notYet);
   });
 
-  it('can be returned at any leader, by anyone with its id, or by an administrator', async () => {
+  it('can be returned at any leader, by anyone with its id, or by an administrator', { tags: 'slow' }, async () => {
     const cluster = await Cluster.start({ features });
     const leader = await cluster.leader();
     const link = await cluster.link(leader);

@@ -5,7 +5,9 @@ const features = [
   { name: 'cad', version: '12.0', count: 1, leaseSeconds: 10, named: { changesMax: 1, per: 'year' as const } },
 ];
 
-it('a named seat goes to another user once the one before has stopped, through any server and a failover', async () => {
+it('a named seat goes to another user once the one before has stopped, through any server and a failover', {
+  tags: 'slow',
+}, async () => {
   const cluster = await Cluster.start({ features });
   const leader = await cluster.leader();
   const [ann, bob] = [await cluster.session(leader), await cluster.session(leader)];

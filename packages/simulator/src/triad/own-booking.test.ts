@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 import { vendor } from '../cluster/cluster-license.ts';
 
-it('a client counts the seats that it draws from its own booking once', async () => {
+it('a client counts the seats that it draws from its own booking once', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start({ features: [{ name: 'compare', version: '12.0', count: 4 }] });
   const key = 'A'.repeat(22);
   const client = createClient({

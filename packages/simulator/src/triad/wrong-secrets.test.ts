@@ -2,7 +2,7 @@ import { adminKeyOf } from '@lic/core';
 import { expect, it } from 'vitest';
 import { Cluster } from '../cluster/cluster.ts';
 
-it('wrong secrets from an address neither lock out nor delay the valid ones from it', async () => {
+it('wrong secrets from an address neither lock out nor delay the valid ones from it', { tags: 'slow' }, async () => {
   const cluster = await Cluster.start();
   const leader = await cluster.leader();
   const connect = () => cluster.link(leader, { host: 'shared' });

@@ -152,16 +152,20 @@ it('holds chunks of one byte in one buffer, and stops reading until the handler 
 it.each([
   ['is not read', refuseUnread, 401],
   ['is too large', echo, 204],
-])('answers a request whose endless chunked body %s, and then ends its connection', async (_, handler, status) => {
-  const { ask, socket } = await setUp(handler);
-  expect(await ask(head(chunked) + chunk('a'.repeat(11)))).toContain(`HTTP/1.1 ${status} `);
-  const piece = chunk('a'.repeat(64 * 1024));
-  // The kernel's buffers take some megabytes too.
-  while (!socket.destroyed && socket.bytesWritten < 8 * skippedBytesMax)
-    await new Promise((resolve) => socket.write(piece, resolve));
-  expect(socket.bytesWritten).toBeGreaterThan(skippedBytesMax);
-  expect(socket.destroyed).toBe(true);
-});
+])(
+  'answers a request whose endless chunked body %s, and then ends its connection',
+  { tags: 'slow' },
+  async (_, handler, status) => {
+    const { ask, socket } = await setUp(handler);
+    expect(await ask(head(chunked) + chunk('a'.repeat(11)))).toContain(`HTTP/1.1 ${status} `);
+    const piece = chunk('a'.repeat(64 * 1024));
+    // The kernel's buffers take some megabytes too.
+    while (!socket.destroyed && socket.bytesWritten < 8 * skippedBytesMax)
+      await new Promise((resolve) => socket.write(piece, resolve));
+    expect(socket.bytesWritten).toBeGreaterThan(skippedBytesMax);
+    expect(socket.destroyed).toBe(true);
+  },
+);
 
 it('tells the handler of a chunked upload that is reset', async () => {
   const outcomes: unknown[] = [];

@@ -4,7 +4,7 @@ import type { Order } from '../input/order.ts';
 import { compare, licensesIn, machine, products, SampleOffice } from '../testing/sample-office.ts';
 import { whyNotUnattended } from './unattended-change.ts';
 
-it('lets renewals and add-ons pass, and names any other change', async () => {
+it('lets renewals and add-ons pass, and names any other change', { tags: 'slow' }, async () => {
   await using sample = await SampleOffice.make();
   let last = await sample.first(
     Object.fromEntries(Object.keys(products).map((name) => [name, 5])),

@@ -26,7 +26,9 @@ const period = { type: 'subscription', customer: 'acme', products: { compare: 1 
 const january = { ...period, reference: 'a', from: '2026-01-11', until: '2026-02-10' };
 const february = { ...period, reference: 'b', from: '2026-02-11', until: '2026-03-10' };
 
-it('reads a customer once and writes once, for a first period and for the next file of servers', async () => {
+it('reads a customer once and writes once, for a first period and for the next file of servers', {
+  tags: 'slow',
+}, async () => {
   await using sample = await SampleOffice.make();
   const { store } = sample.office;
   const shop = new Shop(sample.office, { signers: [await signerOf(vendorKey.privateKeyPem)] });

@@ -302,7 +302,9 @@ it('gives servers no second set of seats from the grace period before a short ga
   expect(office.load(await office.issue({ requests: machines }))['merge']).not.toContain('10 ');
 });
 
-it('renews a triad monthly for ten years, with a lapse, without a clerk and with lines that do not grow', async () => {
+it('renews a triad monthly for ten years, with a lapse, without a clerk and with lines that do not grow', {
+  tags: 'long',
+}, async () => {
   await using office = await openShop();
   for (let [month, first] = [0, dayOf(office.today)]; month < 120; month++) {
     const last = lastDayOf(first, '1m');

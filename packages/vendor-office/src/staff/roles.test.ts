@@ -4,7 +4,9 @@ import { roles } from './roles.ts';
 
 const sale = { customer: 'solo', products: { compare: 1 }, for: '1y', machines: 1 };
 
-it('lets a viewer look, support read a key, sales sell, and only an admin see the staff', async () => {
+it('lets a viewer look, support read a key, sales sell, and only an admin see the staff', {
+  tags: 'slow',
+}, async () => {
   await using office = await staffOffice();
   for (const role of roles) await office.add(role, role);
   await office.start();

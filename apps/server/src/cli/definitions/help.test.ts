@@ -23,7 +23,7 @@ it('lists every command in exactly one group with --all', async () => {
   expect(stdout).not.toMatch(/.{81}/);
 });
 
-it('has the help of every command, and of subcommands', async () => {
+it('has the help of every command, and of subcommands', { tags: 'slow' }, async () => {
   for (const name of [...names, 'policy apply'])
     expect(await lic('help', ...name.split(' '))).toMatchObject({
       code: 0,

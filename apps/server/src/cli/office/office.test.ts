@@ -118,7 +118,7 @@ it('sells and cancels a single seat, and says which option takes a host id', { t
   expect((await lic('customers')).stdout).toMatch(/ann +cancelled/);
 });
 
-it('suggests a sale that finds the new office', async () => {
+it('suggests a sale that finds the new office', { tags: 'slow' }, async () => {
   await using directory = await TemporaryDirectory.make();
   const { stdout } = await lic('office', 'init', '--vendor', 'acme', '--office', directory.path);
   const [, options = ''] = /sell CUSTOMER (.*)/.exec(stdout) ?? [];

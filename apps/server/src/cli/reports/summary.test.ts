@@ -51,7 +51,7 @@ it('gives a range if most of the demand is estimated from denials', { tags: 'slo
   expect((await lic('report', directory.path, '--reasons')).stdout).toContain(reason);
 });
 
-it('uses the days and times of a zone', async () => {
+it('uses the days and times of a zone', { tags: 'slow' }, async () => {
   const day = ['--from', '2026-12-17', '--to', '2026-12-17', '--zone', 'Asia/Tokyo'];
   expect((await lic('report', example, ...day)).stdout).toContain(
     'from 2026-12-17 00:00 to 2026-12-17 18:20 Asia/Tokyo',

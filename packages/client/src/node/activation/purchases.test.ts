@@ -106,7 +106,9 @@ test('a denial fetches a feature that was just bought, which ends the pause', as
   expect(attempt().pauseMs).toBeUndefined();
 });
 
-test('the pause doubles from a minute to an hour while nothing changes, and only activating removes it', async () => {
+test('the pause doubles from a minute to an hour while nothing changes, and only activating removes it', {
+  tags: 'slow',
+}, async () => {
   const { client, attempt, endPause, use } = await desktop();
   const minutes: number[] = [];
   for (let probe = 0; probe < 8; probe++) {
