@@ -7,6 +7,7 @@ import {
   decodeServerMessage,
   encodeServerMessage,
   type HelloMessage,
+  negotiate,
   type ServerMessage,
   type WelcomeMessage,
   welcomeText,
@@ -25,8 +26,12 @@ export class EndedKeys {
   readonly #runtime: Runtime;
   /** The ended keys that have reached the server, with their denials at the start of its last sleep. */
   readonly #denials = new Map<string, Denial | undefined>();
-  /** Returns have a budget of their own, so that a program which polls the status can't block them. */
-  readonly #wakeUps = { returns: new TokenBucket(limits.wakeUps), others: new TokenBucket(limits.wakeUps) };
+  /** Hellos and returns have budgets of their own, so that a program which polls the status can't block them. */
+  readonly #wakeUps = {
+    hello: new TokenBucket(limits.wakeUps),
+    return: new TokenBucket(limits.wakeUps),
+    other: new TokenBucket(limits.wakeUps),
+  };
   #welcome: WelcomeMessage | undefined;
   #sleptAtMs = -Infinity;
   #askedAtMs = -Infinity;
@@ -46,7 +51,8 @@ export class EndedKeys {
     this.#denials.set(key, undefined);
     connection.onFirstAnswer((frame) => {
       const answer = decodeServerMessage(String(frame));
-      if (answer.t !== 'welcome') return;
+      // Clients send no request after a welcome with another state.
+      if (answer.t !== 'welcome' || answer.state !== 'in-control') return;
       // A welcome leaves out a license that its client knows.
       const known = this.#welcome?.licenseHash === answer.licenseHash ? this.#welcome.license : undefined;
       this.#welcome = { ...answer, license: answer.license ?? known };
@@ -78,9 +84,10 @@ export class EndedKeys {
   /** The message after the hello, or the hello itself if the last welcome does not fit it. */
   async #firstRequest(connection: HeldConnection, identityPem: string): Promise<ClientMessage | undefined> {
     const hello = messageIn(connection.hello);
-    if (hello?.t !== 'hello' || this.#welcome === undefined || !fits(this.#welcome, hello)) return hello;
-    const welcome = { ...this.#welcome, nonce: hello.nonce, certificateSha256: connection.certificateSha256 };
-    if (hello.licenseHash === welcome.licenseHash) delete welcome.license;
+    if (hello?.t !== 'hello') return undefined;
+    const welcome = this.#welcome && adapted(this.#welcome, hello);
+    if (welcome === undefined) return hello;
+    welcome.certificateSha256 = connection.certificateSha256;
     const signature = await ed25519Scheme.sign(identityPem, Buffer.from(welcomeText(welcome)));
     welcome.signature = Buffer.from(signature).toString('base64url');
     return messageIn(await connection.greet(encodeServerMessage(welcome)));
@@ -92,9 +99,14 @@ export class EndedKeys {
       const { id, seq, feature, count } = request;
       return { t: 'denied', id, seq, epoch: 0, denial: { ...denial, feature, requested: count } };
     }
-    const budget = request.t === 'return' ? this.#wakeUps.returns : this.#wakeUps.others;
-    if (budget.take(this.#runtime.monotonic())) return 'wake';
+    // A server sleeps only without sessions, and an ended key opens none.
+    if (request.t === 'resume')
+      return { t: 'error', id: request.id, code: 'ENDED', message: 'The session has ended.', retryable: false };
+    const cause = request.t === 'hello' || request.t === 'return' ? request.t : 'other';
+    if (this.#wakeUps[cause].take(this.#runtime.monotonic())) return 'wake';
     const id = 'id' in request ? request.id : undefined;
+    // Clients read the status before a borrow. After a refusal they go on, and so get their denial.
+    if (request.t === 'status') return { t: 'error', id, code: 'REFUSED', message: denial.message, retryable: false };
     return { t: 'error', id, code: 'BUSY', message: denial.message, retryable: true };
   }
 
@@ -103,9 +115,16 @@ export class EndedKeys {
   }
 }
 
-function fits(welcome: WelcomeMessage, { protocol, licenseHash }: HelloMessage): boolean {
-  const isLicenseKnown = welcome.license !== undefined || welcome.licenseHash === licenseHash;
-  return isLicenseKnown && protocol.min <= welcome.protocol && welcome.protocol <= protocol.max;
+/** Adapts a welcome to another hello. Undefined if it lacks a license that the client needs, or no protocol fits. */
+function adapted(last: WelcomeMessage, hello: HelloMessage): WelcomeMessage | undefined {
+  const welcome = { ...last, nonce: hello.nonce };
+  if (hello.licenseHash === welcome.licenseHash) delete welcome.license;
+  else if (welcome.license === undefined) return undefined;
+  try {
+    return { ...welcome, protocol: negotiate(hello.protocol) };
+  } catch {
+    return undefined;
+  }
 }
 
 /** Undefined for anything but a valid message. */

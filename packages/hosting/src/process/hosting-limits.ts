@@ -19,7 +19,7 @@ export const hostingLimits = {
   endedKeys: {
     /** How long after the start of a sleep the process repeats the denials of ended personal keys. */
     rememberMs: 300_000,
-    /** The wake-ups for their returns meanwhile, and as many for their other requests that ask for no seats. */
+    /** Their wake-ups meanwhile. Returns, hellos and other requests that need the server each have this budget. */
     wakeUps: { perSecond: 1 / 300, burst: 5 },
   },
   /** How many wake-ups may be in flight, and for how long one counts as in flight. */

@@ -60,11 +60,15 @@ export class KeyedCustomer extends TestCustomer {
   }
 
   /** Connects through the gate. The client claims to be Eve, and an administration command. */
-  open(accessId: string, processId?: number): { readonly client: TestClient; readonly answer: Promise<ServerMessage> } {
+  open(
+    accessId: string,
+    processId?: number,
+    hello: object = {},
+  ): { readonly client: TestClient; readonly answer: Promise<ServerMessage> } {
     const client = new TestClient(this.runtime, 'eve', this.#numbers++);
     this.hosting.accept({ ...client.connection, certificateSha256 });
     const { nonce, access } = helloOf(accessId);
-    return { client, answer: client.greet(processId, { nonce, access, agent: administrationAgent }) };
+    return { client, answer: client.greet(processId, { nonce, access, agent: administrationAgent, ...hello }) };
   }
 
   async dial(accessId: string, processId?: number): Promise<TestClient> {

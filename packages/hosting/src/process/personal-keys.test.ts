@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { holdMs, minuteMs } from '../customer/customer.test.fixture.ts';
 import { customerLimits } from '../customer/customer-rules.ts';
 import { requireRecovery } from '../customer/opening.ts';
+import { hostingLimits } from './hosting-limits.ts';
 import { checkout, KeyedCustomer, label } from './personal-keys.test.fixture.ts';
 import { accessIdOf } from './testing/hosting-world.ts';
 
@@ -92,6 +93,15 @@ it('wakes no server for invented keys, pulls nothing, and reads once a second', 
 });
 
 describe('an ended key', () => {
+  async function asleepAfterRemoval(): Promise<{ customer: KeyedCustomer; ann: string }> {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    await customer.attempt(ann);
+    await customer.pass(2.5 * hostingLimits.restMs);
+    return { customer, ann };
+  }
+
   it('loses its connection after a denial, and keeps its running seat', { tags: 'slow' }, async () => {
     const customer = await KeyedCustomer.start();
     const old = await customer.issue('ann');
@@ -173,11 +183,53 @@ describe('an ended key', () => {
       outcomes.push(await customer.outcome((await customer.dial(ann)).send({ t: 'status' })));
       await customer.pass(20_000);
     }
-    expect(outcomes).toEqual([...Array(6).fill('statusAnswer'), 'BUSY', 'BUSY']);
+    expect(outcomes).toEqual([...Array(6).fill('statusAnswer'), 'REFUSED', 'REFUSED']);
 
     const borrower = await customer.dial(ann);
     expect(await customer.outcome(borrower.send({ t: 'return', borrow: 'A'.repeat(22) }))).toBe('returned');
     expect(borrower.frames.filter((frame) => frame.includes('"welcome"'))).toHaveLength(1);
+  });
+
+  it('learns from a sleeping server that its session is over', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    const earlier = await customer.dial(ann);
+    await customer.until(earlier.request(checkout));
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    await customer.pass(holdMs + minuteMs);
+    await customer.attempt(ann);
+    const { starts } = customer.seen;
+    for (let programs = 0; programs < 7; programs++) {
+      await customer.pass(20_000);
+      expect(await customer.outcome((await customer.dial(ann)).resume(earlier))).toBe('ENDED');
+    }
+    expect(customer.seen.starts).toBe(starts);
+  });
+
+  it("is welcomed by a sleeping server in its client's newest protocol", { tags: 'slow' }, async () => {
+    const { customer, ann } = await asleepAfterRemoval();
+    for (const max of [3, 2, 3]) {
+      const { answer } = customer.open(ann, undefined, { protocol: { min: 1, max } });
+      expect(await customer.until(answer)).toMatchObject({ t: 'welcome', protocol: max });
+    }
+    expect(customer.seen.starts).toBe(1);
+    const { answer } = customer.open(ann, undefined, { protocol: { min: 98, max: 99 } });
+    expect(await customer.outcome(answer)).toBe('PROTOCOL_UNSUPPORTED');
+  });
+
+  it('gets the license from a sleeping server, although a program polls the status', { tags: 'slow' }, async () => {
+    const customer = await KeyedCustomer.start();
+    const ann = await customer.issue('ann');
+    const welcome = await customer.until(customer.open(ann).answer);
+    const licenseHash = welcome.t === 'welcome' && welcome.licenseHash;
+    await customer.administer({ verb: 'userRemove', names: ['ann'] });
+    for (let polls = 0; polls < 7; polls++) {
+      const { client, answer } = customer.open(ann, undefined, { licenseHash });
+      await customer.until(answer);
+      await customer.until(client.send({ t: 'status' }));
+      await customer.pass(20_000);
+    }
+    expect(await customer.attempt(ann)).toBe('KEY_REMOVED');
   });
 
   it("uses up none of the others' rate limits", { tags: 'slow' }, async () => {
