@@ -18,6 +18,7 @@ import { verbResults } from '@lic/protocol/api';
 import { runtime } from '@lic/runtime';
 import { type HostedRoute, HostingVendor } from '@lic/support/hosting-vendor';
 import { askHttp } from '@lic/support/http-client';
+import { until } from '@lic/support/waiting';
 import { tls } from '@lic/transport-tcp';
 import { type Administrator, featuresOf, type NamedTerms, Servers, type Target } from './servers.ts';
 
@@ -98,6 +99,18 @@ export class HostedServer extends Servers implements AsyncDisposable {
 
   async requirePersonalKeys(): Promise<void> {
     await this.admin({ verb: 'userRequire', isRequired: true });
+  }
+
+  /** Whether the hosting process runs no customer's server. */
+  async isAsleep(): Promise<boolean> {
+    const { body } = await askHttp(`${this.vendor.monitoringUrl}/metrics`);
+    return String(body).includes('\nlic_hosting_awake_customers 0\n');
+  }
+
+  /** Closes the administrator's connection, which would keep the server awake. */
+  async untilAsleep(): Promise<void> {
+    this.disconnect();
+    await until('the server sleeps', () => this.isAsleep());
   }
 
   /** Connects with the customer's proof. */

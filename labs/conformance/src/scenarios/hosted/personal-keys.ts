@@ -15,6 +15,33 @@ async function expectDenial(call: Promise<unknown>, code: string, reason: RegExp
   expectThat(reason.test(message.replace(code, '')), `Expected the message to match ${reason}.\n${message}`);
 }
 
+/** The sessions that other stages leave would keep the server awake, so this stage is the first. */
+const askSleepingServer: Stage = async (player, { triad, feature, together }) => {
+  const dora = feature('dora');
+  const laptop = await Workstation.start(player);
+  const borrower = await laptop.open(triad);
+  await borrower.activate(await triad.addUser(dora));
+  const borrow = { file: await player.file('a.borrow'), feature: feature('lent'), forMs: dayMs };
+  await borrower.borrow(borrow);
+  await borrower.close();
+  await triad.removeUser(dora);
+
+  // The hosting process answers only for keys that have reached the server since their end.
+  const running = await laptop.open(triad);
+  await expectDenial(running.checkout(feature('view')), 'KEY_REMOVED', /removed/);
+  await together(() => triad.untilAsleep());
+
+  const started = await laptop.open(triad);
+  await expectDenial(running.checkout(feature('view')), 'KEY_REMOVED', /removed/);
+  await expectDenial(started.checkout(feature('view')), 'KEY_REMOVED', /removed/);
+  await together(async () => expectThat(await triad.isAsleep(), 'A denial has woken the server.'));
+
+  await started.returnBorrow(borrow.file);
+  await triad.untilTaken(feature('lent'), 0);
+  await running.close();
+  await started.close();
+};
+
 /** One program runs while its user's key is replaced, removed, and issued again. */
 const leaveAndReturn: Stage = async (player, { triad, feature }) => {
   const ann = feature('ann');
@@ -121,7 +148,7 @@ const requireKeys: Stage = async (player, { triad, feature, together }) => {
 
 /** It turns the license key off, so it needs the hosted server for itself. A machine-wide key needs `withOwnEtc`. */
 export function personalKeysScenario({ hasOwnEtc }: { readonly hasOwnEtc: boolean }): HostedScenario {
-  const stages = [leaveAndReturn, runJob, ...(hasOwnEtc ? [shareMachine] : []), requireKeys];
+  const stages = [askSleepingServer, leaveAndReturn, runJob, ...(hasOwnEtc ? [shareMachine] : []), requireKeys];
   const scope = hasOwnEtc ? 'also beside a machine-wide key' : 'without a machine-wide key, which needs root';
   return {
     name: `a personal key decides the name, and its user learns why it has ended, ${scope}`,
