@@ -86,8 +86,11 @@ const wordings: Readonly<Record<string, Wording>> = {
   },
   userAdd: {
     forms: ['issued', 'issue'],
-    object: ({ isJob, replace }, fields) =>
-      `${keysFor(fields, replace === 'true' ? 'new personal key' : 'personal key')} to ${listed(isJob === 'true' ? 'job' : 'user', fields, 'names')}`,
+    object: ({ isJob, replace }, fields) => {
+      const key = replace === 'true' ? 'new personal key' : 'personal key';
+      const owner = isJob === 'true' ? 'job' : 'user';
+      return `${keysFor(fields, key)} to ${listed(owner, fields, 'names')}`;
+    },
   },
   userRemove: {
     forms: ['removed', 'remove'],

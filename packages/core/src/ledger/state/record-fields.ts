@@ -84,11 +84,10 @@ export const recordFields = {
   [kinds.session](stream: FieldStream, session: Session) {
     const serial = stream.uint(session.serial);
     const id = stream.text(session.id);
-    const isMarked = session.project !== '' || session.product !== '';
-    const marked = stream.text(
-      (session.hasPersonalKey ? keyMark : '') + session.secretHash + (isMarked ? moreMark : ''),
-    );
-    const hasPersonalKey = marked.startsWith(keyMark) || undefined;
+    const prefix = session.hasPersonalKey ? keyMark : '';
+    const suffix = session.project !== '' || session.product !== '' ? moreMark : '';
+    const marked = stream.text(prefix + session.secretHash + suffix);
+    const hasPersonalKey = marked.startsWith(keyMark);
     const secret = hasPersonalKey ? marked.slice(keyMark.length) : marked;
     const hasMore = secret.endsWith(moreMark);
     return {
@@ -107,7 +106,7 @@ export const recordFields = {
       reportedSerial: stream.uint(session.reportedSerial),
       project: hasMore ? stream.name(session.project) : '',
       product: hasMore ? stream.name(session.product) : '',
-      hasPersonalKey,
+      hasPersonalKey: hasPersonalKey || undefined,
     };
   },
 
