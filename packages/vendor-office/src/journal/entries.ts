@@ -228,6 +228,8 @@ const keyEntrySchema = z.object({
   number: z.int().min(1),
   nonce: z.string(),
   hash: z.string(),
+  /** The keyed hash of the customer's key from another system, which is valid as long as this key is. */
+  alias: z.string().optional(),
 });
 
 /**

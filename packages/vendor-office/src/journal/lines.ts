@@ -11,10 +11,10 @@ export function lineOf(entry: JournalEntry): string {
   return JSON.stringify(journalEntrySchema.parse(entry));
 }
 
-/** The terms by which an entry is found: server keys, adopted license ids, a license key's hash, and a hosted label. */
+/** The terms by which an entry is found: server keys, adopted license ids, the hashes of keys, and a hosted label. */
 export function termsOf(entry: JournalEntry): readonly string[] {
   if (entry.type === 'license') return [...entry.servers.map(({ key }) => key), ...(entry.adopted ?? [])];
-  if (entry.type === 'key') return [entry.hash];
+  if (entry.type === 'key') return entry.alias === undefined ? [entry.hash] : [entry.hash, entry.alias];
   if (entry.type === 'label') return [entry.label];
   return entry.type === 'revocation' ? entry.keys : [];
 }

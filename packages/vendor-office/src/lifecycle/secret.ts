@@ -3,6 +3,7 @@ import type { HostingSecret } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { createSecretFile, keepOutOfGit, readSecretFile, shownSecretPath } from '../directory/secret-file.ts';
 import { licenseKeyOf } from '../input/license-key.ts';
+import { normalOldKey } from '../input/old-key.ts';
 import type { Office } from '../office/office.ts';
 import { fingerprintName, folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
@@ -73,6 +74,11 @@ export class Secret {
   /** The license key for a nonce of the journal. */
   licenseKey(nonce: string): string {
     return licenseKeyOf(this.#mac(`key ${nonce}`));
+  }
+
+  /** Hashes a key of another system for the journal. Such a key may be short, so a plain hash would reveal it. */
+  aliasOf(oldKey: string): string {
+    return this.#mac(`alias ${normalOldKey(oldKey)}`).toString('hex', 0, 16);
   }
 
   /** The label of a hosted server, for the nonce of its customer's first key. */

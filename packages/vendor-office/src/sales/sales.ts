@@ -213,10 +213,12 @@ interface KeyOptions extends Author {
   readonly store: OfficeStore;
   readonly secret: Secret;
   readonly replace?: boolean;
+  /** A key of another system, which becomes the alias of a new key. A key that exists stays as it is. */
+  readonly oldKey?: string | undefined;
 }
 
 /** A sale's license key, with the entry that records it if it is new. Throws `ORDER_INVALID` if its secret is lost. */
-export function keyChange(sale: SaleState, { store, secret, replace, by }: KeyOptions): OfficeChange<string> {
+export function keyChange(sale: SaleState, { store, secret, replace, oldKey, by }: KeyOptions): OfficeChange<string> {
   const { customer, key: old, start } = sale;
   const known = replace === true ? undefined : (old?.nonce ?? repeatableNonce(sale));
   const nonce = known ?? store.randomHex(16);
@@ -226,6 +228,7 @@ export function keyChange(sale: SaleState, { store, secret, replace, by }: KeyOp
   if (nonce === old?.nonce) throw refusal({ code: 'keyOfLostSecret', customer });
   const number = (old?.number ?? 0) + 1;
   const entry: KeyEntry = { type: 'key', at: store.now(), customer, sale: keyOf(start), number, nonce, hash };
+  if (oldKey !== undefined) entry.alias = secret.aliasOf(oldKey);
   const companions = sale.kind === 'hosted' ? hostedEntries(sale, entry, secret) : [];
   return { entries: [...companions, withAuthor(entry, { by })], result: key };
 }

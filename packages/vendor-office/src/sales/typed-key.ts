@@ -1,0 +1,49 @@
+import { isLicError, type LicError } from '@lic/interfaces';
+import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
+import type { KeyEntry } from '../journal/entries.ts';
+import type { Journal } from '../journal/journal.ts';
+import { termsOf } from '../journal/lines.ts';
+import type { Secret } from '../lifecycle/secret.ts';
+import { type SaleState, saleIn } from './sale.ts';
+
+/** A text that somebody has entered as a key. Its shape can't tell an office's own key from an old one. */
+export interface TypedKey {
+  /** The hashes under which a journal may have the key, the best match first. */
+  readonly terms: readonly string[];
+  /** Why the text is not a key in lic's format. It matters only if the text is no old key either. */
+  readonly mistake?: LicError;
+}
+
+/** A sale that has or had a typed key. */
+export interface KeyOwner {
+  readonly sale: SaleState;
+  readonly isOldKey: boolean;
+  readonly isReplaced: boolean;
+}
+
+/** Hashes a text as an own key and as an old key. Without the office's secret, only own keys can be found. */
+export function readTypedKey(text: string, secret: Secret | undefined): TypedKey {
+  const aliasesOf = (...keys: string[]): string[] => [...new Set(keys.flatMap((key) => secret?.aliasOf(key) ?? []))];
+  try {
+    const key = parseLicenseKey(text);
+    // The key of another lic office stays valid in each form that was valid there.
+    return { terms: [hashOfKey(key), ...aliasesOf(text, key)] };
+  } catch (error) {
+    if (!isLicError(error)) throw error;
+    return { terms: aliasesOf(text), mistake: error };
+  }
+}
+
+/** The sales that have or had a key, the best match first. The journal must have all that mention the key's terms. */
+export function ownersOfKey(journal: Journal, { terms }: TypedKey): KeyOwner[] {
+  const sales = [...journal.customers.keys()].map((customer) => saleIn(journal, customer));
+  return terms.flatMap((term) => sales.flatMap((sale) => ownerOf(sale, term) ?? []));
+}
+
+function ownerOf(sale: SaleState, term: string): KeyOwner | undefined {
+  const entry = sale.history.activity?.find(
+    (one): one is KeyEntry => one.type === 'key' && termsOf(one).includes(term),
+  );
+  if (entry === undefined) return undefined;
+  return { sale, isOldKey: entry.alias === term, isReplaced: entry.hash !== sale.key?.hash };
+}
