@@ -1,8 +1,15 @@
 import { doubtAbout } from '@lic/core';
-import { decodeText, LicError, plain, withLineFeeds } from '@lic/interfaces';
 import { protocolLimits } from '@lic/protocol';
-import Papa from 'papaparse';
-import { withoutTextMarks } from './keys-csv.ts';
+import {
+  hasSurplusCells,
+  isData,
+  lostValue,
+  type Row,
+  readRows,
+  refusal,
+  sampleRows,
+  wordOf,
+} from '../spreadsheet/read-rows.ts';
 
 interface StaffListOptions {
   /** Begins an error's message: `The list of staff staff.csv`. */
@@ -20,26 +27,14 @@ interface StaffList {
   readonly warnings: readonly string[];
 }
 
-/** A row that is not empty. */
-interface Row {
-  /** As a spreadsheet counts it. */
-  readonly number: number;
-  readonly cells: readonly string[];
-}
-
 interface Column {
   readonly index: number;
   readonly header?: Row;
 }
 
-const delimiters = ['\t', ';', ',', '|'];
-/** The number of first rows that decide the delimiter, and among which the header must be. */
-const sampleRows = 20;
 /** The headings of login names, as `wordOf` gives them. They win over the other headings. */
 const loginHeading = /^(?:(?:user|log[io]n|samaccount)(?:names?|id|s)?|uid|benutzer(?:name)?)$/;
 const otherHeading = /^(?:names?|account(?:name)?|e?mail(?:address)?|userprincipalname|upn)$/;
-/** What a spreadsheet saves in the place of a long number or a failed formula. */
-const lostValue = /^(?:\d(?:[.,]\d+)?E\+\d+|#(?:N\/A|[A-Z/\d]+[!?]|#+))$/;
 const chooseColumn = 'Give the column with the user names the heading "login", or choose the column';
 
 /**
@@ -48,9 +43,7 @@ const chooseColumn = 'Give the column with the user names the heading "login", o
  */
 export function readStaffList(bytes: Uint8Array, options: StaffListOptions): StaffList {
   const { subject } = options;
-  if (isWorkbook(bytes)) throw refusal(subject, 'it is a workbook. Save it as "CSV UTF-8"');
-  const { text, encoding } = decodeText(bytes, subject);
-  const rows = rowsOf(withLineFeeds(text), subject);
+  const { rows, encoding } = readRows(bytes, subject);
   const { index, header } = columnOf(rows, options);
   const names = new Set<string>();
   const warnings: string[] = [];
@@ -67,40 +60,6 @@ export function readStaffList(bytes: Uint8Array, options: StaffListOptions): Sta
   if (encoding === 'Windows-1252' && accented !== undefined)
     warnings.unshift(`The list was read as Windows-1252. If "${accented}" is wrong, save the list as "CSV UTF-8".`);
   return { names: [...names], heading: header?.cells[index], warnings };
-}
-
-/** A ZIP archive (.xlsx, .ods, .numbers) or a compound file (.xls). */
-function isWorkbook(bytes: Uint8Array): boolean {
-  return ['PK\x03\x04', '\xd0\xcf\x11\xe0'].includes(String.fromCharCode(...bytes.subarray(0, 4)));
-}
-
-function rowsOf(text: string, subject: string): Row[] {
-  // Excel reads the delimiter from such a line, and Windows PowerShell writes a type there.
-  const [firstLine = '', declared] = /^(?:"?sep=(.)"?|#TYPE .*)\n/i.exec(text) ?? [];
-  const table = text.slice(firstLine.length);
-  const { data, errors } = Papa.parse<string[]>(table, { delimiter: declared ?? delimiterOf(table), newline: '\n' });
-  const [error] = errors;
-  if (error !== undefined) throw refusal(subject, `row ${(error.row ?? 0) + 1} has an unmatched quotation mark`);
-  const rows = data.map((cells, index) => ({ number: index + 1, cells: cells.map(cleaned) }));
-  return rows.filter(({ cells }) => cells.some((cell) => cell !== ''));
-}
-
-/** The delimiter that splits the most rows. Papa Parse's own guess fails for two columns below a title. */
-function delimiterOf(table: string): string {
-  const splitRows = delimiters.map((delimiter) => {
-    const { data } = Papa.parse<string[]>(table, { delimiter, newline: '\n', preview: sampleRows });
-    return data.filter((cells) => cells.length > 1).length;
-  });
-  return delimiters[splitRows.indexOf(Math.max(...splitRows))]!;
-}
-
-function cleaned(cell: string): string {
-  const visible = cell.replaceAll(/[\u00ad\u200b\u200e\u200f\ufeff]/g, '').replaceAll(/\p{Zs}/gu, ' ');
-  return withoutTextMarks(visible.trim()).normalize('NFC');
-}
-
-function wordOf(heading: string): string {
-  return heading.toLowerCase().replaceAll(/[\s_:*-]/g, '');
 }
 
 function columnOf(rows: readonly Row[], { subject, column }: StaffListOptions): Column {
@@ -143,21 +102,11 @@ function indexesOf({ cells }: Row, matches: (cell: string) => boolean): number[]
   return cells.flatMap((cell, index) => (matches(cell) ? index : []));
 }
 
-/** Joined exports repeat their header. */
-function isData(row: Row, header: Row | undefined): boolean {
-  return header === undefined || (row.number > header.number && row.cells.join() !== header.cells.join());
-}
-
-function damageOf(name: string, { cells }: Row, header: Row | undefined): string | undefined {
+function damageOf(name: string, row: Row, header: Row | undefined): string | undefined {
   const { nameCharsMax } = protocolLimits;
-  if (header !== undefined && cells.slice(header.cells.length).some((cell) => cell !== ''))
-    return 'has more cells than there are headings';
+  if (header !== undefined && hasSurplusCells(row, header)) return 'has more cells than there are headings';
   if (/\p{Cc}/u.test(name)) return 'has a line break or a control character in its name';
   if (name.length > nameCharsMax) return `has a name of more than ${nameCharsMax} characters`;
   if (lostValue.test(name)) return `has "${name}" in the place of a name. Correct it, and format the column as text`;
   return undefined;
-}
-
-function refusal(subject: string, why: string): LicError {
-  return new LicError('INVALID_ARGUMENT', `${subject} can't be used: ${plain(why)}.`);
 }

@@ -1,0 +1,76 @@
+import { decodeText, type Encoding, LicError, plain, withLineFeeds } from '@lic/interfaces';
+import Papa from 'papaparse';
+import { withoutTextMarks } from './text-cell.ts';
+
+/** A row that is not empty. */
+export interface Row {
+  /** As a spreadsheet counts it. */
+  readonly number: number;
+  readonly cells: readonly string[];
+}
+
+const delimiters = ['\t', ';', ',', '|'];
+/** The number of first rows that decide the delimiter, and among which the header must be. */
+export const sampleRows = 20;
+/** What a spreadsheet saves in the place of a long number or a failed formula. */
+export const lostValue = /^(?:\d(?:[.,]\d+)?E\+\d+|#(?:N\/A|[A-Z/\d]+[!?]|#+))$/;
+
+/**
+ * Reads a CSV file, whatever its encoding and delimiter. Throws `FILE_ENCODING`, and `INVALID_ARGUMENT` for a workbook
+ * or broken quotes. `subject` begins the error's message.
+ */
+export function readRows(bytes: Uint8Array, subject: string): { rows: Row[]; encoding: Encoding } {
+  if (isWorkbook(bytes)) throw refusal(subject, 'it is a workbook. Save it as "CSV UTF-8"');
+  const { text, encoding } = decodeText(bytes, subject);
+  return { rows: rowsOf(withLineFeeds(text), subject), encoding };
+}
+
+/** A ZIP archive (.xlsx, .ods, .numbers) or a compound file (.xls). */
+function isWorkbook(bytes: Uint8Array): boolean {
+  return ['PK\x03\x04', '\xd0\xcf\x11\xe0'].includes(String.fromCharCode(...bytes.subarray(0, 4)));
+}
+
+function rowsOf(text: string, subject: string): Row[] {
+  // Excel reads the delimiter from such a line, and Windows PowerShell writes a type there.
+  const [firstLine = '', declared] = /^(?:"?sep=(.)"?|#TYPE .*)\n/i.exec(text) ?? [];
+  const table = text.slice(firstLine.length);
+  const { data, errors } = Papa.parse<string[]>(table, { delimiter: declared ?? delimiterOf(table), newline: '\n' });
+  const [error] = errors;
+  if (error !== undefined) throw refusal(subject, `row ${(error.row ?? 0) + 1} has an unmatched quotation mark`);
+  const rows = data.map((cells, index) => ({ number: index + 1, cells: cells.map(cleaned) }));
+  return rows.filter(({ cells }) => cells.some((cell) => cell !== ''));
+}
+
+/** The delimiter that splits the most rows. Papa Parse's own guess fails for two columns below a title. */
+function delimiterOf(table: string): string {
+  const splitRows = delimiters.map((delimiter) => {
+    const { data } = Papa.parse<string[]>(table, { delimiter, newline: '\n', preview: sampleRows });
+    return data.filter((cells) => cells.length > 1).length;
+  });
+  return delimiters[splitRows.indexOf(Math.max(...splitRows))]!;
+}
+
+function cleaned(cell: string): string {
+  const visible = cell.replaceAll(/[\u00ad\u200b\u200e\u200f\ufeff]/g, '').replaceAll(/\p{Zs}/gu, ' ');
+  return withoutTextMarks(visible.trim()).normalize('NFC');
+}
+
+/** The form in which headings are compared. */
+export function wordOf(heading: string): string {
+  return heading.toLowerCase().replaceAll(/[\s_:*-]/g, '');
+}
+
+/** Joined exports repeat their header. */
+export function isData(row: Row, header: Row | undefined): boolean {
+  return header === undefined || (row.number > header.number && row.cells.join() !== header.cells.join());
+}
+
+/** A delimiter in a cell without quotes shifts the later cells to the right. */
+export function hasSurplusCells(row: Row, header: Row): boolean {
+  return row.cells.slice(header.cells.length).some((cell) => cell !== '');
+}
+
+/** The error for a file that can't be used at all. */
+export function refusal(subject: string, why: string): LicError {
+  return new LicError('INVALID_ARGUMENT', `${subject} can't be used: ${plain(why)}.`);
+}
