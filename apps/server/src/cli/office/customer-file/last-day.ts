@@ -1,0 +1,64 @@
+import { readDate } from '@lic/interfaces';
+
+/** Whether the day or the month comes first in a date such as `02/01/2027`. */
+export type DateOrder = 'dmy' | 'mdy';
+
+/** A day in ISO 8601, which is `null` for a permanent license, or the reason why a cell has none. */
+type LastDay = { readonly day: string | null } | { readonly problem: string };
+
+const permanent = /^(?:permanent|perpetual|lifetime|never|unlimited)$/i;
+const yearLast = /^(\d\d?)[./ -]+(\d\d?)[./ -]+(\d{4})(?!\d)/;
+const shortYear = /^\d\d?[./ -]+(?:\d\d?|\p{L}+)[./ -]+\d\d(?!\d)/u;
+const expected = 'expected a date such as 2027-12-31, or permanent';
+
+/** Reads a license's last day. A time and its zone are dropped, so the day is the one that the cell shows. */
+export function readLastDay(cell: string, order: DateOrder | undefined): LastDay {
+  if (permanent.test(cell)) return { day: null };
+  if (cell === '') return { problem: 'it is empty. If that means permanent, add --default until=permanent' };
+  if (shortYear.test(cell)) return { problem: 'its year has only two digits. Save the dates with four' };
+  const text = cell.replace(/^(2\d{3})(\d\d)(\d\d)$/, '$1-$2-$3').replaceAll(/[年月日]/g, ' ');
+  if (/^\d+(?:[.,]\d+)?$/.test(text)) return { problem: `it is a number: ${expected}` };
+  return yearLast.test(text) ? readInOrder(text, order) : readDay(text);
+}
+
+function readInOrder(text: string, order: DateOrder | undefined): LastDay {
+  const dmy = readDay(text.replace(yearLast, '$3-$2-$1'));
+  const mdy = readDay(text.replace(yearLast, '$3-$1-$2'));
+  if ('problem' in dmy && 'problem' in mdy) return dmy;
+  if (order !== undefined) {
+    const reading = order === 'dmy' ? dmy : mdy;
+    return 'day' in reading ? reading : { problem: `its day and month contradict --date-order ${order}` };
+  }
+  if ('problem' in dmy) return mdy;
+  if ('problem' in mdy || dmy.day === mdy.day) return dmy;
+  return {
+    problem: `it means ${dmy.day} with --date-order dmy, and ${mdy.day} with --date-order mdy. Add one of them`,
+  };
+}
+
+function readDay(text: string): LastDay {
+  const iso = readDate(text).iso ?? readDate(withEnglishMonth(text)).iso;
+  if (iso === undefined) return { problem: `it is no day of the calendar: ${expected}` };
+  // Databases write the year 9999 for "never".
+  return { day: iso.startsWith('9999') ? null : iso.slice(0, 10) };
+}
+
+/** How the months begin in German, French, Spanish, Italian, Portuguese and Dutch, where English differs. */
+const localMonths = {
+  jan: /^(?:jän|ene|gen)/i,
+  feb: /^f[eé]v/i,
+  mar: /^(?:mär|mrz|mrt|maa|mar)/i,
+  apr: /^a[bv]r/i,
+  may: /^(?:mai|mag|mei)/i,
+  jun: /^(?:juin|giu)/i,
+  jul: /^(?:juil|lug)/i,
+  aug: /^(?:aoû|ago)/i,
+  sep: /^set/i,
+  oct: /^o[ktu]t/i,
+  dec: /^(?:dez|déc|dic)/i,
+};
+
+function withEnglishMonth(text: string): string {
+  const inEnglish = (word: string) => Object.entries(localMonths).find(([, start]) => start.test(word))?.[0] ?? word;
+  return text.replaceAll(' de ', ' ').replaceAll(/\p{L}+/gu, inEnglish);
+}
