@@ -208,6 +208,7 @@ export const importOrder = {
     'servers',
     'hosting',
     'shop',
+    'import',
     'staff',
     'staff-page',
     'service',

@@ -32,6 +32,7 @@ export interface RecordedOrder {
 const reasonNames: Readonly<Record<string, string>> = {
   first: 'First license',
   sale: 'Sale',
+  import: 'Import',
   startOver: 'New license',
   trial: 'Trial',
   renew: 'Renewal',
@@ -65,6 +66,7 @@ export function reasonName(reason: string): string {
 }
 
 function headingOf({ reasons, event = '', undone }: OrderChange): string {
+  if (reasons.includes('import')) return reasonName('import');
   // A sale or a trial is a new license, which needs no word of its own.
   const isOpening = reasons.includes('sale') || reasons.includes('trial');
   const shown = reasons.filter((reason) => !isOpening || (reason !== 'first' && reason !== 'startOver'));

@@ -25,7 +25,8 @@ interface Source {
 /** Addresses by customer, or by `CUSTOMER REFERENCE` while a shop's order waits. An erased address is empty. */
 type Table = Map<string, string>;
 
-const documentOf = (customer: string): string => `${folders.emails}/${sha256Hex(customer).slice(0, 2)}`;
+/** The document that has a customer's address. */
+export const documentOf = (customer: string): string => `${folders.emails}/${sha256Hex(customer).slice(0, 2)}`;
 
 /**
  * The customers' e-mail addresses. They are outside the journal and git, so that they can be erased.
@@ -55,6 +56,20 @@ export class Emails {
       for (const key of table.keys()) if (key.startsWith(`${customer} `)) table.delete(key);
       table.set(customer, email ?? '');
     });
+  }
+
+  /**
+   * Gives new customers their addresses, with one write for each document. It replaces what an interrupted import has
+   * left under their names. The caller holds their locks.
+   */
+  async begin(customers: readonly { readonly customer: string; readonly email: string | undefined }[]): Promise<void> {
+    const placed = customers.map((one) => ({ ...one, document: documentOf(one.customer) }));
+    for (const [document, member] of new Map(placed.map((one) => [one.document, one.customer])))
+      await this.#update(member, (table) => {
+        for (const { customer, email } of placed.filter((one) => one.document === document))
+          if (email === undefined) table.delete(customer);
+          else table.set(customer, email);
+      });
   }
 
   /**

@@ -123,7 +123,7 @@ const licenseEntrySchema = z.object({
   /**
    * Why the file was issued: `first`, `trial`, `renew`, `add`, `maintenance`, `rehost`, `rekey`, `update`, `amend`,
    * `reduce`, `undo`, `cancel`, `reissue`, `merge`, `startOver`, `sale`, `machines`, `period`, `activate`
-   * or `moveOut`.
+   * or `moveOut`. The orders of an import also have `import`.
    */
   reasons: z.array(z.string()),
   /** The vendor's number of the order. */

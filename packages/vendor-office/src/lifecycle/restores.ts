@@ -2,6 +2,7 @@ import { canonicalize, sha256Hex } from '@lic/core';
 import * as z from 'zod';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
+import { isImported } from '../journal/imports.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { latestNow } from '../store/clocks.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
@@ -70,6 +71,7 @@ export class Restores {
     const [state, witness] = [await this.#store.restoreWatch.read(), await this.#witness(sale.customer)];
     if (state === undefined || lacksLines(sale, witness)) return true;
     const { restore } = state;
+    if (mayRepeatImport(sale, restore, witness)) return true;
     return isOlder(sale, restore, witness) && restore?.isApproved === false && witness.approvedAfter !== restore.id;
   }
 
@@ -83,6 +85,12 @@ export class Restores {
   /** Whether a sale's journal lacks lines that this copy has acted on. */
   async hasLostLines(sale: WitnessedSale): Promise<boolean> {
     return lacksLines(sale, await this.#witness(sale.customer));
+  }
+
+  /** Whether a sale for servers waits for a clerk, because it was imported after a restore. */
+  async isUnapprovedImport(sale: WitnessedSale): Promise<boolean> {
+    if (!isImportWithoutServers(sale)) return false;
+    return mayRepeatImport(sale, (await this.#store.restoreWatch.read())?.restore, await this.#witness(sale.customer));
   }
 
   /** Remembers a sale's lines. The service calls it after a change, and before it answers. */
@@ -150,6 +158,20 @@ function witnessFile(customer: string): string {
 
 function isOlder({ start }: WitnessedSale, restore: Restore | undefined, { soldAfter }: Witness): boolean {
   return restore !== undefined && start.at <= restore.at && soldAfter !== restore.id;
+}
+
+function isImportWithoutServers({ start, history }: WitnessedSale): boolean {
+  const isForServers = start.sale?.machines === undefined && start.isHosted !== true;
+  return isImported(start) && isForServers && history.licenses.every(({ servers }) => servers.length === 0);
+}
+
+/**
+ * A restore may have lost an import together with the servers that were set up since. The same file then brings the same
+ * old key back, which would set up a second pool. An approval of all sales counts only for those that it has seen.
+ */
+function mayRepeatImport(sale: WitnessedSale, restore: Restore | undefined, witness: Witness): boolean {
+  if (restore === undefined || !isImportWithoutServers(sale)) return false;
+  return !isOlder(sale, restore, witness) && witness.approvedAfter !== restore.id;
 }
 
 function lacksLines(sale: WitnessedSale, witness: Witness): boolean {

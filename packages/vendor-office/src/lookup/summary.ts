@@ -3,6 +3,7 @@ import { type Customer, customerOf, dueDay } from '../customers/customer-list.ts
 import { type Day, dayAt, dayOf } from '../input/calendar.ts';
 import { forkOf } from '../issuing/order-text.ts';
 import { headsOf, standingOrders } from '../journal/forks.ts';
+import { isImported } from '../journal/imports.ts';
 import type { CustomerHistory } from '../journal/journal.ts';
 import { machinesOf } from '../journal/machines.ts';
 import { type SaleState, shopPrefix } from '../sales/sale.ts';
@@ -76,8 +77,9 @@ export function summaryOf(sale: SaleState, today: Day): Summary {
   const subscription = isInForce ? subscriptionDays(sale, standing) : undefined;
   const renewalDay = dayOf(until ?? undefined);
   const ends = [dayOf(addOnUntil), ...(renewalDay === subscription?.lastPaidDay ? [] : [renewalDay])];
+  const own = standing.filter((order) => !isImported(order));
   const daysOf = (...kinds: string[]): Day[] =>
-    standing.filter(({ reasons }) => reasons.some((one) => kinds.includes(one))).map(({ at }) => dayOf(at));
+    own.filter(({ reasons }) => reasons.some((one) => kinds.includes(one))).map(({ at }) => dayOf(at));
   return {
     customer,
     text: folded(['', customer, licensee, ...termsIn(history).keys(), ''].join('\n')),

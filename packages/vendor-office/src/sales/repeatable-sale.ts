@@ -1,6 +1,7 @@
 // A sale that a restore has lost is entered again, and its buyer has the key already. So the first key of such a sale
 // is derived from what the order says. A key for servers is always random, because it would set up a second triad.
 import type { LicenseEntry } from '../journal/entries.ts';
+import { isImported } from '../journal/imports.ts';
 import { type SaleState, shopPrefix } from './sale.ts';
 
 /** The nonce of a sale's first key. Undefined if the key must be random. */
@@ -8,6 +9,7 @@ export function repeatableNonce({ customer, history, start, kind }: SaleState): 
   const sales = history.licenses.filter(({ reasons }) => reasons.includes('sale'));
   if (kind === 'desktops' && start.reference?.startsWith(shopPrefix) === true)
     return `sale ${sales.length} of ${customer}`;
+  if (kind === 'desktops' && isImported(start)) return `sale of ${customer} by ${start.reference}`;
 
   const origin = originOf(start);
   if (kind !== 'hosted' || origin === undefined) return undefined;

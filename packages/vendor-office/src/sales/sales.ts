@@ -10,6 +10,7 @@ import { checkOrder, type Order, orderInvalid } from '../input/order.ts';
 import type { IssuePlan } from '../issuing/plan-issue.ts';
 import { type Author, type JournalEntry, type KeyEntry, type LicenseEntry, withAuthor } from '../journal/entries.ts';
 import { keyOf } from '../journal/forks.ts';
+import { isImported } from '../journal/imports.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import type { IssueOptions, Office } from '../office/office.ts';
@@ -196,7 +197,17 @@ export class Sales {
     const damage: LicError[] = [];
     for (const name of await this.#restores.approveRestore())
       await this.#approveLostLines(name).catch((error: unknown) => skipDamaged(error, (one) => damage.push(one)));
+    await this.#approveImports();
     if (damage[0] !== undefined) throw damage[0];
+  }
+
+  /** Such a sale has no witness yet, so only the journals show it. A damaged one goes on waiting. */
+  async #approveImports(): Promise<void> {
+    if ((await this.#restores.notice()) === undefined) return;
+    for await (const journal of this.#store.journalParts(() => {}))
+      for (const { customer, licenses } of journal.customers.values())
+        if (licenses.some(isImported) && (await this.#restores.isUnapprovedImport(saleIn(journal, customer))))
+          await this.approve(customer);
   }
 
   async #approveLostLines(name: string): Promise<void> {

@@ -1,0 +1,102 @@
+import { importPrefix, isImported } from '../journal/imports.ts';
+import { termsOf } from '../journal/lines.ts';
+import { Secret } from '../lifecycle/secret.ts';
+import type { Office } from '../office/office.ts';
+import { type SaleState, saleIn } from '../sales/sale.ts';
+import { readTypedKey } from '../sales/typed-key.ts';
+import type { Findings } from './findings.ts';
+import type { ListedSale } from './listed-sales.ts';
+
+/** What an import has to know of a customer that the office has. */
+interface Known extends Pick<SaleState, 'customer' | 'kind'> {
+  /** The customer's name in the file that it was imported from. */
+  readonly importedAs: string | undefined;
+  readonly wasHosted: boolean;
+}
+
+/** The customers of an office, by all that can identify them in a file. */
+export class KnownCustomers {
+  /** By their names in lower case, since names that differ only in case share a journal. */
+  readonly #byName = new Map<string, Known>();
+  readonly #byImportedName = new Map<string, Known[]>();
+  /** By the hashes of their keys. Replaced keys count, so that no import revives one. */
+  readonly #byKey = new Map<string, Known>();
+  #secret: Secret | undefined;
+
+  /** Reads all journals, and writes nothing. Throws `JOURNAL_INVALID` or `OFFICE_SECRET_MISSING`. */
+  static async read(office: Office): Promise<KnownCustomers> {
+    const known = new KnownCustomers();
+    for await (const journal of office.store.journalParts())
+      for (const { customer, licenses } of journal.customers.values())
+        if (licenses.length > 0) known.#add(saleIn(journal, customer));
+    // An office gets its secret with its first key.
+    if (known.#byKey.size > 0) known.#secret = await Secret.read(office);
+    return known;
+  }
+
+  /** All names in lower case. */
+  names(): Iterable<string> {
+    return this.#byName.keys();
+  }
+
+  /** Finds the sales that the office has already, with their customers. Keys decide first, and then names. */
+  match(sales: readonly ListedSale[], findings: Findings): Map<ListedSale, string> {
+    const matches = new Map<ListedSale, string>();
+    for (const sale of sales) {
+      const owner = this.#ownerOf(sale.oldKey);
+      if (owner === undefined) continue;
+      matches.set(sale, owner.customer);
+      checkOwner(sale, owner, findings);
+    }
+
+    const claimed = new Set(matches.values());
+    for (const sale of sales.filter((one) => !matches.has(one))) {
+      const customer = this.#namesakeOf(sale, claimed)?.customer;
+      if (customer === undefined) continue;
+      matches.set(sale, customer);
+      claimed.add(customer);
+      if (sale.oldKey !== undefined) {
+        const message = `The office has ${customer} with another key, and leaves it unchanged. This row's key will not work.`;
+        findings.warn(sale, 'CUSTOMER_EXISTS', message);
+      }
+    }
+    return matches;
+  }
+
+  #add({ customer, kind, history: { licenses, activity = [] } }: SaleState): void {
+    const importedAs = licenses.find(isImported)?.reference?.slice(importPrefix.length);
+    const known = { customer, kind, importedAs, wasHosted: licenses.some(({ isHosted }) => isHosted) };
+    this.#byName.set(customer.toLowerCase(), known);
+    for (const term of activity.filter(({ type }) => type === 'key').flatMap(termsOf)) this.#byKey.set(term, known);
+    if (importedAs !== undefined)
+      this.#byImportedName.set(importedAs, [...(this.#byImportedName.get(importedAs) ?? []), known]);
+  }
+
+  #ownerOf(key: string | undefined): Known | undefined {
+    if (key === undefined || this.#secret === undefined) return undefined;
+    return readTypedKey(key, this.#secret).terms.flatMap((term) => this.#byKey.get(term) ?? [])[0];
+  }
+
+  #namesakeOf({ name, kind, subscription }: ListedSale, claimed: ReadonlySet<string>): Known | undefined {
+    if (subscription !== undefined) return this.#byName.get(subscription.toLowerCase());
+    const hasKind = (one: Known): boolean => one.kind === kind || (kind === 'hosted' && one.wasHosted);
+    const imported = this.#byImportedName.get(name)?.find((one) => hasKind(one) && !claimed.has(one.customer));
+    if (imported !== undefined) return imported;
+    const namesake = this.#byName.get(name.toLowerCase());
+    if (namesake?.importedAs === undefined) return namesake;
+    // An export has the names that an import has made. Any other imported namesake is another sale.
+    return namesake.customer === name && namesake.importedAs !== name ? namesake : undefined;
+  }
+}
+
+function checkOwner(sale: ListedSale, { customer, importedAs }: Known, findings: Findings): void {
+  const { name, subscription } = sale;
+  const isSame = name === importedAs || subscription === customer || name.toLowerCase() === customer.toLowerCase();
+  if (!isSame) {
+    const message = `The office's customer ${customer} has or had this key. Remove the row if that is the same customer, or else empty the cell.`;
+    findings.refuse(sale, 'KEY_SHARED', message);
+  } else if (subscription !== undefined && subscription !== customer) {
+    const message = `The office has this key as ${customer}, and leaves it unchanged. The import does not connect it to this subscription.`;
+    findings.warn(sale, 'CUSTOMER_EXISTS', message);
+  }
+}

@@ -1,0 +1,118 @@
+// The sales that a file lists, and the checks that need no office. All functions are pure.
+import { emailSchema } from '../customers/emails.ts';
+import { faultOfOldKey, isGuessable, normalOldKey, oldKeyBytesMax } from '../input/old-key.ts';
+import { textSchema, tidyName } from '../input/order.ts';
+import { customerIdSchema } from '../journal/entries.ts';
+import { importPrefix } from '../journal/imports.ts';
+import type { CustomerRow } from './customer-row.ts';
+import type { Findings } from './findings.ts';
+
+/** The rows of a file that have the same customer, key and kind. */
+export interface ListedSale extends Pick<CustomerRow, 'line' | 'licensee' | 'kind'> {
+  /** The customer's name in the file. */
+  readonly name: string;
+  readonly email: string | undefined;
+  readonly oldKey: string | undefined;
+  readonly subscription: string | undefined;
+  readonly rows: readonly CustomerRow[];
+}
+
+/** Groups items by a key, in the order of each group's first item. */
+export function groupsOf<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): [Item, ...Item[]][] {
+  const groups = new Map<unknown, [Item, ...Item[]]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return [...groups.values()];
+}
+
+/** Groups rows into sales, and checks that each key and each subscription leads to one of them. */
+export function listSales(rows: readonly CustomerRow[], findings: Findings): ListedSale[] {
+  for (const row of rows) checkRow(row, findings);
+  const identityOf = ({ customer, key = '', kind }: CustomerRow): string =>
+    JSON.stringify([tidyName(customer), normalOldKey(key), kind]);
+  const sales = groupsOf(rows, identityOf).map((group) => saleOf(group, findings));
+  checkSharedKeys(sales, findings);
+  checkSharedSubscriptions(sales, findings);
+  return sales;
+}
+
+function checkRow(row: CustomerRow, findings: Findings): void {
+  const { key, email, subscription } = row;
+  const name = tidyName(row.customer);
+  if (name === undefined || !textSchema.safeParse(importPrefix + name).success)
+    findings.refuse(row, 'CUSTOMER_INVALID', "The customer's name is empty, too long, or not one line of text.");
+  if (email !== undefined && !emailSchema.safeParse(email).success)
+    findings.refuse(row, 'EMAIL_INVALID', 'The cell does not have one e-mail address.');
+
+  const fault = key === undefined ? undefined : faultOfOldKey(key);
+  if (fault === 'empty') findings.refuse(row, 'KEY_INVALID', 'The key has only dashes and spaces. Empty the cell.');
+  if (fault === 'tooLong') {
+    const message = `The key has more than ${oldKeyBytesMax} bytes, so products can't send it. Empty the cell, and send the customer the new key.`;
+    findings.refuse(row, 'KEY_TOO_LONG', message);
+  }
+
+  if (subscription === undefined) return;
+  if (!customerIdSchema.safeParse(subscription).success) {
+    const message =
+      "A subscription's id has up to 64 letters and digits, with dots, hyphens or underscores between them.";
+    findings.refuse(row, 'SUBSCRIPTION_INVALID', message);
+  }
+  if (row.until === null)
+    findings.refuse(row, 'SUBSCRIPTION_INVALID', "A subscription can't be permanent. Enter its last paid day.");
+}
+
+function saleOf(rows: readonly [CustomerRow, ...CustomerRow[]], findings: Findings): ListedSale {
+  const [{ line, customer, kind, key }] = rows;
+  // A file may fill in these cells only in one of a sale's rows.
+  const email = rows.find((row) => row.email !== undefined)?.email;
+  const subscription = rows.find((row) => row.subscription !== undefined)?.subscription;
+  const named = rows.filter((row) => row.licensee !== row.customer);
+  const licensee = named[0]?.licensee ?? customer;
+  for (const row of rows) {
+    const hasOtherLicensee = row.licensee !== licensee && row.licensee !== row.customer;
+    if (hasOtherLicensee || (row.email ?? email) !== email)
+      findings.warn(row, 'ROWS_DIFFER', 'An earlier row of this sale has another licensee or address, which counts.');
+    if ((row.subscription ?? subscription) !== subscription) {
+      const message = `The sale of row ${line} has another subscription. Give each subscription its own key or customer.`;
+      findings.refuse(row, 'SUBSCRIPTION_INVALID', message);
+    }
+  }
+  const name = tidyName(customer) ?? customer;
+  return { line, name, licensee, kind, email: email?.trim(), oldKey: key, subscription, rows };
+}
+
+function keyed(sales: readonly ListedSale[]): { sale: ListedSale; key: string }[] {
+  return sales.map((sale) => ({ sale, key: normalOldKey(sale.oldKey ?? '') })).filter(({ key }) => key !== '');
+}
+
+function checkSharedKeys(sales: readonly ListedSale[], findings: Findings): void {
+  for (const [{ sale: first }, ...others] of groupsOf(keyed(sales), ({ key }) => key))
+    for (const { sale } of others) {
+      const difference = sale.name === first.name ? 'kind' : 'customer';
+      const message = `Row ${first.line} has the same key for another ${difference}, and a key opens one sale. Empty one of the cells, and send that customer the new key.`;
+      findings.refuse(sale, 'KEY_SHARED', message);
+    }
+}
+
+function checkSharedSubscriptions(sales: readonly ListedSale[], findings: Findings): void {
+  const subscribers = sales.filter(({ subscription }) => subscription !== undefined);
+  for (const [first, ...others] of groupsOf(subscribers, ({ subscription }) => subscription?.toLowerCase()))
+    for (const sale of others) {
+      const message = `Row ${first.line} has the same subscription with another customer, key or kind, and an invoice renews one sale.`;
+      findings.refuse(sale, 'SUBSCRIPTION_SHARED', message);
+    }
+}
+
+/** The sales whose keys a stranger could guess, also from another key of the file, or from the customer's names. */
+export function withGuessableKeys(sales: readonly ListedSale[]): Set<ListedSale> {
+  const sorted = keyed(sales).sort((a, b) => (a.key < b.key ? -1 : 1));
+  const guessable = sorted.filter(({ sale, key }, at) => {
+    const isName = [sale.name, sale.licensee].some((name) => normalOldKey(name) === key);
+    return isName || isGuessable(key, sorted[at - 1]?.key) || isGuessable(key, sorted[at + 1]?.key);
+  });
+  return new Set(guessable.map(({ sale }) => sale));
+}

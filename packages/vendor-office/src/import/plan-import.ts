@@ -1,0 +1,136 @@
+import { isLicError, plain } from '@lic/interfaces';
+import { causeOf, inWords } from '../causes/cause.ts';
+import { dayOf } from '../input/calendar.ts';
+import type { Catalog } from '../input/catalog.ts';
+import { isNewOffice } from '../lifecycle/secret.ts';
+import type { Office } from '../office/office.ts';
+import { reachedNow } from '../store/clocks.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { nameCustomers } from './customer-names.ts';
+import type { CustomerRow, RowProblem } from './customer-row.ts';
+import { Findings } from './findings.ts';
+import { KnownCustomers } from './known-customers.ts';
+import { type ListedSale, listSales, withGuessableKeys } from './listed-sales.ts';
+import { draftEntries, ordersOf, type SaleOrders } from './sale-orders.ts';
+
+/** A sale of the file, with its customer's name in the office. */
+interface NamedSale extends ListedSale {
+  readonly customer: string;
+}
+
+/** A sale that an import would record. */
+export interface PlannedSale extends NamedSale, SaleOrders {
+  readonly isExpired: boolean;
+}
+
+/** What an import would do. Its sales have their old keys, so don't print them whole. */
+export interface ImportPlan {
+  readonly sales: readonly PlannedSale[];
+  /** The sales that the office has already, and that stay as they are. */
+  readonly existing: readonly NamedSale[];
+  /** The faults, by row. With any, the plan can't be carried out. */
+  readonly problems: readonly RowProblem[];
+  readonly warnings: readonly RowProblem[];
+  /** The catalog that the sales were checked with. They are recorded with it, so that none is refused halfway. */
+  readonly catalog: Catalog;
+}
+
+interface Context {
+  readonly catalog: Catalog;
+  readonly at: string;
+  readonly isRestored: boolean;
+  readonly findings: Findings;
+}
+
+/**
+ * Checks all rows against each other, the catalog and the office's customers. It writes nothing.
+ *
+ * @throws `CATALOG_INVALID`, `JOURNAL_INVALID`, `OFFICE_SECRET_MISSING`, or `ORDER_INVALID` if the office is not migrated.
+ */
+export async function planImport(office: Office, rows: readonly CustomerRow[]): Promise<ImportPlan> {
+  const { store } = office;
+  const catalog = await office.catalog();
+  store.assertMigrated();
+  const known = await KnownCustomers.read(office);
+  const findings = new Findings();
+  const context = { catalog, findings, at: await reachedNow(store), isRestored: await wasRestored(store) };
+
+  const listed = listSales(
+    rows.map((row) => withCatalogSpelling(row, catalog)),
+    findings,
+  );
+  const existing = known.match(listed, findings);
+  const fresh = listed.filter((sale) => !existing.has(sale));
+  for (const sale of fresh) checkNewSale(sale, context);
+  for (const sale of withGuessableKeys(listed)) {
+    const message = 'A stranger could guess this key. To be safe, empty the cell, and send the customer the new key.';
+    if (!existing.has(sale)) findings.warn(sale, 'KEY_GUESSABLE', message);
+  }
+
+  // The plan of a faulty sale would only repeat its fault in other words.
+  const faultyLines = new Set(findings.problems.map(({ line }) => line));
+  const sound = fresh.filter((sale) => !sale.rows.some(({ line }) => faultyLines.has(line)));
+  const sales = named(nameCustomers(sound, known.names())).map((sale) => planSale(sale, context));
+  const { problems, warnings } = findings;
+  return { sales, existing: named(existing), problems: byLine(problems), warnings: byLine(warnings), catalog };
+}
+
+function byLine<Item extends { readonly line: number }>(items: readonly Item[]): Item[] {
+  return items.toSorted((a, b) => a.line - b.line);
+}
+
+function named(customers: ReadonlyMap<ListedSale, string>): NamedSale[] {
+  return byLine(Array.from(customers, ([sale, customer]) => ({ ...sale, customer })));
+}
+
+/** Whether the office has recorded a restore, or will record one at its next change. */
+async function wasRestored(store: OfficeStore): Promise<boolean> {
+  const state = await store.restoreWatch.read();
+  return state === undefined ? !(await isNewOffice(store)) : state.restore !== undefined;
+}
+
+/** Letter case does not matter in a product's name, unless it tells two products of the catalog apart. */
+function withCatalogSpelling(row: CustomerRow, { products }: Catalog): CustomerRow {
+  const [product, rival] = Object.keys(products).filter((name) => name.toLowerCase() === row.product.toLowerCase());
+  return product === undefined || rival !== undefined ? row : { ...row, product };
+}
+
+function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Context): void {
+  for (const row of sale.rows) {
+    if (!Object.hasOwn(catalog.products, row.product)) {
+      const message = `The catalog has no product "${plain(row.product)}". It has ${Object.keys(catalog.products).join(', ')}.`;
+      findings.refuse(row, 'PRODUCT_UNKNOWN', message);
+    }
+    if (row.hasServers === true) {
+      const message =
+        "This customer's servers have a license already, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy.";
+      findings.refuse(row, 'SERVERS_ISSUED', message);
+    }
+  }
+  if (sale.oldKey === undefined)
+    findings.warn(sale, 'KEY_ABSENT', 'The row has no key. Send the customer the new one.');
+  if (sale.kind === 'hosted') {
+    const message =
+      "The key gives seats, but no console. Send the customer its administrator's secret, from: lic office key NAME --admin";
+    findings.warn(sale, 'NEEDS_ADMINISTRATOR', message);
+  }
+  if (sale.kind === 'servers' && isRestored) {
+    const message =
+      'This office was restored or copied, and may have forgotten servers of this customer. Its service refuses lic setup until you run lic office approve after the import.';
+    findings.warn(sale, 'NEEDS_APPROVAL', message);
+  }
+}
+
+function planSale(sale: NamedSale, { catalog, at, findings }: Context): PlannedSale {
+  const today = dayOf(at);
+  const orders = ordersOf(sale, today, findings);
+  try {
+    for (const warning of draftEntries(orders, { catalog, at }).warnings) findings.warn(sale, 'SALE_DOUBTFUL', warning);
+  } catch (error) {
+    if (!isLicError(error)) throw error;
+    const cause = causeOf(error);
+    // The words for the command name options of `lic issue`, which a file does not have.
+    findings.refuse(sale, 'SALE_REFUSED', cause === undefined ? error.message : inWords(cause, 'page'));
+  }
+  return { ...sale, ...orders, isExpired: sale.rows.every(({ until }) => dayOf(until ?? undefined) < today) };
+}

@@ -1,0 +1,131 @@
+// From a sale's rows to ordinary orders, and from those to the journal's entries. All functions are pure.
+import { type Day, dateOf, dayOf } from '../input/calendar.ts';
+import type { Catalog } from '../input/catalog.ts';
+import { checkOrder, type Order } from '../input/order.ts';
+import { planIssue } from '../issuing/plan-issue.ts';
+import { type Author, type JournalEntry, withAuthor } from '../journal/entries.ts';
+import { importPrefix, importReason } from '../journal/imports.ts';
+import { type Journal, journalOf } from '../journal/journal.ts';
+import { withEntries } from '../journal/with-entries.ts';
+import type { CustomerRow } from './customer-row.ts';
+import type { Findings } from './findings.ts';
+import { groupsOf, type ListedSale } from './listed-sales.ts';
+
+/** The file does not say when a period was billed. With this instant, each invoice and each end of a shop outranks it. */
+const billedAt = '1970-01-01T00:00:00Z';
+
+/** The orders that record a sale: the sale itself, and an add-on for each further last day. */
+export interface SaleOrders {
+  readonly orders: readonly Order[];
+  /** The day on which the orders are planned. The office sells no past term, so an expired sale has its last day. */
+  readonly firstDay: Day;
+}
+
+const lastDayOf = ({ until }: CustomerRow): Day => dayOf(until ?? undefined);
+
+/** Turns a sale's rows into orders. */
+export function ordersOf(sale: ListedSale & Pick<Order, 'customer'>, today: Day, findings: Findings): SaleOrders {
+  const { customer, kind } = sale;
+  const main = mainRows(sale);
+  const lastDay = Math.max(...main.map(lastDayOf));
+  const firstDay = Math.min(today, lastDay);
+  const others = sale.rows.filter((row) => !main.includes(row));
+  for (const row of others) checkOtherRow(row, firstDay, findings);
+  const added = others.filter((row) => lastDayOf(row) >= firstDay);
+
+  const kept = [...main, ...added];
+  warnOfSums(kept, findings);
+  const machines = kind === 'desktops' ? desktopsIn(kept, findings) : undefined;
+  const products = productsIn(main);
+  const term = lastDay === Infinity ? 'permanent' : dateOf(lastDay);
+  const goods: Partial<Order> =
+    sale.subscription === undefined
+      ? { products, for: term }
+      : { period: { type: 'paid', products, machines, from: dateOf(firstDay), until: term, at: billedAt } };
+  const names = { customer, licensee: sale.licensee, reference: importPrefix + sale.name };
+  const addOns = groupsOf(added, lastDayOf).map(
+    (rows): Order => ({ customer, add: productsIn(rows), for: rows[0].until ?? 'permanent' }),
+  );
+  return { orders: [{ ...names, ...goods, sale: true, machines, hosted: kind === 'hosted' }, ...addOns], firstDay };
+}
+
+/** The rows that a renewal continues: those that end last, and for a subscriber only the subscription's. */
+function mainRows({ rows, subscription }: ListedSale): readonly CustomerRow[] {
+  const rented = rows.filter((row) => row.until !== null && row.subscription === subscription);
+  const lastDay = Math.max(...rented.map(lastDayOf));
+  return rented.length === 0 ? rows : rented.filter((row) => lastDayOf(row) === lastDay);
+}
+
+function checkOtherRow(row: CustomerRow, firstDay: Day, findings: Findings): void {
+  if (lastDayOf(row) < firstDay)
+    findings.warn(row, 'ROW_ENDED', 'The row is left out, because it has expired and its sale has a later term.');
+  else if (row.subscription !== undefined)
+    findings.refuse(
+      row,
+      'SUBSCRIPTION_INVALID',
+      'Another row of this subscription ends later, but a period has one last day.',
+    );
+  else if (row.until !== null)
+    findings.warn(row, 'ROW_NOT_RENEWED', 'The row becomes an add-on with its own end, which renewals leave out.');
+}
+
+/** A file may list one purchase twice, or list a term beside its early renewal. */
+function warnOfSums(rows: readonly CustomerRow[], findings: Findings): void {
+  for (const [first, ...more] of groupsOf(rows, ({ product }) => product))
+    for (const row of more)
+      findings.warn(row, 'ROWS_ADD_UP', `Row ${first.line} has the same product in this sale, so their seats add up.`);
+}
+
+function seatsIn(rows: readonly CustomerRow[]): number {
+  return rows.reduce((sum, { seats }) => sum + seats, 0);
+}
+
+/** The seats of a sale for desktops count machines, and each machine gets each product once. */
+function productsIn(rows: readonly CustomerRow[]): Record<string, number> {
+  const groups = groupsOf(rows, ({ product }) => product);
+  return Object.fromEntries(
+    groups.map((group) => [group[0].product, group[0].kind === 'desktops' ? 1 : seatsIn(group)]),
+  );
+}
+
+function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
+  const groups = groupsOf(rows, ({ product }) => product);
+  const machines = Math.max(...groups.map(seatsIn));
+  for (const group of groups) {
+    const [first] = group;
+    const odd = seatsIn(group) < machines ? first : group.find(({ until }) => until !== first.until);
+    if (odd === undefined) continue;
+    const message = `A key gives all its ${machines} desktops the same products for the same time, but this row is for ${odd.seats}. Make the rows agree, or give this one another key.`;
+    findings.refuse(odd, 'DESKTOPS_DIFFER', message);
+  }
+  return machines;
+}
+
+/** What the orders of a new customer record. */
+interface Drafted {
+  /** The orders' entries, after those of all editions that they hold. */
+  readonly entries: readonly JournalEntry[];
+  /** The customer's journal with these entries. */
+  readonly journal: Journal;
+  readonly warnings: readonly string[];
+}
+
+/** Plans a new customer's orders, as entries of the time `at`. Throws as `planIssue` does. */
+export function draftEntries(
+  { orders, firstDay }: SaleOrders,
+  { catalog, at, by }: Author & { readonly catalog: Catalog; readonly at: string },
+): Drafted {
+  const state = { catalog, issued: [], older: [], at: `${dateOf(firstDay)}T00:00:00Z` };
+  const entries: JournalEntry[] = [];
+  const warnings = new Set<string>();
+  let journal = journalOf([]);
+  for (const order of orders) {
+    const { plan, entry, otherEntries } = planIssue(checkOrder(order), { ...state, journal });
+    const imported = withAuthor({ ...entry, reasons: [...entry.reasons, importReason], keyId: '', signed: [] }, { by });
+    const added = [...otherEntries, imported].map((one) => ({ ...one, at }));
+    entries.push(...added);
+    journal = withEntries(journal, added);
+    for (const warning of [...plan.warnings, ...(plan.cautions ?? [])]) warnings.add(warning);
+  }
+  return { entries, journal, warnings: [...warnings] };
+}
