@@ -130,7 +130,7 @@ function isCredit(line: Line): boolean {
   return line.amount < 0 || Boolean(detailsOf(line)?.proration_details?.credited_items);
 }
 
-function priceIdOf({ pricing }: Line): string {
+export function priceIdOf({ pricing }: Line): string {
   const price = pricing?.price_details?.price;
   return price === undefined ? 'no price' : idOf(price);
 }
@@ -142,7 +142,10 @@ function keyOf(line: Line): string {
 
 function priceOf(line: Line): Price {
   const price = prices[priceIdOf(line)];
-  if (price === undefined) throw new Error(`The table of prices lacks "${priceIdOf(line)}".`);
+  if (price === undefined)
+    throw new Error(
+      `The table of prices lacks "${priceIdOf(line)}". Add it there, or to SHOP_OTHER_PRICES if it needs no license.`,
+    );
   return price;
 }
 

@@ -8,6 +8,8 @@ export interface Links {
 interface Kinds {
   /** Of an invoice: its total, and the end of its period. */
   readonly terms: { readonly total: number; readonly end: number };
+  /** Of an invoice: that the office was told why it is unusable. */
+  readonly reported: true;
   /** Of an invoice: the total of each credit note. */
   readonly credits: Readonly<Record<string, number>>;
   /** Of a subscription: when each of its invoices was last refunded in part. */

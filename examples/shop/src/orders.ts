@@ -75,14 +75,29 @@ export function dateOf(seconds: number): string {
 }
 
 /** Posts an order. Throws unless the office has taken it. */
-export async function post(order: SubscriptionOrder | EndOrder | RefundOrder, office: OfficeAccess): Promise<Answer> {
-  const response = await fetch(`${office.url}/v1/orders`, {
+export function post(order: SubscriptionOrder | EndOrder | RefundOrder, office: OfficeAccess): Promise<Answer> {
+  return callOffice('/v1/orders', order, office);
+}
+
+/** Makes a call with the shop's token. Throws if the office refuses it. */
+export async function callOffice(path: string, body: object, office: OfficeAccess): Promise<Answer> {
+  const response = await fetch(`${office.url}${path}`, {
     method: 'POST',
     headers: { authorization: `Bearer ${office.token}`, 'content-type': 'application/json' },
-    body: JSON.stringify(order),
+    body: JSON.stringify(body),
     signal: AbortSignal.timeout(15_000),
   });
   // A refusal is repeated too: it may succeed once the token or the catalog is corrected.
-  if (!response.ok) throw new Error(`The office answers ${response.status}: ${await response.text()}`);
+  if (!response.ok) throw new Error(`The office answers ${response.status}: ${messageIn(await response.text())}`);
   return (await response.json()) as Answer;
+}
+
+/** The message of a refusal, which a clerk may read. A proxy answers in a format of its own. */
+function messageIn(body: string): string {
+  try {
+    const { error } = JSON.parse(body) as { error: { code: string; message: string } };
+    return `${error.message} (${error.code})`;
+  } catch {
+    return body;
+  }
 }

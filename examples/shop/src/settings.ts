@@ -1,3 +1,4 @@
+import Stripe from 'stripe';
 import type { Shop } from './webhook.ts';
 
 /** Reads a variable of the environment, and exits if it is empty. */
@@ -8,8 +9,12 @@ export function required(name: string): string {
   return process.exit(2);
 }
 
-export const settings: Pick<Shop, 'office' | 'deliverKey'> = {
+const apiKey = process.env['STRIPE_API_KEY'];
+
+export const settings: Omit<Shop, 'secret' | 'links'> = {
   office: { url: process.env['OFFICE_URL'] ?? 'http://127.0.0.1:8080', token: required('SHOP_TOKEN') },
+  stripe: apiKey ? new Stripe(apiKey, { timeout: 5_000, maxNetworkRetries: 1 }) : undefined,
+  otherPrices: process.env['SHOP_OTHER_PRICES']?.split(/[\s,]+/) ?? [],
   // Send your mail here, instead of printing the key.
   deliverKey(key, { email }, { adminSecret, consoleUrl }) {
     process.stdout.write(`To ${email}: your license key is ${key}\n`);

@@ -1,11 +1,14 @@
 import Stripe from 'stripe';
+import { checkApiVersion } from './api-version.ts';
+import { type LineSettings, withLicensedLines } from './invoice-lines.ts';
 import { creditedEndOf, type Invoice, idOf, orderOf } from './invoice-order.ts';
 import { type Links, note, noted } from './notes.ts';
 import { type AdminAccess, type OfficeAccess, post, type SubscriptionOrder } from './orders.ts';
 import { onCancellation, onCreditNote, onDispute, onRefund, refundIfCredited } from './refunds.ts';
+import { useOrReport } from './unusable-invoices.ts';
 
 /** What the webhook needs. */
-export interface Shop {
+export interface Shop extends LineSettings {
   /** The endpoint's signing secret, from Stripe. */
   readonly secret: string;
   readonly office: OfficeAccess;
@@ -24,14 +27,20 @@ export async function answer(
   let event: Stripe.Event | undefined;
   try {
     event = Stripe.webhooks.constructEvent(body, signature, shop.secret);
-    return { status: 200, text: await handle(event, shop) };
+    return { status: 200, text: await handleOrReport(event, shop) };
   } catch (error) {
     return event ? { status: 503, text: String(error) } : { status: 400, text: 'The signature is not valid.' };
   }
 }
 
+function handleOrReport(event: Stripe.Event, shop: Shop): Promise<string> {
+  if (event.type !== 'invoice.paid') return handle(event, shop);
+  return useOrReport(event.data.object, shop, () => handle(event, shop));
+}
+
 async function handle(event: Stripe.Event, shop: Shop): Promise<string> {
-  if (event.type === 'invoice.paid') return await onInvoice(event.data.object, shop);
+  checkApiVersion(event);
+  if (event.type === 'invoice.paid') return await onInvoice(await withLicensedLines(event.data.object, shop), shop);
   if (event.type === 'charge.refunded') return await onRefund(event.data.object, event.created, shop);
   if (event.type === 'credit_note.created') return await onCreditNote(event.data.object, shop);
   if (event.type === 'charge.dispute.closed') return await onDispute(event.data.object, shop);

@@ -7,6 +7,7 @@ import type { Office } from '../office/office.ts';
 import { type ActivationOptions, Activations } from '../sales/activations.ts';
 import { ServerDesk } from '../servers/server-desk.ts';
 import { Shop } from '../shop/shop.ts';
+import { UnusableInvoices } from '../shop/unusable-invoices.ts';
 import type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';
 import { bearerToken } from './body.ts';
 import { boundedLogger } from './bounded-logger.ts';
@@ -15,7 +16,7 @@ import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';
 import { answerForm, showPage } from './page.ts';
 import { refusalOf } from './refusals.ts';
-import { hostingRoute, moveRoutes, productRoutes, serverRoutes, shopRoute } from './routes.ts';
+import { hostingRoute, invoiceRoutes, moveRoutes, productRoutes, serverRoutes, shopRoute } from './routes.ts';
 import { StaffPort } from './staff-port.ts';
 
 /** Options of {@link OfficeService.open}. */
@@ -77,6 +78,7 @@ export class OfficeService implements AsyncDisposable {
       ...moveRoutes(new MoveDesk(activations, desk)),
       hostingRoute(hosting),
       shopRoute(shop, this.#logger),
+      ...invoiceRoutes(shop, new UnusableInvoices(office.store), this.#logger),
       healthRoute(activations),
       metricsRoute(this.#metrics, { activations, shop }, options.metricsReaders),
     ];

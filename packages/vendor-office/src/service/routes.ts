@@ -13,6 +13,7 @@ import { moveCalls } from '../servers/move-messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
 import type { Shop } from '../shop/shop.ts';
 import { shopAnswerSchema, shopOrderSchema } from '../shop/shop-order.ts';
+import { invoiceNamesSchema, invoiceReportSchema, type UnusableInvoices } from '../shop/unusable-invoices.ts';
 import { serviceLimits } from './admission.ts';
 import { bearerToken, checkBody, parseJson, readBody } from './body.ts';
 import type { Refusal } from './refusals.ts';
@@ -120,7 +121,7 @@ const orderName = z
 /** What the log says of an order, also of an invalid one. */
 const orderNames = z.object({ type: orderName, customer: orderName, reference: orderName });
 
-/** The only call that takes the shop's token. It checks the token before it reads the body. */
+/** The call with which a shop posts its orders. */
 export function shopRoute(shop: Shop, logger: Logger): Route {
   const call = { path: '/v1/orders', summary: "Post a shop's order", body: shopOrderSchema, answer: shopAnswerSchema };
   const take = async (exchange: HttpExchange): Promise<Response> => {
@@ -139,12 +140,44 @@ export function shopRoute(shop: Shop, logger: Logger): Route {
       throw error;
     }
   };
+  return forShop(shop, { ...call, method: 'post', respond: take });
+}
+
+/** The calls with which a shop tells clerks of a paid invoice that it can't turn into an order. */
+export function invoiceRoutes(shop: Shop, invoices: UnusableInvoices, logger: Logger): Route[] {
+  const report = {
+    path: '/v1/invoices/report',
+    summary: "Report a paid invoice that the shop can't use",
+    body: invoiceReportSchema,
+    answer: shopAnswerSchema.pick({ state: true }),
+  };
+  const withdrawal = {
+    path: '/v1/invoices/withdraw',
+    summary: "Withdraw an invoice's report",
+    body: invoiceNamesSchema,
+    answer: z.object({}),
+  };
+  const routes = [
+    post(report, async (body) => {
+      const state = await invoices.report(body);
+      if (state === 'waiting') logger.warn("the shop can't use a paid invoice", orderNames.parse(body));
+      return { state };
+    }),
+    post(withdrawal, async (body) => {
+      await invoices.withdraw(body);
+      return {};
+    }),
+  ];
+  return routes.map((route) => forShop(shop, route));
+}
+
+/** Makes a route check the shop's token before it reads the body. */
+function forShop(shop: Shop, route: Route): Route {
   return {
-    ...call,
-    method: 'post',
+    ...route,
     caller: 'shop',
     async respond(exchange) {
-      if (await shop.isToken(bearerToken(exchange))) return take(exchange);
+      if (await shop.isToken(bearerToken(exchange))) return route.respond(exchange);
       throw new LicError('UNAUTHORIZED', 'Send the token of lic office shop-token as "Authorization: Bearer TOKEN".');
     },
   };

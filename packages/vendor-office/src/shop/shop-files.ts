@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
-import { parseBySchema, sha256Hex } from '@lic/core';
-import { errorMessage, LicError } from '@lic/interfaces';
+import { sha256Hex } from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { type Cause, inWords, wordings } from '../causes/cause.ts';
 import { folders, writeJson } from '../store/documents.ts';
-import { damageOf, type OnDamaged, skipDamaged } from '../store/faults.ts';
+import type { OnDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { type ShopOrder, shopOrderSchema } from './shop-order.ts';
+import { nameOf, namesIn, readWaiting } from './waiting-documents.ts';
 
 /** The most orders that may wait for a clerk. The shop has to repeat further ones later. */
 export const waitingOrdersMax = 1_000;
@@ -46,9 +47,6 @@ export function digestOfWaiting({ order, reasons }: WaitingOrder): string {
   return sha256Hex(JSON.stringify([order, reasons])).slice(0, 16);
 }
 
-const nameOf = ({ customer, reference }: ShopOrder): string =>
-  `${customer}+${sha256Hex(`${customer} ${reference}`).slice(0, 16)}.json`;
-
 const tokenFile = `${folders.shop}/token.sha256`;
 /** It has the hash of the token that may reduce, so no later token inherits that right. */
 const mayReduceFile = `${folders.shop}/may-reduce.sha256`;
@@ -81,24 +79,12 @@ export class ShopFiles {
   }
 
   async count(): Promise<number> {
-    return (await this.#names()).length;
+    return (await namesIn(this.#store, waitingFolder)).length;
   }
 
   /** The waiting orders of one customer or of all, the oldest first. Throws `JOURNAL_INVALID` without `onDamaged`. */
-  async waiting(customer?: string, onDamaged?: OnDamaged): Promise<WaitingOrder[]> {
-    const all: WaitingOrder[] = [];
-    for (const name of await this.#names()) {
-      if (customer !== undefined && !name.startsWith(`${customer}+`)) continue;
-      const file = `${waitingFolder}/${name}`;
-      const contents = await this.#store.read(file);
-      try {
-        if (contents !== undefined) all.push(parseBySchema(waitingSchema, JSON.parse(contents.toString())));
-      } catch (cause) {
-        const problem = `${this.#store.locate(file)} is damaged. Restore or delete it`;
-        skipDamaged(damageOf(name.replace(/\+.*/, ''), `${problem}: ${errorMessage(cause)}`), onDamaged);
-      }
-    }
-    return all.sort((a, b) => a.at.localeCompare(b.at));
+  waiting(customer?: string, onDamaged?: OnDamaged): Promise<WaitingOrder[]> {
+    return readWaiting(this.#store, waitingFolder, { schema: waitingSchema, customer, onDamaged });
   }
 
   /** Stores an order that did not wait before. Throws `BUSY` if too many do. */
@@ -131,9 +117,5 @@ export class ShopFiles {
 
   async isDismissed(order: ShopOrder): Promise<boolean> {
     return (await this.#store.read(dismissedFile(order))) !== undefined;
-  }
-
-  async #names(): Promise<string[]> {
-    return (await this.#store.list(waitingFolder)).filter((name) => name.endsWith('.json'));
   }
 }

@@ -22,7 +22,7 @@ function optional<Schema extends z.ZodType>(schema: Schema) {
     .optional();
 }
 
-const reference = z.string().regex(/^[!-~]{1,100}$/, 'expected 1 to 100 characters of ASCII, without spaces');
+export const reference = z.string().regex(/^[!-~]{1,100}$/, 'expected 1 to 100 characters of ASCII, without spaces');
 const date = z.iso.date('expected a date such as 2027-12-31');
 const quantity = (least: number) => z.int().min(least).max(licenseLimits.countMax);
 const products = (least: number) =>

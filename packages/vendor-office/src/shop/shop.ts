@@ -13,6 +13,7 @@ import { type Decider, type IssueOrder, type Lines, Recorder, type ShopSigners }
 import { digestOfWaiting, isListed, ShopFiles, type WaitingOrder } from './shop-files.ts';
 import { type ShopAnswer, type ShopOrder, shopAuthor, shopOrderSchema } from './shop-order.ts';
 import { undecidedReductions } from './shop-periods.ts';
+import { UnusableInvoices } from './unusable-invoices.ts';
 
 /** An order that is to be decided. */
 interface Task extends Arrival {
@@ -84,6 +85,7 @@ export class Shop {
     const { answer, hasOthers } = await this.#change(order.customer, (customer) =>
       this.#settle({ ...admitOrder(order, customer), email }, customer),
     );
+    await new UnusableInvoices(this.#office.store).withdraw(checked);
     // An order that waits can help others too: an end or a refund may find its reversal waiting.
     if (hasOthers) await this.#retryWaiting(order.customer);
     return answer;

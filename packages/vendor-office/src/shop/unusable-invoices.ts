@@ -1,0 +1,102 @@
+import { LicError } from '@lic/interfaces';
+import * as z from 'zod';
+import { refusal } from '../causes/cause.ts';
+import { licenseeSchema } from '../input/order.ts';
+import { customerIdSchema } from '../journal/entries.ts';
+import { folders, readJson, writeJson } from '../store/documents.ts';
+import type { OnDamaged } from '../store/faults.ts';
+import type { OfficeStore } from '../store/office-store.ts';
+import { ShopFiles } from './shop-files.ts';
+import { entryOf, reference as referenceSchema, type ShopAnswer } from './shop-order.ts';
+import { nameOf, namesIn, readWaiting } from './waiting-documents.ts';
+
+/** The most invoices that may wait for a clerk. The shop has to report further ones later. */
+export const unusableInvoicesMax = 1_000;
+/** The longest reason of a report. */
+export const reasonCharsMax = 1_000;
+
+/** The names that an invoice's order would have. */
+export const invoiceNamesSchema = z.strictObject({ customer: customerIdSchema, reference: referenceSchema });
+
+export const invoiceReportSchema = invoiceNamesSchema.extend({
+  // A malformed name may be the very reason why the invoice is unusable.
+  licensee: licenseeSchema.catch(undefined).optional(),
+  reason: z.string().min(1).max(reasonCharsMax),
+});
+
+export const unusableInvoiceSchema = z.object({
+  at: z.iso.datetime().describe('The time of the first report.'),
+  customer: customerIdSchema,
+  reference: z.string(),
+  licensee: z.string().optional(),
+  reason: z.string().describe("The shop's own words, from its last report."),
+});
+
+/** A paid invoice that a shop could not turn into an order. */
+export type UnusableInvoice = z.infer<typeof unusableInvoiceSchema>;
+type Names = z.infer<typeof invoiceNamesSchema>;
+
+const waitingFolder = `${folders.shop}/invoices`;
+const waitingFile = (names: Names): string => `${waitingFolder}/${nameOf(names)}`;
+const dismissedFile = (names: Names): string => `${folders.shop}/dismissed-invoices/${nameOf(names)}`;
+
+/** The paid invoices that a shop can't use. A report only informs clerks: it grants nothing, and blocks no order. */
+export class UnusableInvoices {
+  readonly #store: OfficeStore;
+
+  constructor(store: OfficeStore) {
+    this.#store = store;
+  }
+
+  /** Stores a report, unless the office has the invoice's order or a clerk has dismissed it. Throws `BUSY`. */
+  report(report: z.infer<typeof invoiceReportSchema>): Promise<ShopAnswer['state']> {
+    const { customer, reference } = report;
+    return this.#store.exclusively(async (journal) => {
+      if (entryOf(reference, journal.customers.get(customer)?.licenses ?? []) !== undefined) return 'recorded';
+      const orders = await new ShopFiles(this.#store).waiting(customer, () => {});
+      if (orders.some(({ order }) => order.reference === reference)) return 'waiting';
+      if ((await this.#store.read(dismissedFile(report))) !== undefined) return 'ignored';
+      await this.#save({ ...report, reason: withoutAddresses(report.reason) });
+      return 'waiting';
+    }, customer);
+  }
+
+  /** Removes an invoice's report, if there is one. */
+  async withdraw(names: Names): Promise<void> {
+    const file = waitingFile(names);
+    if ((await this.#store.read(file)) === undefined) return;
+    await this.#store.exclusively(() => this.#store.write(file, undefined), names.customer);
+  }
+
+  /** Ignores an invoice's reports from now on. The caller holds the customer's lock. Throws `ORDER_INVALID`. */
+  async dismiss(names: Names): Promise<void> {
+    const contents = await this.#store.read(waitingFile(names));
+    if (contents === undefined) throw refusal({ code: 'noSuchWaitingOrder', ...names });
+    await this.#store.write(dismissedFile(names), contents.toString());
+    await this.#store.write(waitingFile(names), undefined);
+  }
+
+  async count(): Promise<number> {
+    return (await namesIn(this.#store, waitingFolder)).length;
+  }
+
+  /** The invoices of one customer or of all, the oldest first. Throws `JOURNAL_INVALID` without `onDamaged`. */
+  list(customer?: string, onDamaged?: OnDamaged): Promise<UnusableInvoice[]> {
+    return readWaiting(this.#store, waitingFolder, { schema: unusableInvoiceSchema, customer, onDamaged });
+  }
+
+  /** Takes the office's lock too, since the limit is for all customers. */
+  #save(invoice: Omit<UnusableInvoice, 'at'>): Promise<void> {
+    return this.#store.exclusively(async () => {
+      const stored = await readJson(this.#store, waitingFile(invoice), unusableInvoiceSchema);
+      if (stored === undefined && (await this.count()) >= unusableInvoicesMax)
+        throw new LicError('BUSY', `${unusableInvoicesMax} invoices wait for a clerk already.`, { retryable: true });
+      await writeJson(this.#store, waitingFile(invoice), { at: stored?.at ?? this.#store.now(), ...invoice });
+    });
+  }
+}
+
+/** Git has the reports, so an e-mail address in one could not be erased. */
+function withoutAddresses(text: string): string {
+  return text.replaceAll(/\S+/g, (word) => (word.includes('@') ? '…' : word));
+}
