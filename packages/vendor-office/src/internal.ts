@@ -9,6 +9,8 @@ export { surplusWarnings } from './hosting/seat-figures.ts';
 export { carryOutImport } from './import/carry-out-import.ts';
 export { exportRows } from './import/export-rows.ts';
 export { type ImportPlan, planImport } from './import/plan-import.ts';
+export { ownKeyOrMistake } from './input/license-key.ts';
+export { faultOfOldKey, normalOldKey } from './input/old-key.ts';
 export { withPaidStart } from './issuing/first-days.ts';
 export { describeMachines, describePlan } from './issuing/plan-text.ts';
 export { consoleCommand } from './sales/first-administrator.ts';

@@ -99,10 +99,10 @@ it('is right if its table is cut, deleted or not writable', async () => {
   const expected = [`acme,${neighbour}`, '', ''];
   expect(await owners(sample)).toEqual(expected);
   const index = sample.directory.at('.lic/index');
-  const table = readFileSync(`${index}/${shardOf('acme')}`, 'utf8');
+  const table = readFileSync(`${index}/${shardOf('acme')}-v2`, 'utf8');
   await fc.assert(
     fc.asyncProperty(fc.nat(table.length), fc.nat(table.length), async (start, length) => {
-      writeFileSync(`${index}/${shardOf('acme')}`, table.slice(0, start) + table.slice(start + length));
+      writeFileSync(`${index}/${shardOf('acme')}-v2`, table.slice(0, start) + table.slice(start + length));
       expect(await owners(sample)).toEqual(expected);
     }),
     { seed: 1, numRuns: 50 },

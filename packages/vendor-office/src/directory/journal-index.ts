@@ -78,8 +78,13 @@ export class JournalIndex {
     attempt(() => writeFileSync(path, shard));
   }
 
+  /** A release that knows fewer terms may share the directory, so each version of `termsOf` has its own tables. */
+  #tablePath(shard: string): string {
+    return join(this.#path, `${shard}-v2`);
+  }
+
   async #rows(shard: string): Promise<Buffer> {
-    const table = attempt(() => readFileSync(join(this.#path, shard))) ?? Buffer.alloc(0);
+    const table = attempt(() => readFileSync(this.#tablePath(shard))) ?? Buffer.alloc(0);
     const rows = table.subarray(0, table.lastIndexOf('\n') + 1);
     const [length, stamp] = table.toString('utf8', rows.length).split('\t');
     if (length !== String(rows.length)) return this.#update(shard, '');
@@ -112,7 +117,7 @@ export class JournalIndex {
       if (startMs !== undefined)
         attempt(() => {
           writeFileSync(draft, Buffer.concat([rows, Buffer.from(`${rows.length}\t${directoryStamp}`)]));
-          renameSync(draft, join(this.#path, shard));
+          renameSync(draft, this.#tablePath(shard));
         });
       return rows;
     } finally {

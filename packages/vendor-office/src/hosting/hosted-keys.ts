@@ -1,4 +1,4 @@
-import { accessSecretOf, hasPersonalKey, labelOfAccessId, publicKeyOfAccessId } from '@lic/core/internal';
+import { accessSecretOf, labelOfAccessId, publicKeyOfAccessId } from '@lic/core/internal';
 import { dayMs, LicError } from '@lic/interfaces';
 import * as z from 'zod';
 import { dayOf } from '../input/calendar.ts';
@@ -66,7 +66,8 @@ export class HostedKeys {
 
   async #find({ key, vendor, hostId, forAdministration }: KeyRequest): Promise<KeyedSale | undefined> {
     // For an administrator, the search for a license key refuses a personal key with advice.
-    if (hasPersonalKey(key) && forAdministration !== true) return saleOfPersonalKey(this.#context, key, vendor);
+    if (forAdministration !== true && (await this.#context.isPersonalKey(key)))
+      return saleOfPersonalKey(this.#context, key, vendor);
     const sale = await this.#context.saleOf(key, undefined);
     if (!wasHosted(sale)) {
       if (hostId === undefined) throw wrongKind(sale.kind, 'hosted');

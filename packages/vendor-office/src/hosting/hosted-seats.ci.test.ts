@@ -453,7 +453,7 @@ describe('a personal key', () => {
       expect(body.error).toMatchObject(refusal('LICENSE_KEY_WRONG_KIND', 'only takes seats'));
     expect((await office.activate(key)).body.error.message).toContain('Update the product');
     expect((await office.postForm({ key })).body).toContain('only takes seats');
-    expect((await search(office.clerk.store, key)).matches).toMatchObject([{ customer: 'acme' }]);
+    expect((await search(office.clerk, key)).matches).toMatchObject([{ customer: 'acme' }]);
     expect(hasLicenseKey(key)).toBe(true);
     expect(JSON.stringify(office.log)).not.toContain(secret);
   });

@@ -18,7 +18,7 @@ export interface KeyedSale {
 }
 
 /**
- * Verifies a personal key, and finds its sale. An invented key causes no search of the journal.
+ * Verifies a personal key, and finds its sale. An invented key reads no customer's journal.
  *
  * @throws `LICENSE_KEY_INVALID` or `LICENSE_KEY_UNKNOWN`, whose messages do not contain the key.
  */

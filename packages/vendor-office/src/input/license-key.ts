@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { hasPersonalKey } from '@lic/core/internal';
-import { LicError } from '@lic/interfaces';
+import { isLicError, LicError } from '@lic/interfaces';
 
 /** Crockford's base 32, which has no letter that looks like a digit. */
 const alphabet = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
@@ -58,9 +58,21 @@ export function parseLicenseKey(text: string): string {
   if (key !== undefined) return grouped(digitsOf(key));
   const [foreign] = /\W/u.exec(candidates[0] ?? whole) ?? [];
   if (foreign !== undefined)
-    throw invalid(`A license key has only Latin letters and the digits 0 to 9, but this one has "${foreign}".`);
+    throw invalid(`A license key usually has only Latin letters and the digits 0 to 9, but this one has "${foreign}".`);
   if (candidates.length > 0) throw invalid('The license key has a typing error. Check each character.');
-  throw invalid(`A license key has ${randomChars + 1} letters and digits, but this one has ${whole.length}.`);
+  throw invalid(
+    `A license key usually has ${randomChars + 1} letters and digits, but this one has ${whole.length}. Check each character.`,
+  );
+}
+
+/** As {@link parseLicenseKey}, but it returns the error, because the text may still be a key of another system. */
+export function ownKeyOrMistake(text: string): string | LicError {
+  try {
+    return parseLicenseKey(text);
+  } catch (error) {
+    if (isLicError(error)) return error;
+    throw error;
+  }
 }
 
 /** Whether a text has a license key in any form that {@link parseLicenseKey} reads, several keys, or a personal key. */

@@ -1,11 +1,14 @@
-import { hasPersonalKey, parsePersonalKey } from '@lic/core/internal';
-import { isLicError } from '@lic/interfaces';
+import { parsePersonalKey } from '@lic/core/internal';
+import { errorCode, isLicError } from '@lic/interfaces';
 import type { Customer } from '../customers/customer-list.ts';
 import { Emails, parseMailbox } from '../customers/emails.ts';
 import { dayOf } from '../input/calendar.ts';
-import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
+import { hasLicenseKey } from '../input/license-key.ts';
+import { Secret } from '../lifecycle/secret.ts';
+import type { Office } from '../office/office.ts';
 import { saleWithLabel } from '../sales/hosted-sale.ts';
-import { type SaleState, saleIn, shopPrefix } from '../sales/sale.ts';
+import { type SaleState, shopPrefix } from '../sales/sale.ts';
+import { findOwners, type KeyOwner, readTypedKey } from '../sales/typed-key.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { letOthersRun, saleIfReadable, snapshotOf } from './summaries.ts';
 import { customerIn, folded, type Summary, termsIn } from './summary.ts';
@@ -21,8 +24,18 @@ export interface Found {
   readonly isCut: boolean;
 }
 
-/** Finds customers. Whole values come first, then parts of names, and then other parts; each group is sorted by name. */
-export async function search(store: OfficeStore, typed: string): Promise<Found> {
+/** Finds customers. Keys come first, then whole values, parts of names, and other parts; each group is sorted by name. */
+export async function search(office: Office, typed: string): Promise<Found> {
+  const byKey = await searchKey(office, typed);
+  if (byKey.length > 0 && hasLicenseKey(typed)) return { matches: byKey, isCut: false };
+  // An old key can be any text, so it may also be another customer's name or reference.
+  const byText = await searchMailboxOrText(office.store, typed);
+  const others = byText.matches.filter(({ customer }) => !byKey.some((one) => one.customer === customer));
+  const matches = [...byKey, ...others];
+  return { matches: matches.slice(0, matchesMax), isCut: byText.isCut || matches.length > matchesMax };
+}
+
+async function searchMailboxOrText(store: OfficeStore, typed: string): Promise<Found> {
   const mailbox = parseMailbox(typed);
   if (mailbox === undefined) return searchText(store, typed);
   const byAddress = await searchText(store, mailbox.address);
@@ -31,8 +44,6 @@ export async function search(store: OfficeStore, typed: string): Promise<Found> 
 }
 
 async function searchText(store: OfficeStore, typed: string): Promise<Found> {
-  const byKey = await ownersOfKey(store, typed);
-  if (byKey.length > 0) return { matches: byKey, isCut: false };
   const query = folded(typed).trim().replaceAll(/\s+/g, ' ');
   if (query === '') return { matches: [], isCut: false };
   // The history shows a shop's reference with its prefix.
@@ -85,19 +96,31 @@ async function emailsWith(store: OfficeStore, query: string): Promise<Map<string
 }
 
 /** The store finds a key by its hash, so this needs no summaries. */
-async function ownersOfKey(store: OfficeStore, typed: string): Promise<Match[]> {
+async function searchKey(office: Office, typed: string): Promise<Match[]> {
+  const { store } = office;
   try {
-    if (hasPersonalKey(typed)) return await ownersOfPersonalKey(store, typed);
-    const hash = hashOfKey(parseLicenseKey(typed));
-    const journal = await store.journal({ customers: [], mentioning: [hash] });
-    return [...journal.customers.values()]
-      .filter(({ activity = [] }) => activity.some((one) => one.type === 'key' && one.hash === hash))
-      .map(({ customer }) => saleIn(journal, customer))
-      .map((sale) => matchOf(store, sale, sale.key?.hash === hash ? 'license key' : 'replaced license key'));
+    const owners = await findOwners(store, readTypedKey(typed, await secretIfPresent(office)));
+    if (owners.length === 0) return await ownersOfPersonalKey(store, typed);
+    return owners.map((owner) => matchOf(store, owner.sale, keyInWords(owner)));
   } catch (error) {
-    if (isLicError(error, 'LICENSE_KEY_INVALID') || isLicError(error, 'JOURNAL_INVALID')) return [];
+    if (isLicError(error, 'JOURNAL_INVALID')) return [];
     throw error;
   }
+}
+
+/** Support may work in a clone without the secret, or may not read its file. Only old keys need it. */
+async function secretIfPresent(office: Office): Promise<Secret | undefined> {
+  try {
+    return await Secret.read(office);
+  } catch (error) {
+    if (['OFFICE_SECRET_MISSING', 'EACCES', 'EPERM'].includes(errorCode(error))) return undefined;
+    throw error;
+  }
+}
+
+function keyInWords({ isOldKey, isReplaced }: KeyOwner): string {
+  const kind = isOldKey ? 'key of the former system' : 'license key';
+  return isReplaced ? `replaced ${kind}` : kind;
 }
 
 /** A personal key names its customer's label. Only the customer's ledger knows whose it is, and whether it is valid. */

@@ -114,7 +114,7 @@ export class Activations implements AsyncDisposable {
   }
 
   /**
-   * Looks up the sale of a license key.
+   * Looks up the sale of a license key. Like every method here, it also takes an imported key of another system.
    *
    * @throws `LICENSE_KEY_INVALID` for a typing error, `LICENSE_KEY_UNKNOWN`, or `LICENSE_KEY_WRONG_KIND` if `kind` is
    * given and the sale has the other one.

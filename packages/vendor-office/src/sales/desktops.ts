@@ -11,7 +11,7 @@ import type { Places } from './places.ts';
 import { assertRunning, type SaleState, saleIn } from './sale.ts';
 import { readSale } from './sales.ts';
 import { HostRecorder } from './seen-hosts.ts';
-import { type ServiceContext, saleOfKey, unknownKey } from './service-context.ts';
+import { type ServiceContext, unknownKey } from './service-context.ts';
 import { SigningTurns } from './signing-turns.ts';
 import { type Claim, claimOf, tokenOf, unknownToken } from './token.ts';
 
@@ -180,7 +180,10 @@ export class Desktops {
     await startup.complete();
     return office.store.change<Outcome<Result>>(
       async (journal) => {
-        const sale = typeof proof === 'string' ? saleOfKey(journal, proof, 'desktops') : saleOfClaim(journal, proof);
+        const sale =
+          typeof proof === 'string'
+            ? await this.#context.lockedSaleOf(journal, proof, 'desktops')
+            : saleOfClaim(journal, proof);
         const ownAt = office.store.now();
         const rules = await rulesOf(office);
         const { places, settled, outcome } = await decideRequest(office, { sale, rules, ownAt, decide });

@@ -8,7 +8,7 @@ import type { IssuedFile } from '../office/office.ts';
 import { reachedNow } from '../store/clocks.ts';
 import { type FormerSale, formerSales, hasLetGo } from './former-sales.ts';
 import { assertRunning, saleIn } from './sale.ts';
-import { type ServiceContext, saleOfKey } from './service-context.ts';
+import type { ServiceContext } from './service-context.ts';
 
 /** The servers that ask for a sale's first file, and the ids of the vendor keys that they trust. */
 export interface FirstServers {
@@ -32,7 +32,7 @@ export async function issueFirstFile(
   const identities = requests.flatMap(({ servers }) => servers).map((server) => server.key);
 
   const issue = async (journal: Journal): Promise<FirstFile> => {
-    const sale = saleOfKey(journal, key, 'servers');
+    const sale = await context.lockedSaleOf(journal, key, 'servers');
     const { licenses } = sale.history;
     if (licenses.some(({ servers }) => servers.length > 0))
       throw new LicError('NO_PLACES', 'The license key has its servers already. Ask the vendor to replace one.');

@@ -1,14 +1,16 @@
 import { keyIdOf, type LicenseSigner } from '@lic/core';
-import { LicError, type Logger } from '@lic/interfaces';
-import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
+import { hasPersonalKey } from '@lic/core/internal';
+import { isLicError, LicError, type Logger } from '@lic/interfaces';
+import { hashOfKey, ownKeyOrMistake } from '../input/license-key.ts';
 import { headsOf } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
 import { Problems } from '../lifecycle/problems.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import type { Startup } from '../lifecycle/startup.ts';
 import type { Office } from '../office/office.ts';
-import { type Sale, type SaleState, saleIn } from './sale.ts';
+import type { Sale, SaleState } from './sale.ts';
 import { readSale } from './sales.ts';
+import { findOwners, ownersOfKey, readTypedKey, type TypedKey } from './typed-key.ts';
 
 /** The state and the checks that a service's requests from desktops and from servers share. */
 export class ServiceContext {
@@ -53,15 +55,43 @@ export class ServiceContext {
     return (await this.saleOf(key, kind)).customer;
   }
 
-  /** Finds the sale of a license key. Throws as `Activations.find` does. */
-  async saleOf(key: string, kind: Sale['kind'] | undefined): Promise<SaleState> {
-    return saleOfKey(await this.journalMentioning(hashOfKey(parseLicenseKey(key))), key, kind);
+  /** Finds the sale of a license key, or of its old key. Throws as `Activations.find` does. */
+  async saleOf(text: string, kind: Sale['kind'] | undefined): Promise<SaleState> {
+    const key = await this.#read(text);
+    return saleOfKey(await this.journalMentioning(...key.terms), key, kind);
+  }
+
+  /** Repeats {@link saleOf} in a journal that was read under a lock, because the key may have been replaced since. */
+  async lockedSaleOf(journal: Journal, text: string, kind: Sale['kind'] | undefined): Promise<SaleState> {
+    return saleOfKey(journal, await this.#read(text), kind);
+  }
+
+  /** The office's own key as `lic sell` prints it, for that key or its old key. Throws `LICENSE_KEY_UNKNOWN`. */
+  async ownKeyOf(text: string): Promise<string> {
+    const { key } = await this.saleOf(text, undefined);
+    if (key === undefined) throw unknownKey();
+    // A key outlasts the secret that it was derived from.
+    const typed = ownKeyOrMistake(text);
+    if (!isLicError(typed) && hashOfKey(typed) === key.hash) return typed;
+    return (await this.startup.secret()).licenseKey(key.nonce);
+  }
+
+  /** Whether a text looks like a personal key, and is not an old key that only happens to. */
+  async isPersonalKey(text: string): Promise<boolean> {
+    if (!hasPersonalKey(text)) return false;
+    const owners = await findOwners(this.office.store, await this.#read(text));
+    return owners.length === 0;
+  }
+
+  async #read(text: string): Promise<TypedKey> {
+    await this.startup.complete();
+    return readTypedKey(text, await this.startup.secret());
   }
 
   /** The journals that have a key's hash, or a label. */
-  async journalMentioning(text: string): Promise<Journal> {
+  async journalMentioning(...terms: string[]): Promise<Journal> {
     await this.startup.complete();
-    const journal = await this.office.store.journal({ customers: [], mentioning: [text] });
+    const journal = await this.office.store.journal({ customers: [], mentioning: terms });
     this.problems.noteForks(journal);
     if (journal.customers.size === 0) await this.#assertNoLostKeys();
     return journal;
@@ -78,9 +108,10 @@ export class ServiceContext {
   }
 }
 
-export function saleOfKey(journal: Journal, key: string, kind: Sale['kind'] | undefined): SaleState {
-  const hash = hashOfKey(parseLicenseKey(key));
-  const sale = [...journal.customers.keys()].map((name) => saleIn(journal, name)).find((one) => one.key?.hash === hash);
+function saleOfKey(journal: Journal, key: TypedKey, kind: Sale['kind'] | undefined): SaleState {
+  const owners = ownersOfKey(journal, key);
+  if (owners.length === 0 && key.mistake !== undefined) throw key.mistake;
+  const sale = owners.find(({ isReplaced }) => !isReplaced)?.sale;
   if (sale === undefined) throw unknownKey();
   if (kind === undefined || kind === sale.kind) return sale;
   throw wrongKind(sale.kind, kind);

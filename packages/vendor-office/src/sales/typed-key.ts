@@ -1,9 +1,10 @@
 import { isLicError, type LicError } from '@lic/interfaces';
-import { hashOfKey, parseLicenseKey } from '../input/license-key.ts';
+import { hashOfKey, ownKeyOrMistake } from '../input/license-key.ts';
 import type { KeyEntry } from '../journal/entries.ts';
 import type { Journal } from '../journal/journal.ts';
 import { termsOf } from '../journal/lines.ts';
 import type { Secret } from '../lifecycle/secret.ts';
+import type { OfficeStore } from '../store/office-store.ts';
 import { type SaleState, saleIn } from './sale.ts';
 
 /** A text that somebody has entered as a key. Its shape can't tell an office's own key from an old one. */
@@ -24,14 +25,16 @@ export interface KeyOwner {
 /** Hashes a text as an own key and as an old key. Without the office's secret, only own keys can be found. */
 export function readTypedKey(text: string, secret: Secret | undefined): TypedKey {
   const aliasesOf = (...keys: string[]): string[] => [...new Set(keys.flatMap((key) => secret?.aliasOf(key) ?? []))];
-  try {
-    const key = parseLicenseKey(text);
-    // The key of another lic office stays valid in each form that was valid there.
-    return { terms: [hashOfKey(key), ...aliasesOf(text, key)] };
-  } catch (error) {
-    if (!isLicError(error)) throw error;
-    return { terms: aliasesOf(text), mistake: error };
-  }
+  const own = ownKeyOrMistake(text);
+  if (isLicError(own)) return { terms: aliasesOf(text), mistake: own };
+  // The key of another lic office stays valid in each form that was valid there.
+  return { terms: [hashOfKey(own), ...aliasesOf(text, own)] };
+}
+
+/** Searches a store for the sales that have or had a key. */
+export async function findOwners(store: OfficeStore, key: TypedKey): Promise<KeyOwner[]> {
+  if (key.terms.length === 0) return [];
+  return ownersOfKey(await store.journal({ customers: [], mentioning: key.terms }), key);
 }
 
 /** The sales that have or had a key, the best match first. The journal must have all that mention the key's terms. */

@@ -1,7 +1,6 @@
 import { keyIdOf, type LicenseSigner, sha256Hex } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { dayOf } from '../input/calendar.ts';
-import { parseLicenseKey } from '../input/license-key.ts';
 import { detourText } from '../issuing/detours.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { readIssued } from '../office/order-change.ts';
@@ -10,7 +9,6 @@ import { needsConfirmation } from '../sales/first-file.ts';
 import { formerSales, hasTakenOver, lapsesOf } from '../sales/former-sales.ts';
 import { type Sale, type SaleState, signedMoveOf } from '../sales/sale.ts';
 import { readSale } from '../sales/sales.ts';
-import { saleOfKey } from '../sales/service-context.ts';
 import { folders } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { checkProof, type ServerAnswer, type ServerBody } from './messages.ts';
@@ -54,7 +52,7 @@ export class ServerDesk {
     const moveId = signedMoveOf(await readSale(this.#store, customer));
     const identities = servers.map((server) => server.key);
     const isIssued = servers.length > 0;
-    const list = isIssued ? servers.map(({ address }) => address) : (await this.#fileOf(key).read()).at(-1)?.servers;
+    const list = isIssued ? servers.map(({ address }) => address) : await this.#registeredList(key);
     const nowMs = this.#store.runtime.now();
     return { vendor, nowMs, isIssued, servers: list ?? [], identities, ...(moveId !== undefined && { moveId }) };
   }
@@ -84,7 +82,7 @@ export class ServerDesk {
     const { customer } = await this.#find(body.key);
     await checkProof('replace', body);
     const { sale, message } = await this.#store.exclusively(async (journal) => {
-      const current = saleOfKey(journal, body.key, 'servers');
+      const current = await this.#activations.context.lockedSaleOf(journal, body.key, 'servers');
       return { sale: current, message: await this.#ask(current, body) };
     }, customer);
     const awaited = await new ServerRequests(this.#activations.office).awaited(sale, body);
@@ -199,8 +197,13 @@ export class ServerDesk {
   }
 
   /** Returns a key's registrations. They belong to the key, so replacing a leaked key voids them. */
-  #fileOf(key: string): RegistrationFile {
-    return new RegistrationFile(this.#store, sha256Hex(parseLicenseKey(key)));
+  async #fileOf(key: string): Promise<RegistrationFile> {
+    return new RegistrationFile(this.#store, sha256Hex(await this.#activations.context.ownKeyOf(key)));
+  }
+
+  async #registeredList(key: string): Promise<Registration['servers'] | undefined> {
+    const file = await this.#fileOf(key);
+    return (await file.read()).at(-1)?.servers;
   }
 
   /** Stores a registration, and says what it waits for. Undefined once the license is issued. */
@@ -213,7 +216,7 @@ export class ServerDesk {
         'REQUEST_INVALID',
         `This vendor's licenses have ${serverCounts.join(' or ')} servers, not ${body.servers.length}. Name them with --servers.`,
       );
-    const file = this.#fileOf(body.key);
+    const file = await this.#fileOf(body.key);
     const before = await file.read();
     const all = withRegistration(before, body);
     if (all !== before) await file.write(all);

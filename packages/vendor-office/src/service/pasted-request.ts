@@ -1,5 +1,8 @@
 import { LicError } from '@lic/interfaces';
 
+/** Text in braces. It may have inner pairs, as an old key that is a GUID does. The lookahead lets matches overlap. */
+const objectPattern = /(?=(\{[^{}]*(?:\{[^{}]*\}[^{}]*)*\}))/g;
+
 /**
  * Finds the request of a desktop or of `lic setup` in a text that may have come by mail: among other words, quoted,
  * broken into lines, or with typographic quotes and spaces. Throws `REQUEST_INVALID`, which quotes nothing of the text.
@@ -14,7 +17,7 @@ export function pastedRequest(text: string): unknown {
     .join('')
     .replace(/[\u00ad\u200b\u200e\u200f\u2060]/g, '')
     .replace(/\s+/g, ' ');
-  const requests = (joined.match(/\{[^{}]*\}/g) ?? [])
+  const requests = Array.from(joined.matchAll(objectPattern), ([, one = '']) => one)
     .filter((one) => /lic(?:Activation|Setup)/.test(one))
     .flatMap((one) => parsed(one, one.replace(/ ?["“”„‟«»″＂] ?/g, '"')).slice(0, 1));
   if (new Set(requests.map((one) => JSON.stringify(one))).size === 1) return requests[0];

@@ -1,4 +1,4 @@
-import { hasPersonalKey, hostingPull } from '@lic/core/internal';
+import { hostingPull } from '@lic/core/internal';
 import { errorCode, type HttpExchange, isLicError, LicError, type Logger } from '@lic/interfaces';
 import * as z from 'zod';
 import { HostedKeys } from '../hosting/hosted-keys.ts';
@@ -56,7 +56,8 @@ export function productRoutes(activations: Activations): Route[] {
       }),
     ),
     post({ path: '/v1/activate', summary: 'Activate a license key', body: keyRequestSchema, answer }, async (body) => {
-      if (body.hosted !== true && hasPersonalKey(body.key)) throw wrongKind('hosted', 'desktops');
+      if (body.hosted !== true && (await activations.context.isPersonalKey(body.key)))
+        throw wrongKind('hosted', 'desktops');
       const record = body.hosted === true ? await hosted.activate(body) : undefined;
       return record ?? activations.activate(checkBody(activateRequestSchema, body));
     }),

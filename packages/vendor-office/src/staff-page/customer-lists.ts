@@ -1,16 +1,16 @@
 import { html } from 'hono/html';
 import type { Customer } from '../customers/customer-list.ts';
-import { hasLicenseKey } from '../input/license-key.ts';
 import type { Found, Match } from '../lookup/search.ts';
 import { badge, card, customerLink, day, notice, products, table, urlOf } from './parts.ts';
+import type { ViewStates } from './view-states.ts';
 import type { Content, View, ViewState, Visit } from './visit.ts';
 
 /** A shorter part of a license key leaves too much to guess. */
 const keyPartCharsMin = 15;
 
 /** What the URL of a search may hold: its text, or only its result if that text may be a license key. */
-export async function searchState({ call, fields: { text = '' } }: Visit): Promise<ViewState> {
-  const isKey = hasLicenseKey(text);
+export async function searchState({ call, fields: { text = '' } }: Visit, states: ViewStates): Promise<ViewState> {
+  const isKey = await states.hasKey([text]);
   const mayBeMistypedKey = text.length >= keyPartCharsMin && /\d/.test(text);
   if (!isKey && !mayBeMistypedKey) return { fields: { text } };
 

@@ -2,6 +2,7 @@ import { seededRandom } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { Shop } from '../shop/shop.ts';
 import type { Role } from '../staff/roles.ts';
+import { sellWithOldKey } from '../testing/old-keys.ts';
 import { PageBrowser, type Shown } from '../testing/page-browser.ts';
 import { products } from '../testing/sample-office.ts';
 import { staffOffice } from '../testing/staff-office.ts';
@@ -103,7 +104,9 @@ it('puts no license key into a URL, not even encrypted or with a typing error', 
   const { key } = office;
   const ann = await office.signIn('ann');
   const states = new ViewStates(office.sample.office);
+  await sellWithOldKey(office.sample.office, { customer: 'moved', ...year }, 'KQXM-DPLW');
   const searches = [
+    { text: 'kqxm dplw', shown: /moved.*key of the former system/ },
     { text: key, shown: /solo.*license key/ },
     { text: `Key: ${key.toLowerCase().replaceAll('-', ' ')}, thanks`, shown: /solo.*license key/ },
     { text: key.slice(0, -1), shown: /No customer matches/ },
@@ -116,8 +119,10 @@ it('puts no license key into a URL, not even encrypted or with a typing error', 
     expect((await ann.open(target)).text).toMatch(shown);
   }
 
-  const noted = await preview(ann, { kind: 'cancel', formId: 'page-a', note: `Refund of ${key}` });
-  expect(noted).toMatchObject({ target: '/order', text: expect.stringContaining('Preview') as string });
+  for (const one of [key, 'KQXM-DPLW']) {
+    const noted = await preview(ann, { kind: 'cancel', formId: 'page-a', note: `Refund of ${one}.` });
+    expect(noted).toMatchObject({ target: '/order', text: expect.stringContaining('Preview') as string });
+  }
 });
 
 it('shows the form of an order that is too long for a URL', async () => {

@@ -1,6 +1,5 @@
 import type { HttpExchange } from '@lic/interfaces';
 import { html } from 'hono/html';
-import { hasLicenseKey } from '../input/license-key.ts';
 import { adminSecretPrefix } from '../lifecycle/secret.ts';
 import { assertMayCall, type CallName, type CallResult, staffCalls } from '../staff/calls.ts';
 import { type Clerk, hasRole } from '../staff/roles.ts';
@@ -84,7 +83,7 @@ export class StaffPage {
     return [
       ...[...paths].map((path): Route => ['get', path, (one) => this.#visit(one, (visit) => this.#get(path, visit))]),
       ...Object.keys(forms).map(
-        (path): Route => ['post', path, (one) => this.#visit(one, (visit) => post(path, visit))],
+        (path): Route => ['post', path, (one) => this.#visit(one, (visit) => this.#post(path, visit))],
       ),
       // The browser's history has the addresses of these forms too.
       ['get', '/sign-in', async () => redirect('./')],
@@ -105,13 +104,23 @@ export class StaffPage {
     return answerForm(path, { ...visit, ...state });
   }
 
+  async #post(path: string, visit: Visit): Promise<View | Response> {
+    const { fields } = visit;
+    if (!isRepeatable(path, fields)) return answerForm(path, visit);
+    return visit.show(path, path === '/find' ? await searchState(visit, this.#options.states) : { fields });
+  }
+
   async #show(path: string, state: ViewState, visit: Visit): Promise<View | Response> {
     const text = await this.#options.states.encode(state, { clerk: visit.clerk, path });
-    const hasSecret = (field = ''): boolean => hasLicenseKey(field) || field.includes(adminSecretPrefix);
-    const fitsUrl = text.length <= stateCharsMax && !Object.values(state.fields).some(hasSecret);
+    const fitsUrl = text.length <= stateCharsMax && !(await this.#hasSecret(state.fields));
     // An order that is too long, or has a key in a field, still gets its view. Only going back to it posts it again.
     if (!fitsUrl) return answerForm(path, { ...visit, ...state });
     return redirect(urlOf(`.${path}`, { state: text }));
+  }
+
+  async #hasSecret(fields: Fields): Promise<boolean> {
+    const texts = Object.values(fields).filter((text) => text !== undefined);
+    return texts.some((text) => text.includes(adminSecretPrefix)) || this.#options.states.hasKey(texts);
   }
 
   #visit(request: PageRequest, handle: Handler): Promise<Response> {
@@ -169,12 +178,6 @@ export class StaffPage {
     this.#options.sessions.assertSameOrigin(exchange);
     return fieldsOf(new TextDecoder().decode(await this.#options.readBody(exchange)));
   }
-}
-
-async function post(path: string, visit: Visit): Promise<View | Response> {
-  const { fields } = visit;
-  if (!isRepeatable(path, fields)) return answerForm(path, visit);
-  return visit.show(path, path === '/find' ? await searchState(visit) : { fields });
 }
 
 async function answerForm(path: string, visit: Visit): Promise<View | Response> {

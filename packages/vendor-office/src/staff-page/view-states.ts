@@ -1,6 +1,9 @@
+import { isLicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { hasLicenseKey } from '../input/license-key.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import type { Office } from '../office/office.ts';
+import { findOwners } from '../sales/typed-key.ts';
 import type { Clerk } from '../staff/roles.ts';
 import type { ViewState } from './visit.ts';
 
@@ -38,6 +41,21 @@ export class ViewStates {
   /** Undefined if the text is damaged, or was made for another clerk or path. */
   async decode(text: string, viewer: Viewer): Promise<ViewState | undefined> {
     return stateSchema.safeParse((await this.#readSecret()).decrypt(text, purposeOf(viewer))).data;
+  }
+
+  /** Whether one of these texts has a key, which no state may hold. An old key must be the text or one of its words. */
+  async hasKey(texts: readonly string[]): Promise<boolean> {
+    if (texts.some(hasLicenseKey)) return true;
+    const secret = await this.#readSecret();
+    const words = texts.flatMap((text) => [text, ...text.split(/\s+/), ...text.split(/[\s.,;:!?"'()]+/)]);
+    const terms = Array.from(new Set(words), (word) => secret.aliasOf(word));
+    try {
+      return (await findOwners(this.#office.store, { terms })).length > 0;
+    } catch (error) {
+      // The store has found a journal with the key, and can't read it.
+      if (isLicError(error, 'JOURNAL_INVALID')) return true;
+      throw error;
+    }
   }
 
   /** The secret exists, because it has sealed the clerk's session. */

@@ -38,7 +38,7 @@ export const lookupCalls = {
       matches: z.array(named.extend({ state: z.string(), until: z.iso.date().nullable(), matched: z.string() })),
       isCut: z.boolean().describe('More customers match.'),
     }),
-    run: ({ text }, { office }) => search(office.store, text),
+    run: ({ text }, { office }) => search(office, text),
   }),
   customerPage: call({
     summary: `List all customers by name, ${customersPerPage} on a page`,

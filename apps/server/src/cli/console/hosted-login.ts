@@ -40,8 +40,7 @@ export function hostedLogin(url: string, options: AdminOptions): Promise<number>
     const { vendor, vendorKeys: announced } = await vendorAt(url, proxy);
     const vendorKeys = options.vendorKey === undefined ? announced : [await readVendorKey(options.vendorKey)];
     const service = { url, vendor, vendorKeys };
-    const key = await licenseKey(keyVariable(vendor));
-    const record = await recordOfKey(service, key, proxy);
+    const record = await withLicenseKey(keyVariable(vendor), (key) => recordOfKey(service, key, proxy));
     const secret = given ?? (await typedSecret());
     const { name, role } = await callerOf({ ...service, record, secret }, options);
     await saveProfile({ ...service, name, secret, record });
@@ -63,12 +62,18 @@ export async function hostedLogout(profile: HostedProfile, options: AdminOptions
   return 0;
 }
 
-async function licenseKey(variable: string): Promise<string> {
+/** Asks for the key, and redeems it. Only the vendor can tell a personal key from an imported one that looks like it. */
+async function withLicenseKey<Result>(variable: string, redeem: (key: string) => Promise<Result>): Promise<Result> {
   const inVariable = process.env[variable]?.trim();
   const key = inVariable || (await typed('license key', `Set ${variable}.`));
-  if (!hasPersonalKey(key)) return key;
-  const subject = inVariable ? `${variable} has` : 'This is';
-  throw new LicError(
+  return redeem(key).catch((error: unknown) => {
+    if (!hasPersonalKey(key) || !isLicError(error, 'LICENSE_KEY_WRONG_KIND')) throw error;
+    throw personalKeyRefusal(inVariable ? `${variable} has` : 'This is');
+  });
+}
+
+function personalKeyRefusal(subject: string): LicError {
+  return new LicError(
     'LICENSE_KEY_WRONG_KIND',
     `${subject} a personal key, which only takes seats. lic login needs your organization's license key in its place, and an administrator's secret. To take seats, use lic activate.`,
   );

@@ -1,6 +1,6 @@
 import { activateLicense } from '@lic/client/node';
 import { endText } from '@lic/core';
-import { hasPersonalKey } from '@lic/core/internal';
+import { parsePersonalKey } from '@lic/core/internal';
 import { LicError } from '@lic/interfaces';
 import { plain, print, printError } from '../../output/print.ts';
 import { resolveProxy, resolveVendorKey } from '../../remote/server-list.ts';
@@ -38,7 +38,8 @@ export async function activate(
 /** Without a scope, the client would use the machine's directory if the user's can't be written. */
 function scopeFor(key: string, options: InstallOptions): ReturnType<typeof scopeOf> {
   const scope = scopeOf(options);
-  if (!hasPersonalKey(key)) return scope;
+  // A key of another system may begin as a personal key does, and the service refuses one that is only cut off.
+  if (parsePersonalKey(key) === undefined) return scope;
   if (scope !== 'machine') return 'user';
   throw new LicError(
     'LICENSE_KEY_WRONG_KIND',

@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { checkedVendorUrl } from '@lic/client/internal';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
-import { parseLicenseKey, type ServerBody } from '@lic/vendor';
+import type { ServerBody } from '@lic/vendor';
 import { enlargeThreadPool } from '../../daemon/thread-pool.ts';
 import { fileKinds } from '../../files/file-kinds.ts';
 import { makeDirectory } from '../../files/make-directory.ts';
@@ -25,6 +25,7 @@ import {
   type SetupTask,
   type TimedSale,
 } from '../../site/by-key/obtain-license.ts';
+import { doubtAbout, keyToSend } from '../../site/by-key/setup-key.ts';
 import { type Configured, SetupRecorder } from '../../site/by-key/setup-recorder.ts';
 import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
 import { adviceByMail } from '../../site/by-key/take-over/advice-text.ts';
@@ -68,7 +69,7 @@ export async function setup(url: string, typedKey: string, options: SetupOptions
   enlargeThreadPool();
   checkedVendorUrl(url);
   namedProxy(options);
-  const key = parseLicenseKey(typedKey);
+  const key = keyToSend(typedKey);
   const first = firstConfigIn(options.dir);
   if (options.callOff === true) return callOffMove({ ...options, ...laterProxy(options), url, key });
   const isService = options.dir === undefined && unitOf(first) !== undefined && existsSync('/run/systemd/system');
@@ -114,6 +115,8 @@ async function configure(run: Run): Promise<Configured | ServerBody<'register'>>
   const online = { ...task, ...laterProxy(task), onProxy: recorder.onProxy };
   const isOffline = answer !== undefined || task.offline === true;
   const sale = isOffline ? undefined : await askForSale(online).catch(reportOutage);
+  const doubt = sale === undefined && answer === undefined ? doubtAbout(task.key) : undefined;
+  if (doubt !== undefined) printError(plain(doubt));
   if (sale !== undefined && known === undefined) {
     const arrived = await (sale.isHosted === true ? moveOut(online, sale) : arrive(online, sale, backup));
     // The hosted server's clients may still hold seats, so this is never a first start.

@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { sha256Hex } from '@lic/core';
 import { usageDirectory } from '../../config/data-paths.ts';
 import { plain, print } from '../../output/print.ts';
 import { asOwner } from '../../system/as-owner.ts';
@@ -8,6 +7,7 @@ import { isTakingOver, type LocalServer, readRecord, type SetupRecord, writeReco
 import { isNewSale, saveNewSale } from './new-sale.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
 import { OwnServer } from './own-server.ts';
+import { keyHashOf } from './setup-key.ts';
 import { laterProxy } from './vendor-calls.ts';
 
 /** A server that is ready to start. */
@@ -30,7 +30,7 @@ export class SetupRecorder {
 
   constructor(task: Task) {
     this.#task = task;
-    this.keyHash = sha256Hex(task.key);
+    this.keyHash = keyHashOf(task.key);
   }
 
   /** Notes the proxy of `HTTPS_PROXY`, because later pulls run under systemd, without this environment. */

@@ -9,7 +9,7 @@ import { changeFor, readCustomerState } from '../../office/order-change.ts';
 import type { Activations } from '../../sales/activations.ts';
 import { accessIdOf, addressFor, type HostedSale, hostingIn, wasHosted } from '../../sales/hosted-sale.ts';
 import { assertRunning, type SaleState, signedMoveOf } from '../../sales/sale.ts';
-import { type ServiceContext, saleOfKey } from '../../sales/service-context.ts';
+import type { ServiceContext } from '../../sales/service-context.ts';
 import { type MoveAnswer, type MoveBody, signerOfCallOff, signerOfMove } from '../../servers/move-messages.ts';
 import { addressOf, rollCall, withRegistration } from '../../servers/registrations.ts';
 import { pullAgeMsMax, type ServerDesk } from '../../servers/server-desk.ts';
@@ -85,7 +85,7 @@ export class MoveDesk {
     // The locks of the identity keys are those that the order for these servers needs.
     const scope = scopeOf(moveOrderOf(found.customer, openMoveOf(found)?.servers ?? []));
     const advance = async (journal: Journal): Promise<MoveAnswer<'move'> | undefined> => {
-      const sale = movable(saleOfKey(journal, body.key, undefined));
+      const sale = movable(await this.#context.lockedSaleOf(journal, body.key, undefined));
       if (signedMoveOf(sale) !== undefined) return undefined;
       await this.#assertAdministrator(sale, adminKey);
       return this.#advance(sale, body);
@@ -108,7 +108,7 @@ export class MoveDesk {
     if (Math.abs(body.atMs - this.#store.runtime.now()) > pullAgeMsMax)
       throw new LicError('REQUEST_INVALID', "This machine's clock is more than an hour from the vendor's.");
     const wasMoving = await this.#store.exclusively(async (journal) => {
-      const sale = movable(saleOfKey(journal, body.key, undefined));
+      const sale = movable(await this.#context.lockedSaleOf(journal, body.key, undefined));
       if (signedMoveOf(sale) !== undefined) throw moveSigned();
       await this.#assertAdministrator(sale, adminKey);
       const open = openMoveOf(sale);
