@@ -46,7 +46,12 @@ async function openShop(options: { mayReduce?: boolean } = {}) {
     ) {
       return clerk.post({ type: 'subscription', customer: 'sub_1', reference, licensee: 'Example Ltd', ...terms });
     },
-    cancel: () => send('customer.subscription.deleted', { id: 'sub_1', ended_at: now() } satisfies Subscription, shop),
+    cancel: () =>
+      send(
+        'customer.subscription.deleted',
+        { id: 'sub_1', customer: 'cus_1', ended_at: now() } satisfies Subscription,
+        shop,
+      ),
     waiting: async () => (await clerk.waiting()).map(({ order }) => order.reference).sort(),
     async acceptAll(): Promise<void> {
       for (const { order } of await clerk.waiting()) await clerk.accept(order.customer, order.reference);

@@ -22,7 +22,7 @@ export type Line = Pick<Stripe.InvoiceLineItem, 'amount' | 'parent' | 'period' |
 /** The fields of an invoice that the webhook reads. */
 export interface Invoice
   extends Pick<Stripe.Invoice, 'id' | 'status' | 'created' | 'total' | 'parent' | 'billing_reason'>,
-    Pick<Stripe.Invoice, 'customer_name' | 'customer_email'> {
+    Pick<Stripe.Invoice, 'customer' | 'customer_name' | 'customer_email'> {
   readonly lines: Pick<Stripe.ApiList<Line>, 'data' | 'has_more'>;
 }
 
@@ -69,7 +69,14 @@ export function orderOf(invoice: Invoice): SubscriptionOrder | undefined {
     ],
     licensee: invoice.customer_name,
     email: invoice.customer_email ?? undefined,
+    buyer: buyerOf(invoice),
   };
+}
+
+/** Undefined if your checkout has marked the subscription as a further one, which then gets its key without a clerk. */
+function buyerOf({ customer, parent }: Invoice): string | undefined {
+  const isSeparate = parent?.subscription_details?.metadata?.['lic_customer'] === 'new';
+  return customer && !isSeparate ? idOf(customer) : undefined;
 }
 
 /** The end of the time that an invoice credits and does not bill anew. Undefined if there is none, as in an upgrade. */

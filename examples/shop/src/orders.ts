@@ -25,6 +25,15 @@ export interface SubscriptionOrder extends Names {
   readonly items: readonly (Item & { readonly quantity: number })[];
   readonly licensee: string | null;
   readonly email: string | undefined;
+  /** Stripe's customer, by whom the office recognizes a subscriber who comes back. */
+  readonly buyer: string | undefined;
+}
+
+/** Says that Stripe bills a subscription no more. */
+interface Deletion extends Names {
+  readonly type: 'deletion';
+  readonly buyer: string;
+  readonly at: string;
 }
 
 /** Cuts what was billed before `at`, or only these items, after the day `until`. */
@@ -56,6 +65,8 @@ export interface AdminAccess {
 interface Answer extends AdminAccess {
   readonly state: 'recorded' | 'waiting' | 'ignored';
   readonly key?: string;
+  /** The earlier customer whom the subscription continues. */
+  readonly continues?: string;
   readonly problem?: 'itemsDiffer';
 }
 
@@ -75,7 +86,10 @@ export function dateOf(seconds: number): string {
 }
 
 /** Posts an order. Throws unless the office has taken it. */
-export function post(order: SubscriptionOrder | EndOrder | RefundOrder, office: OfficeAccess): Promise<Answer> {
+export function post(
+  order: SubscriptionOrder | EndOrder | RefundOrder | Deletion,
+  office: OfficeAccess,
+): Promise<Answer> {
   return callOffice('/v1/orders', order, office);
 }
 

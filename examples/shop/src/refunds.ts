@@ -1,7 +1,7 @@
 import type Stripe from 'stripe';
 import { idOf } from './invoice-order.ts';
 import { type Links, note, noted } from './notes.ts';
-import { dateOf, justAfter, type OfficeAccess, post } from './orders.ts';
+import { dateOf, instantOf, justAfter, type OfficeAccess, post } from './orders.ts';
 
 // Money that goes back to a buyer. All of an invoice takes its period back. A part of it ends the paid days only if the
 // subscription is cancelled too.
@@ -10,7 +10,7 @@ import { dateOf, justAfter, type OfficeAccess, post } from './orders.ts';
 export type Charge = Pick<Stripe.Charge, 'id' | 'created' | 'payment_intent' | 'refunded'>;
 export type CreditNote = Pick<Stripe.CreditNote, 'id' | 'created' | 'invoice' | 'total' | 'type'>;
 export type Dispute = Pick<Stripe.Dispute, 'id' | 'created' | 'charge' | 'payment_intent' | 'status'>;
-export type Subscription = Pick<Stripe.Subscription, 'id' | 'ended_at'>;
+export type Subscription = Pick<Stripe.Subscription, 'id' | 'customer' | 'ended_at'>;
 
 interface Context {
   readonly office: OfficeAccess;
@@ -74,8 +74,15 @@ export async function onDispute(dispute: Dispute, context: Context): Promise<str
 }
 
 /** Handles `customer.subscription.deleted`. */
-export async function onCancellation({ id, ended_at: endedAt }: Subscription, context: Context): Promise<string> {
-  if (endedAt !== null) note(context.links, 'ended', id, endedAt);
+export async function onCancellation(
+  { id, customer, ended_at: endedAt }: Subscription,
+  context: Context,
+): Promise<string> {
+  if (endedAt !== null) {
+    note(context.links, 'ended', id, endedAt);
+    const deletion = { customer: id, reference: `${id}-deletion`, buyer: idOf(customer), at: instantOf(endedAt) };
+    await post({ type: 'deletion', ...deletion }, context.office);
+  }
   return (await endIfRefunded(id, context)) ?? 'The subscription keeps its paid days.';
 }
 

@@ -29,6 +29,7 @@ export function invoice(id: string, reason: Invoice['billing_reason'], ...data: 
     created: nowSeconds(),
     total: data.reduce((sum, { amount }) => sum + amount, 0),
     billing_reason: reason,
+    customer: 'cus_1',
     customer_name: 'Example Ltd',
     customer_email: 'buyer@example.com',
     parent: { type: 'subscription_details', subscription_details: details, quote_details: null },

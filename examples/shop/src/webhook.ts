@@ -78,12 +78,13 @@ function noteInvoice(invoice: Invoice, customer: string | undefined, links: Link
 }
 
 async function payPeriod(order: SubscriptionOrder, shop: Shop): Promise<string> {
-  const { state, key, problem, ...admin } = await post(order, shop.office);
+  const { state, key, problem, continues, ...admin } = await post(order, shop.office);
   // Only the office knows the items that the invoice omits. It keeps the order for a clerk.
   if (problem === 'itemsDiffer')
     throw new Error(
       `${order.reference} does not fit the other items of ${order.customer}: a key is either for floating seats, or for desktops that all get the same products. Use a subscription for each, and dismiss the waiting order.`,
     );
   if (key !== undefined) await shop.deliverKey(key, order, admin);
+  if (continues !== undefined) return `${order.reference} is ${state}, and continues ${continues}.`;
   return `${order.reference} is ${state}.`;
 }

@@ -49,7 +49,7 @@ export { type ServerAnswer, type ServerBody, type ServerCall, serverCalls } from
 export type { IssueOrder } from './shop/recorder.ts';
 export { Shop } from './shop/shop.ts';
 export type { WaitingOrder } from './shop/shop-files.ts';
-export type { ShopAnswer, ShopOrder } from './shop/shop-order.ts';
+export type { ShopAnswer, ShopDeletion, ShopOrder } from './shop/shop-order.ts';
 export type { CheckedStatement } from './statements/file-statement.ts';
 export type { Finding } from './statements/finding.ts';
 export { type JournalScope, type OfficeChange, OfficeStore } from './store/office-store.ts';

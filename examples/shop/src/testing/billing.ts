@@ -100,7 +100,11 @@ export class Billing implements Account {
 
   cancel(): void {
     this.isEnded = true;
-    this.#emit('customer.subscription.deleted', { id: 'sub_1', ended_at: this.now } satisfies Subscription);
+    this.#emit('customer.subscription.deleted', {
+      id: 'sub_1',
+      customer: 'cus_1',
+      ended_at: this.now,
+    } satisfies Subscription);
   }
 
   refund(bill: Bill, { isWhole }: { readonly isWhole: boolean }): void {

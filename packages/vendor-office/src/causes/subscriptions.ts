@@ -1,3 +1,4 @@
+import { plain } from '@lic/interfaces';
 import { field } from './fields.ts';
 import type { Wordings } from './words.ts';
 
@@ -21,4 +22,11 @@ export const subscriptionWordings = {
     `${customer} has a key for desktops, so a period needs machines.`,
   periodTakesNoMachines: ({ customer }: { customer: string }) =>
     `${customer} has no key for desktops, so a period takes no machines.`,
+  /** `names` are the customers whom the subscription may continue. */
+  mayBeReturn: ({ names }: { names: readonly string[] }) =>
+    `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same firm has come back, continue its customer, which keeps its key, data and servers. Otherwise make a new customer, and send the buyer the key.`,
+  notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>
+    plain(`The order can't be recorded for ${customer}, only for ${names.join(' or ')}.`),
+  subscriptionsShareDesktops:
+    'Another subscription of this customer has paid for other products on some of these days. If you accept, all desktops get the products of both on those days.',
 } satisfies Wordings;

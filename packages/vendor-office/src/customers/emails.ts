@@ -44,6 +44,11 @@ export class Emails {
     return (await this.#read(documentOf(customer))).get(customer) || undefined;
   }
 
+  /** The address that came with a waiting order. */
+  async ofWaiting({ customer, reference }: Source): Promise<string | undefined> {
+    return (await this.#read(documentOf(customer))).get(`${customer} ${reference}`);
+  }
+
   /** All addresses with their customers, a document at a time. */
   async *parts(): AsyncGenerator<[customer: string, email: string][]> {
     for (const name of await this.#store.list(folders.emails))

@@ -66,6 +66,9 @@ export const billedAtSchema = z.iso.datetime({
 /** A part of a subscription that the shop changes by itself. Without the shop's `id`, its product identifies it. */
 const itemSchema = z.object({ id: z.string().optional(), product: z.string() });
 
+/** Tells a returning customer's subscriptions apart. The events of the first one have none. */
+const subscription = z.string().optional();
+
 /** An event of a subscription. `of` is the reference of another event. */
 export const periodEventSchema = z.discriminatedUnion('type', [
   z.object({
@@ -84,9 +87,16 @@ export const periodEventSchema = z.discriminatedUnion('type', [
     mayReduce: z.boolean().optional(),
     /** The products that get today's edition with this period. */
     updates: z.array(z.string()).optional(),
+    subscription,
   }),
   // An `end` cuts the periods that were billed before `at`, or only their `items`, after the day `until`.
-  z.object({ type: z.literal('end'), at: billedAtSchema, until: dateSchema, items: z.array(itemSchema).optional() }),
+  z.object({
+    type: z.literal('end'),
+    at: billedAtSchema,
+    until: dateSchema,
+    items: z.array(itemSchema).optional(),
+    subscription,
+  }),
   // A `reduction` gives a period `mayReduce`. A `refund` takes back a period, an end, or another refund.
   z.object({ type: z.enum(['reduction', 'refund']), of: z.string() }),
 ]);

@@ -48,7 +48,8 @@ export function termsIn(history: CustomerHistory): Map<string, string> {
   const add = (kind: string, ...values: (string | undefined)[]): void => {
     for (const value of values) if (value !== undefined) terms.set(value, kind);
   };
-  for (const { reference, servers, hostId, ids } of history.licenses) {
+  for (const { reference, servers, hostId, ids, period } of history.licenses) {
+    if (period?.type === 'paid') add('subscription', period.subscription);
     add('reference', reference?.startsWith(shopPrefix) ? reference.slice(shopPrefix.length) : reference);
     for (const server of servers) add('server', server.name, server.address, server.key, server.hostId);
     add('machine', hostId);

@@ -12,7 +12,7 @@ import { serverCalls } from '../servers/messages.ts';
 import { moveCalls } from '../servers/move-messages.ts';
 import type { ServerDesk } from '../servers/server-desk.ts';
 import type { Shop } from '../shop/shop.ts';
-import { shopAnswerSchema, shopOrderSchema } from '../shop/shop-order.ts';
+import { postedSchema, shopAnswerSchema } from '../shop/shop-order.ts';
 import { invoiceNamesSchema, invoiceReportSchema, type UnusableInvoices } from '../shop/unusable-invoices.ts';
 import { serviceLimits } from './admission.ts';
 import { bearerToken, checkBody, parseJson, readBody } from './body.ts';
@@ -124,12 +124,12 @@ const orderNames = z.object({ type: orderName, customer: orderName, reference: o
 
 /** The call with which a shop posts its orders. */
 export function shopRoute(shop: Shop, logger: Logger): Route {
-  const call = { path: '/v1/orders', summary: "Post a shop's order", body: shopOrderSchema, answer: shopAnswerSchema };
+  const call = { path: '/v1/orders', summary: "Post a shop's order", body: postedSchema, answer: shopAnswerSchema };
   const take = async (exchange: HttpExchange): Promise<Response> => {
     let body: unknown;
     try {
       body = parseJson(await readBody(exchange));
-      const answer = await shop.post(checkBody(shopOrderSchema, body));
+      const answer = await shop.post(checkBody(postedSchema, body));
       logger[answer.state === 'waiting' ? 'warn' : 'info'](`an order is ${answer.state}`, orderNames.parse(body));
       return Response.json(answer);
     } catch (error) {

@@ -11,11 +11,13 @@ import { isListed, type WaitingOrder } from './shop-files.ts';
 import type { ShopOrder } from './shop-order.ts';
 import { proposePeriod, undecidedReductions } from './shop-periods.ts';
 
-/** What clerks have said about an order. */
+/** What clerks have said about an order, or have yet to say. */
 export interface Verdicts {
   readonly isDismissed: boolean;
   /** The waiting order as a clerk accepts it. Only the reasons that it lists are accepted. */
   readonly accepted?: WaitingOrder | undefined;
+  /** The customers whom the order's subscription may continue. With any, it can't make a new customer. */
+  readonly candidates?: readonly { readonly customer: string }[];
 }
 
 /** The decision to store an order for a clerk. */
@@ -53,6 +55,8 @@ export function decideOrder(order: ShopOrder, customer: ShopCustomer, verdicts: 
   const proposal = propose(order, customer, verdicts.isDismissed);
   if (proposal.kind === 'ignore' || proposal.kind === 'repeat') return proposal;
   if (proposal.kind === 'block') return { kind: 'wait', causes: [proposal.cause], hasKey: false };
+  const names = (verdicts.candidates ?? []).map((one) => one.customer);
+  if (names.length > 0) return { kind: 'wait', causes: [{ code: 'mayBeReturn', names }], hasKey: false };
 
   // The order that makes a sale has no key until it is recorded.
   const keepsKey = proposal.hasKey && proposal.order.sale !== true;

@@ -1,11 +1,20 @@
 import { isLicError } from '@lic/interfaces';
 import * as z from 'zod';
+import { Emails } from '../customers/emails.ts';
 import type { Office } from '../office/office.ts';
 import { readCustomerState } from '../office/order-change.ts';
 import { decideOrder } from './decide-order.ts';
 import { lossesOf } from './losses.ts';
 import type { ShopCustomer } from './proposal.ts';
+import type { Sibling } from './returns/return-rules.ts';
+import { Returns } from './returns/returns.ts';
 import { causeSchema, digestOfWaiting, ShopFiles, type WaitingOrder, waitingSchema } from './shop-files.ts';
+
+const firm = { licensee: z.string().optional(), email: z.string().optional() };
+const doubtSchema = z.object({
+  ...firm,
+  candidates: z.array(z.object({ customer: z.string(), ...firm, state: z.string() })),
+});
 
 export const reviewedOrderSchema = waitingSchema.extend({
   digest: z.string(),
@@ -15,6 +24,7 @@ export const reviewedOrderSchema = waitingSchema.extend({
     .describe('What accepting the order would take away today. Absent if that is unknown.'),
   isBlocked: z.boolean().optional().describe("The order can't be accepted as things are."),
   isNewCustomer: z.boolean().optional().describe('The office has no such customer yet.'),
+  doubt: doubtSchema.optional().describe('Whom a new subscription names, and the customers whom it may continue.'),
 });
 
 /** A waiting order as a clerk sees it. */
@@ -38,7 +48,11 @@ export async function reviewWaiting(
     try {
       const state = await readCustomerState(office, await office.store.journal({ customers: [name] }), name);
       const customer = { ...state, waiting: all.filter(isOwn), mayReduce };
-      for (const waiting of listed.filter(isOwn)) reviews.set(waiting, review(waiting, customer));
+      for (const waiting of listed.filter(isOwn)) {
+        const candidates = await new Returns(office.store).candidatesFor(waiting.order, customer);
+        const doubt = await doubtAbout(waiting, candidates, office);
+        reviews.set(waiting, { ...review(waiting, customer, candidates), ...(doubt && { doubt }) });
+      }
     } catch (error) {
       // One damaged journal must not hide the orders of others. Accepting the order shows the error.
       if (!isLicError(error)) throw error;
@@ -47,14 +61,38 @@ export async function reviewWaiting(
   return listed.map((waiting) => ({ ...waiting, digest: digestOfWaiting(waiting), ...reviews.get(waiting) }));
 }
 
-function review(waiting: WaitingOrder, customer: ShopCustomer): Partial<ReviewedOrder> {
-  const decision = decideOrder(waiting.order, customer, { isDismissed: false });
+async function doubtAbout(
+  { order }: WaitingOrder,
+  candidates: readonly Sibling[],
+  { store }: Office,
+): Promise<ReviewedOrder['doubt']> {
+  if (order.type !== 'subscription' || candidates.length === 0) return undefined;
+  return {
+    licensee: order.licensee,
+    email: await new Emails(store).ofWaiting(order),
+    candidates: candidates.map((one) => ({
+      customer: one.customer,
+      licensee: one.licensee,
+      email: one.email,
+      state: stateOf(one),
+    })),
+  };
+}
+
+function stateOf({ isStopped, deletedAtMs, isPaid }: Sibling): string {
+  if (isStopped) return 'cancelled or revoked by a clerk';
+  if (deletedAtMs !== Infinity) return `subscription deleted on ${new Date(deletedAtMs).toISOString().slice(0, 10)}`;
+  return isPaid ? 'still subscribed' : 'not renewed';
+}
+
+function review(waiting: WaitingOrder, customer: ShopCustomer, candidates: readonly Sibling[]): Partial<ReviewedOrder> {
+  const decision = decideOrder(waiting.order, customer, { isDismissed: false, candidates });
   const old = customer.files.at(-1);
-  if (decision.kind === 'record') return { losses: lossesOf(decision.planned, old) };
+  const novelty = old === undefined && { isNewCustomer: true };
+  if (decision.kind === 'record') return { losses: lossesOf(decision.planned, old), ...novelty };
   if (decision.kind !== 'wait') return { losses: [] };
   const { ifAccepted } = decision;
   const causes = [...decision.causes];
-  const novelty = old === undefined && { isNewCustomer: true };
   // The stored reasons may not say what blocks the order today.
   if (ifAccepted === undefined) return { causes, isBlocked: true, ...novelty };
   // A clerk accepts the stored reasons, of which 0.6.0 has only the sentences.

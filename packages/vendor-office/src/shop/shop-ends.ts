@@ -12,8 +12,17 @@ import { entryOf, namesOf, type ShopOrderOf } from './shop-order.ts';
 
 /** The office's order for a shop's end. */
 export function endOf(order: ShopOrderOf<'end'>): Order {
-  const { at, until, items } = order;
-  return { ...namesOf(order), period: { type: 'end', at, until, ...(items !== undefined && { items }) } };
+  const { at, until, items, subscription } = order;
+  return {
+    ...namesOf(order),
+    period: {
+      type: 'end',
+      at,
+      until,
+      ...(items !== undefined && { items }),
+      ...(subscription !== undefined && { subscription }),
+    },
+  };
 }
 
 function refundOf(order: ShopOrderOf<'refund'>): Order {

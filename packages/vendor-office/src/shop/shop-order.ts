@@ -33,6 +33,8 @@ const machines = optional(z.int().min(1));
 const email = emailSchema.optional().catch(undefined);
 /** Whether the vendor hosts the customer's server. */
 const hosted = optional(z.boolean());
+/** Which of a returning customer's subscriptions an order belongs to. */
+const subscription = optional(customerIdSchema);
 const common = { customer: customerIdSchema, reference };
 const item = z.strictObject({ id: optional(reference), product: nameSchema });
 const items = <Item extends z.ZodType>(one: Item) => optional(z.array(one).min(1).max(itemsMax));
@@ -68,6 +70,8 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
       at: optional(billedAtSchema),
       items: items(item.extend({ quantity: quantity(0) })),
       hosted,
+      buyer: optional(reference),
+      subscription,
     })
     .refine(({ from, until }) => from <= until, { path: ['until'], error: 'expected a day that is not before from' })
     .refine((period) => period.items === undefined || period.at !== undefined, {
@@ -78,8 +82,24 @@ export const shopOrderSchema = z.discriminatedUnion('type', [
       path: ['items'],
       error: 'expected items that add up to products. With machines, expected each product once on all those desktops',
     }),
-  z.strictObject({ type: z.literal('end'), ...common, at: billedAtSchema, until: date, items: items(item) }),
+  z.strictObject({
+    type: z.literal('end'),
+    ...common,
+    at: billedAtSchema,
+    until: date,
+    items: items(item),
+    subscription,
+  }),
 ]);
+
+/** Says that the shop bills a subscription no more. It takes no paid day away, and so never waits. */
+const deletionSchema = z.strictObject({ type: z.literal('deletion'), ...common, buyer: reference, at: billedAtSchema });
+
+/** All that a shop may post as an order. */
+export const postedSchema = z.discriminatedUnion('type', [...shopOrderSchema.options, deletionSchema]);
+
+/** The news that a subscription was deleted, after which its buyer's next one may continue the customer. */
+export type ShopDeletion = z.infer<typeof deletionSchema>;
 
 function itemsAddUp(period: Pick<Payment, 'products' | 'machines' | 'items'>): boolean {
   if (period.items === undefined) return true;
@@ -93,6 +113,7 @@ export const shopAnswerSchema = z.object({
   state: z.enum(['recorded', 'waiting', 'ignored']),
   key: z.string().optional(),
   ...adminAccessFields,
+  continues: z.string().optional().describe('The earlier customer whom the subscription continues, with the same key.'),
   problem: z
     .literal('itemsDiffer')
     .optional()

@@ -44,7 +44,8 @@ export function proposePeriod(order: PeriodOrder, customer: ShopCustomer, isDism
   if (!isSale && order.hosted === true && !files.some(({ isHosted }) => isHosted))
     causes.push({ code: 'periodOfOwnServers', customer: order.customer });
   if (!mayReduce && leavesLess(order, customer)) causes.push({ code: 'periodLeavesLess' });
-  const updates = productsToUpdate(customer);
+  if (mixesDesktops(order, customer)) causes.push({ code: 'subscriptionsShareDesktops' });
+  const updates = productsToUpdate(order, customer);
   return {
     kind: 'order',
     order: paymentOf(order, { isSale, mayReduce }),
@@ -55,7 +56,7 @@ export function proposePeriod(order: PeriodOrder, customer: ShopCustomer, isDism
 }
 
 function paymentOf(order: PeriodOrder, { isSale, mayReduce, updates }: PaymentOptions): Order {
-  const { products, machines, from, until, at, items, licensee, hosted } = order;
+  const { products, machines, from, until, at, items, licensee, hosted, subscription } = order;
   const period: Payment = {
     ...{ type: 'paid', products, from, until },
     ...(machines !== undefined && { machines }),
@@ -63,16 +64,25 @@ function paymentOf(order: PeriodOrder, { isSale, mayReduce, updates }: PaymentOp
     ...(items !== undefined && { items }),
     ...(mayReduce === true && { mayReduce }),
     ...(updates !== undefined && { updates }),
+    ...(subscription !== undefined && { subscription }),
   };
   // A later period leaves the name alone, which would otherwise depend on the sequence of arrival.
   return { ...namesOf(order), period, ...(isSale && { sale: true, machines, licensee, hosted }) };
 }
 
-/** The products whose subscribers follow the catalog, and that it has changed. */
-function productsToUpdate({ files, catalog, journal }: Subscriber): string[] {
+/** The products that the catalog has changed, if their subscribers follow it, or a returning customer buys them anew. */
+function productsToUpdate({ subscription, products }: PeriodOrder, { files, catalog, journal }: Subscriber): string[] {
+  const isReturn =
+    subscription !== undefined &&
+    !files.some(({ period }) => period?.type === 'paid' && period.subscription === subscription);
+  const follows = (name: string): boolean => {
+    const product = catalog.products[name];
+    if (product === undefined) return false;
+    return product.subscribersFollow === true || (isReturn && Object.hasOwn(products, name));
+  };
   const editions = new Editions(catalog, journal);
   return Object.entries(files.at(-1)?.subscribed ?? {})
-    .filter(([name, sold]) => catalog.products[name]?.subscribersFollow === true && editions.current(name) !== sold)
+    .filter(([name, sold]) => follows(name) && editions.current(name) !== sold)
     .map(([name]) => name);
 }
 
@@ -127,9 +137,10 @@ function unevennessWith(order: PeriodOrder, customer: ShopCustomer): Cause | und
   if (order.items === undefined || order.machines === undefined) return undefined;
   // The first day may still have an item that was given up on that day.
   const unevenSpan = (events: readonly Recorded[]): Span | undefined =>
-    spansAhead(events, customer).find(
-      ({ first, last, ordered }) => first <= dayOf(order.until) && last > dayOf(order.from) && isUneven(ordered),
-    );
+    spansAhead(
+      events.filter((event) => !isPaymentOfOther(event, order)),
+      customer,
+    ).find(({ first, last, ordered }) => first <= dayOf(order.until) && last > dayOf(order.from) && isUneven(ordered));
   const events = [...eventsIn(standingOrders(customer.files)), paymentOf(order, { isSale: false })];
   const span = unevenSpan(events);
   if (span === undefined) return undefined;
@@ -142,6 +153,26 @@ function unevennessWith(order: PeriodOrder, customer: ShopCustomer): Cause | und
   });
   if (unevenSpan([...events, ...unrecorded]) === undefined) return undefined;
   return { code: 'desktopsDiffer', quantities: sumOf(span.ordered).map((item) => [item.product, item.machines]) };
+}
+
+/** Whether an event is a period of another subscription than the order's. */
+function isPaymentOfOther({ period }: Recorded, { subscription }: PeriodOrder): boolean {
+  return period?.type === 'paid' && period.subscription !== subscription;
+}
+
+/** Whether a period shares days with another subscription of the customer, whose desktops have other products. */
+function mixesDesktops(order: PeriodOrder, customer: ShopCustomer): boolean {
+  if (order.machines === undefined) return false;
+  const events = [...eventsIn(standingOrders(customer.files)), paymentOf(order, { isSale: false })];
+  const others = events.filter((event) => event.period?.type !== 'paid' || isPaymentOfOther(event, order));
+  // The first day may be the last one of the other subscription.
+  const shared = spansAhead(others, customer).filter(
+    ({ first, last }) => first <= dayOf(order.until) && last > dayOf(order.from),
+  );
+  if (shared.length === 0) return false;
+  return spansAhead(events, customer).some(
+    ({ first, last, ordered }) => isUneven(ordered) && shared.some((span) => span.first <= last && first <= span.last),
+  );
 }
 
 /**

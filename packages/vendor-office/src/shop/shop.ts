@@ -10,16 +10,33 @@ import { type Arrival, admitOrder } from './arrival.ts';
 import { type Decision, decideOrder, waitAfter } from './decide-order.ts';
 import type { ShopCustomer } from './proposal.ts';
 import { type Decider, type IssueOrder, type Lines, Recorder, type ShopSigners } from './recorder.ts';
+import { forwarded, Returns } from './returns/returns.ts';
+import { SubscriptionNotes } from './returns/subscription-notes.ts';
 import { digestOfWaiting, isListed, ShopFiles, type WaitingOrder } from './shop-files.ts';
-import { type ShopAnswer, type ShopOrder, shopAuthor, shopOrderSchema } from './shop-order.ts';
+import { postedSchema, type ShopAnswer, type ShopDeletion, type ShopOrder, shopAuthor } from './shop-order.ts';
 import { undecidedReductions } from './shop-periods.ts';
 import { UnusableInvoices } from './unusable-invoices.ts';
 
 /** An order that is to be decided. */
 interface Task extends Arrival {
   /** The clerk who accepts the stored order. */
-  readonly clerk?: Decider;
+  readonly clerk?: Decider | undefined;
   readonly email?: string | undefined;
+  /** Whether the clerk has said that the order continues no other customer. */
+  readonly isSeparate?: boolean;
+}
+
+/** Whom an order comes from. */
+interface Sender {
+  readonly email?: string | undefined;
+  readonly buyer?: string | undefined;
+  /** The clerk who has passed the order on to a returning customer. */
+  readonly clerk?: Decider | undefined;
+}
+
+/** Says that an order belongs to another customer than it names. */
+interface Detour {
+  readonly continues: string;
 }
 
 /** What has become of an order. */
@@ -46,6 +63,8 @@ export class Shop {
   readonly #recorder: Recorder;
   readonly #files: ShopFiles;
   readonly #emails: Emails;
+  readonly #notes: SubscriptionNotes;
+  readonly #returns: Returns;
 
   /**
    * Gives access to an office's shop orders. Orders for customers who have servers must be signed, so pass the vendor's
@@ -56,6 +75,8 @@ export class Shop {
     this.#recorder = new Recorder(office, issue);
     this.#files = new ShopFiles(office.store);
     this.#emails = new Emails(office.store);
+    this.#notes = new SubscriptionNotes(office.store);
+    this.#returns = new Returns(office.store);
   }
 
   /**
@@ -78,16 +99,13 @@ export class Shop {
    *
    * @throws `REQUEST_INVALID`, `REFERENCE_USED`, or `BUSY` if too many orders wait.
    */
-  async post(posted: ShopOrder): Promise<ShopAnswer> {
-    const checked = checkInput(shopOrderSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
-    // Git has the waiting orders, so the address is kept apart from the start.
-    const { email, ...order }: ShopOrder & { readonly email?: string | undefined } = checked;
-    const { answer, hasOthers } = await this.#change(order.customer, (customer) =>
-      this.#settle({ ...admitOrder(order, customer), email }, customer),
-    );
+  async post(posted: ShopOrder | ShopDeletion): Promise<ShopAnswer> {
+    const checked = checkInput(postedSchema, posted, { code: 'REQUEST_INVALID', subject: 'The order' });
+    if (checked.type === 'deletion') return this.#noteDeletion(checked);
+    // Git has the waiting orders, so the address and the buyer are kept apart from the start.
+    const { email, buyer, ...order }: ShopOrder & Sender = checked;
+    const answer = await this.#take(order, { email, buyer });
     await new UnusableInvoices(this.#office.store).withdraw(checked);
-    // An order that waits can help others too: an end or a refund may find its reversal waiting.
-    if (hasOthers) await this.#retryWaiting(order.customer);
     return answer;
   }
 
@@ -104,21 +122,34 @@ export class Shop {
   /**
    * Records a waiting order despite the warnings that {@link waiting} lists for it.
    *
+   * A subscription that may be a return needs `as`: the customer whom it continues, or its own name for a new customer.
+   *
    * @throws `ORDER_INVALID` if no such order waits, if it has other warnings now, or if it can't be recorded.
    * `OFFICE_CHANGED` if `shown` is given, and is not the digest that the staff's call `orders` has for it now.
    */
   async accept(
     customer: string,
     reference: string,
-    { shown, ...clerk }: Decider & { readonly shown?: string | undefined } = {},
+    {
+      shown,
+      as: chosen,
+      ...clerk
+    }: Decider & { readonly shown?: string | undefined; readonly as?: string | undefined } = {},
   ): Promise<ShopAnswer> {
-    const { answer, causes, hasOthers, stored } = await this.#change(customer, async (state) => {
+    const result = await this.#change<(Outcome | Detour) & { stored: WaitingOrder }>(customer, async (state) => {
       const named = waitingNamed(state.waiting, customer, reference);
       if (shown !== undefined && shown !== digestOfWaiting(named))
         throw new LicError('OFFICE_CHANGED', "The order's reasons have changed since they were shown. It still waits.");
-      const change = await this.#settle({ order: named.order, stored: named, clerk }, state);
+      const isSeparate = chosen === customer;
+      if (chosen !== undefined) {
+        await this.#returns.choose(named.order, state, chosen);
+        if (!isSeparate) return { entries: [], result: { continues: chosen, stored: named } };
+      }
+      const change = await this.#settle({ order: named.order, stored: named, clerk, isSeparate }, state);
       return { ...change, result: { ...change.result, stored: named } };
     });
+    if ('continues' in result) return this.#forward(result.stored.order, result, clerk);
+    const { answer, causes, hasOthers, stored } = result;
     if (hasOthers) await this.#retryWaiting(customer);
     if (answer.state !== 'waiting') return answer;
     // The error comes after the change, which would otherwise lose the order's new reasons.
@@ -136,6 +167,67 @@ export class Shop {
     return { state: 'ignored' };
   }
 
+  async #take(order: ShopOrder, sender: Sender): Promise<ShopAnswer> {
+    const { email, clerk } = sender;
+    const result = await this.#change<Outcome | Detour>(order.customer, async (customer) => {
+      const continues = await this.#continuedBy(order, sender, customer);
+      if (continues !== undefined) return { entries: [], result: { continues } };
+      return this.#settle({ ...admitOrder(order, customer), email, clerk }, customer);
+    });
+    if ('continues' in result) return this.#forward(order, result);
+    // An order that waits can help others too: an end or a refund may find its reversal waiting.
+    if (result.hasOthers) await this.#retryWaiting(order.customer);
+    return result.answer;
+  }
+
+  /** Notes an order's buyer, and returns the customer whom its subscription continues, if there is one. */
+  async #continuedBy(order: ShopOrder, { buyer, email }: Sender, customer: ShopCustomer): Promise<string | undefined> {
+    if (buyer !== undefined) await this.#notes.offerBuyer(order.customer, buyer);
+    if (customer.files.length > 0) return undefined;
+    const note = await this.#notes.get(order.customer);
+    if (note === undefined || (await this.#files.isDismissed(order))) return undefined;
+    if (note.continues !== undefined || order.type !== 'subscription') return note.continues;
+    // An order that is refused must link nothing.
+    admitOrder(order, customer);
+    return this.#returns.linkIfCertain(customer, { ...order, email });
+  }
+
+  /** Passes an order on to the customer whom its subscription continues, and then the subscription's waiting orders. */
+  async #forward(order: ShopOrder, { continues }: Detour, clerk?: Decider): Promise<ShopAnswer> {
+    const answer = await this.#take(forwarded(order, continues), { clerk });
+    await this.#forwardWaiting(order.customer, continues);
+    return { ...answer, continues };
+  }
+
+  /** An order is removed only once the other customer has it, so an interruption causes a repeat and no loss. */
+  async #forwardWaiting(subscription: string, continues: string): Promise<void> {
+    for (const { order } of await this.#files.waiting(subscription)) {
+      await this.#take(forwarded(order, continues), {});
+      await this.#office.store.exclusively(async () => {
+        await this.#emails.settle(order, { isRecorded: false });
+        await this.#files.remove(order);
+      }, subscription);
+    }
+  }
+
+  /** Notes a deletion. It may end the doubt about a return whose first period has overtaken it. */
+  async #noteDeletion({ customer: deleted, buyer, at }: ShopDeletion): Promise<ShopAnswer> {
+    const ofBuyer = await this.#office.store.exclusively(async () => {
+      const note = await this.#notes.offerBuyer(deleted, buyer);
+      if (note.deletedAt !== at) await this.#notes.set(deleted, { ...note, deletedAt: at });
+      return this.#notes.ofBuyer(note);
+    }, deleted);
+    for (const name of ofBuyer.keys()) {
+      // The lock waits for a first period that was decided before the deletion, and is not stored yet.
+      const continues = await this.#change(name, async (customer) => ({
+        entries: [],
+        result: (await this.#notes.get(name))?.continues ?? (await this.#returns.linkIfCertain(customer)),
+      }));
+      if (continues !== undefined) await this.#forwardWaiting(name, continues);
+    }
+    return { state: 'recorded' };
+  }
+
   /** Reads a customer under the lock, and writes what `work` returns. */
   #change<Result>(name: string, work: (customer: ShopCustomer) => Promise<OfficeChange<Result>>): Promise<Result> {
     return this.#office.store.change(
@@ -150,7 +242,8 @@ export class Shop {
   /** Decides an order, and returns the change that carries the decision out. */
   async #settle(task: Task, customer: ShopCustomer): Promise<OfficeChange<Outcome>> {
     const { order, stored, clerk } = task;
-    const verdicts = { isDismissed: await this.#files.isDismissed(order), accepted: clerk && stored };
+    const candidates = task.isSeparate === true ? [] : await this.#returns.candidatesFor(order, customer);
+    const verdicts = { isDismissed: await this.#files.isDismissed(order), accepted: clerk && stored, candidates };
     const decision = decideOrder(order, customer, verdicts);
     try {
       return await this.#carryOut(decision, task, customer);

@@ -38,7 +38,7 @@ it('reads a customer once and writes once, for a first period and for the next f
 
   const first = await callsDuring(store, () => shop.post(january));
   expect(first).toMatchObject(once);
-  expect(first.total).toBeLessThanOrEqual(13);
+  expect(first.total).toBeLessThanOrEqual(15);
 
   await sample.issue({ requests: machines });
   const next = await callsDuring(store, () => shop.post(february));

@@ -6,6 +6,7 @@ import { customerIdSchema } from '../journal/entries.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OnDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
+import { SubscriptionNotes } from './returns/subscription-notes.ts';
 import { ShopFiles } from './shop-files.ts';
 import { entryOf, reference as referenceSchema, type ShopAnswer } from './shop-order.ts';
 import { nameOf, namesIn, readWaiting } from './waiting-documents.ts';
@@ -51,9 +52,11 @@ export class UnusableInvoices {
   /** Stores a report, unless the office has the invoice's order or a clerk has dismissed it. Throws `BUSY`. */
   report(report: z.infer<typeof invoiceReportSchema>): Promise<ShopAnswer['state']> {
     const { customer, reference } = report;
-    return this.#store.exclusively(async (journal) => {
-      if (entryOf(reference, journal.customers.get(customer)?.licenses ?? []) !== undefined) return 'recorded';
-      const orders = await new ShopFiles(this.#store).waiting(customer, () => {});
+    return this.#store.exclusively(async () => {
+      const owner = (await new SubscriptionNotes(this.#store).get(customer))?.continues ?? customer;
+      const journal = await this.#store.journal({ customers: [owner] });
+      if (entryOf(reference, journal.customers.get(owner)?.licenses ?? []) !== undefined) return 'recorded';
+      const orders = await new ShopFiles(this.#store).waiting(owner, () => {});
       if (orders.some(({ order }) => order.reference === reference)) return 'waiting';
       if ((await this.#store.read(dismissedFile(report))) !== undefined) return 'ignored';
       await this.#save({ ...report, reason: withoutAddresses(report.reason) });

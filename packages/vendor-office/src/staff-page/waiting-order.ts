@@ -1,6 +1,7 @@
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import { quantitiesText } from '../causes/words.ts';
+import { doubtLines } from '../shop/returns/doubt-lines.ts';
 import type { ReviewedOrder } from '../shop/review-waiting.ts';
 import type { ShopOrder } from '../shop/shop-order.ts';
 import type { Content } from './visit.ts';
@@ -8,11 +9,12 @@ import type { Content } from './visit.ts';
 const termUnits: Readonly<Record<string, string>> = { y: 'year', m: 'month', d: 'day' };
 
 /** Describes a waiting order in a clerk's words: what it is, why it waits, and what accepting it would take away. */
-export function waitingOrderText({ order, reasons, causes, losses }: ReviewedOrder): Content {
+export function waitingOrderText({ order, reasons, causes, doubt, losses }: ReviewedOrder): Content {
   const why = causes?.map((cause) => inWords(cause, 'page')) ?? reasons;
   return [
     html`<b>${headingOf(order)}</b><small>Reference: ${order.reference}</small>`,
     why.join('\n'),
+    doubtLines(doubt).map((line) => `\n${line}`),
     losses !== undefined && ['\n', lossText(losses)],
   ];
 }

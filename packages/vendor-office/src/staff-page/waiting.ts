@@ -9,6 +9,8 @@ import { waitingOrderText } from './waiting-order.ts';
 
 const outcomes = new Map([
   ['recorded', "The order is recorded. If it is a sale, the customer's view has the key."],
+  ['continued', 'The subscription continues this customer, whose key works again. Send nothing.'],
+  ['separate', 'The customer is recorded. Send the buyer its key, because the shop has not got it.'],
   ['waiting', 'The order still waits.'],
   ['ignored', 'The order is ignored.'],
   ['issued', 'The file is issued, and the new machines fetch it. The customer does the rest.'],
@@ -109,7 +111,17 @@ function orderCells(reviewed: ReviewedOrder, may: Visit['may'], origin: Fields =
     [badge("shop's order", 'info'), html`<small>since ${day(at)}</small>`],
     waitingOrderText(reviewed),
     may('acceptOrder') &&
-      html`<div class="row">${!isBlocked && button('Accept', 'accept', { ...fields, digest })}${button('Dismiss', 'dismiss', fields)}</div>`,
+      html`<div class="row">${!isBlocked && button('Accept', 'accept', { ...fields, digest })}${choiceButtons(reviewed, fields)}${button('Dismiss', 'dismiss', fields)}</div>`,
+  ];
+}
+
+/** The answers to the question whose a new subscription is. */
+function choiceButtons({ order, digest, doubt }: ReviewedOrder, fields: Fields): Content {
+  if (doubt === undefined) return false;
+  const choice = (label: string, as: string): Content => button(label, 'choose-customer', { ...fields, digest, as });
+  return [
+    doubt.candidates.map(({ customer }) => choice(`Continue ${customer}`, customer)),
+    choice('New customer', order.customer),
   ];
 }
 
@@ -125,6 +137,22 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
     const { customer = '', reference = '', digest = '' } = fields;
     const { state } = await call('acceptOrder', { customer, reference, digest });
     return redirect(originOf(fields, state));
+  },
+
+  async '/choose-customer'({ call, fields }) {
+    const { customer = '', reference = '', digest = '', as = '', confirmed } = fields;
+    const choice = { customer, reference, digest, as };
+    const isNew = as === customer;
+    if (confirmed === undefined) {
+      const effect = isNew
+        ? `The subscription ${customer} gets a key of its own, which you then send to the buyer.`
+        : `All orders of the subscription ${customer} go to ${as}, which keeps its key, data and servers.`;
+      const title = isNew ? 'Make a new customer' : `Continue ${as}`;
+      return question(title, `${effect} You can't undo that.`, { fields: choice, back: 'waiting' });
+    }
+    const { state } = await call('acceptOrder', choice);
+    const done = isNew ? 'separate' : 'continued';
+    return redirect(urlOf('customer', { customer: as, decided: state === 'recorded' ? done : state }));
   },
 
   async '/dismiss'({ call, fields }) {

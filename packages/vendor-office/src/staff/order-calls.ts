@@ -100,10 +100,18 @@ export const orderCalls = {
     summary: 'Record a waiting order despite its reasons; with a digest, only if they are still the same',
     role: 'sales',
     isChange: true,
-    input: z.strictObject({ ...waitingName, digest: digestSchema.optional() }),
+    input: z.strictObject({
+      ...waitingName,
+      digest: digestSchema.optional(),
+      as: z.string().optional().describe("For a doubt: the customer to continue, or the order's own for a new one."),
+    }),
     answer: shopAnswerSchema,
-    run: ({ customer, reference, digest }, context) =>
-      new Shop(context.office, context.order).accept(customer, reference, { ...optionsFor(context), shown: digest }),
+    run: ({ customer, reference, digest, as }, context) =>
+      new Shop(context.office, context.order).accept(customer, reference, {
+        ...optionsFor(context),
+        shown: digest,
+        as,
+      }),
   }),
   dismissOrder: call({
     summary: 'Ignore a waiting order, also if the shop repeats it',

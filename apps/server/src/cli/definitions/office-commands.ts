@@ -288,6 +288,13 @@ function addServiceCommands(commands: Command, runs: CommandLine['runs']): void 
     .description("list the shop's orders and the requests for servers that wait for a clerk, or decide one")
     .option('--accept <reference>', "record the customer's order despite the listed warnings")
     .option('--digest <digest>', 'accept it only if it still has this digest in the list of --json')
+    .option(
+      '--continue <customer>',
+      'with --accept: the subscription is the return of this customer, who keeps its key',
+    )
+    .addOption(
+      new Option('--new', 'with --accept: the subscription is no return, and gets a key').conflicts('continue'),
+    )
     .addOption(
       new Option(
         '--dismiss <reference>',

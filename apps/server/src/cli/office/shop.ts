@@ -1,4 +1,4 @@
-import { type CallResult, causeInWords } from '@lic/vendor/internal';
+import { type CallResult, causeInWords, doubtLines } from '@lic/vendor/internal';
 import { signerOf } from '../../keys/vendor-signer.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { usageError } from '../../system/usage-error.ts';
@@ -23,6 +23,8 @@ export async function shopToken({
 export interface OrdersOptions extends SecretOptions {
   readonly accept?: string;
   readonly digest?: string;
+  readonly continue?: string;
+  readonly new?: boolean;
   readonly dismiss?: string;
   readonly key?: string;
   readonly signer?: string;
@@ -33,6 +35,8 @@ export interface OrdersOptions extends SecretOptions {
 export async function orders(customer: string | undefined, options: OrdersOptions): Promise<number> {
   const { accept, digest, dismiss, key, json = false } = options;
   if (digest !== undefined && accept === undefined) throw usageError('--digest needs --accept.');
+  const hasChoice = options.new === true || options.continue !== undefined;
+  if (hasChoice && accept === undefined) throw usageError('--continue and --new need --accept.');
   await using desk = await openDesk(options);
   const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
@@ -65,12 +69,18 @@ export async function orders(customer: string | undefined, options: OrdersOption
     else print(`Issued ${files.join(' and ')}, one for each server. Send nothing: the machines fetch them in order.`);
     return 0;
   }
+  const as = options.new === true ? customer : options.continue;
   const answer = await (accept === undefined
     ? desk.call('dismissOrder', { customer, reference })
-    : desk.call('acceptOrder', { customer, reference, digest }, signer));
+    : desk.call('acceptOrder', { customer, reference, digest, as }, signer));
   if (json) print(JSON.stringify({ ok: true, ...answer }));
   else print(`The order is ${answer.state}.${answer.key === undefined ? '' : ` Its key is ${answer.key}`}`);
   if (!json) printAdminAccess(answer);
+  if (!json && answer.continues !== undefined) {
+    const next =
+      answer.state === 'waiting' ? `See why the order waits: lic office orders ${answer.continues}` : 'Send nothing.';
+    print(`${customer} continues ${answer.continues}, which keeps its key. ${next}`);
+  }
   return 0;
 }
 
@@ -88,11 +98,19 @@ function describe(
     ])
     .map((line) => plain(line));
   if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';
-  const lines = waiting.flatMap(({ at, order: { customer, reference, type, ...terms }, reasons, digest, losses }) => [
-    `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
-    ...reasons.map((reason) => `  ${reason}`),
-    ...lossLines(losses),
-  ]);
+  const lines = waiting.flatMap(
+    ({ at, order: { customer, reference, type, ...terms }, reasons, digest, doubt, losses }) => [
+      `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,
+      ...reasons.map((reason) => `  ${reason}`),
+      ...lossLines(losses),
+      ...doubtLines(doubt).map((line) => `    ${line}`),
+      ...(doubt === undefined
+        ? []
+        : [
+            `  To choose: lic office orders ${customer} --accept ${reference} --continue CUSTOMER${keyOption}, or --new`,
+          ]),
+    ],
+  );
   const advice = 'To decide: lic office orders CUSTOMER --accept REFERENCE --digest DIGEST, or --dismiss REFERENCE';
   return [...ofServers, ...lines.map((line) => plain(line)), '', advice].join('\n');
 }

@@ -64,7 +64,7 @@ export function paidPeriods(events: readonly Recorded[]): PaidPeriod[] {
       ...period,
       reference,
       rankMs: isUndatedRenewal ? billedMs - dayMs + 1 : billedMs,
-      ends: ends.filter(({ at }) => billedMs < Date.parse(at)),
+      ends: ends.filter(({ at, subscription }) => subscription === period.subscription && billedMs < Date.parse(at)),
     };
     const accepted = events.findIndex((one) => one.period?.type === 'reduction' && one.period.of === reference);
     if (accepted === -1) return paid;

@@ -58,7 +58,7 @@ interface Share {
 
 /**
  * Computes what a set of periods grants, in order of time. Days that grant nothing are left out. Pure, and the sequence
- * of the periods does not matter.
+ * of the periods does not matter. A returning customer's subscriptions are decided one by one, and add up.
  */
 export function timelineOf(periods: readonly PaidPeriod[], featuresOf: FeaturesOf): Span[] {
   const dated = periods
@@ -70,8 +70,11 @@ export function timelineOf(periods: readonly PaidPeriod[], featuresOf: FeaturesO
     ...period.ends.map(({ until }) => dayOf(until) + 1),
   ]);
   const days = [...new Set(changes)].sort((a, b) => a - b);
+  const names = new Set(dated.map(({ period }) => period.subscription));
+  const subscriptions = Array.from(names, (name) => dated.filter(({ period }) => period.subscription === name));
   return days.flatMap((first, at) => {
-    const span = { first, last: (days[at + 1] ?? first) - 1, ...decide(coveringOn(first, dated), featuresOf) };
+    const shares = subscriptions.flatMap((own) => decide(coveringOn(first, own), featuresOf));
+    const span = { first, last: (days[at + 1] ?? first) - 1, ...totalOf(shares) };
     return span.products.size === 0 ? [] : span;
   });
 }
@@ -132,9 +135,13 @@ function itemsOn(day: Day, period: PaidPeriod): Item[] {
 }
 
 /** Decides between the periods that cover a day. They are sorted by rank. */
-function decide(covering: readonly Covering[], featuresOf: FeaturesOf): Omit<Span, 'first' | 'last'> {
+function decide(covering: readonly Covering[], featuresOf: FeaturesOf): readonly Share[] {
   let shares: readonly Share[] = [];
   for (const tied of tiesAmong(covering)) shares = applyPeriods(tied, shares, featuresOf);
+  return shares;
+}
+
+function totalOf(shares: readonly Share[]): Omit<Span, 'first' | 'last'> {
   return {
     ...grantOf(shares.flatMap(({ granted }) => granted)),
     ordered: shares.flatMap(({ ordered }) => ordered),
