@@ -50,7 +50,10 @@ export class KnownCustomers {
     }
 
     const claimed = new Set(matches.values());
-    for (const sale of sales.filter((one) => !matches.has(one))) {
+    // A sale without a key has only its name, so it chooses before one whose key is new.
+    const keyless = sales.filter(({ oldKey }) => oldKey === undefined);
+    const withNewKeys = sales.filter((sale) => sale.oldKey !== undefined && !matches.has(sale));
+    for (const sale of [...keyless, ...withNewKeys]) {
       const customer = this.#namesakeOf(sale, claimed)?.customer;
       if (customer === undefined) continue;
       matches.set(sale, customer);

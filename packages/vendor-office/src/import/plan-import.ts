@@ -103,7 +103,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     }
     if (row.hasServers === true) {
       const message =
-        "This customer's servers have a license already, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy.";
+        "This customer's servers have a license already, so a new sale would give it a second pool. Remove the row, or move the whole office with lic office copy --move.";
       findings.refuse(row, 'SERVERS_ISSUED', message);
     }
   }
@@ -111,7 +111,7 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
     findings.warn(sale, 'KEY_ABSENT', 'The row has no key. Send the customer the new one.');
   if (sale.kind === 'hosted') {
     const message =
-      "The key gives seats, but no console. Send the customer its administrator's secret, from: lic office key NAME --admin";
+      "The key gives seats, but no console. Send the customer its administrator's secret, from: lic office admin-secret NAME";
     findings.warn(sale, 'NEEDS_ADMINISTRATOR', message);
   }
   if (sale.kind === 'servers' && isRestored) {
@@ -130,7 +130,8 @@ function planSale(sale: NamedSale, { catalog, at, findings }: Context): PlannedS
     if (!isLicError(error)) throw error;
     const cause = causeOf(error);
     // The words for the command name options of `lic issue`, which a file does not have.
-    findings.refuse(sale, 'SALE_REFUSED', cause === undefined ? error.message : inWords(cause, 'page'));
+    const message = cause === undefined ? error.message : inWords(cause, 'page');
+    findings.refuse(sale, 'SALE_REFUSED', message.replaceAll(/\n\s*/g, ' '));
   }
   return { ...sale, ...orders, isExpired: sale.rows.every(({ until }) => dayOf(until ?? undefined) < today) };
 }

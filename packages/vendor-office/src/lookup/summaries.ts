@@ -11,7 +11,7 @@ import { type Summary, summaryOf } from './summary.ts';
 /** The journals of one reading. Other requests run between two readings. */
 const batchSize = 20;
 
-/** A summary, and whether its journal lacked lines when it was last checked. */
+/** A summary, and whether its journal lacked lines when it was last checked, or may repeat a lost import. */
 export type Known = Summary & { hasLostLines: boolean };
 
 /** The summaries of all customers at one moment, and a message for each damaged journal. */
@@ -112,7 +112,9 @@ class Summaries {
       if (licenses.length === 0) continue;
       const [name, sale] = [customer.toLowerCase(), saleIn(journal, customer)];
       const mayWait = sale.head.sale !== undefined || sale.kind === 'hosted';
-      const hasLostLines = mayWait && (await new Restores(this.#store).hasLostLines(sale));
+      const restores = new Restores(this.#store);
+      const hasLostLines =
+        mayWait && ((await restores.hasLostLines(sale)) || (await restores.isUnapprovedImport(sale)));
       found.set(name, (found.get(name) ?? []).concat(Object.assign(summaryOf(sale, today), { hasLostLines })));
     }
     return found;
