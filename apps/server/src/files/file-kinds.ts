@@ -21,6 +21,7 @@ export const fileKinds = {
   request: { name: 'request', bytesMax: 4 * mib, missing: 'USAGE' },
   statement: { name: 'statement', bytesMax: 8 * mib, missing: 'USAGE' },
   policy: { name: 'policy', bytesMax: 2 * mib, missing: 'USAGE' },
+  customers: { name: 'file of customers', bytesMax: 16 * mib, missing: 'USAGE' },
   staff: { name: 'list of staff', bytesMax: 16 * mib, missing: 'USAGE' },
   configuration: { name: 'configuration', bytesMax: 256 * kib, missing: 'CONFIG_INVALID' },
   key: { name: 'key file', bytesMax: 64 * kib, missing: 'KEY_FILE_MISSING', isSecret: true },

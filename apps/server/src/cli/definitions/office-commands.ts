@@ -238,8 +238,33 @@ export function addOfficeCommands({ addCommand, runs }: CommandLine): void {
     .option('--reason <text>', 'a note for the journal')
     .option('--yes', 'revoke even what the customer may still use')
     .action(runs(office, 'revoke'));
+  addImportCommands(commands, runs);
   addServiceCommands(commands, runs);
   addStaffCommands(commands, runs);
+}
+
+/** Declares the commands of `lic office` that read and write a file of customers. */
+function addImportCommands(commands: Command, runs: CommandLine['runs']): void {
+  const dateOrder = new Option('--date-order <order>', 'whether 02/01/2027 begins with the day or the month');
+  withOfficeOption(commands.command('import <file>'))
+    .description("check a CSV file of another system's customers and keys, and import it with --yes")
+    .option('--column <column=heading>', "the file's heading for a column, such as key=Serial (repeatable)", collect)
+    .option(
+      '--default <column=value>',
+      'the value of empty or missing cells, such as kind=hosted (repeatable)',
+      collect,
+    )
+    .addOption(dateOrder.choices(['dmy', 'mdy'] as const))
+    .addOption(secretOption())
+    .option('--yes', 'import the file, unless a row has a problem')
+    .option('--json', 'one line of JSON')
+    .action(runs(() => import('../office/import-customers.ts'), 'importCustomers'));
+  withOfficeOption(commands.command('export'))
+    .description('write the customers as a CSV file, with the columns of lic office import')
+    .requiredOption('-o, --out <file>', 'the file to write, with mode 600')
+    .option('--with-keys', 'include the license keys')
+    .addOption(secretOption())
+    .action(runs(() => import('../office/export-customers.ts'), 'exportCustomers'));
 }
 
 /** Declares the commands of `lic office` that run the vendor's service, and look after its shop. */

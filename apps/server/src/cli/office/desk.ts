@@ -51,20 +51,18 @@ export async function openDesk(options: DeskOptions): Promise<Desk> {
   return isServiceUrl(options.office) ? remoteDesk(options) : await localDesk(options);
 }
 
-/** Whoever can open the office itself is an admin. */
-async function localDesk(options: SecretOptions): Promise<Desk> {
+/** An office that this process has opened itself, and the user who works in it. */
+interface LocalOffice extends AsyncDisposable, Pick<CallContext, 'office' | 'clerk'> {}
+
+/** Whoever can open the office itself is an admin. Disposing of it reports a secret that was created meanwhile. */
+export async function openLocalOffice(options: SecretOptions): Promise<LocalOffice> {
   const clerk = { name: process.env['SUDO_USER'] || userName(), role: 'admin' } as const;
   const office = await openOffice(options);
   const { store, secretPath } = office;
   const lackedSecret = secretPath !== undefined && lacksSecret(secretPath);
-  const hasFiles = store instanceof OfficeDirectory;
   return {
-    isRemote: false,
-    hasFiles,
-    call(name, input, signer) {
-      const order: CallContext['order'] = (one, rest) => office.issue(one, { ...rest, ...(signer && { signer }) });
-      return runCall(name, input, { office, clerk, order, signer });
-    },
+    office,
+    clerk,
     [Symbol.asyncDispose]() {
       if (lackedSecret && !lacksSecret(secretPath)) {
         const why = secretPath === store.secretPath ? 'Git ignores it' : 'The office has no copy of it';
@@ -73,6 +71,20 @@ async function localDesk(options: SecretOptions): Promise<Desk> {
       }
       return store.close();
     },
+  };
+}
+
+async function localDesk(options: SecretOptions): Promise<Desk> {
+  const local = await openLocalOffice(options);
+  const { office, clerk } = local;
+  return {
+    isRemote: false,
+    hasFiles: office.store instanceof OfficeDirectory,
+    call(name, input, signer) {
+      const order: CallContext['order'] = (one, rest) => office.issue(one, { ...rest, ...(signer && { signer }) });
+      return runCall(name, input, { office, clerk, order, signer });
+    },
+    [Symbol.asyncDispose]: () => local[Symbol.asyncDispose](),
   };
 }
 

@@ -12,6 +12,7 @@ const beginnings = {
   license: /^\s*\{\s*"lic":/,
   request: /^\s*\{\s*"licRequest":/,
   statement: /^\s*\{\s*"licStatement":/,
+  customers: /^customer,licensee,.*,has_servers\r?\n/,
 };
 
 /** Throws unless the path is free or has a file of this kind, so that no key, catalog or journal is overwritten. */
@@ -20,7 +21,9 @@ export async function checkOutput(path: string, kind: keyof typeof beginnings): 
   if (!existsSync(path)) return;
   const text = await asInvoker(() => readText(path, fileKinds[kind]));
   if (text !== '' && !beginnings[kind].test(text))
-    throw usageError(`${path} exists and is not a ${kind}. Choose another path.`);
+    throw usageError(
+      `${path} exists and is not a ${kind === 'customers' ? 'previous export' : kind}. Choose another path.`,
+    );
 }
 
 /** Whose license file is written. */

@@ -34,6 +34,10 @@ it.each([
   expect(read(content)).toEqual({ rows: [{ ...row, line: number }], problems: [], warnings: [], ignoredColumns: [] });
 });
 
+it.each(['1 200', "1'200", '１２００'])('reads %s seats', (seats) => {
+  expect(read(file.replace('25', seats)).rows).toMatchObject([{ seats: 1200 }]);
+});
+
 it('warns that Windows-1252 is a guess', () => {
   expect(read(Buffer.from(file, 'latin1'))).toMatchObject({ rows: [row], warnings: [{ code: 'ENCODING_GUESSED' }] });
 });

@@ -17,6 +17,8 @@ const optional = kept.transform((cell) => (placeholder.test(cell) ? undefined : 
 /** `25.00` is a formatted 25, but `25.000` is 25 000 in many countries. */
 const seats = z
   .string()
+  .normalize('NFKC')
+  .overwrite((cell) => cell.replaceAll(/[ '’](?=\d{3})/g, ''))
   .regex(/^0*[1-9]\d{0,8}(?:[.,]00?)?$/, 'expected a whole number above 0, without a thousands separator')
   .transform((cell) => Number.parseInt(cell, 10));
 

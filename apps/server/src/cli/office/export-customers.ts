@@ -1,0 +1,36 @@
+import { type CustomerRow, exportRows } from '@lic/vendor/internal';
+import { plain, print, printError } from '../../output/print.ts';
+import { writeCustomers } from './customer-file/write-customers.ts';
+import { assertNotService, openLocalOffice } from './desk.ts';
+import type { SecretOptions } from './open-office.ts';
+import { checkOutput, writeOutput } from './output-file.ts';
+import { counted } from './show-import.ts';
+
+/** Options of `lic office export`. */
+export interface ExportOptions extends SecretOptions {
+  readonly out: string;
+  readonly withKeys?: boolean;
+}
+
+/** `lic office export -o FILE`. The file is private also without keys, because it has e-mail addresses. */
+export async function exportCustomers({ out, withKeys = false, ...options }: ExportOptions): Promise<number> {
+  assertNotService(options.office, 'export');
+  await checkOutput(out, 'customers');
+  await using local = await openLocalOffice(options);
+  const rows = await exportRows(local.office, { withKeys });
+  await writeOutput(out, writeCustomers(rows), 0o600);
+  print(plain(`Wrote ${customersIn(rows)} in ${counted(rows.length, 'row')} to ${out}.`));
+  if (!withKeys) {
+    print('The file has no license keys. To include them, add --with-keys.');
+    return 0;
+  }
+  print('The file has license keys, so keep it private, and out of git.');
+  const keyless = rows.filter(({ key }) => key === undefined);
+  if (keyless.length > 0)
+    printError(`Warning: The key is empty for ${customersIn(keyless)} without one, or with one from a lost secret.`);
+  return 0;
+}
+
+function customersIn(rows: readonly CustomerRow[]): string {
+  return counted(new Set(rows.map(({ customer }) => customer)).size, 'customer');
+}
