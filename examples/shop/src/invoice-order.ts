@@ -115,6 +115,8 @@ function billOf(invoice: Invoice): Bill | undefined {
   const charges = current.filter(({ period }) => period.start === start || period.end > start);
   const end = charges[0]?.period.end;
   if (end === undefined) return { subscription, charges, period: undefined, credits };
+  // An unknown price, such as yearly support, is the likelier cause of mixed intervals, so its error comes first.
+  for (const line of charges) priceOf(line);
   if (charges.some(({ period }) => period.end !== end))
     throw new Error(`${invoice.id} mixes billing intervals, but an order has one period. Use a subscription for each.`);
   return { subscription, charges, period: { start, end }, credits: credits.filter(({ period }) => period.end > start) };

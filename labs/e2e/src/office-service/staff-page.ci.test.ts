@@ -79,6 +79,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
   it('shows each role its controls, and lets an admin decide all that waits', async () => {
     await refund('gone', 're_1');
     await refund('kept', 're_2');
+    await served.activate(await served.sell('plain'), 1);
     await served.activate(await served.sell('twin'), 1);
     const copy = served.folder.at('copy');
     await cp(served.folder.at('office'), copy, { recursive: true });
@@ -100,6 +101,8 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     for (const [role, ofCustomer, ofWaiting] of expected) {
       await using tab = await signIn(role);
       await tab.openCustomer('twin');
+      expect(await tab.controls()).not.toContain('Renew');
+      await tab.openCustomer('plain');
       expect(await tab.controls()).toEqual(ofCustomer);
       await tab.press('Waiting');
       expect(new Set(await tab.controls())).toEqual(new Set(ofWaiting));

@@ -2,11 +2,10 @@ import { type HttpExchange, LicError, type Runtime } from '@lic/interfaces';
 import { certificateExpiry, type Family, isLoopback, single, writeFamilies } from '@lic/interfaces/internal';
 import { inSlices } from '@lic/overload';
 import * as z from 'zod';
-import { listServerRequests } from '../hosting/moving/moves.ts';
 import { canRefresh } from '../lifecycle/health.ts';
 import { type Problem, problemTexts } from '../lifecycle/problems.ts';
+import { countWaiting } from '../lookup/waiting-count.ts';
 import type { Activations } from '../sales/activations.ts';
-import type { Shop } from '../shop/shop.ts';
 import type { Route } from './routes.ts';
 
 /** Counts the answers and their time. The labels come from fixed lists, so a caller can't add series. */
@@ -39,7 +38,7 @@ export class RequestMetrics {
       sums('lic_office_request_seconds_total', 'The time until those answers.', 'seconds'),
       single(
         'lic_office_waiting_orders',
-        'Orders and requests for servers that wait for a clerk.',
+        'Orders, invoices and requests for servers that wait for a clerk.',
         () => waitingOrders,
       ),
       {
@@ -80,15 +79,13 @@ export function healthRoute(activations: Activations): Route {
 /** The route `/metrics`. It shows how much the vendor sells, so it is not public. */
 export function metricsRoute(
   requests: RequestMetrics,
-  { activations, shop }: { readonly activations: Activations; readonly shop: Shop },
+  activations: Activations,
   readers?: { has(address: string): boolean },
 ): Route {
   const mayRead = ({ address, isConfidential }: HttpExchange): boolean => {
     const isForwarded = isConfidential !== undefined;
     return readers?.has(address) ?? (!isForwarded && isLoopback(address));
   };
-  const countWaiting = async (): Promise<number> =>
-    (await shop.countWaiting()) + (await listServerRequests(activations.office)).length;
   return {
     method: 'get',
     path: '/metrics',
@@ -98,7 +95,8 @@ export function metricsRoute(
       const problems = await activations.check();
       // A store that can't be read may also hang.
       const canCount = !problems.some(({ kind }) => kind === 'store' || kind === 'behind');
-      const text = await requests.text(problems, canCount ? await countWaiting().catch(() => undefined) : undefined);
+      const waiting = canCount ? await countWaiting(activations.office).catch(() => undefined) : undefined;
+      const text = await requests.text(problems, waiting?.total);
       return new Response(text, { headers: { 'content-type': 'text/plain; version=0.0.4; charset=utf-8' } });
     },
   };

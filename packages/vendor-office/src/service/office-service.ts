@@ -80,7 +80,7 @@ export class OfficeService implements AsyncDisposable {
       shopRoute(shop, this.#logger),
       ...invoiceRoutes(shop, new UnusableInvoices(office.store), this.#logger),
       healthRoute(activations),
-      metricsRoute(this.#metrics, { activations, shop }, options.metricsReaders),
+      metricsRoute(this.#metrics, activations, options.metricsReaders),
     ];
     this.#port = new HttpPort({
       runtime: office.store.runtime,

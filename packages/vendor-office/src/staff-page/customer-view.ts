@@ -1,6 +1,5 @@
 import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
-import type { CustomerRecord } from '../customers/customer-record.ts';
 import { describeMachines } from '../issuing/plan-text.ts';
 import { consoleCommand } from '../sales/first-administrator.ts';
 import type { Sale } from '../sales/sale.ts';
@@ -41,7 +40,7 @@ export async function customerView(visit: Visit, secrets?: CallResult<'key'>): P
   return {
     title: record.licensee,
     detail: badge(record.state),
-    actions: visit.may('issue') && orderLinks(record),
+    actions: visit.may('issue') && orderLinks(shown),
     body: [
       outcomes.has(outcome) && notice('good', outcomes.get(outcome)),
       secrets !== undefined && secretNotices(secrets),
@@ -73,23 +72,33 @@ function secretNotices({ key, adminSecret, consoleUrl }: CallResult<'key'>): Con
 }
 
 /** The orders that suit the customer's state. */
-function orderLinks({ customer, state, trialDays, servers }: CustomerRecord): Content {
+function orderLinks({ record, changes }: CallResult<'customer'>): Content {
+  const { customer, state, trialDays, servers } = record;
+  // The office refuses each order but the merge, which is under “Waiting”.
+  if (state === 'forked') return false;
   const link = (label: string, kind: string): Content =>
     html`<a class="button" href="${urlOf('order', { kind, customer })}">${label}</a>`;
   // A new key would give a customer who has had servers a second pool.
   if (state === 'cancelled') return servers.length === 0 && link('Sell again', 'sell');
   const corrections = [link('Correct the name', 'rename'), link('Cancel', 'cancel')];
   if (trialDays !== undefined) return [link('Sell a license', 'sell'), corrections];
-  return [link('Renew', 'renew'), link('Add', 'add'), link('Reduce', 'reduce'), corrections];
+  const canReduce = changes.reducibleProducts.length > 0;
+  return [
+    changes.canRenew && link('Renew', 'renew'),
+    link('Add', 'add'),
+    canReduce && link('Reduce', 'reduce'),
+    corrections,
+  ];
 }
 
-function holdings({ record, sale }: CallResult<'customer'>): Content {
+function holdings({ record, sale, changes }: CallResult<'customer'>): Content {
   const { customer, until, servers, hostId = 'any machine' } = record;
   const place = servers.length === 0 ? hostId : servers.length === 1 ? 'one server' : `${servers.length} servers`;
   const facts = Object.entries({
     Customer: customer,
     Products: products(record),
     Until: day(until),
+    Subscription: changes.isSubscriber && 'renewed and changed in the shop',
     'Runs on': record.state !== 'cancelled' && (describeMachines(record) ?? place),
     Label: sale?.label,
   });

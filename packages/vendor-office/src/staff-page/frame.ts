@@ -9,13 +9,15 @@ const logo = html`<svg width="32" height="32" aria-hidden="true"><rect width="32
 /** Renders a view. Only a clerk who has signed in gets the menu and the search. */
 export async function render(view: View, visit?: Visit): Promise<Response> {
   const { title, detail, actions, body, searched, status = 200 } = view;
+  // A store that has failed may also hang.
+  const waitingCount = visit !== undefined && status < 500 ? await waitingTotal(visit) : 0;
   const page = await html`<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <title>${title} · lic office</title>
 <style>${raw(style)}</style>
-${visit && [menu(title, visit), tools(searched, visit)]}
+${visit && [menu(title, visit, waitingCount), tools(searched, visit)]}
 <main><div class="row">${visit === undefined && logo}<h1>${title} ${detail}</h1>${actions}</div>${body}</main>
 </html>
 `;
@@ -26,16 +28,26 @@ ${visit && [menu(title, visit), tools(searched, visit)]}
   return new Response(text, { status, headers: { ...headers, 'content-type': 'text/html; charset=utf-8' } });
 }
 
-function menu(title: string, { may }: Visit): Html {
+/** A failed count must not hide the view, which may show the outcome of a change. */
+async function waitingTotal({ call }: Visit): Promise<number> {
+  const count = await call('waitingCount', {}).catch(() => undefined);
+  return count?.total ?? 0;
+}
+
+function menu(title: string, { may }: Visit, waitingCount: number): Html {
   const links = Object.entries({
     Overview: './',
     Customers: 'customers',
     Waiting: 'waiting',
     ...(may('sell') && { Sell: 'order?kind=sell' }),
   });
-  return html`<nav aria-label="Views"><div class="row">${logo}<b>Office</b></div>${links.map(
-    ([name, url]) => html`<a href="${url}" ${name === title && html`aria-current="page"`}>${name}</a>`,
-  )}</nav>`;
+  const items = links.map(([name, url]) => {
+    const current = name === title && html`aria-current="page"`;
+    if (name !== 'Waiting' || waitingCount === 0) return html`<a href="${url}" ${current}>${name}</a>`;
+    // The count describes the link, which keeps its name for those who use it by voice.
+    return html`<a href="${url}" ${current} aria-describedby="waiting-count">${name} <span id="waiting-count" class="badge warning" aria-hidden="true">${waitingCount}</span></a>`;
+  });
+  return html`<nav aria-label="Views"><div class="row">${logo}<b>Office</b></div>${items}</nav>`;
 }
 
 function tools(searched: string | undefined, { clerk }: Visit): Html {

@@ -1,6 +1,6 @@
 import { html } from 'hono/html';
 import { fieldLabels } from '../causes/fields.ts';
-import type { CustomerRecord } from '../customers/customer-record.ts';
+import type { CallResult } from '../staff/calls.ts';
 import { itemText } from './history.ts';
 import { type Input, type InputName, inputs, kindOf, quantityPrefix } from './order-kinds.ts';
 import { customerLink, hiddenInputs, notice } from './parts.ts';
@@ -17,7 +17,7 @@ export async function orderForm(visit: Visit): Promise<View> {
   const inputsFor = (names: readonly InputName[]): Content =>
     names.map((name) => input(name, fieldLabels[name], { ...inputs[name], value: fields[name] }));
 
-  const hasDesktops = shown === undefined || shown.sale?.kind === 'desktops';
+  const hasDesktops = shown === undefined || (shown.sale?.kind === 'desktops' && !shown.changes.isSubscriber);
   const held = shown?.sale === undefined ? '' : `Has ${shown.sale.places}. `;
   const desktopInput =
     desktops !== undefined &&
@@ -35,7 +35,7 @@ export async function orderForm(visit: Visit): Promise<View> {
     <p>${help}</p>
     ${undone && notice('neutral', html`<b>${undone.name}:</b> ${itemText(undone)}`)}
     <div class="fields">${inputsFor(usual)}${desktopInput}${fixed?.sale && (await hostingChoice(visit))}${inputsFor(['reference', 'note'])}</div>
-    ${await quantityInputs(visit, record)}
+    ${await quantityInputs(visit, shown)}
     ${rare.length > 0 && html`<details ${rare.some((name) => name in fields) && 'open'}><summary>More options</summary><div class="fields">${inputsFor(rare)}</div></details>`}
     <div class="row"><button class="primary" name="step" value="preview">Preview</button></div>
   </form></section>`;
@@ -49,12 +49,16 @@ async function hostingChoice({ call, fields }: Visit): Promise<Content> {
   return html`<label>${fieldLabels.hosted}<select name="hosted">${options}</select><small>Floating seats on a server that you run</small></label>`;
 }
 
-async function quantityInputs({ call, fields }: Visit, record: CustomerRecord | undefined): Promise<Content> {
+async function quantityInputs({ call, fields }: Visit, shown: CallResult<'customer'> | undefined): Promise<Content> {
   const { quantities, desktops } = kindOf(fields);
   if (quantities === undefined) return false;
+  const record = shown?.record;
   const owned = record?.products ?? [];
-  const offered = quantities === 'reduce' ? [] : (await call('catalog', {})).products;
-  const amounts = [...new Set([...owned.map(({ product }) => product), ...offered])].map((product) => {
+  const offered =
+    quantities === 'reduce'
+      ? shown?.changes.reducibleProducts
+      : [...owned.map(({ product }) => product), ...(await call('catalog', {})).products];
+  const amounts = [...new Set(offered)].map((product) => {
     const held = owned.find((one) => one.product === product);
     return input(quantityPrefix + product, product, {
       hint: held === undefined ? '' : `Has ${held.quantity}`,

@@ -21,12 +21,14 @@ const problemTexts: Partial<Record<Problem['kind'], string>> = {
   secret: "The office's secret can't be read. The service's log tells an admin why.",
 };
 
-/** The first view: the service's problems, the last weeks, what expires, and who has not paid. */
+/** The first view: what waits, the service's problems, the last weeks, what expires, and who has not paid. */
 export async function overview({ call }: Visit): Promise<View> {
   const { expiring, expiringCount, overdue, overdueCount, weeks, problems } = await call('overview', {});
+  const waiting = await call('waitingCount', {});
 
   const body = [
-    problems.length === 0 && notice('good', 'The service has no problems.'),
+    waiting.total > 0 && waitingNotice(waiting),
+    waiting.total === 0 && problems.length === 0 && notice('good', 'The service has no problems.'),
     problems.map(({ kind, subject, message }) =>
       notice('warning', [subject && `${subject}: `, problemTexts[kind] ?? message]),
     ),
@@ -35,6 +37,18 @@ export async function overview({ call }: Visit): Promise<View> {
     overdueCount > 0 && card('Subscribers whose payment is overdue', customers(overdue, overdueCount)),
   ];
   return { title: 'Overview', body };
+}
+
+function waitingNotice({ orders, invoices, serverRequests }: CallResult<'waitingCount'>): Html {
+  const kinds = [
+    [orders, 'order', 'orders'],
+    [invoices, 'paid invoice', 'paid invoices'],
+    [serverRequests, 'request for servers', 'requests for servers'],
+  ] as const;
+  const parts = kinds
+    .filter(([count]) => count > 0)
+    .map(([count, one, many]) => `${count} ${count === 1 ? one : many}`);
+  return notice('warning', html`Waiting for a clerk: ${parts.join(', ')}. <a href="waiting">See what waits.</a>`);
 }
 
 /** The first customers of a list that has `count`, or nothing if it is empty. */

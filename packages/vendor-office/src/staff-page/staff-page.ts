@@ -55,7 +55,15 @@ const forms: Readonly<Record<string, Handler>> = {
 };
 
 /** The forms that ask a question, and change something only once it is confirmed. */
-const questions = ['/release', '/replace-key', '/replace-secret', '/give-key', '/dismiss', '/approve-all'];
+const questions = [
+  '/release',
+  '/replace-key',
+  '/replace-secret',
+  '/give-key',
+  '/dismiss',
+  '/dismiss-invoice',
+  '/approve-all',
+];
 
 /** Whether a form only shows something, so that a browser may request its view again and again. */
 function isRepeatable(path: string, { step, confirmed }: Fields): boolean {

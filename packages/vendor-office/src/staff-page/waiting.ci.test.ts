@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import { Shop } from '../shop/shop.ts';
 import type { ShopOrder } from '../shop/shop-order.ts';
+import { UnusableInvoices } from '../shop/unusable-invoices.ts';
 import { PageBrowser } from '../testing/page-browser.ts';
 import { staffOffice } from '../testing/staff-office.ts';
 
@@ -59,4 +60,44 @@ it("describes waiting orders in a clerk's words, also those that 0.6.0 has store
     await store.write(`shop/waiting/${name}`, JSON.stringify(stored));
   }
   expect((await office.browser.open('/waiting')).text).toBe(shown);
+});
+
+it('counts what waits in the overview and the menu, and names the buyers', async () => {
+  await using office = await served({ ...sale, licensee: 'Web Ltd' });
+  const { browser, shop, sample } = office;
+  expect((await browser.open('/')).text).toContain('no problems');
+  await shop.post({ type: 'refund', customer: 'web', reference: 'back', of: 's' });
+  const names = { customer: 'sub_1', reference: 'in_1' };
+  await new UnusableInvoices(sample.office.store).report({ ...names, licensee: 'New Ltd', reason: 'No <price>.' });
+
+  const { text } = await browser.open('/');
+  expect(text).toContain('Waiting for a clerk: 1 order, 1 paid invoice.');
+  expect(text).not.toContain('no problems');
+  expect((await browser.open('/customers')).menu).toContain('Waiting 2');
+  expect((await browser.open('/waiting')).text).toMatch(/New Ltd sub_1 .*No &lt;price&gt;.*Web Ltd web /);
+
+  const { hidden } = await browser.open('/dismiss-invoice', names);
+  const dismissed = await browser.open('/dismiss-invoice', { ...hidden, confirmed: 'yes' });
+  expect(dismissed.text).not.toContain('New Ltd');
+  expect(dismissed.menu).toContain('Waiting 1');
+});
+
+it('offers Renew and Reduce only where the office plans them', async () => {
+  const products = { compare: 5 };
+  await using office = await served(
+    { ...year, customer: 'subscriber', reference: 's', products },
+    { ...year, customer: 'extended', reference: 's', products },
+    { ...sale, customer: 'rented', products },
+    { ...sale, customer: 'permanent', products, for: 'permanent' },
+    { ...sale, customer: 'maintained', products, for: 'permanent', maintenance: '1y' },
+  );
+  await office.local('issue', { customer: 'extended', add: products, for: '1m', confirmed: true });
+  const orders = { Renew: { renew: '1y' }, Reduce: { reduce: { compare: 1 } } };
+  for (const name of ['subscriber', 'extended', 'rented', 'permanent', 'maintained']) {
+    const { text } = await office.browser.open(`/customer?customer=${name}`);
+    for (const [label, order] of Object.entries(orders)) {
+      const [plan] = await Promise.allSettled([office.local('plan', { customer: name, ...order })]);
+      expect(text.includes(` ${label} `), `${label} for ${name}`).toBe(plan.status === 'fulfilled');
+    }
+  }
 });

@@ -2,6 +2,7 @@ import { html } from 'hono/html';
 import { inWords } from '../causes/cause.ts';
 import type { ServerRequest } from '../servers/listed-request.ts';
 import type { ReviewedOrder } from '../shop/review-waiting.ts';
+import type { UnusableInvoice } from '../shop/unusable-invoices.ts';
 import { hasRole } from '../staff/roles.ts';
 import { badge, button, card, customerLink, day, notice, question, redirect, table, urlOf } from './parts.ts';
 import type { Content, Fields, Handler, View, Visit } from './visit.ts';
@@ -13,6 +14,7 @@ const outcomes = new Map([
   ['separate', 'The customer is recorded. Send the buyer its key, because the shop has not got it.'],
   ['waiting', 'The order still waits.'],
   ['ignored', 'The order is ignored.'],
+  ['dismissed', 'The invoice is dismissed.'],
   ['issued', 'The file is issued, and the new machines fetch it. The customer does the rest.'],
   ['moving', 'The move is accepted. The hosted server closes, and the new machines do the rest.'],
   ['calledOff', 'The move is called off. The hosted server opens again within ten minutes.'],
@@ -23,20 +25,20 @@ const outcomes = new Map([
 /** Lists all that needs a clerk. */
 export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit): Promise<View> {
   const all = await call('waiting', {});
-  const { orders, serverRequests, approvals, isRestorePending, forks, sharedPlaces, damaged } = all;
+  const { orders, invoices, serverRequests, approvals, isRestorePending, forks, sharedPlaces, damaged } = all;
   const count =
     all.ordersCount +
+    all.invoicesCount +
     all.serverRequestsCount +
     all.approvalsCount +
     all.forksCount +
     all.sharedPlacesCount +
     all.damagedCount;
+  const licensees = new Map(all.licensees.map(({ customer, licensee }) => [customer, licensee]));
   const rows: Content[][] = [
-    ...serverRequests.map((request) => [customerLink(request.customer), ...requestCells(request, may)]),
-    ...orders.map((one) => [
-      one.isNewCustomer === true ? one.order.customer : customerLink(one.order.customer),
-      ...orderCells(one, may),
-    ]),
+    ...invoices.map((invoice) => [buyerCell(invoice, licensees), ...invoiceCells(invoice, may)]),
+    ...serverRequests.map((request) => [buyerCell(request, licensees), ...requestCells(request, may)]),
+    ...orders.map((one) => [buyerCell(one.order, licensees), ...orderCells(one, may)]),
     ...approvals.map(({ customer, licensee }) => [
       customerLink(customer, licensee),
       badge('approval', 'warning'),
@@ -44,7 +46,7 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
       may('approve') && button('Approve', 'approve', { customer, subject: customer }),
     ]),
     ...forks.map(({ customer, cause }) => [
-      customerLink(customer),
+      buyerCell({ customer }, licensees),
       badge('fork', 'critical'),
       inWords(cause, 'page'),
       // No call's role says it, but this order needs an admin.
@@ -75,9 +77,10 @@ export async function waiting({ call, may, clerk, fields: { done = '' } }: Visit
 
 /** What waits for one customer, and the outcome of a decision that was made in that customer's view. */
 export async function waitingCard({ call, may, fields: { customer = '', decided = '' } }: Visit): Promise<Content> {
-  const { waiting: orders, serverRequests = [], damaged = [] } = await call('orders', { customer });
+  const { waiting: orders, invoices = [], serverRequests = [], damaged = [] } = await call('orders', { customer });
   const origin = { origin: 'customer' };
   const rows = [
+    ...invoices.map((invoice) => invoiceCells(invoice, may, origin)),
     ...serverRequests.map((request) => requestCells(request, may, origin)),
     ...orders.map((order) => orderCells(order, may, origin)),
   ];
@@ -85,6 +88,31 @@ export async function waitingCard({ call, may, fields: { customer = '', decided 
     outcomes.has(decided) && notice('good', outcomes.get(decided)),
     damaged.map((message) => notice('critical', message)),
     rows.length > 0 && card('Waiting', table(['Kind', 'Why', 'Action'], rows)),
+  ];
+}
+
+/** The buyer's name above the customer's id. A buyer whom the office has not recorded has the shop's name, and no view. */
+function buyerCell(
+  { customer, licensee }: Pick<UnusableInvoice, 'customer' | 'licensee'>,
+  recorded: ReadonlyMap<string, string>,
+): Content {
+  const name = recorded.get(customer) ?? licensee ?? customer;
+  return [
+    recorded.has(customer) ? customerLink(customer, name) : name,
+    name !== customer && html`<small>${customer}</small>`,
+  ];
+}
+
+function invoiceCells(invoice: UnusableInvoice, may: Visit['may'], origin: Fields = {}): Content[] {
+  const { at, customer, reference, reason } = invoice;
+  return [
+    [badge('paid invoice', 'critical'), html`<small>since ${day(at)}</small>`],
+    [
+      html`<b>The buyer has paid, but the shop can't use the invoice</b><small>Reference: ${reference}</small>`,
+      `The shop says: ${reason}\nThe invoice stops waiting when its order arrives.`,
+    ],
+    may('dismissInvoice') &&
+      button('Dismiss', 'dismiss-invoice', { customer, reference, subject: reference, ...origin }),
   ];
 }
 
@@ -162,6 +190,15 @@ export const waitingForms: Readonly<Record<string, Handler>> = {
       return question('Dismiss the order', text, { fields: { customer, reference, origin }, back: originOf(fields) });
     const { state } = await call('dismissOrder', { customer, reference });
     return redirect(originOf(fields, state));
+  },
+
+  async '/dismiss-invoice'({ call, fields }) {
+    const { customer = '', reference = '', origin, confirmed } = fields;
+    const text = `The buyer has got nothing for the invoice ${reference} of ${customer}, and the shop may stop trying. Dismiss it once you have refunded it, or licensed the buyer in another way.`;
+    if (confirmed === undefined)
+      return question('Dismiss the invoice', text, { fields: { customer, reference, origin }, back: originOf(fields) });
+    await call('dismissInvoice', { customer, reference });
+    return redirect(originOf(fields, 'dismissed'));
   },
 
   async '/accept-servers'({ call, fields }) {

@@ -6,15 +6,17 @@ import { Emails, emailSchema } from '../customers/emails.ts';
 import { revocationSchema } from '../customers/revocations.ts';
 import { adminAccessFields } from '../hosting/messages.ts';
 import { readSeatUse, seatUseSchema } from '../hosting/seat-figures.ts';
+import { dayOf } from '../input/calendar.ts';
 import { unknownCustomer } from '../journal/journal.ts';
 import type { AdminAccess } from '../sales/first-administrator.ts';
 import { wholeTermFile } from '../sales/machine-file.ts';
 import { saleSchema } from '../sales/messages.ts';
-import { Sales } from '../sales/sales.ts';
+import { readSale, Sales } from '../sales/sales.ts';
 import { pullingServerSchema, ReplacedServers } from '../servers/replaced-servers.ts';
 import { logChange } from './change-log.ts';
 import { type CallContext, call, fieldsBytesMax, nothingSchema, objectOfType } from './declare-call.ts';
 import { optionsFor } from './order-calls.ts';
+import { possibleChanges, possibleChangesSchema } from './possible-changes.ts';
 
 const named = z.strictObject({ customer: z.string() });
 
@@ -51,6 +53,7 @@ export const customerCalls = {
     answer: z.object({
       record: objectOfType('CustomerRecord'),
       sale: saleSchema.optional(),
+      changes: possibleChangesSchema.describe('What a clerk can renew or reduce.'),
       email: z.string().optional(),
       seatUse: seatUseSchema.optional().describe('The use of hosted seats, once a process has reported it.'),
       replacedServers: z.array(pullingServerSchema).optional().describe('The replaced servers that still pull.'),
@@ -66,6 +69,7 @@ export const customerCalls = {
       return {
         record,
         sale,
+        changes: possibleChanges(await readSale(office.store, customer), dayOf(office.store.now())),
         ...(email !== undefined && { email }),
         ...(seatUse !== undefined && { seatUse }),
         ...(replacedServers.length > 0 && { replacedServers }),

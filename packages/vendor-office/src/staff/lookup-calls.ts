@@ -8,11 +8,13 @@ import { Restores } from '../lifecycle/restores.ts';
 import { search } from '../lookup/search.ts';
 import { type Known, type Snapshot, saleIfReadable, snapshotOf } from '../lookup/summaries.ts';
 import { customerIn, weeksShown } from '../lookup/summary.ts';
+import { countWaiting } from '../lookup/waiting-count.ts';
 import { whyEnded } from '../sales/sale.ts';
 import { customersWithSharedPlaces, sharedPlaces } from '../sales/seen-hosts.ts';
 import { serverRequestSchema } from '../servers/listed-request.ts';
 import { reviewWaiting } from '../shop/review-waiting.ts';
 import { Shop } from '../shop/shop.ts';
+import { UnusableInvoices, unusableInvoiceSchema } from '../shop/unusable-invoices.ts';
 import type { OfficeStore } from '../store/office-store.ts';
 import { call, objectOfType } from './declare-call.ts';
 import { waitingOrderSchema } from './order-calls.ts';
@@ -60,6 +62,9 @@ export const lookupCalls = {
     answer: z.object({
       orders: z.array(waitingOrderSchema),
       ordersCount: z.int(),
+      invoices: z.array(unusableInvoiceSchema).describe("The paid invoices that the shop can't use."),
+      invoicesCount: z.int(),
+      licensees: z.array(named).describe('The recorded customers of the listed orders, invoices, requests and forks.'),
       serverRequests: z.array(serverRequestSchema),
       serverRequestsCount: z.int(),
       approvals: z.array(named),
@@ -77,6 +82,7 @@ export const lookupCalls = {
       const { summaries, damaged: journals } = await snapshotOf(store);
       const orders: string[] = [];
       const waiting = await new Shop(context.office).waiting(undefined, ({ message }) => orders.push(message));
+      const invoices = await new UnusableInvoices(store).list(undefined, ({ message }) => orders.push(message));
       const serverRequests = await listServerRequests(context.office);
       const forked = summaries
         .flatMap(({ customer, fork }) => (fork === undefined ? [] : { customer, cause: fork }))
@@ -84,9 +90,14 @@ export const lookupCalls = {
       const known = (await store.damage()).map(({ message }) => message);
       const damaged = [...new Set([...known, ...journals, ...orders])];
       const shared = await sharedPlacesIn(store);
+      const lists = [waiting.map(({ order }) => order), invoices, serverRequests, forked];
+      const customers = lists.flatMap((list) => list.slice(0, listedMax).map(({ customer }) => customer));
       return {
         orders: await reviewWaiting(context.office, waiting.slice(0, listedMax), waiting),
         ordersCount: waiting.length,
+        invoices: invoices.slice(0, listedMax),
+        invoicesCount: invoices.length,
+        licensees: await licenseesOf(customers, store),
         serverRequests: serverRequests.slice(0, listedMax),
         serverRequestsCount: serverRequests.length,
         ...(await approvalsAmong(summaries, store)),
@@ -98,6 +109,13 @@ export const lookupCalls = {
         damagedCount: damaged.length,
       };
     },
+  }),
+  waitingCount: call({
+    summary: "Count the shop's orders, the invoices and the requests for servers that wait for a clerk",
+    role: 'viewer',
+    input: z.strictObject({}),
+    answer: z.object({ orders: z.int(), invoices: z.int(), serverRequests: z.int(), total: z.int() }),
+    run: (_, { office }) => countWaiting(office),
   }),
   overview: call({
     summary: `Show what expires within ${expiringDays} days, overdue subscribers, sales and activations by week, and the service's problems`,
@@ -141,6 +159,15 @@ async function customersOf(summaries: readonly Known[], store: OfficeStore, toda
     if (sale !== undefined) customers.push(customerIn(sale, today));
   }
   return customers;
+}
+
+async function licenseesOf(customers: readonly string[], store: OfficeStore): Promise<z.infer<typeof named>[]> {
+  const licensees: z.infer<typeof named>[] = [];
+  for (const customer of new Set(customers)) {
+    const sale = await saleIfReadable(store, customer);
+    if (sale !== undefined) licensees.push({ customer, licensee: sale.head.licensee });
+  }
+  return licensees;
 }
 
 /** The subscribers whose payment is overdue, the oldest debt first. */

@@ -13,6 +13,7 @@ import { ServerRequests } from '../servers/server-requests.ts';
 import { reviewedOrderSchema, reviewWaiting } from '../shop/review-waiting.ts';
 import { Shop } from '../shop/shop.ts';
 import { shopAnswerSchema } from '../shop/shop-order.ts';
+import { UnusableInvoices, unusableInvoiceSchema } from '../shop/unusable-invoices.ts';
 import { adminPartOf } from './admin-orders.ts';
 import { logChange } from './change-log.ts';
 import { type CallContext, call, fieldsBytesMax, nothingSchema, objectOfType } from './declare-call.ts';
@@ -77,20 +78,23 @@ export const orderCalls = {
     run: ({ confirmed, ...order }, context) => new Sales(context.office).sell(order, optionsFor(context, confirmed)),
   }),
   orders: call({
-    summary: "List the shop's orders and the requests for servers that wait for a clerk",
+    summary: "List the shop's orders, the invoices and the requests for servers that wait for a clerk",
     role: 'viewer',
     input: z.strictObject({ customer: z.string().optional() }),
     answer: z.object({
       waiting: z.array(waitingOrderSchema),
+      invoices: z.array(unusableInvoiceSchema).optional(),
       serverRequests: z.array(serverRequestSchema).optional(),
       damaged: z.array(z.string()).optional(),
     }),
     async run({ customer }, { office }) {
       const damaged: string[] = [];
       const waiting = await new Shop(office).waiting(customer, ({ message }) => damaged.push(message));
+      const invoices = await new UnusableInvoices(office.store).list(customer, ({ message }) => damaged.push(message));
       const serverRequests = await listServerRequests(office, customer);
       return {
         waiting: await reviewWaiting(office, waiting),
+        ...(invoices.length > 0 && { invoices }),
         ...(serverRequests.length > 0 && { serverRequests }),
         ...(damaged.length > 0 && { damaged }),
       };
@@ -124,6 +128,19 @@ export const orderCalls = {
         const answer = await new Shop(office).dismiss(customer, reference);
         await logChange(office.store, { by: clerk.name, text: `dismissed the order ${reference} of ${customer}` });
         return answer;
+      }, customer),
+  }),
+  dismissInvoice: call({
+    summary: "Take an invoice that the shop can't use off the list; a later order for it still counts",
+    role: 'sales',
+    isChange: true,
+    input: z.strictObject(waitingName),
+    answer: nothingSchema,
+    run: ({ customer, reference }, { office: { store }, clerk }) =>
+      store.exclusively(async () => {
+        await new UnusableInvoices(store).dismiss({ customer, reference });
+        await logChange(store, { by: clerk.name, text: `dismissed the invoice ${reference} of ${customer}` });
+        return {};
       }, customer),
   }),
   acceptServers: call({

@@ -7,9 +7,13 @@ export interface Shown {
   readonly target: string;
   /** The words of the view, without its frame. */
   readonly text: string;
+  /** The words of the menu. */
+  readonly menu: string;
   /** The hidden fields of the view's forms. */
   readonly hidden: Readonly<Record<string, string>>;
 }
+
+const wordsOf = (markup: string): string => markup.replaceAll(/(?:<[^>]*>|\s)+/g, ' ');
 
 /** Uses the staff's page without a socket or a browser: it keeps the cookie, and follows redirects. */
 export class PageBrowser {
@@ -31,7 +35,8 @@ export class PageBrowser {
     const main = page.slice(page.indexOf('<main>'));
     const inputs = main.matchAll(/<input type="hidden" name="(.*?)" value="(.*?)">/g);
     const hidden = Object.fromEntries([...inputs].map(([, name = '', value = '']) => [name, value]));
-    return { status, target, text: main.replaceAll(/(?:<[^>]*>|\s)+/g, ' '), hidden };
+    const menu = /<nav.*<\/nav>/s.exec(page)?.[0] ?? '';
+    return { status, target, text: wordsOf(main), menu: wordsOf(menu), hidden };
   }
 
   #send(target: string, fields: Readonly<Record<string, string>> | undefined) {

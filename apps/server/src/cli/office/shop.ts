@@ -41,19 +41,28 @@ export async function orders(customer: string | undefined, options: OrdersOption
   const signer = key === undefined ? undefined : await signerOf({ key, signer: options.signer });
   const reference = accept ?? dismiss;
   if (reference === undefined) {
-    const { waiting, serverRequests, damaged = [] } = await desk.call('orders', { customer });
-    print(
-      json
-        ? JSON.stringify({ ok: damaged.length === 0, waiting, serverRequests })
-        : describe(waiting, serverRequests, desk.isRemote ? '' : ' -k vendor.key'),
-    );
+    const { waiting, invoices, serverRequests, damaged = [] } = await desk.call('orders', { customer });
+    const parts = [
+      describeInvoices(invoices),
+      describe(waiting, serverRequests, desk.isRemote ? '' : ' -k vendor.key'),
+    ];
+    if (json) print(JSON.stringify({ ok: damaged.length === 0, waiting, invoices, serverRequests }));
+    else print(parts.filter((part) => part !== '').join('\n') || 'No order waits.');
     for (const message of damaged) printError(plain(`Warning: ${message}`));
     return damaged.length === 0 ? 0 : 1;
   }
   if (customer === undefined) throw usageError("--accept and --dismiss need the customer's name.");
+  const listed = await desk.call('orders', { customer });
+  const isOrder = listed.waiting.some((one) => one.order.reference === reference);
+  if (!isOrder && listed.invoices?.some((one) => one.reference === reference)) {
+    if (accept !== undefined)
+      throw usageError(`The shop has posted no order for the invoice ${reference}, so there is nothing to accept.`);
+    await desk.call('dismissInvoice', { customer, reference });
+    print(json ? JSON.stringify({ ok: true }) : 'The invoice is dismissed.');
+    return 0;
+  }
   // A shop chooses its references freely, so one may look like that of a request.
-  const listed = /^servers-[\da-f]{16}$/.test(reference) ? await desk.call('orders', { customer }) : undefined;
-  if (listed !== undefined && !listed.waiting.some((one) => one.order.reference === reference)) {
+  if (!isOrder && /^servers-[\da-f]{16}$/.test(reference)) {
     const isCallOff = listed.serverRequests?.some((one) => one.reference === reference && one.move === 'accepted');
     const { file, files, isMove }: Partial<CallResult<'acceptServers'>> = await desk.call(
       accept === undefined ? 'declineServers' : 'acceptServers',
@@ -84,6 +93,15 @@ export async function orders(customer: string | undefined, options: OrdersOption
   return 0;
 }
 
+function describeInvoices(invoices: CallResult<'orders'>['invoices'] = []): string {
+  const lines = invoices.flatMap(({ at, customer, reference, licensee = customer, reason }) => [
+    `${customer} ${reference}: a paid invoice of ${licensee} that the shop can't use, since ${at.slice(0, 10)}`,
+    `  The shop says: ${reason}`,
+    `  It stops waiting when its order arrives, or with: lic office orders ${customer} --dismiss ${reference}`,
+  ]);
+  return lines.map((line) => plain(line)).join('\n');
+}
+
 function describe(
   waiting: CallResult<'orders'>['waiting'],
   requests: CallResult<'orders'>['serverRequests'] = [],
@@ -97,7 +115,7 @@ function describe(
       `  ${adviceOn(request, keyOption)}`,
     ])
     .map((line) => plain(line));
-  if (waiting.length === 0) return ofServers.join('\n') || 'No order waits.';
+  if (waiting.length === 0) return ofServers.join('\n');
   const lines = waiting.flatMap(
     ({ at, order: { customer, reference, type, ...terms }, reasons, digest, doubt, losses }) => [
       `${customer} ${reference}: ${type} ${JSON.stringify(terms)}, since ${at.slice(0, 10)}, digest ${digest}`,

@@ -1,0 +1,59 @@
+import { mkdir, writeFile } from 'node:fs/promises';
+import { expect, it } from 'vitest';
+import { send, staffOffice } from '../testing/staff-office.ts';
+import { reasonCharsMax, unusableInvoicesMax } from './unusable-invoices.ts';
+
+const names = { customer: 'sub_1', reference: 'in_1' };
+const period = { type: 'subscription', ...names, products: { compare: 5 }, from: '2026-01-11', until: '2026-02-10' };
+
+async function served() {
+  const office = await staffOffice();
+  const { token } = await office.local('shopToken', {});
+  await office.start();
+  const post = (target: string, body: object) =>
+    send(office.service?.handle, { target, headers: { authorization: `Bearer ${token}` } }, body);
+  return Object.assign(office, {
+    post,
+    report: (fields: object = {}) => post('/v1/invoices/report', { ...names, reason: 'No price.', ...fields }),
+    invoices: async () => (await office.local('waiting', {})).invoices,
+  });
+}
+
+it("keeps an invoice's last reason without addresses, until its order arrives", async () => {
+  await using office = await served();
+  await office.report({ licensee: 7 });
+  await office.report({ licensee: 'Example Ltd', reason: 'No mail to ann@example.com today.' });
+  expect(await office.invoices()).toMatchObject([{ ...names, licensee: 'Example Ltd', reason: 'No mail to … today.' }]);
+  const metrics = await send(office.service?.handle, { method: 'GET', target: '/metrics' });
+  expect(metrics.text).toContain('lic_office_waiting_orders 1');
+
+  await office.post('/v1/orders', period);
+  expect((await office.report()).body).toEqual({ state: 'recorded' });
+  expect(await office.invoices()).toEqual([]);
+});
+
+it('ignores the reports of a dismissed invoice, but still takes its order', async () => {
+  await using office = await served();
+  await expect(office.local('dismissInvoice', names)).rejects.toMatchObject({ code: 'ORDER_INVALID' });
+  await office.report();
+  await office.local('dismissInvoice', names);
+  expect((await office.report()).body).toEqual({ state: 'ignored' });
+  expect(await office.invoices()).toEqual([]);
+  expect((await office.post('/v1/orders', period)).body.state).toBe('recorded');
+});
+
+it("needs the shop's token, limits reports, and names damaged ones", async () => {
+  await using office = await served();
+  for (const target of ['/v1/invoices/report', '/v1/invoices/withdraw'])
+    expect(await send(office.service?.handle, { target }, names)).toMatchObject({ status: 401, isRead: false });
+  for (const wrong of [{ customer: 'a/b' }, { reason: '' }, { reason: 'x'.repeat(reasonCharsMax + 1) }])
+    expect((await office.report(wrong)).body.error.code).toBe('REQUEST_INVALID');
+
+  const folder = office.sample.directory.at('shop/invoices');
+  await mkdir(folder);
+  for (let n = 1; n < unusableInvoicesMax; n++) await writeFile(`${folder}/other+${n}.json`, '');
+  expect((await office.report()).status).toBe(200);
+  expect((await office.report({ reference: 'in_2' })).status).toBe(429);
+  expect((await office.report()).status).toBe(200);
+  expect(await office.local('waiting', {})).toMatchObject({ invoicesCount: 1, damagedCount: unusableInvoicesMax - 1 });
+});
