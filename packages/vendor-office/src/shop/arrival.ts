@@ -20,7 +20,7 @@ export interface Arrival {
 export function admitOrder(posted: ShopOrder, customer: ShopCustomer): Arrival {
   checkTime(posted, customer);
   const stored = customer.waiting.find(({ order }) => order.reference === posted.reference);
-  const order = asFirstPosted(posted, stored, customer);
+  const order = asFirstPosted(withFirstSpelling(posted, stored, customer), stored, customer);
   if (stored === undefined) {
     checkProducts(order, customer);
     return { order };
@@ -39,6 +39,15 @@ function checkTime(order: ShopOrder, { at: now }: ShopCustomer): void {
     'REQUEST_INVALID',
     `The order's "at" is ${at}, more than ${atLeadMinutesMax} minutes after the office's time, ${now}. For a period that is billed in advance, send the time of its invoice.`,
   );
+}
+
+/** The journal's hash of an order covers the text of `at`, but a repeat may spell that instant with another offset. */
+function withFirstSpelling(order: ShopOrder, stored: WaitingOrder | undefined, { files }: ShopCustomer): ShopOrder {
+  if (order.type !== 'subscription' && order.type !== 'end') return order;
+  const first = entryOf(order.reference, files)?.period ?? stored?.order;
+  const at = first !== undefined && 'at' in first ? first.at : undefined;
+  if (at === undefined || order.at === undefined) return order;
+  return Date.parse(at) === Date.parse(order.at) ? { ...order, at } : order;
 }
 
 /** A shop that has learned to send `at` and `items` may repeat a period that it has posted without them. */

@@ -6,7 +6,7 @@ import { customerIdSchema } from '../journal/entries.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OnDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
-import { SubscriptionNotes } from './returns/subscription-notes.ts';
+import { SubscriptionNotes, SubscriptionNotes } from './returns/subscription-notes.ts';
 import { ShopFiles } from './shop-files.ts';
 import { entryOf, reference as referenceSchema, type ShopAnswer } from './shop-order.ts';
 import { nameOf, namesIn, readWaiting } from './waiting-documents.ts';
@@ -61,7 +61,7 @@ export class UnusableInvoices {
       if ((await this.#store.read(dismissedFile(report))) !== undefined) return 'ignored';
       await this.#save({ ...report, reason: withoutAddresses(report.reason) });
       return 'waiting';
-    }, customer);
+    }, report.customer);
   }
 
   /** Removes an invoice's report, if there is one. */
