@@ -6,7 +6,7 @@ import { customerIdSchema } from '../journal/entries.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OnDamaged } from '../store/faults.ts';
 import type { OfficeStore } from '../store/office-store.ts';
-import { SubscriptionNotes, SubscriptionNotes } from './returns/subscription-notes.ts';
+import { SubscriptionNotes } from './returns/subscription-notes.ts';
 import { ShopFiles } from './shop-files.ts';
 import { entryOf, reference as referenceSchema, type ShopAnswer } from './shop-order.ts';
 import { nameOf, namesIn, readWaiting } from './waiting-documents.ts';
