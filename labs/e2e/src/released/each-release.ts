@@ -68,6 +68,11 @@ export function describeLastWithoutPersonalKeys(define: DefineTests): void {
   describeReleases(between('0.7.0', '0.7.0'), define);
 }
 
+/** Defines tests of the releases whose clients activate with a license key. */
+export function describeActivatingReleases(define: DefineTests): void {
+  describeReleases(between('0.5.0'), define);
+}
+
 /** Leaves out the releases that this run does not select. Each other one is built before the first of its tests. */
 function describeReleases(subjects: readonly Release[], define: DefineTests): void {
   const chosen = subjects.filter((release) => selectedReleases.includes(release));

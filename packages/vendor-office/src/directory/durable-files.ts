@@ -20,6 +20,11 @@ export function ifMissing<Value>(value: Value): (error: unknown) => Value {
 
 /** Writes a file whose contents and name survive a power cut. */
 export async function writeDurably(path: string, contents: string | Uint8Array): Promise<void> {
+  await writeAndSync(path, contents);
+  await syncDirectory(dirname(path));
+}
+
+async function writeAndSync(path: string, contents: string | Uint8Array): Promise<void> {
   const file = await open(path, 'w');
   try {
     await file.writeFile(contents);
@@ -27,7 +32,6 @@ export async function writeDurably(path: string, contents: string | Uint8Array):
   } finally {
     await file.close();
   }
-  await syncDirectory(dirname(path));
 }
 
 /** Replaces a file atomically, and creates its directory if that is missing. */
@@ -48,6 +52,35 @@ export async function replaceDurably(
   await replaceFileWith(target, { runtime, draft: join(path, workName, 'draft') }, (draft) =>
     draft.writeFile(contents),
   );
+}
+
+/**
+ * Replaces several files below an office, each atomically. Their syncs run together, so that the file system can join
+ * them. The caller holds the office's lock, and `assertAllowed` throws if it has lost the right to write.
+ */
+export async function replaceAllDurably(
+  { path, runtime }: Location,
+  files: readonly { readonly file: string; readonly contents: string | Uint8Array }[],
+  assertAllowed: () => void,
+): Promise<void> {
+  const moves = files.map(({ file, contents }, at) => ({
+    contents,
+    draft: join(path, workName, `draft-${at}`),
+    target: join(path, file),
+  }));
+  const directories = new Map(moves.map(({ target }) => [dirname(target), target]));
+  assertAllowed();
+  await allFinished(moves.map(({ draft, contents }) => writeAndSync(draft, contents)));
+  await allFinished([...directories.values()].map(makeDirectoryOf));
+  assertAllowed();
+  await allFinished(moves.map(({ draft, target }) => moveFile(draft, target, runtime)));
+  await allFinished([...directories.keys()].map(syncDirectory));
+}
+
+/** Like `Promise.all`, but no write is still running when an error releases the lock. */
+async function allFinished(writes: readonly Promise<void>[]): Promise<void> {
+  await Promise.allSettled(writes);
+  await Promise.all(writes);
 }
 
 async function makeDirectoryOf(path: string): Promise<void> {

@@ -17,7 +17,8 @@ import { migrationSteps } from './migration.ts';
  */
 export async function* exportDirectory(office: string, lock: Lock): AsyncGenerator<StoredItem> {
   assertGitAtRest(office);
-  const migrated = new Map(Array.from(migrationSteps(office), ({ file, contents }) => [file, Buffer.from(contents)]));
+  const replacements = [...migrationSteps(office)].flat();
+  const migrated = new Map(replacements.map(({ file, contents }) => [file, Buffer.from(contents)]));
   const files = new Set([editionsJournal]);
   if (isA('directory', join(office, journalsName)))
     for (const shard of await shardsIn(office)) for (const file of await journalsIn(office, shard)) files.add(file);

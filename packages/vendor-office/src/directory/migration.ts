@@ -10,6 +10,9 @@ export interface Replacement {
   readonly contents: string | Uint8Array;
 }
 
+/** The most journals that one step replaces. Each takes a file descriptor. */
+const journalsPerStepMax = 50;
+
 /**
  * Whether each customer has a journal, or a migration has begun.
  *
@@ -28,10 +31,11 @@ export function isMigrated(office: string, root: Buffer): boolean {
 /**
  * The steps that move the root journal's lines, unchanged, to the journals that they belong in. Readers count a line
  * once, wherever it is, and the root journal keeps all its lines until the last step. So any step may be the last.
+ * The files of one step may be replaced in any order.
  *
  * @throws `JOURNAL_INVALID`, before the first step.
  */
-export function* migrationSteps(office: string): Generator<Replacement> {
+export function* migrationSteps(office: string): Generator<readonly Replacement[]> {
   const root = readBytes(join(office, rootJournal));
   const moving = new Map<string, Buffer[]>([[editionsJournal, []]]);
   const hasBegun = isMigrated(office, root);
@@ -43,14 +47,18 @@ export function* migrationSteps(office: string): Generator<Replacement> {
   }
   // A rule in the office's own .gitattributes could conflict with what another clone adds there.
   const attributes = `${journalsName}/.gitattributes`;
-  if (!existsSync(join(office, attributes))) yield { file: attributes, contents: '*.jsonl merge=union\n' };
-  if (!hasBegun) yield { file: editionsJournal, contents: '' };
+  if (!existsSync(join(office, attributes))) yield [{ file: attributes, contents: '*.jsonl merge=union\n' }];
+  if (!hasBegun) yield [{ file: editionsJournal, contents: '' }];
   if (root.length <= `${layoutLine}\r\n`.length && root.includes(layoutLine)) return;
+  const step: Replacement[] = [];
   for (const [file, lines] of moving) {
     const journal = readBytes(join(office, file));
     const missing = new Set(lines.map((line) => line.toString().trim()));
     for (const line of journal.toString().split('\n')) missing.delete(line.trim());
-    if (missing.size > 0) yield { file, contents: withLines(journal, [...missing]) };
+    if (missing.size > 0) step.push({ file, contents: withLines(journal, [...missing]) });
+    // Readers rely on the editions moving first.
+    if (file === editionsJournal || step.length === journalsPerStepMax) yield step.splice(0);
   }
-  yield { file: rootJournal, contents: `${layoutLine}\n` };
+  yield step;
+  yield [{ file: rootJournal, contents: `${layoutLine}\n` }];
 }

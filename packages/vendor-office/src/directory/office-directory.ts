@@ -21,7 +21,7 @@ import {
 import { Turns } from '../store/turns.ts';
 import { AnchorWatch } from './anchor-watch.ts';
 import { CustomerJournals } from './customer-journals.ts';
-import { ifMissing, moveDurably, replaceDurably, writeDurably } from './durable-files.ts';
+import { ifMissing, moveDurably, replaceAllDurably, replaceDurably, writeDurably } from './durable-files.ts';
 import { exportDirectory } from './export-directory.ts';
 import { isInGit, unfinishedGitOperation } from './git-state.ts';
 import { importDirectory } from './import-directory.ts';
@@ -319,7 +319,10 @@ export class OfficeDirectory extends OfficeStore {
   async #moveRootLines(lock: Lock): Promise<boolean> {
     let hasChanged = false;
     for (const step of migrationSteps(this.path)) {
-      await this.#commit(lock, step);
+      await replaceAllDurably(this, step, () => {
+        lock.assertHeld();
+        this.#assertNoMerge();
+      });
       hasChanged = true;
     }
     return hasChanged;

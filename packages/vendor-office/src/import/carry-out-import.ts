@@ -3,7 +3,7 @@ import { documentOf, Emails } from '../customers/emails.ts';
 import { orderInvalid } from '../input/order.ts';
 import type { Author, JournalEntry } from '../journal/entries.ts';
 import { importPrefix } from '../journal/imports.ts';
-import type { Journal } from '../journal/journal.ts';
+import { type Journal, journalOf } from '../journal/journal.ts';
 import { termsOf } from '../journal/lines.ts';
 import { Restores } from '../lifecycle/restores.ts';
 import { Secret } from '../lifecycle/secret.ts';
@@ -14,7 +14,7 @@ import { reachedNow } from '../store/clocks.ts';
 import type { OfficeChange, OfficeStore } from '../store/office-store.ts';
 import { groupsOf } from './listed-sales.ts';
 import type { ImportPlan, PlannedSale } from './plan-import.ts';
-import { draftEntries } from './sale-orders.ts';
+import { finalEntries } from './sale-orders.ts';
 
 /** The most sales in one change of the store. A service's changes wait for it, and a database holds two locks for each. */
 export const salesPerChangeMax = 100;
@@ -40,7 +40,7 @@ interface Prepared {
  */
 export async function carryOutImport(
   office: Office,
-  { sales, problems, catalog }: ImportPlan,
+  { sales, problems }: ImportPlan,
   { by, onProgress }: ImportOptions = {},
 ): Promise<{ imported: number }> {
   if (problems.length > 0) throw orderInvalid('Nothing was imported, because the file has faulty rows.');
@@ -48,8 +48,8 @@ export async function carryOutImport(
   const secret = await Secret.load(office);
   const prepare = (sale: PlannedSale, at: string): Prepared => {
     const { customer, oldKey } = sale;
-    const { entries, journal } = draftEntries(sale, { catalog, at, by });
-    const key = keyChange(saleIn(journal, customer), { store, secret, oldKey, by });
+    const entries = finalEntries(sale.drafts, { at, by });
+    const key = keyChange(saleIn(journalOf(entries), customer), { store, secret, oldKey, by });
     return { sale, alias: oldKey && secret.aliasOf(oldKey), entries: [...entries, ...key.entries] };
   };
 

@@ -12,7 +12,7 @@ import { Shop } from '../shop/shop.ts';
 import { runCall } from '../staff/calls.ts';
 import { crashingDisk } from '../testing/crashing-disk.ts';
 import { type Cells, manyRows, oldKeyOf, rowsOf } from '../testing/customer-rows.ts';
-import { requestOf, vendorKeys } from '../testing/sales-office.ts';
+import { requestOf } from '../testing/sales-office.ts';
 import { machines, products, SampleOffice, vendorKey } from '../testing/sample-office.ts';
 import { carryOutImport, salesPerChangeMax } from './carry-out-import.ts';
 import type { CustomerRow, RowProblem } from './customer-row.ts';
@@ -286,7 +286,7 @@ describe('an import after a restore', () => {
     expect(await setUp()).toMatchObject({ isFirstEver: false });
   });
 
-  it("brings back the keys, the hosted pool, its administrator's secret and the desktops", async () => {
+  it("brings back the keys, the hosted label and the administrator's secret", async () => {
     const rows = rowsOf({}, { customer: 'team', kind: 'hosted' });
     const accessIn = async ({ sales }: Activations) => [
       await sales.key('acme'),
@@ -296,7 +296,6 @@ describe('an import after a restore', () => {
     await using lost = await newOffice(1);
     await using lostService = await serve(lost);
     expect(codesOf((await importInto(lost, rows)).warnings)).toEqual(['3 NEEDS_ADMINISTRATOR']);
-    const { token, licenseId } = await lostService.activate(requestOf(key, 'desk'));
 
     await using restored = await newOffice(1);
     restored.today = '2026-01-12';
@@ -304,8 +303,7 @@ describe('an import after a restore', () => {
     await restore(restored);
     await importInto(restored, rows);
     expect(await accessIn(service)).toEqual(await accessIn(lostService));
-    expect(await service.find(key)).toMatchObject({ needsApproval: false });
-    expect(await service.refresh({ token, vendorKeys })).toMatchObject({ licenseId });
+    expect(await service.activate(requestOf(key, 'desk'))).toMatchObject({ licensee: 'acme' });
   });
 });
 

@@ -2,6 +2,7 @@ import { isLicError, plain } from '@lic/interfaces';
 import { causeOf, inWords } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
+import type { JournalEntry } from '../journal/entries.ts';
 import { isNewOffice } from '../lifecycle/secret.ts';
 import type { Office } from '../office/office.ts';
 import { reachedNow } from '../store/clocks.ts';
@@ -11,7 +12,7 @@ import type { CustomerRow, RowProblem } from './customer-row.ts';
 import { Findings } from './findings.ts';
 import { KnownCustomers } from './known-customers.ts';
 import { type ListedSale, listSales, withGuessableKeys } from './listed-sales.ts';
-import { draftEntries, ordersOf, type SaleOrders } from './sale-orders.ts';
+import { draftEntries, ordersOf } from './sale-orders.ts';
 
 /** A sale of the file, with its customer's name in the office. */
 interface NamedSale extends ListedSale {
@@ -19,7 +20,9 @@ interface NamedSale extends ListedSale {
 }
 
 /** A sale that an import would record. */
-export interface PlannedSale extends NamedSale, SaleOrders {
+export interface PlannedSale extends NamedSale {
+  /** The entries as they were checked. Recording them plans nothing again, so no sale is refused halfway. */
+  readonly drafts: readonly JournalEntry[];
   readonly isExpired: boolean;
 }
 
@@ -31,8 +34,6 @@ export interface ImportPlan {
   /** The faults, by row. With any, the plan can't be carried out. */
   readonly problems: readonly RowProblem[];
   readonly warnings: readonly RowProblem[];
-  /** The catalog that the sales were checked with. They are recorded with it, so that none is refused halfway. */
-  readonly catalog: Catalog;
 }
 
 interface Context {
@@ -70,9 +71,9 @@ export async function planImport(office: Office, rows: readonly CustomerRow[]): 
   // The plan of a faulty sale would only repeat its fault in other words.
   const faultyLines = new Set(findings.problems.map(({ line }) => line));
   const sound = fresh.filter((sale) => !sale.rows.some(({ line }) => faultyLines.has(line)));
-  const sales = named(nameCustomers(sound, known.names())).map((sale) => planSale(sale, context));
+  const sales = named(nameCustomers(sound, known.names())).flatMap((sale) => planSale(sale, context) ?? []);
   const { problems, warnings } = findings;
-  return { sales, existing: named(existing), problems: byLine(problems), warnings: byLine(warnings), catalog };
+  return { sales, existing: named(existing), problems: byLine(problems), warnings: byLine(warnings) };
 }
 
 function byLine<Item extends { readonly line: number }>(items: readonly Item[]): Item[] {
@@ -121,17 +122,18 @@ function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Conte
   }
 }
 
-function planSale(sale: NamedSale, { catalog, at, findings }: Context): PlannedSale {
+function planSale(sale: NamedSale, { catalog, at, findings }: Context): PlannedSale | undefined {
   const today = dayOf(at);
-  const orders = ordersOf(sale, today, findings);
   try {
-    for (const warning of draftEntries(orders, { catalog, at }).warnings) findings.warn(sale, 'SALE_DOUBTFUL', warning);
+    const { drafts, warnings } = draftEntries(ordersOf(sale, today, findings), catalog);
+    for (const warning of warnings) findings.warn(sale, 'SALE_DOUBTFUL', warning);
+    return { ...sale, drafts, isExpired: sale.rows.every(({ until }) => dayOf(until ?? undefined) < today) };
   } catch (error) {
     if (!isLicError(error)) throw error;
     const cause = causeOf(error);
     // The words for the command name options of `lic issue`, which a file does not have.
     const message = cause === undefined ? error.message : inWords(cause, 'page');
     findings.refuse(sale, 'SALE_REFUSED', message.replaceAll(/\n\s*/g, ' '));
+    return undefined;
   }
-  return { ...sale, ...orders, isExpired: sale.rows.every(({ until }) => dayOf(until ?? undefined) < today) };
 }

@@ -4,9 +4,10 @@ import type { Catalog } from '../input/catalog.ts';
 import { checkOrder, type Order } from '../input/order.ts';
 import { planIssue } from '../issuing/plan-issue.ts';
 import { type Author, type JournalEntry, withAuthor } from '../journal/entries.ts';
+import { keyOf } from '../journal/forks.ts';
 import { importPrefix, importReason } from '../journal/imports.ts';
-import { type Journal, journalOf } from '../journal/journal.ts';
-import { withEntries } from '../journal/with-entries.ts';
+import { journalOf } from '../journal/journal.ts';
+import { asStored, withEntries } from '../journal/with-entries.ts';
 import type { CustomerRow } from './customer-row.ts';
 import type { Findings } from './findings.ts';
 import { groupsOf, type ListedSale } from './listed-sales.ts';
@@ -15,7 +16,7 @@ import { groupsOf, type ListedSale } from './listed-sales.ts';
 const billedAt = '1970-01-01T00:00:00Z';
 
 /** The orders that record a sale: the sale itself, and an add-on for each further last day. */
-export interface SaleOrders {
+interface SaleOrders {
   readonly orders: readonly Order[];
   /** The day on which the orders are planned. The office sells no past term, so an expired sale has its last day. */
   readonly firstDay: Day;
@@ -101,31 +102,33 @@ function desktopsIn(rows: readonly CustomerRow[], findings: Findings): number {
   return machines;
 }
 
-/** What the orders of a new customer record. */
-interface Drafted {
-  /** The orders' entries, after those of all editions that they hold. */
-  readonly entries: readonly JournalEntry[];
-  /** The customer's journal with these entries. */
-  readonly journal: Journal;
-  readonly warnings: readonly string[];
-}
-
-/** Plans a new customer's orders, as entries of the time `at`. Throws as `planIssue` does. */
+/** Plans a new customer's orders. The entries include all editions that they hold. Throws as `planIssue` does. */
 export function draftEntries(
   { orders, firstDay }: SaleOrders,
-  { catalog, at, by }: Author & { readonly catalog: Catalog; readonly at: string },
-): Drafted {
+  catalog: Catalog,
+): { drafts: JournalEntry[]; warnings: string[] } {
   const state = { catalog, issued: [], older: [], at: `${dateOf(firstDay)}T00:00:00Z` };
-  const entries: JournalEntry[] = [];
+  const drafts: JournalEntry[] = [];
   const warnings = new Set<string>();
-  let journal = journalOf([]);
   for (const order of orders) {
+    const journal = withEntries(journalOf([]), drafts);
     const { plan, entry, otherEntries } = planIssue(checkOrder(order), { ...state, journal });
-    const imported = withAuthor({ ...entry, reasons: [...entry.reasons, importReason], keyId: '', signed: [] }, { by });
-    const added = [...otherEntries, imported].map((one) => ({ ...one, at }));
-    entries.push(...added);
-    journal = withEntries(journal, added);
+    drafts.push(...otherEntries, { ...entry, reasons: [...entry.reasons, importReason], keyId: '', signed: [] });
     for (const warning of [...plan.warnings, ...(plan.cautions ?? [])]) warnings.add(warning);
   }
-  return { entries, journal, warnings: [...warnings] };
+  return { drafts, warnings: [...warnings] };
+}
+
+/** Gives drafts their time and author. Both are part of an order's key, by which the next order follows it. */
+export function finalEntries(
+  drafts: readonly JournalEntry[],
+  { at, by }: Author & { readonly at: string },
+): JournalEntry[] {
+  let follows: string[] = [];
+  return drafts.map((draft) => {
+    if (draft.type !== 'license') return { ...draft, at };
+    const entry = asStored(withAuthor({ ...draft, at, follows }, { by }));
+    follows = [keyOf(entry)];
+    return entry;
+  });
 }

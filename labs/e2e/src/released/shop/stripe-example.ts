@@ -50,6 +50,15 @@ export class StripeExample {
     await execFileAsync('git', ['archive', '-o', archive, `${commit}:examples/shop/src`], { cwd: inRepository('.') });
     await execFileAsync('tar', ['-xf', archive, '-C', directory]);
     await symlink(inRepository('examples/shop/node_modules'), join(directory, 'node_modules'));
+    return StripeExample.#open(directory, office);
+  }
+
+  /** The example in the working tree. */
+  static ofToday(office: OfficeAccess): Promise<StripeExample> {
+    return StripeExample.#open(inRepository('examples/shop/src'), office);
+  }
+
+  static async #open(directory: string, office: OfficeAccess): Promise<StripeExample> {
     const samples = await import(join(directory, 'samples.ts'));
     const { orderOf } = await import(join(directory, 'invoice-order.ts'));
     return new StripeExample({ ...samples, orderOf }, office);
