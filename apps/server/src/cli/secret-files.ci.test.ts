@@ -43,6 +43,7 @@ beforeAll(async () => {
   await lic(...'issue site --request request.json --product studio=1 --for 1y -k vendor.key --yes'.split(' '));
   // A new edition gives `lic office update` something to sign.
   writeFileSync('catalog.yaml', readFileSync('catalog.yaml', 'utf8').replaceAll(/(?<=version: ["'])/g, '9'));
+  writeFileSync('customers.csv', 'customer,key,product,seats,until,kind\nold,,studio,1,permanent,servers');
   writeFileSync('cert.pem', (await makeCertificate(['localhost'], Date.now())).cert);
   return async () => {
     process.chdir(before);
@@ -79,6 +80,8 @@ const needs = (): Record<string, string> => ({
   'office serve --sign-in-client-secret-file': `-k vendor.key --staff-listen ${address} --staff-url https://${address} --sign-in-issuer https://${address} --sign-in-client-id lic --sign-in-role admin=a`,
   'office update': 'studio --yes --despite-warnings',
   'office file': 'acme desktop -o new.lic',
+  'office import': 'customers.csv',
+  'office export': '-o export.csv',
   sign: 'terms -o new.lic',
   sell: 'new --product studio=1 --for 1y',
   issue: 'new --trial 30d --product studio=1 --yes',

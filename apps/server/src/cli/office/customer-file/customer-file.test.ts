@@ -104,7 +104,7 @@ it.each([
 });
 
 it.each([
-  ['02/01/2027', undefined, '2027-01-02 with --date-order dmy, and 2027-02-01 with'],
+  ['02/01/2027', undefined, 'either order. Add --date-order'],
   ['12/31/2027', 'dmy', 'contradict'],
   ['31.04.2027', 'dmy', 'no day'],
   ['31.12.27', 'dmy', 'two digits'],

@@ -31,9 +31,7 @@ function readInOrder(text: string, order: DateOrder | undefined): LastDay {
   }
   if ('problem' in dmy) return mdy;
   if ('problem' in mdy || dmy.day === mdy.day) return dmy;
-  return {
-    problem: `it means ${dmy.day} with --date-order dmy, and ${mdy.day} with --date-order mdy. Add one of them`,
-  };
+  return { problem: 'its day and month could be in either order. Add --date-order dmy or --date-order mdy' };
 }
 
 function readDay(text: string): LastDay {
