@@ -4,6 +4,7 @@ import { until } from '@lic/support/waiting';
 import { Activations, Office, Shop } from '@lic/vendor';
 import { type CallInput, type CallName, runCall } from '@lic/vendor/internal';
 import { expect, it } from 'vitest';
+import { sellWithOldKey } from '../../vendor-office/src/testing/old-keys.ts';
 import { vendorKeys } from '../../vendor-office/src/testing/sales-office.ts';
 import { vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
 import { create, open } from './testing/sample-store.ts';
@@ -28,6 +29,8 @@ describePostgres('a search in PostgreSQL', (cluster) => {
     await callIn(one, 'setEmail', { customer: 'a', email: null });
     await sell('a');
     expect([await found('po-2'), await found('@example')]).toEqual([['a'], ['c07', 'c40']]);
+    await sellWithOldKey(one, { customer: 'moved', products: { studio: 1 }, for: '1y' }, 'K7QX-92MD');
+    expect(await found('k7qx 92md')).toEqual(['moved']);
     expect(await callIn(other, 'waiting', {})).toMatchObject({ approvals: [], isRestorePending: false, damaged: [] });
   });
 
