@@ -1,3 +1,4 @@
+import { sha256Hex } from '@lic/core';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { Office, Shop } from '@lic/vendor';
 import { expect, it } from 'vitest';
@@ -14,4 +15,16 @@ it('lic office orders says what accepting an order would take away', async () =>
   expect(stdout).toContain(
     '  Accepting takes away:\n    studio: none instead of 5, from 2099-04-01 until 2099-12-31\n',
   );
+});
+
+it('lic office orders lists and dismisses an unusable invoice, and accepts none', async () => {
+  await using directory = await TemporaryDirectory.make();
+  const { store } = await Office.create(directory.path, { vendor: 'acme' });
+  const report = { at: store.now(), customer: 'web', reference: 'in_1', licensee: 'Web Ltd', reason: 'No price.' };
+  await store.write(`shop/invoices/web+${sha256Hex('web in_1').slice(0, 16)}.json`, JSON.stringify(report));
+  const orders = (...args: string[]) => lic('office', 'orders', ...args, '--office', directory.path);
+  expect((await orders()).stdout).toMatch(/^web in_1: a paid invoice of Web Ltd .*\n {2}The shop says: No price\.\n/);
+  expect((await orders('web', '--accept', 'in_1')).stderr).toContain('nothing to accept');
+  expect((await orders('web', '--dismiss', 'in_1')).stdout).toBe('The invoice is dismissed.\n');
+  expect((await orders()).stdout).toBe('No order waits.\n');
 });
