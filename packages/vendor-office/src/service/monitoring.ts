@@ -4,8 +4,8 @@ import { inSlices } from '@lic/overload';
 import * as z from 'zod';
 import { canRefresh } from '../lifecycle/health.ts';
 import { type Problem, problemTexts } from '../lifecycle/problems.ts';
-import { countWaiting } from '../lookup/waiting-count.ts';
 import type { Activations } from '../sales/activations.ts';
+import { countWaiting } from '../staff/waiting-count.ts';
 import type { Route } from './routes.ts';
 
 /** Counts the answers and their time. The labels come from fixed lists, so a caller can't add series. */

@@ -8,7 +8,6 @@ import { Restores } from '../lifecycle/restores.ts';
 import { search } from '../lookup/search.ts';
 import { type Known, type Snapshot, saleIfReadable, snapshotOf } from '../lookup/summaries.ts';
 import { customerIn, weeksShown } from '../lookup/summary.ts';
-import { countWaiting } from '../lookup/waiting-count.ts';
 import { whyEnded } from '../sales/sale.ts';
 import { customersWithSharedPlaces, sharedPlaces } from '../sales/seen-hosts.ts';
 import { serverRequestSchema } from '../servers/listed-request.ts';
@@ -18,6 +17,7 @@ import { UnusableInvoices, unusableInvoiceSchema } from '../shop/unusable-invoic
 import type { OfficeStore } from '../store/office-store.ts';
 import { call, objectOfType } from './declare-call.ts';
 import { waitingOrderSchema } from './order-calls.ts';
+import { countWaiting } from './waiting-count.ts';
 
 /** The most items of a list. Its total is answered too. */
 const listedMax = 100;
