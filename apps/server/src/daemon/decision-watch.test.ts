@@ -1,4 +1,5 @@
 import { LicError, silentLogger } from '@lic/interfaces';
+import { notice } from '@lic/protocol';
 import { createVirtualWorld } from '@lic/testkit';
 import { expect, it } from 'vitest';
 import { DecisionWatch } from './decision-watch.ts';
@@ -91,4 +92,14 @@ it('names each accepted server in turn, and none that a later decision has repla
   expect(advised()).toEqual([]);
   site.keys = ['a', 'z', 'y'];
   expect(advised()).toEqual([]);
+});
+
+it.for([accepted, { ...accepted, ...replaced }])('names the admissions before an expiry: $kind', async (decision) => {
+  const { site, start } = serverWith(decision);
+  const watch = await start();
+  const expiry = notice('FEATURE_ENDED', 'The feature has expired.');
+  expect(watch.notices().at(-1)?.text).toMatch(/x:7411 and y:7411.* no renewal/);
+  expect(watch.withAdmissions(expiry).advice).toMatch(/x:7411 and y:7411.*`lic license admit x`/);
+  site.keys = ['a', 'x', 'y'];
+  expect(watch.withAdmissions(expiry)).toBe(expiry);
 });

@@ -49,15 +49,27 @@ export class DecisionWatch implements IncidentSource {
   }
 
   notices(): readonly Notice[] {
+    const notices: Notice[] = [];
     const replacement = this.#replacement();
     if (replacement !== undefined) {
       const advice = `${plannedAdvice(replacement)} Otherwise ask the vendor to undo it, and then run \`lic license pull\` there.`;
-      return [notice('SERVER_REPLACED', replacementText(replacement), { advice })];
+      notices.push(notice('SERVER_REPLACED', replacementText(replacement), { advice }));
     }
     const joining = this.#joining();
     const [next] = joining;
-    if (next === undefined) return [];
-    return [notice('SERVER_NOT_ADMITTED', acceptanceText(joining), { values: { KEY: next.key } })];
+    if (next !== undefined)
+      notices.push(notice('SERVER_NOT_ADMITTED', acceptanceText(joining), { values: { KEY: next.key } }));
+    return notices;
+  }
+
+  /** Puts the pending admissions into the advice of a notice about an expiry, since no order helps before them. */
+  withAdmissions(given: Notice): Notice {
+    if (!given.code.startsWith('FEATURE_') || !given.advice.includes('lic license add')) return given;
+    const joining = this.#joining();
+    const [next] = joining;
+    if (next === undefined) return given;
+    const advice = `${acceptanceText(joining)} Begin with \`lic license admit ${next.key}\`, and order a renewal unless you have one.`;
+    return { ...given, advice };
   }
 
   pending(): Incident | undefined {
@@ -89,9 +101,10 @@ export class DecisionWatch implements IncidentSource {
 
   #joining() {
     const inForce = this.#parts.serversInForce();
-    if (this.#decision?.kind !== 'accepted' || inForce === undefined) return [];
-    const { joining } = this.#decision;
-    const known = [...this.#decision.inForce, ...joining.map(({ key }) => key)];
+    const decision = this.#decision?.kind === 'accepted' ? this.#decision : this.#replacement();
+    if (decision === undefined || inForce === undefined) return [];
+    const { joining = [], inForce: atPull = [] } = decision;
+    const known = [...atPull, ...joining.map(({ key }) => key)];
     // A server that the pull did not know shows that a later decision has overtaken this one.
     if (inForce.some(({ key }) => !known.includes(key))) return [];
     return joining.filter(({ key }) => !inForce.some((server) => server.key === key));

@@ -155,7 +155,7 @@ export async function composeServer(
     incidents: decisions,
     adviceFor: (notice) =>
       adviceWithPaths(
-        notice,
+        decisions.withAdmissions(notice),
         { config: options.configPath, firstConfig, license, certificate },
         pulls?.mode,
         pulled.dueText,

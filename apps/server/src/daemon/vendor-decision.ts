@@ -18,6 +18,9 @@ export const vendorDecisionSchema = z.discriminatedUnion('kind', [
     isSecondPool: z.boolean(),
     /** The servers of the last file. */
     servers: z.array(serverSchema),
+    /** These two are as for `accepted`, and are absent if the triad can admit nobody. */
+    inForce: z.array(z.string()).optional(),
+    joining: z.array(serverSchema).optional(),
   }),
   z.object({
     /** This server stays, and the vendor has accepted machines in place of others. */
@@ -51,13 +54,13 @@ export function replacementText({ atMs, isSecondPool, servers }: Replacement): s
 export function plannedAdvice({ isSecondPool }: Replacement): string {
   return isSecondPool
     ? 'If this is a planned move, give your users the new addresses, and stop and disable this server.'
-    : 'If this is planned, admit the new server as its set-up says, and then stop and disable this one.';
+    : 'If this is planned, admit the new server as its set-up says, and stop and disable this one once that has joined.';
 }
 
 /** Says which machines wait to be admitted. */
 export function acceptanceText(joining: readonly { readonly address: string }[]): string {
   const addresses = joining.map(({ address }) => endpointOf(address)).join(' and ');
   return joining.length === 1
-    ? `The vendor has accepted a new server at ${addresses}, which waits to be admitted.`
-    : `The vendor has accepted new servers at ${addresses}, which wait to be admitted.`;
+    ? `The vendor has accepted a new server at ${addresses}, which waits to be admitted. Until then, the triad gets no renewal.`
+    : `The vendor has accepted new servers at ${addresses}, which wait to be admitted. The triad gets no renewal until the last one is.`;
 }

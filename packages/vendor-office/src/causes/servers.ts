@@ -121,8 +121,14 @@ export const serverWordings = {
     replacedOn: string;
     pulledOn: string;
     until?: string | undefined;
-  }) =>
-    `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled on ${facts.pulledOn}. Its file serves ${untilText(facts.until)}. Ask the customer to stop it.`,
+    mayBeNeeded?: boolean | undefined;
+  }) => {
+    const advice =
+      facts.mayBeNeeded === true
+        ? 'Its triad may still need it for a quorum, and gets no renewal until all new machines are admitted. Ask the customer to admit them as the set-up says, and to stop this one only after its successor has joined.'
+        : 'Ask the customer to stop it.';
+    return `The old machine of ${facts.name} (${facts.address}) was replaced on ${facts.replacedOn}, but still pulled on ${facts.pulledOn}. Its file serves ${untilText(facts.until)}. ${advice}`;
+  },
 
   oldSeatRevoked: ({ from }: { from: string }) =>
     `The old machine's file can't be recalled. Its license is in the list of revoked licenses from ${from} on.`,

@@ -61,6 +61,11 @@ export function nextFile(files: readonly LicenseEntry[], { identity, inForce, jo
   return keysOf(entry) === keysOf({ servers }) ? { kind: 'issued', entry } : { kind: 'detour', entry, servers };
 }
 
+/** Whether a replaced server belongs to the triad that goes on, and so votes until its successor has joined. Pure. */
+export function isOfLastTriad(files: readonly LicenseEntry[], key: string): boolean {
+  return filesOfLastTriad(files).some((file) => file.servers.length > 1 && names(file, key));
+}
+
 /** The files since the last one that no running triad could load. */
 function filesOfLastTriad(files: readonly LicenseEntry[]): readonly LicenseEntry[] {
   const first = files.findLastIndex((file, at) => {

@@ -1,9 +1,10 @@
 import * as z from 'zod';
 import { dateOf, dayOf } from '../input/calendar.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
+import { readSale } from '../sales/sales.ts';
 import { folders, readJson, writeJson } from '../store/documents.ts';
 import type { OfficeStore } from '../store/office-store.ts';
-import { names } from './next-file.ts';
+import { isOfLastTriad, names } from './next-file.ts';
 
 /** For how many days after its last pull a replaced server is shown. A running one pulls daily. */
 export const replacedShownDays = 30;
@@ -15,6 +16,7 @@ export const pullingServerSchema = z.object({
   replacedOn: z.iso.date(),
   pulledOn: z.iso.date().describe('The day of its last pull.'),
   until: z.iso.date().optional().describe('The last day of its file. Absent if that is permanent.'),
+  mayBeNeeded: z.boolean().optional().describe('Its triad goes on, and needs its vote until its successor has joined.'),
 });
 
 /** A replaced server that still pulls. */
@@ -64,7 +66,10 @@ export class ReplacedServers {
 
   /** The servers that have pulled lately, and that the customer's last file does not name. */
   async pulling(last: Pick<LicenseEntry, 'customer' | 'servers'>): Promise<PullingServer[]> {
-    return (await this.#read(last.customer)).filter(({ key }) => !names(last, key));
+    const servers = (await this.#read(last.customer)).filter(({ key }) => !names(last, key));
+    if (servers.length === 0) return [];
+    const { licenses } = (await readSale(this.#store, last.customer)).history;
+    return servers.map((one) => (isOfLastTriad(licenses, one.key) ? { ...one, mayBeNeeded: true } : one));
   }
 
   async #read(customer: string): Promise<PullingServer[]> {

@@ -97,7 +97,10 @@ export class ServerDesk {
     const { office } = this.#activations;
     const wanted = body.servers.length;
     const isGrowth = servers.length === 1 && wanted > 1;
-    if (!isGrowth && servers.some(({ key }) => key === body.identity)) return undefined;
+    if (!isGrowth && servers.some(({ key }) => key === body.identity)) {
+      await new ServerRequests(office).noteAlive(sale, body.identity);
+      return undefined;
+    }
     if (isGrowth ? !(await office.catalog()).serverCounts.includes(wanted) : wanted !== servers.length)
       throw new LicError('REQUEST_INVALID', `This license can't go from ${servers.length} to ${wanted} servers.`);
     const missing = await new ServerRequests(office).enter(sale, body);

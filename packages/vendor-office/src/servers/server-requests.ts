@@ -25,6 +25,7 @@ import {
   type Wish,
   wantedServers,
   withMachine,
+  withSignOfLife,
 } from './wanted-servers.ts';
 
 /** The most machines that are remembered for one key. Those that are replaced, declined or accepted count too. */
@@ -77,6 +78,13 @@ export class ServerRequests {
       all.filter(({ isDeclined }) => isDeclined !== true),
       own,
     ).missing;
+  }
+
+  /** Notes that a machine of the last file has asked again. The caller holds the customer's lock. */
+  async noteAlive(sale: SaleState, identity: string): Promise<void> {
+    const before = await this.#read(sale);
+    const all = withSignOfLife(before, identity, sale, dayOf(this.#office.store.now()));
+    if (all !== before) await this.#write(sale, all);
   }
 
   /** The addresses of the other machines that have asked, or are expected to, and are not accepted yet. */

@@ -68,6 +68,20 @@ export function withMachine(all: readonly Machine[], added: Machine, sale: Licen
   return entered.map((one) => (isRival(one) ? { ...one, replacedBy, hasRival: true } : one));
 }
 
+/**
+ * Notes that a server's machine still runs `lic setup`, long after it was accepted. Accepted machines that have found it
+ * silent would otherwise wait for its replacement, while it may wait for them. Returns the same array if none has.
+ */
+export function withSignOfLife(all: readonly Machine[], key: string, sale: Licensed, today: Day): readonly Machine[] {
+  const server = sale.head.servers.find((one) => one.key === key);
+  if (server === undefined || isNewcomer(server, sale, today)) return all;
+  const missesIt = (one: Machine): boolean => isAccepted(one, sale) && one.silentRanks?.includes(server.rank) === true;
+  if (!all.some(missesIt)) return all;
+  return all.map((one) =>
+    missesIt(one) ? { ...one, silentRanks: one.silentRanks?.filter((rank) => rank !== server.rank) } : one,
+  );
+}
+
 /** Combines the requests that wait for a decision. Undefined if there is none. */
 export function wantedServers(all: readonly Machine[], sale: Licensed, today: Day): WantedServers | undefined {
   const waiting = all.filter((one) => !hasEnded(one) && !isAccepted(one, sale));

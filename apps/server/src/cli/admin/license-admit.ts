@@ -1,5 +1,13 @@
 import { dirname } from 'node:path';
-import { endpointOf, joinLicenses, type LicenseServer, parseLicense, splitLicenses, verifyLicenses } from '@lic/core';
+import {
+  endpointOf,
+  joinLicenses,
+  type LicenseServer,
+  licenseEndMs,
+  parseLicense,
+  splitLicenses,
+  verifyLicenses,
+} from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { ServerAnswer } from '@lic/vendor';
@@ -7,6 +15,8 @@ import { configuredServers } from '../../config/configured-servers.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
+import { admissionVerb } from '../../site/by-key/admission-verb.ts';
+import { agreedTimeMs } from '../../site/by-key/load-unattended.ts';
 import { firstConfigIn, localServers, type SetupRecord } from '../../site/by-key/local-site.ts';
 import { type Admission, type InForce, nextAdmission } from '../../site/by-key/next-admission.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
@@ -151,12 +161,16 @@ function pull(task: Task, inForce: string[]): Promise<ServerAnswer<'pull'>> {
 async function load(admission: Of<'load'>, task: Task): Promise<number> {
   const { server, yes } = task;
   const { leaves, joins, down, remaining } = admission;
-  const { license } = await verifyLicenses(admission.license, server.vendorKeys);
-  const request = { verb: 'licenseAdd', license: admission.license } as const;
+  const { license, licenses } = await verifyLicenses(admission.license, server.vendorKeys);
+  const nowMs = await agreedTimeMs(server);
+  const inForce = (await server.ask({ verb: 'licenseFiles' })).result.files.map(({ text }) => parseLicense(text));
+  const request = { verb: admissionVerb(inForce, licenses, nowMs), license: admission.license };
   const tried: Readonly<Record<string, unknown>> = (await server.ask({ ...request, dryRun: true })).result;
   print(plain(`Leaves: ${describe(leaves)}, ${leaves.key}`));
   print(plain(`Joins: ${describe(joins)}, ${joins.key}`));
   showPreview(previewSchema.parse(tried));
+  if (remaining.length > 0 && licenses.every((one) => licenseEndMs(one) <= nowMs))
+    print('This file has expired, because it still names a replaced server. The last admission brings the renewal.');
   if (down !== undefined) printError(plain(downWarning(down)));
   if (yes !== true && !(await isConfirmed())) {
     printError('Nothing has changed. To confirm without a question, repeat the command with --yes.');

@@ -21,7 +21,9 @@ import { openingDelayNote } from '../setup/start-command.ts';
 import { isTakingOver, type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
 import { loadNewSale } from './new-sale.ts';
 import type { OwnServer } from './own-server.ts';
+import { admitCommandOn } from './pull-license.ts';
 import { checkReachable } from './setup-warnings.ts';
+import { answerAt } from './take-over/survey.ts';
 import { usersAddresses } from './users-addresses.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -35,12 +37,13 @@ const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL'
 
 /**
  * Waits for the triad of a started server, loads the license of a new sale, creates the first administrator, and prints
- * what users need. False if that license was refused, or if users may not reach every server.
+ * what users need. False if that license is not in force, or if users may not reach every server.
  */
 export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<boolean> {
   // A take-over has waited for the vote already, unless the vendor's service was down when the command was repeated.
   const report = await formedTriad(server, isTakingOver(record) ? await nameOf(server) : undefined);
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
+  if (newSale.kind === 'notAdmitted') return false;
   // The server writes a loaded license into its file a moment later.
   const text = newSale.kind === 'loaded' ? newSale.license : await readLicenses(server.config.license);
   const license = parseLicense(splitLicenses(text)[0]);
@@ -117,9 +120,27 @@ function formedTriad(server: OwnServer, joining: string | undefined): Promise<St
     if (report.servers.length === 1) return starting;
     const missing = report.servers.filter(({ state }) => state === 'unreachable');
     if (missing.length === 0) return 'Waiting for the servers to agree. If this lasts, lic status says why.';
+    const admission = await awaitedAdmission(
+      server,
+      missing.flatMap(({ addresses }) => addresses.slice(0, 1)),
+    );
+    if (admission !== undefined) return admission;
     const names = missing.map(({ addresses }) => endpointOf(addresses[0] ?? '')).join(', ');
     return `Waiting for ${names} to answer. If this lasts, check the firewalls.`;
   });
+}
+
+/** The servers of a returning customer refuse the links of a new machine until it is admitted, and so seem unreachable. */
+async function awaitedAdmission(server: OwnServer, addresses: readonly string[]): Promise<string | undefined> {
+  const { publicKey } = server.identity;
+  const { vendor, servers } = parseLicense(splitLicenses(await readLicenses(server.config.license))[0]);
+  const others = servers.filter(({ key }) => key !== publicKey);
+  for (const seen of await Promise.all(addresses.map(answerAt))) {
+    if (typeof seen === 'string' || seen.vendor !== vendor || seen.role === 'empty') continue;
+    if (!seen.inForce.includes(publicKey) && others.every(({ key }) => seen.inForce.includes(key)))
+      return `Waiting to join the triad. Confirm this machine on ${endpointOf(seen.address)}: ${admitCommandOn(server, publicKey)}`;
+  }
+  return undefined;
 }
 
 /** The secret is written first and reused, so that no interruption leaves an administrator whose secret is lost. */

@@ -77,7 +77,7 @@ export async function tryToLoad(
  * The time on which the servers agree, so that one wrong clock takes no seats early. After a long stop, license time
  * leaps to it within minutes, and the file must be in force before that.
  */
-async function agreedTimeMs(server: Pick<OwnServer, 'ask'>): Promise<number> {
+export async function agreedTimeMs(server: Pick<OwnServer, 'ask'>): Promise<number> {
   const { agreed, pendingLeapMs } = (await server.ask({ verb: 'time' })).result;
   return Date.parse(agreed) + Math.floor(pendingLeapMs ?? 0);
 }

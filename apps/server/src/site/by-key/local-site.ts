@@ -21,7 +21,7 @@ const recordSchema = z.object({
   /** Lets a repeated command find its server without the vendor. The key itself is not stored. */
   keyHash: z.string(),
   needsAdministrator: z.boolean(),
-  /** The `--servers` with which this server has replaced another. */
+  /** The `--servers` with which this server has replaced another, or has come back with a new machine beside it. */
   joinedBy: z.string().optional(),
   /** This server was configured in place of another, and `lic setup` has not seen it get a vote. */
   isTakingOver: z.boolean().optional(),

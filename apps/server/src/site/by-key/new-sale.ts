@@ -3,7 +3,16 @@
 import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { joinLicenses, type License, licenseEndMs, parseLicense, splitLicenses } from '@lic/core';
+import {
+  endpointOf,
+  joinLicenses,
+  type License,
+  type LicenseServer,
+  licenseEndMs,
+  parseLicense,
+  splitLicenses,
+} from '@lic/core';
+import { LicError } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import { pullFailuresPath } from '../../config/data-paths.ts';
 import { readServerConfig } from '../../config/server-config.ts';
@@ -11,14 +20,19 @@ import { changeBy } from '../../daemon/pulled-license.ts';
 import { replaceFile } from '../../files/replace-file.ts';
 import { readLicenses } from '../../keys/license-input.ts';
 import { plain, print, printError } from '../../output/print.ts';
+import { continuesSale } from './admission-verb.ts';
 import { isRefusal, refusalText } from './load-unattended.ts';
 import type { LocalServer, SetupRecord } from './local-site.ts';
-import type { OwnServer } from './own-server.ts';
+import { OwnServer } from './own-server.ts';
+import { admitCommandOn } from './pull-license.ts';
+import { canLoad, keysOf } from './take-over/lineage.ts';
 
 /** The file stays until it is loaded, so that a repeated command finishes the work without the vendor. */
 const newSalePath = (config: string): string => join(dirname(config), 'new-sale.lic');
 
 const licensesIn = (text: string): License[] => splitLicenses(text).map((one) => parseLicense(one));
+
+const serversIn = (text: string): readonly LicenseServer[] => parseLicense(splitLicenses(text)[0]).servers;
 
 /** Whether the vendor's file is of another sale than a configured server's. `record` is that of its last set-up. */
 export async function isNewSale(
@@ -27,10 +41,26 @@ export async function isNewSale(
   issued: { readonly customer: string; readonly license: string },
 ): Promise<boolean> {
   if (record !== undefined) return record.customer !== issued.customer;
-  // A server that was set up with a file does not know its customer. Within one sale, files keep or supersede licenses.
-  const continued = new Set(licensesIn(issued.license).flatMap(({ id, supersedes = [] }) => [id, ...supersedes]));
-  const own = licensesIn(await readLicenses(server.config.license));
-  return !own.some(({ id }) => continued.has(id));
+  // A server that was set up with a file does not know its customer.
+  return !continuesSale(licensesIn(await readLicenses(server.config.license)), licensesIn(issued.license));
+}
+
+/** Whether a file names other machines than a configured server's license. */
+export function changesMachines({ servers }: LocalServer, license: string): boolean {
+  return keysOf(serversIn(license)).join() !== keysOf(servers).join();
+}
+
+/**
+ * Throws `LICENSE_REFUSED` if a server's ledger can't go on under a new sale's file. The repeated command begins a new
+ * ledger, so this is the administrator's chance to take a backup.
+ */
+export async function assertLoadable(local: LocalServer, license: string): Promise<void> {
+  if (canLoad(local.servers, serversIn(license))) return;
+  const backup = (await OwnServer.of(local.path)).commandLine('backup', 'FILE');
+  throw new LicError(
+    'LICENSE_REFUSED',
+    `The license is issued, but it changes more than one machine, so the servers must begin anew. Repeat this command, with --backup FILE to keep the policy, the administrators and the usage record. To write that file, start this server, run lic recover if it has no quorum, and then: ${backup}`,
+  );
 }
 
 /** Whether all licenses of a configured server have ended. */
@@ -46,7 +76,7 @@ export function saveNewSale(server: OwnServer, license: string): Promise<void> {
 
 /** What {@link loadNewSale} has done. `license` is the text that it has put into force. */
 export type NewSaleOutcome =
-  | { readonly kind: 'none' | 'refused' }
+  | { readonly kind: 'none' | 'refused' | 'notAdmitted' }
   | { readonly kind: 'loaded'; readonly license: string };
 
 /** Loads a saved file, and prints the result. It may be repeated, and each server of a triad may run it at once. */
@@ -54,7 +84,19 @@ export async function loadNewSale(server: OwnServer): Promise<NewSaleOutcome> {
   const path = newSalePath(server.path);
   if (!existsSync(path)) return { kind: 'none' };
   const license = await readFile(path, 'utf8');
-  const refusal = await addLicense(server, license);
+  const { files } = (await server.ask({ verb: 'licenseFiles' })).result;
+  const change = changeBy(license, joinLicenses(files.map(({ text }) => text)), runtime.now());
+  // Unlike a pull, this may change addresses, since the machines have just registered them. A new machine still needs
+  // the confirmation of its key.
+  const knownKeys = new Set(change?.before.flatMap(({ servers }) => keysOf(servers)));
+  const stranger = change?.after.flatMap(({ servers }) => servers).find(({ key }) => !knownKeys.has(key));
+  if (stranger !== undefined) {
+    print(plain(`The new license comes into force when ${endpointOf(stranger.address)} is admitted. Confirm it once:`));
+    print(plain(`  ${admitCommandOn(server, stranger.key)}`));
+    print(plain(`Without a way to the vendor, run this instead: ${server.commandLine('license', 'add', path)}`));
+    return { kind: 'notAdmitted' };
+  }
+  const refusal = change && (await addLicense(server, license));
   if (refusal !== undefined) {
     printError(plain(`Warning: the new license was saved, but not loaded. ${refusal}`));
     printError(plain(`Preview it with: ${server.commandLine('license', 'add', path)} --dry-run`));
@@ -69,14 +111,6 @@ export async function loadNewSale(server: OwnServer): Promise<NewSaleOutcome> {
 
 /** Returns the reason if the license needs an administrator. */
 async function addLicense(server: OwnServer, license: string): Promise<string | undefined> {
-  const { files } = (await server.ask({ verb: 'licenseFiles' })).result;
-  const change = changeBy(license, joinLicenses(files.map(({ text }) => text)), runtime.now());
-  if (change === undefined) return undefined;
-  // Unlike a pull, this may change addresses, since the machines have just registered them. A new machine still needs
-  // the confirmation of its key.
-  const knownKeys = new Set(change.before.flatMap(({ servers }) => servers.map(({ key }) => key)));
-  const stranger = change.after.flatMap(({ servers }) => servers).find(({ key }) => !knownKeys.has(key));
-  if (stranger !== undefined) return `It brings in another machine, with the identity key ${stranger.key}.`;
   try {
     await server.ask({ verb: 'licenseAdd', license });
     return undefined;

@@ -10,8 +10,9 @@ import { type IdentityFile, identityName, loadOrMakeIdentity, readIdentity } fro
 import { usageError } from '../../system/usage-error.ts';
 import { directoryOf } from '../vendors/draft-vendor.ts';
 import type { LocalServer } from './local-site.ts';
-import { hasExpired } from './new-sale.ts';
+import { assertLoadable, hasExpired } from './new-sale.ts';
 import { checkedRank, type OwnRank, serverWithList } from './own-rank.ts';
+import { changedList } from './returning-list.ts';
 import { callForMove, callVendor, reportingOutages, type VendorRoute } from './vendor-calls.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -61,19 +62,22 @@ async function hostedSale(task: SetupTask, refusal: unknown) {
 export async function obtainLicense(task: SetupTask, sale: TimedSale): Promise<Issued> {
   const identity = await identityFor(task, sale.vendor);
   const body = await registration(task.key, await firstRank(task, sale, identity), identity);
-  return waitFor(pollMs, () =>
+  const issued = await waitFor(pollMs, () =>
     reportingOutages(async () => {
       const answer = await callVendor(task, 'register', body);
       return answer.issued ?? answer.message;
     }),
   );
+  const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
+  if (existing !== undefined) await assertLoadable(existing, issued.license);
+  return issued;
 }
 
 /** This machine's place among the servers of a sale that has none yet. Throws `USAGE` if a check fails. */
 export async function firstRank(task: SetupTask, sale: TimedSale, identity: IdentityFile): Promise<OwnRank> {
   if (task.replaces !== undefined) throw usageError('This key has no servers yet. Leave out --replaces.');
   const existing = task.site.find(({ vendor }) => vendor === sale.vendor);
-  if (existing !== undefined) return rankIn(existing, identity);
+  if (existing !== undefined) return returningRank(task, existing, identity);
   if (task.servers === undefined && sale.servers.length > 1)
     throw usageError(
       `Another machine has registered with --servers ${sale.servers.map(endpointOf).join()}. Add that, or for a single server name only this one.`,
@@ -88,7 +92,7 @@ export async function offlineRequest(task: SetupTask): Promise<ServerBody<'regis
   const existing = task.servers === undefined ? undefined : serverWithList(task.servers, task.site);
   if (existing !== undefined && (await hasExpired(existing))) {
     const identity = await identityFor(task, existing.vendor);
-    return registration(task.key, rankIn(existing, identity), identity);
+    return registration(task.key, await returningRank(task, existing, identity), identity);
   }
   return registration(task.key, await checkedRank({ ...task, others: task.site }), await identityFor(task));
 }
@@ -121,9 +125,13 @@ export async function identityFor({ first, site, name }: SetupTask, vendor?: str
     : readIdentity(identity);
 }
 
-function rankIn({ servers }: LocalServer, { publicKey }: IdentityFile): OwnRank {
-  return {
-    servers: servers.map(({ addresses }) => addresses[0] ?? ''),
-    rank: servers.findIndex(({ key }) => key === publicKey) + 1,
-  };
+/** The place of a machine that has the server of an earlier sale. */
+async function returningRank(task: SetupTask, existing: LocalServer, { publicKey }: IdentityFile): Promise<OwnRank> {
+  const configured = existing.servers.map(({ addresses }) => addresses[0] ?? '');
+  const at = existing.servers.findIndex(({ key }) => key === publicKey);
+  const changed = changedList(task.servers, configured);
+  if (changed === undefined) return { servers: configured, rank: at + 1 };
+  const own = changed.find((address) => endpointOf(address) === configured.map(endpointOf)[at]);
+  const others = task.site.filter((one) => one !== existing);
+  return checkedRank({ servers: changed.join(), as: own ?? task.as, others, runningKey: publicKey });
 }

@@ -67,12 +67,15 @@ export function addressed(list: string, port = firstPort) {
   }));
 }
 
-/** The server of this machine that has exactly the addresses of a list. Entries without a port are a further vendor's. */
+/** The server of this machine that has most addresses of a list. Entries without a port are a further vendor's. */
 export function serverWithList<Member extends SiteMember>(list: string, site: readonly Member[]): Member | undefined {
-  const endpointsOf = (servers: readonly { readonly addresses: readonly string[] }[]): string =>
-    servers.flatMap(({ addresses }) => addresses.slice(0, 1).map(endpointOf)).join();
+  const endpointsOf = (servers: readonly { readonly addresses: readonly string[] }[]): string[] =>
+    servers.flatMap(({ addresses }) => addresses.slice(0, 1).map(endpointOf));
   const wanted = endpointsOf(addressed(list, defaultPort(site)));
-  return site.find(({ servers }) => endpointsOf(servers) === wanted);
+  return site.find(({ servers }) => {
+    const shared = endpointsOf(servers).filter((one) => wanted.includes(one));
+    return servers.length === wanted.length && shared.length > wanted.length / 2;
+  });
 }
 
 /** Only the configurations decide, and no probe, so that machines which choose at the same time agree. */

@@ -91,12 +91,8 @@ async function decisionIn(
   inForce: readonly string[],
 ): Promise<VendorDecision | undefined> {
   const identity = server.identity.publicKey;
-  if (replaced !== undefined) {
-    const { at, isSecondPool, servers } = replaced;
-    return { kind: 'replaced', identity, atMs: Date.parse(at), isSecondPool, servers };
-  }
   // A single server admits nobody: it grows into a new triad.
-  if (inForce.length === 1) return undefined;
+  if (inForce.length === 1 && replaced === undefined) return undefined;
   const newServersIn = async (text: string): Promise<LicenseServer[]> => {
     const checked = await verifyLoggedLicenses(text, server.vendorKeys);
     // A file with an unknown vendor key proves no new server. It is no error either, because it must still be saved.
@@ -104,10 +100,17 @@ async function decisionIn(
     return checked.license.servers.filter(({ key }) => !inForce.includes(key));
   };
   const joinsNext = await newServersIn(next ?? license);
-  const isNext = ({ key }: LicenseServer): boolean => joinsNext.some((one) => one.key === key);
-  const joining = (await newServersIn(license))
+  const isNext = ({ key }: Pick<LicenseServer, 'key'>): boolean => joinsNext.some((one) => one.key === key);
+  const joining = (replaced?.servers ?? (await newServersIn(license)))
+    .filter(({ key }) => !inForce.includes(key))
     .sort((a, b) => Number(isNext(b)) - Number(isNext(a)))
     .map(({ address, key }) => ({ address, key }));
+  if (replaced !== undefined) {
+    const { at, isSecondPool, servers } = replaced;
+    const replacement = { kind: 'replaced', identity, atMs: Date.parse(at), isSecondPool, servers } as const;
+    // If files lead from this triad to the new servers, it must keep running to admit them.
+    return next === undefined ? replacement : { ...replacement, isSecondPool: false, inForce: [...inForce], joining };
+  }
   return joining.length === 0 ? undefined : { kind: 'accepted', identity, inForce: [...inForce], joining };
 }
 
@@ -117,15 +120,18 @@ function replacedError(replacement: Replacement): LicError {
 }
 
 function notAdmittedError(
-  { path, config }: OwnServer,
+  server: OwnServer,
   joining: readonly { readonly address: string; readonly key: string }[],
   { details }: LicError,
 ): LicError {
-  const first = firstConfigPath(path, config);
-  const commands = joining.map(({ key }) => {
-    const admit = `${typedCommand()} license admit ${key}`;
-    return first === debianFirstConfig ? `sudo ${admit}` : `${admit} --dir ${quoted(dirname(first))}`;
-  });
+  const commands = joining.map(({ key }) => admitCommandOn(server, key));
   const message = `${acceptanceText(joining)} Confirm that with: ${commands.join(' and then: ')}`;
   return new LicError('NOT_CONFIRMED', message, { details });
+}
+
+/** The command that admits a key on the machine of this server. */
+export function admitCommandOn({ path, config }: OwnServer, key: string): string {
+  const first = firstConfigPath(path, config);
+  const admit = `${typedCommand()} license admit ${key}`;
+  return first === debianFirstConfig ? `sudo ${admit}` : `${admit} --dir ${quoted(dirname(first))}`;
 }

@@ -4,7 +4,7 @@ import { plain, print } from '../../output/print.ts';
 import { asOwner } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
 import { isTakingOver, type LocalServer, readRecord, type SetupRecord, writeRecord } from './local-site.ts';
-import { isNewSale, saveNewSale } from './new-sale.ts';
+import { changesMachines, isNewSale, saveNewSale } from './new-sale.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
 import { OwnServer } from './own-server.ts';
 import { keyHashOf } from './setup-key.ts';
@@ -52,10 +52,12 @@ export class SetupRecorder {
       const { customer, license, isFirst } = issued;
       const server = await OwnServer.of(path);
       const before = this.#task.site.find((one) => one.path === path);
+      let joinedBy = before?.record?.joinedBy;
       if (before !== undefined) {
         const isReturn = license !== undefined && (await isNewSale(server, before.record, { customer, license }));
         // The file is saved before the record, because a command that finds the record no longer asks the vendor.
         if (isReturn) await saveNewSale(server, license);
+        if (isReturn && changesMachines(before, license)) joinedBy = this.#task.servers;
         const next = isReturn
           ? "Its server gets this key's license."
           : "lic license pull loads the vendor's latest file.";
@@ -65,7 +67,7 @@ export class SetupRecorder {
       const record = await this.#write(path, before?.record, {
         customer,
         needsAdministrator: isEmpty || before?.record?.needsAdministrator === true,
-        joinedBy: before?.record?.joinedBy,
+        joinedBy,
         isTakingOver: isTakingOver(before?.record) || undefined,
       });
       return { server, record, isNew: isFirst && isEmpty && before === undefined };

@@ -3,9 +3,10 @@
 import type { Acceptance, Member } from './facts.ts';
 
 type History = Pick<Acceptance, 'earlier' | 'servers'>;
+type Keyed = readonly Pick<Member, 'key'>[];
 
 /** The identity keys of a list of servers. */
-export const keysOf = (servers: readonly Pick<Member, 'key'>[]): string[] => servers.map(({ key }) => key);
+export const keysOf = (servers: Keyed): string[] => servers.map(({ key }) => key);
 
 /** All lists of servers, oldest first. */
 export const listsOf = ({ earlier, servers }: History): (readonly Member[])[] => [...earlier, servers];
@@ -23,7 +24,12 @@ export function ledgerStart(history: History): number {
   return lists.findLastIndex((list, at) => !isExchange(lists[at - 1] ?? [], list));
 }
 
-function isExchange(before: readonly Member[], after: readonly Member[]): boolean {
+/** Whether the running servers of one list can load a file with another. */
+export function canLoad(before: Keyed, after: Keyed): boolean {
+  return keysOf(before).join() === keysOf(after).join() || isExchange(before, after);
+}
+
+function isExchange(before: Keyed, after: Keyed): boolean {
   const added = after.filter(({ key }) => !keysOf(before).includes(key));
   return after.length > 1 && before.length === after.length && added.length <= 1;
 }

@@ -5,12 +5,14 @@ import { search } from './testing/history.ts';
 
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, seed) => seed);
 const messagesOf = async (plan: typeof planTakeOver): Promise<string> =>
-  (await search(seeds(20), plan)).map(({ message }) => message).join('\n');
+  (await search(seeds(20), { plan, isOnePeriod: true })).map(({ message }) => message).join('\n');
 
 it('ends each history with one granting triad that can pull', async () => {
   // Each of these once ended with machines that waited for ever.
   const regressions = [178, 183, 238, 5149, 764719429, 764719494, 764719673];
-  expect(await search([...seeds(30), ...regressions])).toEqual([]);
+  expect(await search(regressions, { isOnePeriod: true })).toEqual([]);
+  // In 34, a machine waits for over a month after its acceptance. In 35, an admission has an expired file.
+  expect(await search([...seeds(20), 34, 35])).toEqual([]);
 }, 120_000);
 
 it('finds a plan that does not check the vendor', async () => {

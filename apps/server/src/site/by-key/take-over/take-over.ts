@@ -1,9 +1,10 @@
-import { verifyLicenses } from '@lic/core';
+import { type License, verifyLicenses } from '@lic/core';
 import { isLicError, LicError } from '@lic/interfaces';
 import type { ServerAnswer } from '@lic/vendor';
 import { configuredServers } from '../../../config/configured-servers.ts';
 import type { OwnRank } from '../own-rank.ts';
-import type { Acceptance, MachineFacts, Survey } from './facts.ts';
+import type { Acceptance, MachineFacts, Member, Survey } from './facts.ts';
+import { canLoad, keysOf } from './lineage.ts';
 import { planNewIdentity, planRequest } from './plan-request.ts';
 import { planTakeOver } from './plan-take-over.ts';
 import type { Advice, ConfigureStep, Step } from './steps.ts';
@@ -84,7 +85,7 @@ export class TakeOver {
   async #round(): Promise<Outcome | undefined> {
     const sale = await this.#machine.askForSale();
     const facts = await this.#machine.inspect();
-    const acceptance = await this.#acceptanceOf(sale, facts.identity.publicKey);
+    const acceptance = await this.#acceptanceOf(sale, facts);
     if (acceptance === undefined && this.#acceptance !== undefined)
       throw new LicError('NEEDS_CLERK', 'The vendor has put another machine in the place of this one.');
 
@@ -110,7 +111,8 @@ export class TakeOver {
   }
 
   /** The vendor's last file, unless this machine has to ask for another. */
-  async #acceptanceOf(sale: ServerAnswer<'sale'>, key: string): Promise<Acceptance | undefined> {
+  async #acceptanceOf(sale: ServerAnswer<'sale'>, facts: MachineFacts): Promise<Acceptance | undefined> {
+    const key = facts.identity.publicKey;
     const isGrowth = sale.servers.length === 1 && this.#machine.typedServers(sale.servers).length > 1;
     if (isGrowth || sale.identities?.includes(key) === false) return undefined;
     // For a server of the license, only the identity key decides.
@@ -129,6 +131,7 @@ export class TakeOver {
     const { license } = known ?? (await verifyLicenses(licenseText, vendorKey));
     const earlier = answer.history?.slice(0, -1) ?? (answer.former === undefined ? [] : [answer.former]);
     const servers = configuredServers({}, license);
+    if (answer.history?.length === 1) earlier.push(...listsOfFormerSale(facts, license));
     return { customer, vendorKey, license, licenseText, servers, earlier, awaited: answer.awaited ?? [] };
   }
 
@@ -179,6 +182,14 @@ export class TakeOver {
     if (!this.#told.has(id)) this.#machine.tell(advice);
     this.#telling.add(id);
   }
+}
+
+/** A new sale's history lacks the triad that this machine had before. It matters if that triad can't go on. */
+function listsOfFormerSale({ servers, identity }: MachineFacts, first: License): Member[][] {
+  return servers
+    .filter(({ license }) => license.vendor === first.vendor && keysOf(license.servers).includes(identity.publicKey))
+    .map(({ license }) => [...configuredServers({}, license)])
+    .filter((list) => !canLoad(list, first.servers));
 }
 
 /** A value that an earlier stage of the round has provided. */

@@ -1,7 +1,8 @@
+import { admissionVerb } from '../../admission-verb.ts';
 import { nextAdmission } from '../../next-admission.ts';
 import type { Advice } from '../steps.ts';
 import { ownPath } from './fake-machine.ts';
-import { fileOf, type Host, type Site, Violation } from './site.ts';
+import { type File, fileOf, type Host, type Ledger, type Site, Violation } from './site.ts';
 import type { Vendor } from './vendor.ts';
 
 /** Something to type. It resolves to false if the command says to try again later. */
@@ -94,6 +95,12 @@ export class Administrator {
     }
   }
 
+  #load(ledger: Ledger, file: File): void {
+    const nowMs = this.#vendor.now();
+    if (admissionVerb(ledger.inForce.licenses, file.licenses, nowMs) === 'reload') this.#site.reload(ledger, file);
+    else this.#site.add(ledger, file, nowMs);
+  }
+
   async #admit(key: string, on: readonly string[], isDetour = false): Promise<boolean> {
     const host = on.flatMap((address) => this.#site.at(address) ?? []).find(({ server }) => server?.isRunning);
     const ledger = host?.server?.ledger;
@@ -112,7 +119,7 @@ export class Administrator {
     );
     // The command warns, and this administrator does not confirm.
     if (admission.kind === 'load' && admission.down !== undefined) return false;
-    if (admission.kind === 'load') this.#site.load(ledger, fileOf(admission.license));
+    if (admission.kind === 'load') this.#load(ledger, fileOf(admission.license));
     if (admission.kind === 'admitFirst' && !isDetour) await this.#admit(admission.server.key, on, true);
     return admission.kind !== 'wait' && admission.kind !== 'admitFirst';
   }

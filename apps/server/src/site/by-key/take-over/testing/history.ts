@@ -1,15 +1,33 @@
 // One seeded history of a site whose machines die, move and are copied, while `lic setup` runs on the new ones.
-import { errorMessage, isLicError } from '@lic/interfaces';
+// Meanwhile its subscription is renewed or pauses, and at the end the customer may come back with a new key.
+import { endpointOf } from '@lic/core';
+import { dayMs, errorMessage, isLicError } from '@lic/interfaces';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { type SeededRandom, seededRandom } from '@lic/testkit';
+import { changedList } from '../../returning-list.ts';
+import { canLoad } from '../lineage.ts';
 import { planTakeOver } from '../plan-take-over.ts';
 import { TakeOver } from '../take-over.ts';
 import { Administrator } from './administrator.ts';
 import { FakeMachine, Interruption, type Surroundings } from './fake-machine.ts';
+import { pullOnAll } from './pulls.ts';
 import { type File, fileOf, type Host, Site, Violation } from './site.ts';
-import { Vendor } from './vendor.ts';
+import { periodDays, Vendor } from './vendor.ts';
 
 type Plan = typeof planTakeOver;
+
+/** Options of {@link search}. */
+interface SearchOptions {
+  /** Replaces the real planner. */
+  readonly plan?: Plan;
+  /** Keeps a history within its first paid period. */
+  readonly isOnePeriod?: boolean;
+}
+
+interface Clock {
+  day: number;
+  turn: number;
+}
 
 /** Faults strike in this many turns. */
 const troubledTurns = 10;
@@ -24,13 +42,16 @@ export interface Finding {
   readonly trace: readonly string[];
 }
 
-/** Plays the history of each seed. `plan` replaces the real planner. */
-export async function search(seeds: readonly number[], plan: Plan = planTakeOver): Promise<Finding[]> {
+/** Plays the history of each seed. */
+export async function search(
+  seeds: readonly number[],
+  { plan = planTakeOver, isOnePeriod = false }: SearchOptions = {},
+): Promise<Finding[]> {
   await using directory = await TemporaryDirectory.make();
   const findings: Finding[] = [];
   for (const seed of seeds) {
     const history = await History.open(seed, directory.at('secret.key'), plan);
-    await history.play().catch((error: unknown) => {
+    await history.play({ isOnePeriod }).catch((error: unknown) => {
       findings.push({ seed, message: errorMessage(error), trace: history.trace });
     });
   }
@@ -41,7 +62,7 @@ class History {
   readonly trace: string[] = [];
   readonly #random: SeededRandom;
   readonly #vendor: Vendor;
-  readonly #clock: { turn: number };
+  readonly #clock: Clock;
   readonly #plan: Plan;
   readonly #site = new Site();
   readonly #administrator: Administrator;
@@ -51,7 +72,7 @@ class History {
   readonly #commands = new Map<Host, TakeOver | undefined>();
   #hostCount = 0;
 
-  private constructor(random: SeededRandom, vendor: Vendor, clock: { turn: number }, plan: Plan) {
+  private constructor(random: SeededRandom, vendor: Vendor, clock: Clock, plan: Plan) {
     this.#random = random;
     this.#vendor = vendor;
     this.#clock = clock;
@@ -64,12 +85,12 @@ class History {
 
   static async open(seed: number, secret: string, plan: Plan): Promise<History> {
     const random = seededRandom(seed);
-    const clock = { turn: 0 };
-    const now = (): number => Date.UTC(2026, 0, 11) + clock.turn * turnMs;
+    const clock = { day: 0, turn: 0 };
+    const now = (): number => Date.UTC(2026, 0, 11) + clock.day * dayMs + clock.turn * turnMs;
     return new History(random, await Vendor.open(secret, random.fork('office'), now), clock, plan);
   }
 
-  async play(): Promise<void> {
+  async play({ isOnePeriod }: { readonly isOnePeriod: boolean }): Promise<void> {
     const random = this.#random;
     const sample = await this.#setUpFirst(random.chance(0.25) ? 1 : 3);
     const around: Surroundings = {
@@ -86,7 +107,16 @@ class History {
     };
     // An eager clerk accepts each machine as it asks, and a slow one all together.
     const clerkDelay = random.pick([0.1, 0.5, 0.9]);
-    for (; this.#clock.turn < turnsMax; this.#clock.turn++) {
+    await this.#heal(around, { clerkDelay, renews: !isOnePeriod && random.chance(0.7) });
+    if (isOnePeriod || random.chance(0.6)) return;
+    await this.#comeBack(around);
+    await this.#heal(around, { clerkDelay, renews: false });
+  }
+
+  /** Plays turns until the faults are over and all commands have finished. */
+  async #heal(around: Surroundings, { clerkDelay, renews }: { clerkDelay: number; renews: boolean }): Promise<void> {
+    const endTurn = this.#clock.turn + turnsMax;
+    for (; this.#clock.turn < endTurn; this.#clock.turn++) {
       if (this.#clock.turn === 0 || this.#strikes(0.2)) await this.#disaster();
       this.#site.settle();
       for (const host of [...this.#commands.keys()]) {
@@ -95,6 +125,7 @@ class History {
         this.#site.settle();
         if (!this.#strikes(clerkDelay)) await this.#clerk();
       }
+      if (renews && this.#strikes(0.2)) await this.#nextPeriod();
       if (!this.#strikes(0.4)) await this.#administrator.work();
       if (this.#clock.turn >= troubledTurns && this.#commands.size === 0) return this.#checkEnd();
     }
@@ -116,6 +147,60 @@ class History {
     for (const host of this.#wanted) host.server = { file, ledger: undefined, isRunning: true, isTakingOver: false };
     this.#site.settle();
     return file;
+  }
+
+  /** All files expire, and the customer pays: at once, or after a pause that has ended the waiting commands. */
+  async #nextPeriod(): Promise<void> {
+    const pauseDays = this.#random.pick([0, 0, 3, 90]);
+    this.trace.push(`the next period is paid after a pause of ${pauseDays} days`);
+    this.#clock.day += periodDays + pauseDays;
+    if (pauseDays > 0) for (const host of this.#commands.keys()) this.#interrupt(host);
+    await this.#vendor.renew();
+    await pullOnAll(this.#site, this.#vendor);
+  }
+
+  /** After a pause, the customer has a new key and one or two new machines, and runs the same line on all three. */
+  async #comeBack(around: Surroundings): Promise<void> {
+    const random = this.#random;
+    const before = this.#wanted;
+    this.#clock.day += 2 * periodDays;
+    await this.#vendor.subscribe('returned');
+    const first = random.between(0, 2);
+    const places = before.length === 1 ? [1, 2] : [first, (first + 1) % 3].slice(0, random.pick([1, 1, 2]));
+    this.#wanted = [...before];
+    for (const at of places) {
+      const old = before[at];
+      const isLost = old !== undefined && random.chance(0.7);
+      if (isLost) this.#site.hosts.delete(old);
+      const keepsName = isLost && random.chance(0.3);
+      this.#wanted[at] = await this.#newHost({ hasBackup: false, ...(keepsName && { address: old.address }) });
+    }
+    const file = await this.#registerAgain(before);
+    const staying = this.#wanted.filter((host) => before.includes(host));
+    const keysBefore = before.map(({ identity }) => ({ key: identity.publicKey }));
+    const keepsLedger = canLoad(keysBefore, file.license.servers);
+    for (const host of this.#wanted.filter((one) => !staying.includes(one))) {
+      host.server = { file, ledger: undefined, isRunning: true, isTakingOver: false };
+      const on = staying.map(({ address }) => address);
+      if (keepsLedger) around.tell(host, { kind: 'admit', keys: [host.identity.publicKey], on });
+    }
+    // The command says to repeat it if the license is for a new triad.
+    if (!keepsLedger) for (const host of staying) this.#commands.set(host, undefined);
+  }
+
+  /** Registers the wanted machines under a new key. Those of `before` have a configuration with the old list. */
+  async #registerAgain(before: readonly Host[]): Promise<File> {
+    const configured = before.map(({ address }) => address);
+    const typed = this.#wanted.map(({ address }) => address);
+    const list = typed.map(endpointOf).join();
+    this.trace.push(`the customer comes back with --servers ${list}`);
+    for (const host of this.#wanted) {
+      const servers = before.includes(host) ? (changedList(list, configured) ?? configured) : typed;
+      const wish = { servers, rank: servers.indexOf(host.address) + 1 };
+      const { issued } = await this.#vendor.post(host, 'register', wish, '0');
+      if (issued !== undefined && servers.join() === typed.join()) return fileOf(issued.license);
+    }
+    throw new Violation('The machines of a returning customer wait for each other.');
   }
 
   async #newHost(given: Partial<Host> = {}): Promise<Host> {
@@ -222,6 +307,9 @@ class History {
   async #checkEnd(): Promise<void> {
     const [ledger] = this.#site.granting();
     if (ledger === undefined) throw new Violation('No triad grants seats.');
+    // A triad that had no quorum at the renewal gets it by its next pull.
+    if (ledger.inForce.endMs <= this.#vendor.now()) await pullOnAll(this.#site, this.#vendor);
+    if (ledger.inForce.endMs <= this.#vendor.now()) throw new Violation('A paid triad has expired.');
     for (const host of this.#wanted) {
       if (!this.#site.holders(ledger).includes(host) || !ledger.voters.includes(host.identity.publicKey))
         throw new Violation(`${host.address} has no vote.`);

@@ -1,6 +1,6 @@
 // A model of a customer's servers. Its ledgers have only members, and follow the guarantees M1 Forming, M4 Members
 // and M5 Recovery.
-import { ed25519Scheme, type License, parseLicense, splitLicenses } from '@lic/core';
+import { addLicenses, ed25519Scheme, type License, licenseEndMs, parseLicense, splitLicenses } from '@lic/core';
 import type { Sighting } from '../facts.ts';
 import { keysOf } from '../lineage.ts';
 
@@ -8,13 +8,17 @@ import { keysOf } from '../lineage.ts';
 export interface File {
   readonly text: string;
   readonly license: License;
+  readonly licenses: readonly License[];
   readonly keys: string[];
+  readonly endMs: number;
 }
 
 /** Parses a license file. */
 export function fileOf(text: string): File {
-  const license = parseLicense(splitLicenses(text)[0]);
-  return { text, license, keys: keysOf(license.servers) };
+  const [first, ...others] = splitLicenses(text);
+  const license = parseLicense(first);
+  const licenses = [license, ...others.map((one) => parseLicense(one))];
+  return { text, license, licenses, keys: keysOf(license.servers), endMs: Math.max(...licenses.map(licenseEndMs)) };
 }
 
 /** One instance of a triad. Its servers share this object. */
@@ -119,8 +123,16 @@ export class Site {
     for (const { server } of this.holders(ledger)) if (server !== undefined) server.ledger = recovered;
   }
 
-  /** `lic license add`, which `admit` sends only if the ledger can take the file. */
-  load(ledger: Ledger, file: File): void {
+  /** `lic license add` with the file of an admission. */
+  add(ledger: Ledger, file: File, nowMs: number): void {
+    const { added, licenses } = addLicenses(ledger.inForce.licenses, file.licenses, nowMs);
+    if (added.length === 0) throw new Violation('An admission ends with: There is nothing to add.');
+    if (added.length < licenses.length) throw new Violation('An admission leaves a license with the old servers.');
+    this.reload(ledger, file);
+  }
+
+  /** `lic reload`, which `admit` sends only if the ledger can take the file. */
+  reload(ledger: Ledger, file: File): void {
     const { inForce, voters } = ledger;
     const leaving = inForce.keys.filter((key) => !file.keys.includes(key));
     const isUnfinished = inForce.keys.some((key) => !voters.includes(key));

@@ -1,32 +1,38 @@
 import { ed25519Scheme } from '@lic/core';
+import { dayMs } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { SeededRandom } from '@lic/testkit';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';
-import { type CallContext, type CallResult, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
+import { type CallContext, type CallResult, causeInWords, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
 import { catalogName } from '@lic/vendor/store';
 import { MemoryStore } from '../../../../../../../packages/vendor-office/src/testing/memory-store.ts';
 import type { ServerWish } from '../take-over.ts';
-import type { Host } from './site.ts';
+import { fileOf, type Host, Violation } from './site.ts';
 
 const vendor = 'acme';
-const customer = 'example';
+/** The length of a paid period. The product has no days of grace. */
+export const periodDays = 30;
 const catalog = JSON.stringify({ vendor, products: { studio: { features: [{ name: 'compare', version: '1' }] } } });
 const signer = await ed25519Scheme.generate(new Uint8Array(32));
 
-/** The real office on virtual time, with one sale and a clerk. */
+/** The real office on virtual time, with one subscriber and a clerk. */
 export class Vendor {
   readonly #store: MemoryStore;
   readonly #desk: ServerDesk;
   readonly #context: CallContext;
-  readonly #key: string;
+  readonly #activations: Activations;
+  #customer = '';
+  #key = '';
+  /** For each identity key, the end of the last period that was paid while the vendor's last file named it. */
+  readonly #paidUntilMs = new Map<string, number>();
   readonly #sales = new Map<string, ServerAnswer<'sale'>>();
   readonly #answers = new Map<string, ServerAnswer<'replace'>>();
   readonly #lists = new Map<string, CallResult<'waiting'>>();
 
-  private constructor(store: MemoryStore, activations: Activations, key: string) {
+  private constructor(store: MemoryStore, activations: Activations) {
     this.#store = store;
     this.#desk = new ServerDesk(activations);
-    this.#key = key;
+    this.#activations = activations;
     this.#context = {
       office: activations.office,
       clerk: { name: 'clerk', role: 'admin' },
@@ -39,8 +45,34 @@ export class Vendor {
     const store = new MemoryStore({ ...runtime, now, random: (bytes) => random.bytes(bytes) });
     await store.write(catalogName, catalog);
     const activations = await Activations.open(new Office(store, { secret }), { signers: [signer.privateKeyPem] });
-    const { key } = await activations.sales.sell({ customer, products: { studio: 5 }, for: '1y' });
-    return new Vendor(store, activations, key);
+    const opened = new Vendor(store, activations);
+    await opened.subscribe('example');
+    return opened;
+  }
+
+  now(): number {
+    return this.#store.runtime.now();
+  }
+
+  /** Begins a new sale, whose key all later calls use. */
+  async subscribe(customer: string): Promise<void> {
+    this.#customer = customer;
+    this.#key = (await this.#activations.sales.sell(this.#invoice())).key;
+    this.#paidUntilMs.clear();
+  }
+
+  /** Records the payment of a period that begins today. */
+  async renew(): Promise<void> {
+    await this.#activations.office.issue(this.#invoice(), { signer: signer.privateKeyPem, confirmed: true });
+    await this.#noteTerm();
+  }
+
+  /** The identity keys of the replaced servers that the customer's page says to stop, without a condition. */
+  async serversToStop(): Promise<string[]> {
+    const { replacedServers = [] } = await runCall('customer', { customer: this.#customer }, this.#context);
+    return replacedServers
+      .filter((one) => causeInWords({ code: 'replacedServerPulls', ...one }, 'page').endsWith('to stop it.'))
+      .map(({ key }) => key);
   }
 
   sale(): Promise<ServerAnswer<'sale'>> {
@@ -61,8 +93,11 @@ export class Vendor {
   }
 
   async pull(host: Host, inForce: string[], joining?: string): Promise<ServerAnswer<'pull'>> {
-    const fields = { vendor, customer, atMs: this.#store.runtime.now(), inForce, joining };
-    return this.#desk.pull(await withProof('pull', fields, host.identity));
+    const fields = { vendor, customer: this.#customer, atMs: this.now(), inForce, joining };
+    const answer = await this.#desk.pull(await withProof('pull', fields, host.identity));
+    this.#checkTerm(answer.license);
+    if (answer.next !== undefined) this.#checkTerm(answer.next);
+    return answer;
   }
 
   /** Accepts the listed request, if there is one, and returns its summary. `crashes` ends that after the issue. */
@@ -70,12 +105,13 @@ export class Vendor {
     const waiting = await this.#cached(this.#lists, '', () => runCall('waiting', {}, this.#context));
     const [request] = waiting.serverRequests;
     if (request === undefined || request.isBlocked === true) return undefined;
+    await this.#noteTerm();
     const crash = new Error('The service has crashed.');
     this.#store.beforeWrite = () => {
       if (crashes) throw crash;
     };
     try {
-      await runCall('acceptServers', { customer, reference: request.reference }, this.#context);
+      await runCall('acceptServers', { customer: this.#customer, reference: request.reference }, this.#context);
     } catch (error) {
       if (error !== crash) throw error;
     } finally {
@@ -84,7 +120,24 @@ export class Vendor {
     return request.summary;
   }
 
-  /** Most calls are polls. A history lasts less than a day, so their answers change only with the store. */
+  #invoice() {
+    const dateIn = (days: number): string => new Date(this.now() + days * dayMs).toISOString().slice(0, 10);
+    const period = { type: 'paid', products: { studio: 5 }, from: dateIn(0), until: dateIn(periodDays - 1) } as const;
+    return { customer: this.#customer, reference: `invoice-${period.from}`, period };
+  }
+
+  async #noteTerm(): Promise<void> {
+    const { keys, endMs } = fileOf((await this.#activations.office.lastFile(this.#customer)).text);
+    for (const key of keys) this.#paidUntilMs.set(key, endMs);
+  }
+
+  #checkTerm(text: string): void {
+    const { keys, endMs } = fileOf(text);
+    if (keys.some((key) => endMs > (this.#paidUntilMs.get(key) ?? Infinity)))
+      throw new Violation('A replaced key has got a later term.');
+  }
+
+  /** Most calls are polls. The day changes only with a payment, so their answers change only with the store. */
   async #cached<Answer>(cache: Map<string, Answer>, request: string, ask: () => Promise<Answer>): Promise<Answer> {
     const id = `${this.#store.version} ${request}`;
     const answer = cache.get(id) ?? (await ask());
