@@ -74,3 +74,8 @@ it.for([
   expect(await readFile(pulledPath(data.path), 'utf8')).toBe(license);
   expect(existsSync(vendorDecisionPath(data.path))).toBe(false);
 });
+
+it('says so if the server still waits to join', async () => {
+  const server = Object.assign(await triadServer('unused'), { ask: async () => ({ result: { files: [] } }) });
+  await expect(pullLicense(server, 'acme', {} as SetupRecord)).rejects.toMatchObject({ code: 'NOT_READY' });
+});

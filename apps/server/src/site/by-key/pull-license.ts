@@ -63,6 +63,8 @@ async function keysInForce(server: OwnServer): Promise<string[]> {
     ({ result }) => joinLicenses(result.files.map((file) => file.text)),
     () => readLicenses(server.config.license),
   );
+  if (text.trim() === '')
+    throw new LicError('NOT_READY', 'This server has not joined a triad yet, so it can load no file.');
   return parseLicense(splitLicenses(text)[0]).servers.map(({ key }) => key);
 }
 
