@@ -97,7 +97,8 @@ export class EndedKeys {
     const isForSeats = request.t === 'checkout' || request.t === 'borrow' || request.t === 'consume';
     if (isForSeats && request.opening !== undefined) {
       const { id, seq, feature, count } = request;
-      return { t: 'denied', id, seq, epoch: 0, denial: { ...denial, feature, requested: count } };
+      const { code, message, rule } = denial;
+      return { t: 'denied', id, seq, epoch: 0, denial: { code, feature, message, requested: count, rule } };
     }
     // A server sleeps only without sessions, and an ended key opens none.
     if (request.t === 'resume')
