@@ -2,8 +2,9 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { describePostgres } from '@lic/support/testing/describe-postgres';
 import { until } from '@lic/support/waiting';
 import { Activations, Office, Shop } from '@lic/vendor';
-import { type CallInput, type CallName, runCall } from '@lic/vendor/internal';
+import { type CallInput, type CallName, carryOutImport, planImport, runCall } from '@lic/vendor/internal';
 import { expect, it } from 'vitest';
+import { oldKeyOf, rowsOf } from '../../vendor-office/src/testing/customer-rows.ts';
 import { sellWithOldKey } from '../../vendor-office/src/testing/old-keys.ts';
 import { vendorKeys } from '../../vendor-office/src/testing/sales-office.ts';
 import { vendorKey } from '../../vendor-office/src/testing/sample-office.ts';
@@ -32,6 +33,19 @@ describePostgres('a search in PostgreSQL', (cluster) => {
     await sellWithOldKey(one, { customer: 'moved', products: { studio: 1 }, for: '1y' }, 'K7QX-92MD');
     expect(await found('k7qx 92md')).toEqual(['moved']);
     expect(await callIn(other, 'waiting', {})).toMatchObject({ approvals: [], isRestorePending: false, damaged: [] });
+  });
+
+  it('finds each customer once, after two processes have imported one file at the same time', async () => {
+    await using directory = await TemporaryDirectory.make();
+    const url = await cluster().createDatabase();
+    const secret = directory.at('secret');
+    const offices = [new Office(await create(url), { secret }), new Office(open(url), { secret })] as const;
+    const cells = ['a', 'b'].map((customer) => ({ customer, product: 'studio', email: `${customer}@example.com` }));
+    const plan = await planImport(offices[0], rowsOf(...cells));
+    const results = await Promise.all(offices.map((office) => carryOutImport(office, plan)));
+    expect(results).toEqual(expect.arrayContaining([{ imported: 0 }, { imported: 2 }]));
+    for (const text of [oldKeyOf('b'), 'b@example.com'])
+      expect(await callIn(offices[1], 'search', { text })).toMatchObject({ matches: [{ customer: 'b' }] });
   });
 
   it('lists a place whose machines have refreshed at two services', async () => {

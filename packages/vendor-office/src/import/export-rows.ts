@@ -3,7 +3,9 @@ import { type Day, dateOf, dayOf } from '../input/calendar.ts';
 import { hashOfKey } from '../input/license-key.ts';
 import { periodOf, sumPeriods } from '../issuing/periods.ts';
 import { assertNoFork } from '../issuing/starting-point.ts';
+import { eventsIn, paidPeriods } from '../issuing/subscription/paid-periods.ts';
 import type { Holding } from '../journal/entries.ts';
+import { standingOrders } from '../journal/forks.ts';
 import { machinesOn } from '../journal/machines.ts';
 import { Secret } from '../lifecycle/secret.ts';
 import { customerIn } from '../lookup/summary.ts';
@@ -64,17 +66,23 @@ function rowsOf(sale: SaleState, today: Day): Omit<CustomerRow, 'line'>[] {
 }
 
 /** The seats that have not ended, and the expired ones that a renewal would continue. */
-function goodsOf({ customer, head }: SaleState, today: Day): Goods[] {
-  const held = head.holdings.filter(({ renews, until }) => renews || dayOf(until) >= today);
+function goodsOf(sale: SaleState, today: Day): Goods[] {
+  const held = sale.head.holdings.filter(({ renews, until }) => renews || dayOf(until) >= today);
   const paidUntil = held.find(({ renews, isPeriod }) => renews && isPeriod === true)?.until;
   const groups = groupsOf(held, ({ product, isPeriod, until }) => [product, isPeriod, dayOf(until) < today].join());
   return groups.flatMap((holdings) => {
     const [{ product, isPeriod }] = holdings;
     return seatsByEnd(holdings).map((one) => {
       const isSubscribed = isPeriod === true && one.until === paidUntil;
-      return { product, ...one, ...(isSubscribed && { subscription: customer }) };
+      return { product, ...one, ...(isSubscribed && { subscription: subscriptionOf(sale) }) };
     });
   });
+}
+
+/** The id under which a shop posts the next period. A customer who has returned is named after an earlier one. */
+function subscriptionOf({ customer, history }: SaleState): string {
+  const periods = paidPeriods(eventsIn(standingOrders(history.licenses)));
+  return periods.sort((a, b) => a.rankMs - b.rankMs).at(-1)?.subscription ?? customer;
 }
 
 /** A row has no first day. So a term and its renewal are one row, and seats that begin later count from today. */

@@ -324,6 +324,17 @@ describe('an export', () => {
     expect(await service.find(await new Sales(sample.office).key('acme'))).toMatchObject({ customer: 'acme' });
   });
 
+  it("names a returning subscriber's present subscription, which an import then knows", async () => {
+    await using sample = await newOffice();
+    await importInto(sample, rowsOf({ ...servers, until: '2025-10-31', subscription: 'sub_1' }));
+    const period = { products: { compare: 3 }, from: '2026-01-11', until: '2026-02-10', subscription: 'sub_2' };
+    await sample.issue({ customer: 'sub_1', reference: 'shop:in_1', period: { type: 'paid', ...period } });
+    const rows = await exportRows(sample.office);
+    expect(rows).toMatchObject([{ customer: 'sub_1', seats: 3, subscription: 'sub_2' }]);
+    for (const file of [rows, await exportRows(sample.office, { withKeys: true })])
+      expect(await importInto(sample, file)).toMatchObject({ imported: 0, warnings: [] });
+  });
+
   it('marks issued servers, and leaves out trials and cancelled sales', async () => {
     await using sample = await newOffice();
     await importInto(sample, rowsOf(servers, { customer: 'gone' }));

@@ -12,6 +12,8 @@ interface Known extends Pick<SaleState, 'customer' | 'kind'> {
   /** The customer's name in the file that it was imported from. */
   readonly importedAs: string | undefined;
   readonly wasHosted: boolean;
+  /** The names under which a shop reaches the customer: its own, and those of the subscriptions that continue it. */
+  readonly shopNames: readonly string[];
 }
 
 /** The customers of an office, by all that can identify them in a file. */
@@ -68,8 +70,10 @@ export class KnownCustomers {
 
   #add({ customer, kind, history: { licenses, activity = [] } }: SaleState): void {
     const importedAs = licenses.find(isImported)?.reference?.slice(importPrefix.length);
-    const known = { customer, kind, importedAs, wasHosted: licenses.some(({ isHosted }) => isHosted) };
-    this.#byName.set(customer.toLowerCase(), known);
+    const continuations = licenses.flatMap(({ period }) => (period?.type === 'paid' && period.subscription) || []);
+    const shopNames = [...new Set([customer, ...continuations])];
+    const known = { customer, kind, importedAs, shopNames, wasHosted: licenses.some(({ isHosted }) => isHosted) };
+    for (const name of shopNames) this.#byName.set(name.toLowerCase(), known);
     for (const term of activity.filter(({ type }) => type === 'key').flatMap(termsOf)) this.#byKey.set(term, known);
     if (importedAs !== undefined)
       this.#byImportedName.set(importedAs, [...(this.#byImportedName.get(importedAs) ?? []), known]);
@@ -92,13 +96,14 @@ export class KnownCustomers {
   }
 }
 
-function checkOwner(sale: ListedSale, { customer, importedAs }: Known, findings: Findings): void {
+function checkOwner(sale: ListedSale, { customer, importedAs, shopNames }: Known, findings: Findings): void {
   const { name, subscription } = sale;
-  const isSame = name === importedAs || subscription === customer || name.toLowerCase() === customer.toLowerCase();
+  const isConnected = subscription !== undefined && shopNames.includes(subscription);
+  const isSame = name === importedAs || isConnected || name.toLowerCase() === customer.toLowerCase();
   if (!isSame) {
     const message = `The office's customer ${customer} has or had this key. Remove the row if that is the same customer, or else empty the cell.`;
     findings.refuse(sale, 'KEY_SHARED', message);
-  } else if (subscription !== undefined && subscription !== customer) {
+  } else if (subscription !== undefined && !isConnected) {
     const message = `The office has this key as ${customer}, and leaves it unchanged. The import does not connect it to this subscription.`;
     findings.warn(sale, 'CUSTOMER_EXISTS', message);
   }
