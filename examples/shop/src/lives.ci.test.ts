@@ -9,6 +9,8 @@ it('subscribers have on each day what is paid for, however the events are shuffl
       ...['the token may reduce', 'a clerk accepts: subscription', 'a clerk accepts: end', 'a clerk accepts: refund'],
       ...['wins a chargeback', 'cancels with a refund', 'changes from years to months', 'reduces', 'adds an item'],
       ...['begins in the old shop', 'sets up a server', 'buys an item for other desktops'],
+      ...['is cancelled after failed payments', 'comes back', 'resells'],
+      ...['a clerk continues the customer', 'a clerk makes a new customer'],
     ]),
   );
 });

@@ -20,9 +20,13 @@ export function line(price: string, quantity: number, period: Line['period'], it
   };
 }
 
+/** What ties an invoice to a subscription. */
+export function parentFor(subscription: string, metadata: Stripe.Metadata | null = null): Invoice['parent'] {
+  return { type: 'subscription_details', subscription_details: { subscription, metadata }, quote_details: null };
+}
+
 /** A paid invoice of the subscription `sub_1`, which is created now. */
 export function invoice(id: string, reason: Invoice['billing_reason'], ...data: Line[]): Invoice {
-  const details = { subscription: 'sub_1', metadata: null };
   return {
     id,
     status: 'paid',
@@ -32,7 +36,7 @@ export function invoice(id: string, reason: Invoice['billing_reason'], ...data: 
     customer: 'cus_1',
     customer_name: 'Example Ltd',
     customer_email: 'buyer@example.com',
-    parent: { type: 'subscription_details', subscription_details: details, quote_details: null },
+    parent: parentFor('sub_1'),
     lines: { data, has_more: false },
   };
 }

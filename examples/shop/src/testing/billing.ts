@@ -1,7 +1,7 @@
 import type Stripe from 'stripe';
 import type { Invoice, Line } from '../invoice-order.ts';
 import type { Charge, CreditNote, Dispute, Subscription } from '../refunds.ts';
-import { invoice, line } from '../samples.ts';
+import { invoice, line, parentFor } from '../samples.ts';
 import { type Account, type Bill, daySeconds, type Subscribed } from './paid-days.ts';
 
 /** One of Stripe's events. */
@@ -9,9 +9,18 @@ export interface StripeEvent {
   readonly type: Stripe.Event.Type;
   readonly created: number;
   readonly object: object;
+  readonly subscription: string;
+}
+
+/** A subscription of the buyer `cus_1`, and the firm that its invoices name. */
+export interface Names {
+  readonly subscription: string;
+  readonly licensee: string;
+  readonly email: string;
 }
 
 interface Terms {
+  readonly names: Names;
   readonly start: number;
   readonly months: 1 | 12;
   readonly items: readonly Subscribed[];
@@ -31,7 +40,7 @@ function monthsAfter(seconds: number, months: number): number {
   return date.getTime() / 1000;
 }
 
-/** Bills the subscription `sub_1` as Stripe does with `always_invoice`, and collects the events. */
+/** Bills a subscription as Stripe does with `always_invoice`, and collects the events. */
 export class Billing implements Account {
   readonly bills: Bill[] = [];
   /** The events that the caller has not taken yet. */
@@ -43,6 +52,8 @@ export class Billing implements Account {
   periodEnd: number;
   isEnded = false;
   cancelsAtPeriodEnd = false;
+  /** Whether every payment fails from now on. */
+  isCardDeclined = false;
   readonly #terms: Terms;
   #anchor: number;
   #periods = 1;
@@ -101,7 +112,7 @@ export class Billing implements Account {
   cancel(): void {
     this.isEnded = true;
     this.#emit('customer.subscription.deleted', {
-      id: 'sub_1',
+      id: this.#terms.names.subscription,
       customer: 'cus_1',
       ended_at: this.now,
     } satisfies Subscription);
@@ -134,11 +145,19 @@ export class Billing implements Account {
       ...credited.map((item) => this.#lineOf(item, creditedUntil, -1)),
       ...charged.map((item) => this.#lineOf(item, this.periodEnd, 1)),
     ];
-    const object = { ...invoice(`in_${this.bills.length + 1}`, reason, ...lines), created: this.now };
+    const { subscription, licensee, email } = this.#terms.names;
+    const object: Invoice = {
+      ...invoice(`in_${subscription}_${this.bills.length + 1}`, reason, ...lines),
+      created: this.now,
+      customer_name: licensee,
+      customer_email: email,
+      parent: parentFor(subscription),
+    };
     const { id, total } = object;
     const period = { start: this.now, end: this.periodEnd, isRenewal: reason === 'subscription_cycle' };
     const bill = { id, total, charged, credited, creditedUntil, ...period, isPaid: false, isReturned: false };
     this.bills.push(bill);
+    if (this.isCardDeclined) return;
     // A subscription begins with its first payment.
     const delay = total <= 0 || reason === 'subscription_create' ? 0 : this.#terms.delayOfPayment();
     if (delay === 0) this.#pay(bill, object);
@@ -159,6 +178,6 @@ export class Billing implements Account {
   }
 
   #emit(type: Stripe.Event.Type, object: object): void {
-    this.events.push({ type, created: this.now, object });
+    this.events.push({ type, created: this.now, object, subscription: this.#terms.names.subscription });
   }
 }

@@ -14,10 +14,10 @@ export function dateOfDay(day: number): string {
   return new Date(day * daySeconds * 1000).toISOString().slice(0, 10);
 }
 
-/** Reads what the office says that `sub_1` has on each day from today on. */
-export async function grantedBy(office: Office): Promise<(day: number) => Granted> {
-  const { customers } = await office.store.journal({ customers: ['sub_1'] });
-  const { holdings = [], sale } = customers.get('sub_1')?.licenses.at(-1) ?? {};
+/** Reads what the office says that a customer has on each day from today on. */
+export async function grantedBy(office: Office, customer = 'sub_1'): Promise<(day: number) => Granted> {
+  const { customers } = await office.store.journal({ customers: [customer] });
+  const { holdings = [], sale } = customers.get(customer)?.licenses.at(-1) ?? {};
   return (day) => {
     const date = dateOfDay(day);
     const held = holdings.filter(({ from, until = date }) => from <= date && date <= until);

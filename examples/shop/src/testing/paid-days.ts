@@ -50,6 +50,14 @@ export function paidOn(day: number, { bills, refundedFrom = Infinity }: Account)
   return quantities;
 }
 
+/** What a firm's subscriptions pay for together. Each counts as if the others did not exist. */
+export function paidByAllOn(day: number, accounts: readonly Account[]): Map<string, number> {
+  const quantities = new Map<string, number>();
+  for (const [product, quantity] of accounts.flatMap((account) => [...paidOn(day, account)]))
+    quantities.set(product, quantity + (quantities.get(product) ?? 0));
+  return quantities;
+}
+
 function applyBill(bill: Bill, day: number, items: Map<string, Subscribed>): void {
   const { charged, credited, start, end } = bill;
   const giveBack = (): void => {

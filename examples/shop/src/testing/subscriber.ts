@@ -1,4 +1,4 @@
-import { Billing } from './billing.ts';
+import { Billing, type Names } from './billing.ts';
 import type { Dice } from './dice.ts';
 import { type Bill, daySeconds, type Subscribed } from './paid-days.ts';
 
@@ -14,9 +14,22 @@ interface Act {
 const otherProduct = { compare: 'studio', studio: 'compare' } as const;
 const firstStart = Date.parse('2031-01-01') / 1000;
 
+const firstNames: Names = { subscription: 'sub_1', licensee: 'Example Ltd', email: 'buyer@example.com' };
+
+/** How a further subscription of the same buyer begins. */
+interface Sequel {
+  readonly names: Names;
+  readonly customer: string;
+  readonly start: number;
+  readonly isOnDesktops: boolean;
+}
+
 /** A subscriber with random wishes, whose bills one license key can express. */
 export class Subscriber {
   readonly billing: Billing;
+  readonly names: Names;
+  /** The first subscription of the same firm, after which the office must name the customer. */
+  readonly customer: string;
   readonly isOnDesktops: boolean;
   /** Whether the first invoices have gone through the webhook of 0.6.0, which names no items. */
   readonly isFromOldShop: boolean;
@@ -32,10 +45,12 @@ export class Subscriber {
   readonly #chargedBack: Bill[] = [];
   #goodwillAt = -Infinity;
 
-  constructor(dice: Dice) {
+  constructor(dice: Dice, sequel?: Sequel) {
+    this.names = sequel?.names ?? firstNames;
+    this.customer = sequel?.customer ?? firstNames.subscription;
     this.#dice = dice;
-    this.isOnDesktops = dice.oneIn(2);
-    this.isFromOldShop = dice.oneIn(5);
+    this.isOnDesktops = sequel?.isOnDesktops ?? dice.oneIn(2);
+    this.isFromOldShop = sequel === undefined && dice.oneIn(5);
     this.#mayHaveItems = !dice.oneIn(this.isOnDesktops ? 2 : 4);
     // One unpaid change would leave two products on different numbers of desktops.
     this.isReliable = (this.isOnDesktops && this.#mayHaveItems) || dice.oneIn(4);
@@ -43,7 +58,8 @@ export class Subscriber {
     const items = this.#mayHaveItems && dice.oneIn(2) ? [first, this.#itemBeside(first)] : [first];
     const day = dice.pick([0, 14, 27, 30, dice.below(365)]);
     this.billing = new Billing({
-      start: firstStart + day * daySeconds + dice.pick([0, daySeconds - 600, dice.below(daySeconds)]),
+      names: this.names,
+      start: sequel?.start ?? firstStart + day * daySeconds + dice.pick([0, daySeconds - 600, dice.below(daySeconds)]),
       months: dice.pick([1, 12] as const),
       items,
       counts: this.isOnDesktops ? 'desktop' : 'floating',
@@ -58,10 +74,20 @@ export class Subscriber {
     if (possible.length === 0) return 'does nothing';
     // Most lives would otherwise end with their first steps.
     const lasting = possible.filter(({ name }) => !name.startsWith('cancels'));
-    const act = this.#dice.pick(lasting.length === 0 || this.#dice.oneIn(2) ? possible : lasting);
+    return this.#run(this.#dice.pick(lasting.length === 0 || this.#dice.oneIn(2) ? possible : lasting));
+  }
+
+  #run(act: Act): string {
     act.run();
     this.hasReduced ||= act.mayReduce === true;
     return act.name;
+  }
+
+  /** Cancels in one of the ways that are possible now, and returns its name. */
+  leave(): string {
+    const possible = this.#cancellations().filter((one) => one.isPossible);
+    if (possible.length === 0) return 'does nothing';
+    return this.#run(this.#dice.pick(possible));
   }
 
   /** Buys another product for fewer or more desktops, which one key can't express. Returns whether that was possible. */
@@ -238,6 +264,6 @@ export class Subscriber {
   }
 
   #newItem(product: Subscribed['product'], quantity: number): Subscribed {
-    return { id: `si_${++this.#itemCount}`, product, quantity };
+    return { id: `si_${this.names.subscription}_${++this.#itemCount}`, product, quantity };
   }
 }

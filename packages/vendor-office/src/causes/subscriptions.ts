@@ -23,8 +23,11 @@ export const subscriptionWordings = {
   periodTakesNoMachines: ({ customer }: { customer: string }) =>
     `${customer} has no key for desktops, so a period takes no machines.`,
   /** `names` are the customers whom the subscription may continue. */
-  mayBeReturn: ({ names }: { names: readonly string[] }) =>
-    `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same firm has come back, continue its customer, which keeps its key, data and servers. Otherwise make a new customer, and send the buyer the key.`,
+  mayBeReturn: ({ names }: { names: readonly string[] }) => ({
+    text: `The buyer of this new subscription has also paid for ${names.join(', ')}. If the same firm has come back, continue its customer, which keeps its key, data and servers. Otherwise make a new customer, and send the buyer the key.`,
+    command: 'Accept it with --continue or --new.',
+    page: 'Ask the buyer if you are not sure.',
+  }),
   notACandidate: ({ customer, names }: { customer: string; names: readonly string[] }) =>
     plain(`The order can't be recorded for ${customer}, only for ${names.join(' or ')}.`),
   subscriptionsShareDesktops:

@@ -28,3 +28,25 @@ it('lic office orders lists and dismisses an unusable invoice, and accepts none'
   expect((await orders('web', '--dismiss', 'in_1')).stdout).toBe('The invoice is dismissed.\n');
   expect((await orders()).stdout).toBe('No order waits.\n');
 });
+
+it.each([
+  [['--continue', 'sub_1'], /^The order is recorded.\nsub_2 continues sub_1, which keeps its key/],
+  [['--new'], /^The order is recorded. Its key is /],
+])('lic office orders decides a doubtful return with %j', async (choice, outcome) => {
+  await using directory = await TemporaryDirectory.make();
+  const shop = new Shop(await Office.create(directory.path, { vendor: 'acme' }));
+  const period = { products: { studio: 5 }, from: '2099-01-01', until: '2099-12-31', licensee: 'Example Ltd' };
+  for (const number of [1, 2])
+    await shop.post({
+      type: 'subscription',
+      customer: `sub_${number}`,
+      reference: `in_${number}`,
+      buyer: 'cus_1',
+      ...period,
+    });
+  const orders = (...words: string[]) => lic('office', 'orders', ...words, '--office', directory.path);
+  const { stdout } = await orders();
+  expect(stdout).toContain('sub_1: Example Ltd, no e-mail address (still subscribed)');
+  expect(stdout).toContain('lic office orders sub_2 --accept in_2 --continue CUSTOMER');
+  expect((await orders('sub_2', '--accept', 'in_2', ...choice)).stdout).toMatch(outcome);
+});

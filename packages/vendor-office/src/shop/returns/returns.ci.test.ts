@@ -1,5 +1,8 @@
+import { parseLicense } from '@lic/core';
 import { expect, it, vi } from 'vitest';
+import { carryOutImport, planImport } from '../../internal.ts';
 import { signerOf } from '../../issuing/sign-file.ts';
+import { search } from '../../lookup/search.ts';
 import { Sales } from '../../sales/sales.ts';
 import { PageBrowser } from '../../testing/page-browser.ts';
 import { machines, vendorKey } from '../../testing/sample-office.ts';
@@ -139,6 +142,32 @@ it("does not reverse a clerk's cancellation or dismissal", async () => {
 it('learns the buyer of an existing subscriber from its deletion', async () => {
   await using served = await officeAfter({ ...old, buyer: undefined }, deletion);
   expect(await served.shop.post(back)).toMatchObject({ continues: 'acme' });
+});
+
+it('continues an imported subscriber, whom the search then finds by the new subscription', async () => {
+  await using served = await officeAfter();
+  const { office } = served.sample;
+  const goods = { product: 'compare', seats: 5, until: '2025-12-31', kind: 'servers' } as const;
+  const row = { line: 2, customer: '1007', licensee: firm.licensee, email: firm.email, subscription: 'acme', ...goods };
+  await carryOutImport(office, await planImport(office, [row]), {});
+  await served.shop.post(deletion);
+  expect(await served.shop.post(back)).toEqual({ state: 'recorded', continues: 'acme' });
+  expect((await search(office, 'sub_2')).matches).toMatchObject([{ customer: 'acme' }]);
+});
+
+it("sells a returning customer the product's present edition", async () => {
+  await using served = await officeAfter();
+  const { sample, shop } = served;
+  const offer = (version: string) => sample.sell({ compare: [{ name: 'compare', version }] });
+  await offer('1');
+  await shop.post({ ...old, products: back.products });
+  await sample.issue({ requests: machines });
+  await shop.post(deletion);
+  await offer('2');
+  sample.today = '2026-06-01';
+  await shop.post({ ...back, ...days('2026-06-01', '2026-06-30') });
+  const { text } = await sample.office.lastFile('acme');
+  expect(parseLicense(text).features).toMatchObject([{ version: '2' }]);
 });
 
 it('asks before the desktops of two subscriptions get the products of both', async () => {
