@@ -47,7 +47,7 @@ export async function isNewSale(
 
 /** Whether a file names other machines than a configured server's license. */
 export function changesMachines({ servers }: LocalServer, license: string): boolean {
-  return keysOf(serversIn(license)).join() !== keysOf(servers).join();
+  return keysOf(serversIn(license)).join() !== servers.map(({ key }) => key).join();
 }
 
 /**
@@ -55,8 +55,9 @@ export function changesMachines({ servers }: LocalServer, license: string): bool
  * ledger, so this is the administrator's chance to take a backup.
  */
 export async function assertLoadable(local: LocalServer, license: string): Promise<void> {
-  if (canLoad(local.servers, serversIn(license))) return;
-  const backup = (await OwnServer.of(local.path)).commandLine('backup', 'FILE');
+  const server = await OwnServer.of(local.path);
+  if (canLoad(serversIn(await readLicenses(server.config.license)), serversIn(license))) return;
+  const backup = server.commandLine('backup', 'FILE');
   throw new LicError(
     'LICENSE_REFUSED',
     `The license is issued, but it changes more than one machine, so the servers must begin anew. Repeat this command, with --backup FILE to keep the policy, the administrators and the usage record. To write that file, start this server, run lic recover if it has no quorum, and then: ${backup}`,
