@@ -178,6 +178,13 @@ describe('the checks of an import', () => {
     expect(codesOf(problems)).toEqual(['2 KEY_SHARED', '3 KEY_SHARED', '4 KEY_SHARED']);
   });
 
+  it('quotes no key that stands in the column of products', async () => {
+    await using sample = await newOffice();
+    const { problems } = await planImport(sample.office, rowsOf({ product: key }));
+    expect(codesOf(problems)).toEqual(['2 PRODUCT_UNKNOWN']);
+    expect(JSON.stringify(problems)).not.toContain(key);
+  });
+
   it('warns of a short key and of serial numbers', async () => {
     await using sample = await newOffice();
     const keys = ['48213', 'STUDIO-PRO-2024-0017', key, 'STUDIO-PRO-2024-0018'];

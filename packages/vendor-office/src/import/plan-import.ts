@@ -1,4 +1,4 @@
-import { isLicError, plain } from '@lic/interfaces';
+import { isLicError } from '@lic/interfaces';
 import { causeOf, inWords } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
 import type { Catalog } from '../input/catalog.ts';
@@ -99,7 +99,7 @@ function withCatalogSpelling(row: CustomerRow, { products }: Catalog): CustomerR
 function checkNewSale(sale: ListedSale, { catalog, isRestored, findings }: Context): void {
   for (const row of sale.rows) {
     if (!Object.hasOwn(catalog.products, row.product)) {
-      const message = `The catalog has no product "${plain(row.product)}". It has ${Object.keys(catalog.products).join(', ')}.`;
+      const message = `The catalog lacks this product. It has ${Object.keys(catalog.products).join(', ')}.`;
       findings.refuse(row, 'PRODUCT_UNKNOWN', message);
     }
     if (row.hasServers === true) {
