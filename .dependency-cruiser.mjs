@@ -16,11 +16,11 @@ const inDirectories = (names) => `^(${names.join('|')})/`;
 /** The two rules of one package: what its sources may import, and what its tests may import in addition. */
 const importTable = Object.entries(mayImport).flatMap(([directory, allowed]) => {
   const never = Object.keys(mayImport).filter(
-    (name) => !/^(packages\/(?!simulator)|apps\/console$)/.test(name) && name !== directory,
+    (name) => !/^(packages\/(?!test-tools\/simulator)|apps\/console$)/.test(name) && name !== directory,
   );
   /** @type {(name: string, from: object, to: object) => import('dependency-cruiser').IForbiddenRuleType} */
   const rule = (name, from, to) => ({
-    name: `${directory.split('/')[1]}-${name}`,
+    name: `${directory.split('/').at(-1)}-${name}`,
     comment: `The import table in tooling/boundaries/table.mjs says what ${directory} may import.`,
     severity: 'error',
     from: { path: `^${directory}/`, ...from },
@@ -36,7 +36,7 @@ const importTable = Object.entries(mayImport).flatMap(([directory, allowed]) => 
       ),
     ];
   const isExample = directory.startsWith('examples/');
-  const fromTests = ['packages/interfaces', 'packages/overload'].includes(directory)
+  const fromTests = ['packages/interfaces', 'packages/shared/overload'].includes(directory)
     ? []
     : isExample
       ? testsOfExamplesMayImport
@@ -100,7 +100,7 @@ export default {
       comment: 'Users copy the examples, and `@lic/NAME/internal` may change in any version.',
       severity: 'error',
       from: { path: '^examples/', pathNot: testFile },
-      to: { path: '^packages/[^/]+/src/internal[.]ts$' },
+      to: { path: '^packages/.+/src/internal[.]ts$' },
     },
     {
       name: 'contracts-import-nothing',
@@ -114,7 +114,7 @@ export default {
       comment:
         'These also run in a browser: put code that needs node: in a file node.ts, chosen by the `node` condition.',
       severity: 'error',
-      from: { path: `^packages/(${browserPackages.join('|')})/src/`, pathNot: [testFile, '/node([.]ts$|/)'] },
+      from: { path: `${inDirectories(browserPackages)}src/`, pathNot: [testFile, '/node([.]ts$|/)'] },
       to: { dependencyTypes: ['core'] },
     },
     {
@@ -145,7 +145,7 @@ export default {
       comment:
         'Production code must not import tests. The simulator is a test, and may use the test support of others.',
       severity: 'error',
-      from: { pathNot: [testFile, '^packages/simulator/'] },
+      from: { pathNot: [testFile, '^packages/test-tools/simulator/'] },
       to: { path: testFile },
     },
   ],

@@ -62,7 +62,7 @@ importers:
         version: link:../../packages/core
       '@lic/http-api':
         specifier: workspace:*
-        version: link:../../packages/http-api
+        version: link:../../packages/integrations/http-api
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
@@ -90,7 +90,7 @@ importers:
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -117,46 +117,46 @@ importers:
         version: link:../../packages/core
       '@lic/directory-ldap':
         specifier: workspace:*
-        version: link:../../packages/directory-ldap
+        version: link:../../packages/integrations/directory-ldap
       '@lic/flexnet':
         specifier: workspace:*
-        version: link:../../packages/flexnet
+        version: link:../../packages/integrations/flexnet
       '@lic/hosting':
         specifier: workspace:*
-        version: link:../../packages/hosting
+        version: link:../../packages/vendor-side/hosting
       '@lic/hosting-postgres':
         specifier: workspace:*
-        version: link:../../packages/hosting-postgres
+        version: link:../../packages/vendor-side/hosting-postgres
       '@lic/http-api':
         specifier: workspace:*
-        version: link:../../packages/http-api
+        version: link:../../packages/integrations/http-api
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
       '@lic/office-postgres':
         specifier: workspace:*
-        version: link:../../packages/office-postgres
+        version: link:../../packages/vendor-side/office-postgres
       '@lic/oidc':
         specifier: workspace:*
-        version: link:../../packages/oidc
+        version: link:../../packages/integrations/oidc
       '@lic/overload':
         specifier: workspace:*
-        version: link:../../packages/overload
+        version: link:../../packages/shared/overload
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/shared/runtime
       '@lic/server-app':
         specifier: workspace:*
         version: link:../../packages/server-app
       '@lic/sockets':
         specifier: workspace:*
-        version: link:../../packages/sockets
+        version: link:../../packages/shared/sockets
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -165,10 +165,10 @@ importers:
         version: link:../../packages/transport-ws
       '@lic/usage':
         specifier: workspace:*
-        version: link:../../packages/usage
+        version: link:../../packages/shared/usage
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor-office
+        version: link:../../packages/vendor-side/vendor-office
       commander:
         specifier: 'catalog:'
         version: 14.0.3
@@ -292,7 +292,7 @@ importers:
         version: link:../../packages/transport-ws
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor-office
+        version: link:../../packages/vendor-side/vendor-office
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -314,13 +314,13 @@ importers:
         version: link:../../packages/core
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/shared/runtime
       '@lic/server-app':
         specifier: workspace:*
         version: link:../../packages/server-app
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -347,7 +347,7 @@ importers:
         version: link:../../packages/protocol
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/shared/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
@@ -375,7 +375,7 @@ importers:
         version: link:../../packages/core
       '@lic/hosting':
         specifier: workspace:*
-        version: link:../../packages/hosting
+        version: link:../../packages/vendor-side/hosting
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../packages/interfaces
@@ -384,7 +384,7 @@ importers:
         version: link:../../packages/protocol
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/shared/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
@@ -393,13 +393,13 @@ importers:
         version: link:../support
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor-office
+        version: link:../../packages/vendor-side/vendor-office
       esbuild:
         specifier: 'catalog:'
         version: 0.27.7
@@ -436,31 +436,31 @@ importers:
         version: link:../../packages/interfaces
       '@lic/office-postgres':
         specifier: workspace:*
-        version: link:../../packages/office-postgres
+        version: link:../../packages/vendor-side/office-postgres
       '@lic/overload':
         specifier: workspace:*
-        version: link:../../packages/overload
+        version: link:../../packages/shared/overload
       '@lic/protocol':
         specifier: workspace:*
         version: link:../../packages/protocol
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/shared/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
       '@lic/simulator':
         specifier: workspace:*
-        version: link:../../packages/simulator
+        version: link:../../packages/test-tools/simulator
       '@lic/sockets':
         specifier: workspace:*
-        version: link:../../packages/sockets
+        version: link:../../packages/shared/sockets
       '@lic/support':
         specifier: workspace:*
         version: link:../support
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -469,10 +469,10 @@ importers:
         version: link:../../packages/transport-ws
       '@lic/usage':
         specifier: workspace:*
-        version: link:../../packages/usage
+        version: link:../../packages/shared/usage
       '@lic/vendor':
         specifier: workspace:*
-        version: link:../../packages/vendor-office
+        version: link:../../packages/vendor-side/vendor-office
       '@types/oidc-provider':
         specifier: 9.13.1
         version: 9.13.1
@@ -520,7 +520,7 @@ importers:
         version: link:../../packages/protocol
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../../packages/runtime
+        version: link:../../packages/shared/runtime
       '@lic/server':
         specifier: workspace:*
         version: link:../../apps/server
@@ -529,13 +529,13 @@ importers:
         version: link:../../packages/server-app
       '@lic/simulator':
         specifier: workspace:*
-        version: link:../../packages/simulator
+        version: link:../../packages/test-tools/simulator
       '@lic/support':
         specifier: workspace:*
         version: link:../support
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
       '@lic/transport-tcp':
         specifier: workspace:*
         version: link:../../packages/transport-tcp
@@ -578,7 +578,7 @@ importers:
         version: link:../support
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../../packages/testkit
+        version: link:../../packages/test-tools/testkit
     devDependencies:
       pnpm:
         specifier: 10.34.9
@@ -625,14 +625,14 @@ importers:
         version: link:../protocol
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../shared/runtime
       '@lic/sockets':
         specifier: workspace:*
-        version: link:../sockets
+        version: link:../shared/sockets
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -647,11 +647,11 @@ importers:
         version: link:../interfaces
       '@lic/replication':
         specifier: workspace:*
-        version: link:../replication
+        version: link:../shared/replication
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -663,17 +663,17 @@ importers:
         version: link:../interfaces
       '@lic/replication':
         specifier: workspace:*
-        version: link:../replication
+        version: link:../shared/replication
     devDependencies:
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../shared/runtime
       '@lic/support':
         specifier: workspace:*
         version: link:../../labs/support
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
@@ -704,7 +704,7 @@ importers:
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
@@ -718,40 +718,40 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/directory-ldap:
+  packages/integrations/directory-ldap:
     dependencies:
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
       ldapts:
         specifier: 8.2.0
         version: 8.2.0
     devDependencies:
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../../shared/runtime
       '@lic/support':
         specifier: workspace:*
-        version: link:../../labs/support
+        version: link:../../../labs/support
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/flexnet:
+  packages/integrations/flexnet:
     dependencies:
       '@lic/core':
         specifier: workspace:*
-        version: link:../core
+        version: link:../../core
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
       '@lic/protocol':
         specifier: workspace:*
-        version: link:../protocol
+        version: link:../../protocol
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../../test-tools/testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -759,85 +759,20 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/hosting:
-    dependencies:
-      '@lic/consensus':
-        specifier: workspace:*
-        version: link:../consensus
-      '@lic/core':
-        specifier: workspace:*
-        version: link:../core
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:../interfaces
-      '@lic/overload':
-        specifier: workspace:*
-        version: link:../overload
-      '@lic/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@lic/replication':
-        specifier: workspace:*
-        version: link:../replication
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@lic/server-app':
-        specifier: workspace:*
-        version: link:../server-app
-      '@lic/usage':
-        specifier: workspace:*
-        version: link:../usage
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
-    devDependencies:
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-
-  packages/hosting-postgres:
-    dependencies:
-      '@lic/hosting':
-        specifier: workspace:*
-        version: link:../hosting
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:../interfaces
-      '@lic/postgres':
-        specifier: workspace:*
-        version: link:../postgres
-    devDependencies:
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@lic/support':
-        specifier: workspace:*
-        version: link:../../labs/support
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-      postgres:
-        specifier: 'catalog:'
-        version: 4.4.0
-
-  packages/http-api:
+  packages/integrations/http-api:
     dependencies:
       '@lic/core':
         specifier: workspace:*
-        version: link:../core
+        version: link:../../core
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
       '@lic/overload':
         specifier: workspace:*
-        version: link:../overload
+        version: link:../../shared/overload
       '@lic/protocol':
         specifier: workspace:*
-        version: link:../protocol
+        version: link:../../protocol
       hono:
         specifier: 'catalog:'
         version: 4.13.28
@@ -850,7 +785,7 @@ importers:
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../../test-tools/testkit
       '@types/papaparse':
         specifier: 5.5.3
         version: 5.5.3
@@ -861,49 +796,11 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/interfaces:
-    dependencies:
-      '@lic/overload':
-        specifier: workspace:*
-        version: link:../overload
-    devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-
-  packages/office-postgres:
+  packages/integrations/oidc:
     dependencies:
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
-      '@lic/postgres':
-        specifier: workspace:*
-        version: link:../postgres
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@lic/vendor':
-        specifier: workspace:*
-        version: link:../vendor-office
-    devDependencies:
-      '@lic/support':
-        specifier: workspace:*
-        version: link:../../labs/support
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-      postgres:
-        specifier: 'catalog:'
-        version: 4.4.0
-
-  packages/oidc:
-    dependencies:
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
       jose:
         specifier: 6.3.1
         version: 6.3.1
@@ -913,35 +810,23 @@ importers:
     devDependencies:
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../../shared/runtime
       '@lic/support':
         specifier: workspace:*
-        version: link:../../labs/support
+        version: link:../../../labs/support
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/overload:
-    devDependencies:
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-
-  packages/postgres:
+  packages/interfaces:
     dependencies:
-      '@lic/interfaces':
+      '@lic/overload':
         specifier: workspace:*
-        version: link:../interfaces
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      postgres:
-        specifier: 'catalog:'
-        version: 4.4.0
+        version: link:../shared/overload
     devDependencies:
-      '@lic/support':
-        specifier: workspace:*
-        version: link:../../labs/support
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
@@ -965,32 +850,6 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/replication:
-    dependencies:
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:../interfaces
-    devDependencies:
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-
-  packages/runtime:
-    dependencies:
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:../interfaces
-    devDependencies:
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      pnpm:
-        specifier: 10.34.9
-        version: 10.34.9
-
   packages/server-app:
     dependencies:
       '@lic/core':
@@ -1001,20 +860,20 @@ importers:
         version: link:../interfaces
       '@lic/overload':
         specifier: workspace:*
-        version: link:../overload
+        version: link:../shared/overload
       '@lic/protocol':
         specifier: workspace:*
         version: link:../protocol
       '@lic/usage':
         specifier: workspace:*
-        version: link:../usage
+        version: link:../shared/usage
       zod:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2
@@ -1022,60 +881,62 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/simulator:
-    dependencies:
-      '@lic/client':
-        specifier: workspace:*
-        version: link:../client
-      '@lic/consensus':
-        specifier: workspace:*
-        version: link:../consensus
-      '@lic/core':
-        specifier: workspace:*
-        version: link:../core
-      '@lic/hosting':
-        specifier: workspace:*
-        version: link:../hosting
-      '@lic/interfaces':
-        specifier: workspace:*
-        version: link:../interfaces
-      '@lic/protocol':
-        specifier: workspace:*
-        version: link:../protocol
-      '@lic/runtime':
-        specifier: workspace:*
-        version: link:../runtime
-      '@lic/server-app':
-        specifier: workspace:*
-        version: link:../server-app
-      '@lic/testkit':
-        specifier: workspace:*
-        version: link:../testkit
-      '@lic/vendor':
-        specifier: workspace:*
-        version: link:../vendor-office
-      esbuild:
-        specifier: 0.27.7
-        version: 0.27.7
-      zod:
-        specifier: 'catalog:'
-        version: 4.6.7
+  packages/shared/overload:
     devDependencies:
-      '@lic/overload':
-        specifier: workspace:*
-        version: link:../overload
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/sockets:
+  packages/shared/postgres:
     dependencies:
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../../labs/support
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/shared/replication:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+    devDependencies:
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../test-tools/testkit
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/shared/runtime:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+    devDependencies:
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../test-tools/testkit
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/shared/sockets:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
       '@lic/overload':
         specifier: workspace:*
         version: link:../overload
@@ -1085,7 +946,7 @@ importers:
         version: link:../runtime
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../../test-tools/testkit
       '@types/ws':
         specifier: 'catalog:'
         version: 8.18.2
@@ -1099,11 +960,82 @@ importers:
         specifier: 'catalog:'
         version: 8.23.0
 
-  packages/testkit:
+  packages/shared/usage:
+    dependencies:
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../core
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../../test-tools/testkit
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/test-tools/simulator:
+    dependencies:
+      '@lic/client':
+        specifier: workspace:*
+        version: link:../../client
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../../consensus
+      '@lic/core':
+        specifier: workspace:*
+        version: link:../../core
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../../vendor-side/hosting
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+      '@lic/protocol':
+        specifier: workspace:*
+        version: link:../../protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
+      '@lic/server-app':
+        specifier: workspace:*
+        version: link:../../server-app
+      '@lic/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../../vendor-side/vendor-office
+      esbuild:
+        specifier: 0.27.7
+        version: 0.27.7
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../../shared/overload
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+
+  packages/test-tools/testkit:
     dependencies:
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
     devDependencies:
       pnpm:
         specifier: 10.34.9
@@ -1116,14 +1048,14 @@ importers:
         version: link:../interfaces
       '@lic/sockets':
         specifier: workspace:*
-        version: link:../sockets
+        version: link:../shared/sockets
     devDependencies:
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../shared/runtime
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
@@ -1144,20 +1076,20 @@ importers:
         version: link:../interfaces
       '@lic/overload':
         specifier: workspace:*
-        version: link:../overload
+        version: link:../shared/overload
       '@lic/sockets':
         specifier: workspace:*
-        version: link:../sockets
+        version: link:../shared/sockets
       ws:
         specifier: 'catalog:'
         version: 8.23.0
     devDependencies:
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../shared/runtime
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../test-tools/testkit
       '@types/node-forge':
         specifier: 'catalog:'
         version: 1.3.14
@@ -1171,42 +1103,110 @@ importers:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/usage:
+  packages/vendor-side/hosting:
     dependencies:
+      '@lic/consensus':
+        specifier: workspace:*
+        version: link:../../consensus
       '@lic/core':
         specifier: workspace:*
-        version: link:../core
+        version: link:../../core
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
+      '@lic/overload':
+        specifier: workspace:*
+        version: link:../../shared/overload
       '@lic/protocol':
         specifier: workspace:*
-        version: link:../protocol
+        version: link:../../protocol
+      '@lic/replication':
+        specifier: workspace:*
+        version: link:../../shared/replication
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
+      '@lic/server-app':
+        specifier: workspace:*
+        version: link:../../server-app
+      '@lic/usage':
+        specifier: workspace:*
+        version: link:../../shared/usage
       zod:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../../test-tools/testkit
       pnpm:
         specifier: 10.34.9
         version: 10.34.9
 
-  packages/vendor-office:
+  packages/vendor-side/hosting-postgres:
+    dependencies:
+      '@lic/hosting':
+        specifier: workspace:*
+        version: link:../hosting
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+      '@lic/postgres':
+        specifier: workspace:*
+        version: link:../../shared/postgres
+    devDependencies:
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../../labs/support
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
+
+  packages/vendor-side/office-postgres:
+    dependencies:
+      '@lic/interfaces':
+        specifier: workspace:*
+        version: link:../../interfaces
+      '@lic/postgres':
+        specifier: workspace:*
+        version: link:../../shared/postgres
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../../shared/runtime
+      '@lic/vendor':
+        specifier: workspace:*
+        version: link:../vendor-office
+    devDependencies:
+      '@lic/support':
+        specifier: workspace:*
+        version: link:../../../labs/support
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
+      postgres:
+        specifier: 'catalog:'
+        version: 4.4.0
+
+  packages/vendor-side/vendor-office:
     dependencies:
       '@lic/core':
         specifier: workspace:*
-        version: link:../core
+        version: link:../../core
       '@lic/interfaces':
         specifier: workspace:*
-        version: link:../interfaces
+        version: link:../../interfaces
       '@lic/overload':
         specifier: workspace:*
-        version: link:../overload
+        version: link:../../shared/overload
       '@lic/runtime':
         specifier: workspace:*
-        version: link:../runtime
+        version: link:../../shared/runtime
       hono:
         specifier: 'catalog:'
         version: 4.13.28
@@ -1216,10 +1216,10 @@ importers:
     devDependencies:
       '@lic/support':
         specifier: workspace:*
-        version: link:../../labs/support
+        version: link:../../../labs/support
       '@lic/testkit':
         specifier: workspace:*
-        version: link:../testkit
+        version: link:../../test-tools/testkit
       fast-check:
         specifier: 'catalog:'
         version: 4.10.2

@@ -1,5 +1,9 @@
 packages:
   - packages/*
+  - packages/integrations/*
+  - packages/shared/*
+  - packages/test-tools/*
+  - packages/vendor-side/*
   - apps/*
   - clients/*
   - examples/*

@@ -11,9 +11,9 @@ const conditions = ['@lic/source', 'module', 'node', 'development|production'];
 const endToEnd = [
   'labs/e2e/src/**',
   'packages/consensus-etcd/**',
-  'packages/hosting-postgres/**',
-  'packages/office-postgres/**',
-  'packages/postgres/**',
+  'packages/vendor-side/hosting-postgres/**',
+  'packages/vendor-side/office-postgres/**',
+  'packages/shared/postgres/**',
   'labs/conformance/**',
   'labs/fault-lab/**',
   'labs/support/**',
@@ -122,6 +122,6 @@ export default defineConfig({
           group('unit', 0, workers, ['**/*.test.ts'], [...endToEnd, ...installations, ...floods]),
           group('floods', 1, 1, floods, []),
         ],
-    coverage: { provider: 'v8', include: ['packages/*/src/**', 'apps/*/src/**'], exclude: testFileGlobs },
+    coverage: { provider: 'v8', include: ['packages/**/src/**', 'apps/*/src/**'], exclude: testFileGlobs },
   },
 });

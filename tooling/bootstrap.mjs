@@ -10,9 +10,11 @@ const changedMs = (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs ?
 
 /** Installs the lockfile's dependencies unless they are up to date. Exits if that fails. */
 export const bootstrap = () => {
-  // A plain `npm install` removes the packages, but leaves pnpm's record of them.
-  if (changedMs(new URL('node_modules/turbo/package.json', root)) === 0)
-    for (const path of [installed, new URL('node_modules/.pnpm', root)]) rmSync(path, { recursive: true, force: true });
+  // A plain `npm install` removes the packages, but leaves pnpm's record of them. And pnpm does not repair the root's
+  // links to workspace packages that have moved.
+  if (['turbo', '@lic/runtime'].some((name) => changedMs(new URL(`node_modules/${name}/package.json`, root)) === 0))
+    for (const name of ['.modules.yaml', '.pnpm', '@lic'])
+      rmSync(new URL(`node_modules/${name}`, root), { recursive: true, force: true });
   if (changedMs(installed) >= changedMs(new URL('pnpm-lock.yaml', root)) && changedMs(installed) > 0) return;
   const { packageManager } = JSON.parse(readFileSync(new URL('package.json', root), 'utf8'));
   console.log(`Installing dependencies with ${packageManager}`);

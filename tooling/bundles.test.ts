@@ -35,12 +35,12 @@ async function bundle(options: Pick<BuildOptions, 'platform' | 'conditions'>) {
 
 const forNode = [
   'packages/client/dist/crypto/node.js',
-  'packages/runtime/dist/node.js',
+  'packages/shared/runtime/dist/node.js',
   'packages/transport-ws/dist/node.js',
 ];
 const forBrowsers = [
   'packages/client/dist/crypto/web.js',
-  'packages/runtime/dist/browser.js',
+  'packages/shared/runtime/dist/browser.js',
   'packages/transport-ws/dist/browser.js',
 ];
 
@@ -98,7 +98,7 @@ describe('a product that imports the client and both transports under Node', { t
 
   it('loads ws and the ledger at their first use', () => {
     const files = loadedBy(`
-      const context = { runtime: (await import('../../packages/runtime/dist/node.js')).runtime };
+      const context = { runtime: (await import('../../packages/shared/runtime/dist/node.js')).runtime };
       await ws()(context).dial('ws://127.0.0.1:1', { signal: AbortSignal.abort() }).catch(() => {});
       await openLicense({}).catch(() => {});`);
     expect(files.join()).toMatch(/node_modules\/ws\/.*\/open-license/);

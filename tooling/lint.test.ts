@@ -26,19 +26,19 @@ const ambient = [
 type Case = readonly [directory: string, source: string, rules: readonly string[]];
 
 const usesBuffer = "Buffer.byteLength('text')";
-const inBrowsers = browserPackages.filter((name) => name !== 'runtime').map((name) => `packages/${name}/src`);
+const inBrowsers = browserPackages.filter((path) => !path.endsWith('/runtime')).map((path) => `${path}/src`);
 
 const cases: readonly Case[] = [
   ...ambient.flatMap(([source, rule]): Case[] => [
     ['packages/transport-tcp/src', source, [rule]],
     ['packages/core/src', source, [rule]],
-    ['packages/runtime/src', source, []],
+    ['packages/shared/runtime/src', source, []],
     ['packages/core/src/testing', source, []],
   ]),
   ['packages/core/src', 'new Date(0)', []],
-  ['packages/simulator/src', 'setImmediate(() => {})', []],
-  ['packages/simulator/src', 'setTimeout(() => {}, 1)', ['no-restricted-globals']],
-  ['packages/simulator/src', 'Date.now()', ['no-restricted-properties']],
+  ['packages/test-tools/simulator/src', 'setImmediate(() => {})', []],
+  ['packages/test-tools/simulator/src', 'setTimeout(() => {}, 1)', ['no-restricted-globals']],
+  ['packages/test-tools/simulator/src', 'Date.now()', ['no-restricted-properties']],
   ...[...inBrowsers, 'apps/console/src'].map((directory): Case => [directory, usesBuffer, ['no-restricted-globals']]),
   ['packages/client/src/node', usesBuffer, []],
   ['packages/transport-tcp/src', usesBuffer, []],

@@ -2,17 +2,27 @@ import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { root } from './process.mjs';
 
-/** The directories of all packages, as absolute paths. @returns {string[]} */
-export const packageDirectories = () =>
+/** @param {string} directory */
+const isPackage = (directory) => existsSync(join(directory, 'package.json'));
+
+/** @param {string} parent */
+const directoriesIn = (parent) =>
+  (existsSync(parent) ? readdirSync(parent, { withFileTypes: true }) : [])
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(parent, name));
+
+/**
+ * The directories of a checkout's packages, as absolute paths. A directory that is no package may be a group of them.
+ *
+ * @returns {string[]}
+ */
+export const packageDirectories = (tree = root) =>
   ['packages', 'apps', 'labs', 'examples']
-    .flatMap((parent) => readdirSync(join(root, parent)).map((name) => join(root, parent, name)))
-    .filter((directory) => existsSync(join(directory, 'package.json')));
+    .flatMap((parent) => directoriesIn(join(tree, parent)))
+    .flatMap((directory) => (isPackage(directory) ? directory : directoriesIn(directory).filter(isPackage)));
 
 /** The clients in other languages. Each has a package.json only so that changesets can name it. */
-export const clientDirectories = () =>
-  readdirSync(join(root, 'clients'), { withFileTypes: true })
-    .filter((entry) => entry.isDirectory())
-    .map(({ name }) => join(root, 'clients', name));
+export const clientDirectories = () => directoriesIn(join(root, 'clients'));
 
 /** @typedef {Record<string, string>} Dependencies */
 
@@ -29,8 +39,8 @@ export const clientDirectories = () =>
 export const manifestOf = (directory) => JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
 
 /** The directories of the packages that are published. */
-export const publishedDirectories = () =>
-  packageDirectories().filter((directory) => manifestOf(directory).private !== true);
+export const publishedDirectories = (tree = root) =>
+  packageDirectories(tree).filter((directory) => manifestOf(directory).private !== true);
 
 /** The directories in which a package's direct dependencies are installed. @param {string} directory */
 export const dependenciesOf = (directory) =>

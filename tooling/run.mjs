@@ -137,7 +137,7 @@ const commands = {
   check,
   docs: async (...args) => (await import('./docs-site/commands.mjs')).docs(args),
   conformance,
-  sim: (...args) => runBuilt('packages/simulator/dist/main.js', ...args),
+  sim: (...args) => runBuilt('packages/test-tools/simulator/dist/main.js', ...args),
   bench: (...args) => runBuilt('labs/bench/dist/main.js', ...args),
   matrix: (...args) => runBuilt('labs/fault-lab/dist/matrix.js', ...args),
   'fault-lab': (...args) => runBuilt('labs/fault-lab/dist/fault-lab.js', ...args),

@@ -1,17 +1,11 @@
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { execFileSync } from '@lic/support/children';
 import ts from 'typescript';
-import { manifestOf, type Target } from '../packages.mjs';
+import { manifestOf, publishedDirectories, type Target } from '../packages.mjs';
 import { root } from '../process.mjs';
 import { writeJson } from '../release/files.mjs';
 import { BreakingChanges } from './breaking-changes.ts';
-
-/** The directories of a checkout's published packages. */
-export const publishedIn = (tree: string): string[] =>
-  [join(tree, 'packages'), join(tree, 'apps')]
-    .flatMap((parent) => (existsSync(parent) ? readdirSync(parent).map((name) => join(parent, name)) : []))
-    .filter((directory) => existsSync(join(directory, 'package.json')) && manifestOf(directory).private !== true);
 
 /** The source file that an entry of `exports` leads to on a platform, if there is one. */
 function sourceOf(target: Target, platform: string): string | undefined {
@@ -26,7 +20,7 @@ function sourceOf(target: Target, platform: string): string | undefined {
  */
 export function entryPointsOf(tree: string): ReadonlyMap<string, string> {
   const entries = new Map<string, string>();
-  for (const directory of publishedIn(tree)) {
+  for (const directory of publishedDirectories(tree)) {
     const { name, exports = {} } = manifestOf(directory);
     for (const [subpath, target] of Object.entries(exports).filter(([path]) => path !== './internal'))
       for (const platform of ['node', 'browser']) {
@@ -48,7 +42,7 @@ export function checkOut(commit: string, directory: string): string {
   execFileSync('git', ['archive', '--output', archive, commit, 'packages', 'apps'], { cwd: root });
   execFileSync('tar', ['-xf', archive, '-C', tree]);
   symlinkSync(join(root, 'node_modules/.pnpm/node_modules'), join(directory, 'node_modules'), 'junction');
-  for (const path of publishedIn(tree)) {
+  for (const path of publishedDirectories(tree)) {
     const manifest = manifestOf(path);
     // TypeScript loads only one of two packages with the same name and version, which would hide their differences.
     writeJson(join(path, 'package.json'), { ...manifest, version: `${manifest.version}-${commit}` });

@@ -1,7 +1,8 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import ts from 'typescript';
-import { entryPointsOf, publishedIn } from './entry-points.ts';
+import { publishedDirectories } from '../packages.mjs';
+import { entryPointsOf } from './entry-points.ts';
 
 /** The names that a module exports. Parsing a few files takes far less time than the type checker. */
 function exportsOf(path: string): readonly string[] {
@@ -50,7 +51,7 @@ function wordsOfPages(tree: string): ReadonlySet<string> {
   const manual = readdirSync(join(tree, 'docs'), { recursive: true, encoding: 'utf8' });
   const pages = [
     ...manual.filter((path) => path.endsWith('.md')).map((path) => join(tree, 'docs', path)),
-    ...publishedIn(tree).map((directory) => join(directory, 'README.md')),
+    ...publishedDirectories(tree).map((directory) => join(directory, 'README.md')),
   ].filter(existsSync);
   const code = pages.flatMap((page) => readFileSync(page, 'utf8').match(/(`+)(?!`).*?(?<!`)\1(?!`)/gs) ?? []);
   return new Set(code.join('\n').match(/@lic\/[\w/-]+|[\w$]+(?:[/-][\w$]+)*/g));

@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import ts from 'typescript';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { root } from '../process.mjs';
@@ -9,9 +9,7 @@ import { mayImport } from './table.mjs';
 const [sourceEntry, builtEntry] = [/(?<!\.d)\.ts$/, /\.js$/];
 
 describe.each(['client', 'server-app'])('@lic/%s imports no plug-in, only the packages of the import table', (name) => {
-  const allowed = (mayImport[`packages/${name}`] as readonly string[]).map((path) =>
-    path.replace('packages/', '@lic/'),
-  );
+  const allowed = (mayImport[`packages/${name}`] as readonly string[]).map((path) => `@lic/${basename(path)}`);
   const packagesIn = (entry: RegExp): Set<string> =>
     new Set(importsOf(join(root, 'packages', name), entry).flatMap((target) => target.match(/^@lic\/[^/]+/) ?? []));
 

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { root } from '../process.mjs';
 import { sourceFiles } from '../source-files.mjs';
 
-const directory = 'packages/sockets/src/node/private-apis';
+const directory = 'packages/shared/sockets/src/node/private-apis';
 const privateNames = /\b_(handle|parent|socket|receiver|sender|consumed|(read|writ)ableState)\b|resetAnd(Closing)/;
 
 test(`private parts of Node and ws are used only in ${directory}`, () => {

@@ -22,7 +22,10 @@ export const entryPoints = {
 /** Writes the package's `dist` from the built packages. @param {string} dist */
 const assemble = async (dist) => {
   rmSync(dist, { recursive: true, force: true });
-  const directories = withDependencies([serverDirectory, join(root, 'packages/vendor-office')], shippedDependenciesOf);
+  const directories = withDependencies(
+    [serverDirectory, join(root, 'packages/vendor-side/vendor-office')],
+    shippedDependenciesOf,
+  );
   // If a package is needed in two versions, the first goes to the top level, and the second below each package that
   // needs it.
   const top = new Map(directories.toReversed().map((directory) => [manifestOf(directory).name, directory]));

@@ -25,7 +25,7 @@ const notShipped = [
 const ownerOf = (path) => {
   if (notShipped.some((pattern) => pattern.test(path))) return undefined;
   const [, other] = shippedWith.find(([prefix]) => path.startsWith(prefix)) ?? [];
-  return other ?? /^(clients\/[^/]+|(apps|packages)\/[^/]+(?=\/(src|bin)\/))/.exec(path)?.[0];
+  return other ?? /^(clients\/[^/]+|(apps|packages)\/.+?(?=\/(src|bin)\/))/.exec(path)?.[0];
 };
 
 /**

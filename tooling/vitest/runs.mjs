@@ -17,7 +17,7 @@ import { failInvalidSkips, isCi, runVitest } from './tests.mjs';
  */
 
 /** Tests of the code that uses Node's private APIs. */
-const socketTests = ['packages/sockets/src/node', 'packages/transport-tcp', 'packages/transport-ws'];
+const socketTests = ['packages/shared/sockets/src/node', 'packages/transport-tcp', 'packages/transport-ws'];
 
 /** The floods that depend most on Node, and all floods at once. */
 const longTestsOnNewestNode = [

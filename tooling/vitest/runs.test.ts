@@ -7,8 +7,8 @@ import { ciRun, longRun, longTests, runParts } from './runs.mjs';
 test('the long tests are the long files and all searches', () => {
   const paths = longTests();
   expect(paths).toContain('labs/e2e/src/flood.long.test.ts');
-  expect(paths).toContain('packages/simulator/src/seeds/seeds.ci.test.ts');
-  expect(paths).toContain('packages/usage/src/node/independent-count.ci.test.ts');
+  expect(paths).toContain('packages/test-tools/simulator/src/seeds/seeds.ci.test.ts');
+  expect(paths).toContain('packages/shared/usage/src/node/independent-count.ci.test.ts');
   expect(paths).toContain('packages/core/src/json/parse-json.test.ts');
   expect(paths).toContain('labs/e2e/src/setup/replace.ci.test.ts');
   expect(paths).not.toContain('packages/client/src/client.test.ts');

@@ -22,7 +22,7 @@ export const usage = `npm run fault-lab -- [--minutes M] [--seed S] [--only FAUL
   --seed S         determines the faults, their targets and their order (default: random, and printed)
   --only FAULTS    inject only these faults of labs/fault-lab/README.md, separated by commas
   --history FILE   write the clients' calls and outcomes as JSON Lines
-  --bug NAME       plant a bug of packages/simulator/src/planted/README.md in the servers, to test the lab`;
+  --bug NAME       plant a bug of packages/test-tools/simulator/src/planted/README.md in the servers, to test the lab`;
 
 /** The names of faults in version 0.1.0. */
 const faultAliases: Readonly<Record<string, FaultKind>> = {

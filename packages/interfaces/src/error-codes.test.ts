@@ -5,12 +5,18 @@ import { expect, it } from 'vitest';
 import { errorCodes } from './error-codes.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
+
+const sourcesBelow = (directory: string): string[] => {
+  const names = readdirSync(directory).filter((name) => !name.includes('.') && name !== 'node_modules');
+  return names.includes('src')
+    ? [join(directory, 'src')]
+    : names.flatMap((name) => sourcesBelow(join(directory, name)));
+};
+
 /** Only tests use the simulator. */
 const sources = [
   join(root, 'apps/server/src'),
-  ...readdirSync(join(root, 'packages'))
-    .filter((name) => name !== 'simulator')
-    .map((name) => join(root, 'packages', name, 'src')),
+  ...sourcesBelow(join(root, 'packages')).filter((path) => !path.endsWith(join('simulator', 'src'))),
 ];
 
 it('every code that is thrown is listed', () => {

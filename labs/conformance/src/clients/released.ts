@@ -1,5 +1,5 @@
 import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { whyNotBuilt } from '@lic/support/build-release';
 import { builtOnce } from '@lic/support/built-once';
 import { releases } from '@lic/support/releases';
@@ -40,9 +40,12 @@ async function buildIn(tree: string, id: string, commit: string): Promise<void> 
 
 /** The release's own packages get this repository's copies of their dependencies. */
 async function bundleDriver(tree: string): Promise<void> {
-  const [packages, outfile] = [await readdir(join(tree, 'packages')), join(tree, 'driver.mjs')];
-  await mkdir(join(tree, 'node_modules'));
-  await symlink('../packages', join(tree, 'node_modules/@lic'));
+  const outfile = join(tree, 'driver.mjs');
+  // From 0.8.0 on, some packages are in groups.
+  const paths = await readdir(join(tree, 'packages'), { recursive: true });
+  const packages = paths.filter((path) => basename(path) === 'package.json').map((path) => dirname(path));
+  await mkdir(join(tree, 'node_modules/@lic'), { recursive: true });
+  for (const path of packages) await symlink(`../../packages/${path}`, join(tree, 'node_modules/@lic', basename(path)));
   await build({
     entryPoints: [join(tree, 'labs/conformance/src/clients/javascript-driver.ts')],
     outfile,
@@ -51,6 +54,8 @@ async function bundleDriver(tree: string): Promise<void> {
     format: 'esm',
     target: 'node20',
     conditions: ['@lic/source', 'module'],
-    nodePaths: packages.map((name) => inRepository(`packages/${name}/node_modules`)),
+    nodePaths: ['packages/core', 'packages/transport-ws', 'node_modules/.pnpm'].map((path) =>
+      inRepository(`${path}/node_modules`),
+    ),
   });
 }

@@ -7,7 +7,9 @@ const root = join(import.meta.dirname, '../../../..');
 
 /** The code from which a text can reach a notice, or the output of `lic status`. */
 const sourceDirectories = [
-  ...['consensus', 'consensus-etcd', 'replication', 'protocol', 'server-app'].map((name) => `packages/${name}/src`),
+  ...['consensus', 'consensus-etcd', 'shared/replication', 'protocol', 'server-app'].map(
+    (name) => `packages/${name}/src`,
+  ),
   'apps/server/src/daemon',
   'apps/server/src/cli/status',
 ];

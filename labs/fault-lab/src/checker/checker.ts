@@ -33,7 +33,7 @@ type StatedHash = Pick<StatusReport['servers'][number], 'name' | 'stateHash' | '
 /** The verdict on a run. */
 export interface Verdict {
   readonly violation: Violation | undefined;
-  /** In the format of packages/simulator/src/history/README.md. */
+  /** In the format of packages/test-tools/simulator/src/history/README.md. */
   readonly history: readonly HistoryRecord[];
   readonly entries: number;
   readonly grants: number;

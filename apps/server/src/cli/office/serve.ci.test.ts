@@ -3,7 +3,7 @@ import { askHttp } from '@lic/support/http-client';
 import { LicProcess } from '@lic/support/lic-process';
 import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { afterEach, expect, it, vi } from 'vitest';
-import { startScriptedProvider } from '../../../../../packages/oidc/src/testing/scripted-provider.ts';
+import { startScriptedProvider } from '../../../../../packages/integrations/oidc/src/testing/scripted-provider.ts';
 import { serve } from './serve.ts';
 import { readStaffSignIn } from './staff-sign-in.ts';
 

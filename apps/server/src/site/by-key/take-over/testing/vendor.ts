@@ -5,7 +5,7 @@ import type { SeededRandom } from '@lic/testkit';
 import { Activations, Office, type ServerAnswer } from '@lic/vendor';
 import { type CallContext, type CallResult, causeInWords, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
 import { catalogName } from '@lic/vendor/store';
-import { MemoryStore } from '../../../../../../../packages/vendor-office/src/testing/memory-store.ts';
+import { MemoryStore } from '../../../../../../../packages/vendor-side/vendor-office/src/testing/memory-store.ts';
 import type { ServerWish } from '../take-over.ts';
 import { fileOf, type Host, Violation } from './site.ts';
 

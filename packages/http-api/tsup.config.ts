@@ -1,3 +1,0 @@
-import { preset } from '../../tooling/tsup.ts';
-
-export default preset({ entry: ['src/index.ts', 'src/internal.ts', 'src/users.ts'] });

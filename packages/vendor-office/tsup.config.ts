@@ -1,5 +1,0 @@
-import { preset } from '../../tooling/tsup.ts';
-
-export default preset({
-  entry: ['src/index.ts', 'src/internal.ts', 'src/service/index.ts', 'src/store/index.ts', 'src/store-suite/index.ts'],
-});

@@ -1,0 +1,5 @@
+import { preset } from '../../../tooling/tsup.ts';
+
+export default preset({
+  entry: ['src/index.ts', 'src/internal.ts', 'src/service/index.ts', 'src/store/index.ts', 'src/store-suite/index.ts'],
+});
