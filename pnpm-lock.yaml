@@ -1105,9 +1105,6 @@ importers:
 
   packages/vendor-side/hosting:
     dependencies:
-      '@lic/consensus':
-        specifier: workspace:*
-        version: link:../../consensus
       '@lic/core':
         specifier: workspace:*
         version: link:../../core

@@ -37,7 +37,6 @@ export const mayImport = {
   ],
   'packages/vendor-side/hosting': [
     'packages/shared/usage',
-    'packages/consensus',
     'packages/core',
     'packages/interfaces',
     'packages/shared/overload',

@@ -4,7 +4,9 @@
  *
  * @packageDocumentation
  */
+export type { FileSystem, OpenFile, OpenMode } from '@lic/interfaces';
 export { MemoryPeerHub, type MemoryPeerHubOptions } from '@lic/replication';
+export { nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
 export { createRaftCore, type RaftCore } from './core/core.ts';
 export { initialState, type RaftStart } from './core/initial-state.ts';
 export type { RaftInput, Ready, WriteRequest } from './core/inputs.ts';
@@ -97,8 +99,6 @@ export {
 } from './harness/index.ts';
 export { isReportFrame } from './history/history-report.ts';
 export { type FileLogStoreOptions, fileLogStore } from './log/file-log-store.ts';
-export { type FileSystem, nodeFileSystem, type OpenFile, type OpenMode } from './log/file-system.ts';
-export type { ProcessIdentity } from './log/process-identity.ts';
 export { inspectSegment, type SegmentInspection } from './log/segment-inspection.ts';
 export { inspectSnapshot } from './log/snapshot-files.ts';
 export { decodeMessage, encodeMessage } from './wire/codec.ts';

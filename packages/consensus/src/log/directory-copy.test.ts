@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import type { LogEntry, LogStore } from '@lic/interfaces';
+import { nodeFileSystem } from '@lic/replication/internal';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { fileLogStore } from './file-log-store.ts';
-import { nodeFileSystem } from './file-system.ts';
 import { SimulatedMachine } from './testing/simulated-machine.ts';
 
 const entry = (index: number): LogEntry => ({ index, term: 1, kind: 'command', data: Uint8Array.of(index) });

@@ -1,6 +1,6 @@
 import { basename, dirname, join } from 'node:path';
-import { errorCode } from '@lic/interfaces';
-import { closeQuietly, type FileSystem, type OpenFile, readFully, writeFully } from './file-system.ts';
+import { errorCode, type FileSystem, type OpenFile } from '@lic/interfaces';
+import { closeQuietly, readFully, writeFully } from '@lic/replication/internal';
 
 const chunkBytes = 1_024 * 1_024;
 /** The name of an automatic copy, after that of its store. The number orders the copies, since clocks may go back. */

@@ -1,9 +1,17 @@
 import { resolve as resolvePath } from 'node:path';
-import type { LogStore, LogWrite, Runtime, SnapshotMeta, StoreContents, StoreDamage, Timer } from '@lic/interfaces';
-import { lockDirectory } from './directory-lock.ts';
-import { type FileSystem, nodeFileSystem, type OpenFile } from './file-system.ts';
+import type {
+  FileSystem,
+  LogStore,
+  LogWrite,
+  OpenFile,
+  Runtime,
+  SnapshotMeta,
+  StoreContents,
+  StoreDamage,
+  Timer,
+} from '@lic/interfaces';
+import { currentProcess, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
-import { currentProcess, type ProcessIdentity } from './process-identity.ts';
 import { recordFileBytesMax } from './record-file.ts';
 import { readParts } from './snapshot-files.ts';
 import { StoreDirectory } from './store-directory.ts';

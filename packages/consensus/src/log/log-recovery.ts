@@ -1,16 +1,18 @@
 import { join } from 'node:path';
-import type { LogEntry, StoreDamage, Vote } from '@lic/interfaces';
+import type { FileSystem, LogEntry, OpenFile, StoreDamage, Vote } from '@lic/interfaces';
 import {
+  type BatchRecord,
   closeQuietly,
-  type FileSystem,
   isUnreadable,
-  type OpenFile,
   type ReadFailure,
   readFully,
-} from './file-system.ts';
+  type SegmentEnd,
+  type SegmentRest,
+  scanBatches,
+  scanRest,
+} from '@lic/replication/internal';
 import { segmentName } from './segment-files.ts';
 import { decodeSegmentHeader, formatVersion, type SegmentHeader, segmentHeaderBytes } from './segment-header.ts';
-import { type BatchRecord, type SegmentEnd, type SegmentRest, scanBatches, scanRest } from './segment-scan.ts';
 import { storeVersion } from './store-errors.ts';
 import { rewriteTail } from './tail-rewrite.ts';
 

@@ -1,12 +1,21 @@
 import { join } from 'node:path';
-import type { LogWrite, Vote } from '@lic/interfaces';
-import { closeQuietly, type FileSystem, type OpenFile, syncFile, WriteFailure, writeFully } from './file-system.ts';
+import type { FileSystem, LogWrite, OpenFile, Vote } from '@lic/interfaces';
+import {
+  closeQuietly,
+  FileInDoubt,
+  payloadBytesMax,
+  RecordEncoder,
+  recordBytes,
+  recordHeaderBytes,
+  sealOffset,
+  syncFile,
+  WriteFailure,
+  writeFully,
+} from '@lic/replication/internal';
 import type { LogTail, UsedSegment } from './log-recovery.ts';
-import { payloadBytesMax, RecordEncoder, recordBytes, recordHeaderBytes } from './record-format.ts';
 import { SegmentFiles, segmentName } from './segment-files.ts';
 import { encodeSegmentHeader, segmentHeaderBytes, votedForCharactersMax } from './segment-header.ts';
-import { sealOffset } from './segment-scan.ts';
-import { FileInDoubt, storeGap, storeMisuse } from './store-errors.ts';
+import { storeGap, storeMisuse } from './store-errors.ts';
 import { rewriteTail } from './tail-rewrite.ts';
 
 /** The state that each write changes: where the log begins and ends, term and vote. */

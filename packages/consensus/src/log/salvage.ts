@@ -1,9 +1,15 @@
 import { join } from 'node:path';
-import type { LogEntry, SnapshotMeta, Vote } from '@lic/interfaces';
-import { closeQuietly, type FileSystem, removeIfThere, syncFile, writeFully } from './file-system.ts';
+import type { FileSystem, LogEntry, SnapshotMeta, Vote } from '@lic/interfaces';
+import {
+  closeQuietly,
+  RecordEncoder,
+  recordHeaderBytes,
+  removeIfThere,
+  syncFile,
+  writeFully,
+} from '@lic/replication/internal';
 import type { RecoveredLog } from './log-recovery.ts';
 import { bytesOfWrite } from './log-writer.ts';
-import { RecordEncoder, recordHeaderBytes } from './record-format.ts';
 import { segmentName, writeZeros } from './segment-files.ts';
 import { encodeSegmentHeader, segmentHeaderBytes } from './segment-header.ts';
 

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
-import { closeQuietly, type FileSystem, type OpenFile, removeIfThere, syncFile, writeFully } from './file-system.ts';
-import { FileInDoubt } from './store-errors.ts';
+import type { FileSystem, OpenFile } from '@lic/interfaces';
+import { closeQuietly, FileInDoubt, removeIfThere, syncFile, writeFully } from '@lic/replication/internal';
 
 /** A segment that is ready to be written: durably full of zeros. */
 export interface ReadySegment {

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import type { Vote } from '@lic/interfaces';
-import { getInteger, putInteger } from './record-format.ts';
+import { getInteger, putInteger } from '@lic/replication/internal';
 
 /** The size of a segment's header, and so the offset of its first record. */
 export const segmentHeaderBytes = 4_096;

@@ -1,5 +1,5 @@
 import type { LogEntry } from '@lic/interfaces';
-import { decodeRecord, recordHeaderBytes, sizeOfRecord } from './record-format.ts';
+import { decodeRecord, recordHeaderBytes, sizeOfRecord } from '@lic/replication/internal';
 import { decodeSegmentHeader, segmentHeaderBytes } from './segment-header.ts';
 
 /** The complete batches of a segment file. */

@@ -1,11 +1,10 @@
 import { createHash, type Hash } from 'node:crypto';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { SnapshotMeta } from '@lic/interfaces';
+import type { FileSystem, OpenFile, SnapshotMeta } from '@lic/interfaces';
 import { replaceAtomically } from '@lic/interfaces/internal';
-import { type FileSystem, isUnreadable, type OpenFile, readFully, writeFully } from './file-system.ts';
-import { getInteger, putInteger } from './record-format.ts';
-import { DiskError, storeVersion } from './store-errors.ts';
+import { DiskError, getInteger, isUnreadable, putInteger, readFully, writeFully } from '@lic/replication/internal';
+import { storeVersion } from './store-errors.ts';
 
 const chunkBytesMax = 256 * 1_024;
 /**

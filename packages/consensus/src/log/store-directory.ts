@@ -1,7 +1,7 @@
 import { dirname, join } from 'node:path';
-import type { SnapshotMeta, StoreContents, StoreDamage } from '@lic/interfaces';
+import type { FileSystem, SnapshotMeta, StoreContents, StoreDamage } from '@lic/interfaces';
+import { removeIfThere } from '@lic/replication/internal';
 import { DirectoryCopies } from './directory-copy.ts';
-import { type FileSystem, removeIfThere } from './file-system.ts';
 import { type RecoveredLog, recoverLog } from './log-recovery.ts';
 import { LogWriter } from './log-writer.ts';
 import { readRecordFile, recordFileBytesMax, writeRecordFile } from './record-file.ts';

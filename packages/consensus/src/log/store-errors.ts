@@ -1,4 +1,5 @@
 import { errorCode, errorMessage, isLicError, LicError, type StoreDamage, systemErrorKind } from '@lic/interfaces';
+import { DiskError, FileInDoubt } from '@lic/replication/internal';
 
 /** Translates disk errors into the errors of the `LogStore` contract. */
 export function storeError(directory: string, error: unknown): LicError {
@@ -8,20 +9,6 @@ export function storeError(directory: string, error: unknown): LicError {
   if (kind === 'final') return storeFailed(directory, error);
   if (error instanceof FileInDoubt) return storeInDoubt(directory, error);
   return kind === 'noSpace' ? storeFull(directory, error) : storeBlocked(directory, error);
-}
-
-/** An error of the disk, with the system's code. {@link storeError} translates it. */
-export class DiskError extends LicError {}
-
-/**
- * A sync of a file failed. Data that processes read from it may be in memory only, and later syncs of that file prove
- * nothing. The file is not written again, and its valid part is copied into another one.
- */
-export class FileInDoubt extends DiskError {
-  constructor(cause: unknown) {
-    super(errorCode(cause), errorMessage(cause), { cause });
-    this.name = 'FileInDoubt';
-  }
 }
 
 /** A failure after which nothing may be written until the store is opened again, whatever the system's code. */
@@ -98,15 +85,6 @@ export function storeDamaged({ file, offset, what }: StoreDamage): LicError {
 
 export function storeClosed(directory: string): LicError {
   return new LicError('STORE_CLOSED', `The log in ${directory} is not open.`, { details: { directory } });
-}
-
-/** Another process, or another store of this one, uses the directory. */
-export function storeInUse(directory: string, holder: string): LicError {
-  return new LicError(
-    'STORE_IN_USE',
-    `The log in ${directory} is in use by ${holder}. Stop that server, or give this server its own directory.`,
-    { details: { directory } },
-  );
 }
 
 export function storeVersion(file: string, found: number, known: number): LicError {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { type FileSystem, type OpenFile, readFully, removeIfThere, syncFile, writeFully } from './file-system.ts';
+import type { FileSystem, OpenFile } from '@lic/interfaces';
+import { readFully, removeIfThere, syncFile, writeFully } from '@lic/replication/internal';
 import { preparingName, segmentName, writeZeros } from './segment-files.ts';
 
 /** The last segment, whose last batch may not be durable. */

@@ -1,8 +1,7 @@
 import { rm, stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { nodeFileSystem } from '@lic/consensus';
-import { currentProcess, lockDirectory } from '@lic/consensus/internal';
 import { errorMessage, type FileSystem, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
+import { currentProcess, lockDirectory, nodeFileSystem } from '@lic/replication/internal';
 import { assertLive } from './copy/storage-place.ts';
 import { logInUse } from './customer-log.ts';
 import { FileLog } from './directory/file-log.ts';

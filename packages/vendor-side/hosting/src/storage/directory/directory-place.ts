@@ -1,8 +1,7 @@
 import { readdir, rm } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { nodeFileSystem } from '@lic/consensus';
-import { currentProcess, lockDirectory, writeFully } from '@lic/consensus/internal';
 import { type FileSystem, isLicError, LicError, type Runtime } from '@lic/interfaces';
+import { currentProcess, lockDirectory, nodeFileSystem, writeFully } from '@lic/replication/internal';
 import type { LockedPlace, PlaceState, ReadPlace, StoragePlace, StoredItem } from '../copy/storage-place.ts';
 import { checkedName } from '../names.ts';
 import { writeLog } from './file-log.ts';

@@ -1,7 +1,7 @@
 import { basename, dirname, join } from 'node:path';
-import { closeQuietly, readFully, writeFully } from '@lic/consensus/internal';
 import { errorCode, type FileSystem } from '@lic/interfaces';
 import { replaceAtomically } from '@lic/interfaces/internal';
+import { closeQuietly, readFully, writeFully } from '@lic/replication/internal';
 
 /** The result of a call on a file or directory, or undefined if that does not exist. */
 export async function unlessMissing<Value>(call: Promise<Value>): Promise<Value | undefined> {

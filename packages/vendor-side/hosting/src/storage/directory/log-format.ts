@@ -1,3 +1,4 @@
+import { LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
 import {
   isUnreadable,
   RecordEncoder,
@@ -6,12 +7,11 @@ import {
   recordHeaderBytes,
   scanBatches,
   scanRest,
-} from '@lic/consensus/internal';
-import { LicError, type LogEntry, type OpenFile } from '@lic/interfaces';
+} from '@lic/replication/internal';
 import type { LogContents, LogSnapshot } from '../customer-log.ts';
 
 // A customer's log is one file, so that waking reads little. After the magic come batches in the record format of
-// `@lic/consensus`: the first has the server's record, the second the snapshot's chunks, and the others have entries.
+// `@lic/replication`: the first has the server's record, the second the snapshot's chunks, and the others have entries.
 // A seal follows the last batch once that is synced. It tells damage to this batch from a torn write.
 
 /** The last digit is the format's version. */

@@ -1,7 +1,7 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { closeQuietly, readFully } from '@lic/consensus/internal';
 import type { FileSystem } from '@lic/interfaces';
+import { closeQuietly, readFully } from '@lic/replication/internal';
 import type { StoredItem } from '../copy/storage-place.ts';
 import { endOf } from '../customer-log.ts';
 import { readLog } from './file-log.ts';

@@ -1,6 +1,6 @@
 import { chmod, mkdir, readdir, readFile, rename, rm, unlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
-import { nodeFileSystem } from '@lic/consensus';
+import { nodeFileSystem } from '@lic/replication/internal';
 import { assertLive } from '../copy/storage-place.ts';
 import type { Inbox, Mailbox, Mailboxes } from '../requests.ts';
 import { unlessMissing } from './files.ts';

@@ -1,9 +1,9 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { systemErrorKind } from '@lic/interfaces';
+import { type OpenFile, systemErrorKind } from '@lic/interfaces';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { asBusyError, nodeFileSystem, type OpenFile } from './file-system.ts';
+import { asBusyError, nodeFileSystem } from './file-system.ts';
 
 let directory: string;
 let file: OpenFile;

@@ -1,7 +1,8 @@
 import { join } from 'node:path';
-import { type FileSystem, removeIfThere } from './file-system.ts';
+import type { FileSystem } from '@lic/interfaces';
+import { storeInUse } from './disk-errors.ts';
+import { removeIfThere } from './file-system.ts';
 import type { ProcessIdentity } from './process-identity.ts';
-import { storeInUse } from './store-errors.ts';
 
 const namePattern = /^lock\.([\w-]+)\.(\d+)\.(\d+)\.(\d+)$/;
 /** Distinguishes the stores of one process. */

@@ -1,4 +1,5 @@
-import { type OpenFile, readFully } from './file-system.ts';
+import type { OpenFile } from '@lic/interfaces';
+import { readFully } from './file-system.ts';
 import {
   commitIndexOfMark,
   decodeRecord,

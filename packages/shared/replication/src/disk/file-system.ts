@@ -17,9 +17,7 @@ import {
 } from 'node:fs';
 import { dirname } from 'node:path';
 import { errorCode, errorMessage, type FileSystem, type OpenFile, type OpenMode, type Runtime } from '@lic/interfaces';
-import { DiskError, FileInDoubt } from './store-errors.ts';
-
-export type { FileSystem, OpenFile, OpenMode } from '@lic/interfaces';
+import { DiskError, FileInDoubt } from './disk-errors.ts';
 
 const flags: Record<OpenMode, string> = { read: 'r', update: 'r+', replace: 'w+', create: 'wx+' };
 /** The log records who uses which feature, so only its owner may read it. */
