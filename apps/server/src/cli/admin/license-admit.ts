@@ -21,7 +21,7 @@ import { firstConfigIn, localServers, type SetupRecord } from '../../site/by-key
 import { type Admission, type InForce, nextAdmission } from '../../site/by-key/next-admission.ts';
 import { OwnServer } from '../../site/by-key/own-server.ts';
 import { askVendor } from '../../site/by-key/pull-license.ts';
-import { addressChange, admitCommand } from '../../site/by-key/take-over/advice-text.ts';
+import { addressChange, admitCommand } from '../../site/by-key/replacement/advice-text.ts';
 import { laterProxy } from '../../site/by-key/vendor-calls.ts';
 import { waitFor } from '../../site/by-key/wait-for.ts';
 import { Questions } from '../../site/setup/questions.ts';

@@ -13,7 +13,7 @@ import { plain, print, printError } from '../../output/print.ts';
 import { describeFailure } from '../../remote/requests.ts';
 import { configureServer } from '../../site/by-key/configure-server.ts';
 import { finishSetup } from '../../site/by-key/finish-setup.ts';
-import { firstConfigIn, isTakingOver, type LocalServer, localServers } from '../../site/by-key/local-site.ts';
+import { firstConfigIn, isReplacing, type LocalServer, localServers } from '../../site/by-key/local-site.ts';
 import { arrive } from '../../site/by-key/move-out/arrive.ts';
 import type { MoveOptions } from '../../site/by-key/move-out/consent.ts';
 import { callOffMove, moveOut } from '../../site/by-key/move-out/move-out.ts';
@@ -25,14 +25,14 @@ import {
   type SetupTask,
   type TimedSale,
 } from '../../site/by-key/obtain-license.ts';
+import { adviceByMail } from '../../site/by-key/replacement/advice-text.ts';
+import { GivenBackup } from '../../site/by-key/replacement/given-backup.ts';
+import { LocalMachine } from '../../site/by-key/replacement/local-machine.ts';
+import { needsVendor } from '../../site/by-key/replacement/server-files.ts';
+import { ServerReplacement } from '../../site/by-key/replacement/server-replacement.ts';
 import { doubtAbout, keyToSend } from '../../site/by-key/setup-key.ts';
 import { type Configured, SetupRecorder } from '../../site/by-key/setup-recorder.ts';
 import { checkListApplied } from '../../site/by-key/setup-warnings.ts';
-import { adviceByMail } from '../../site/by-key/take-over/advice-text.ts';
-import { GivenBackup } from '../../site/by-key/take-over/given-backup.ts';
-import { LocalMachine } from '../../site/by-key/take-over/local-machine.ts';
-import { needsVendor } from '../../site/by-key/take-over/server-files.ts';
-import { TakeOver } from '../../site/by-key/take-over/take-over.ts';
 import { answerIn, laterProxy, namedProxy } from '../../site/by-key/vendor-calls.ts';
 import { unitOf } from '../../site/setup/start-command.ts';
 import { asOwner } from '../../system/as-owner.ts';
@@ -53,7 +53,7 @@ export interface SetupOptions extends Pick<SetupTask, 'servers' | 'as' | 'replac
 }
 
 /** A clerk may take days, and each request takes the customer's lock. */
-const takeOverPollMs = 2_000;
+const replacementPollMs = 2_000;
 
 /** One run of the command. */
 interface Run {
@@ -90,11 +90,11 @@ async function setUpServer(run: Run): Promise<number> {
   if ('licSetup' in outcome) return writeRequest(outcome, task.url);
 
   const { server, record } = outcome;
-  if (run.backup !== undefined && !isTakingOver(record))
+  if (run.backup !== undefined && !isReplacing(record))
     print('The backup is not used, because this server is configured already. lic restore returns to a backup.');
   const isRepeated = task.site.some(({ path }) => path === server.path);
   // The line of a server that replaces another may still list that one.
-  const isJoinLine = isTakingOver(record) || (record.joinedBy ?? null) === task.servers;
+  const isJoinLine = isReplacing(record) || (record.joinedBy ?? null) === task.servers;
   const isApplied = !isRepeated || isJoinLine || (await checkListApplied(server.path, task));
   if (!starter.isServing && (await server.status()) === undefined) await starter.start(server.path, outcome);
   const isComplete = await asOwner(task.first, () => finishSetup(server, record, outcome.hasMoved));
@@ -123,7 +123,7 @@ async function configure(run: Run): Promise<Configured | ServerBody<'register'>>
     if (arrived !== undefined)
       return { ...(await recorder.save(arrived.path, { customer: arrived.customer, isFirst: false })), hasMoved: true };
   }
-  if (sale?.isIssued === true) return takeOver({ ...run, task: online }, sale);
+  if (sale?.isIssued === true) return replaceServer({ ...run, task: online }, sale);
   if (backup !== undefined)
     throw usageError("--backup needs the vendor's service, and a key that has servers. Otherwise use lic restore.");
   if (answer !== undefined) return configureAsUsual(run, answer);
@@ -142,12 +142,12 @@ async function withoutVendor({ task, recorder }: Run, known: LocalServer | undef
     task.first,
     async () => !(await needsVendor({ ...known, record: undefined }, undefined)),
   );
-  if (isTakingOver(known.record) && isReady) return recorder.repeat(known);
+  if (isReplacing(known.record) && isReady) return recorder.repeat(known);
   throw usageError("A change of servers needs the vendor's service, or else the files of lic request --identity.");
 }
 
 /** Plans and acts in rounds, until this machine's server has a vote or turns out to replace none. */
-async function takeOver(run: Run, sale: TimedSale): Promise<Configured> {
+async function replaceServer(run: Run, sale: TimedSale): Promise<Configured> {
   const { task, recorder, starter, backup } = run;
   backup?.checkVendor(sale.vendor);
   const machine = new LocalMachine({
@@ -156,13 +156,13 @@ async function takeOver(run: Run, sale: TimedSale): Promise<Configured> {
     clockOffsetMs: sale.clockOffsetMs,
     isService: starter.isService,
     backup,
-    remember: (path, customer) => recorder.beginTakeOver(path, customer),
+    remember: (path, customer) => recorder.beginReplacement(path, customer),
     start: (path) => starter.start(path, { isNew: false }),
   });
-  const rounds = new TakeOver(machine);
+  const rounds = new ServerReplacement(machine);
   for (;;) {
     const outcome = await rounds.advance();
-    if (outcome?.kind === 'finish') return recorder.endTakeOver(outcome.path);
+    if (outcome?.kind === 'finish') return recorder.endReplacement(outcome.path);
     if (outcome?.kind === 'setUpAsUsual') {
       const { customer, licenseText, vendorKey } = outcome.acceptance;
       return configureAsUsual(run, { customer, license: licenseText, vendorKey, isFirst: false });
@@ -171,7 +171,7 @@ async function takeOver(run: Run, sale: TimedSale): Promise<Configured> {
       const applicant = { licensed: sale.servers, identity: await machine.identity() };
       throw new LicError('NEEDS_CLERK', adviceByMail(outcome.wanted, applicant, machine.layout));
     }
-    await new Promise<void>((resolve) => runtime.setTimer(takeOverPollMs, resolve));
+    await new Promise<void>((resolve) => runtime.setTimer(replacementPollMs, resolve));
   }
 }
 

@@ -18,12 +18,12 @@ import { userName } from '../../system/own-user.ts';
 import { productVersion } from '../../system/product-version.ts';
 import { quoted } from '../../system/shell-words.ts';
 import { openingDelayNote } from '../setup/start-command.ts';
-import { isTakingOver, type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
+import { isReplacing, type SetupRecord, vendorKeyPath, writeRecord } from './local-site.ts';
 import { loadNewSale } from './new-sale.ts';
 import type { OwnServer } from './own-server.ts';
 import { admitCommandOn } from './pull-license.ts';
+import { answerAt } from './replacement/survey.ts';
 import { checkReachable } from './setup-warnings.ts';
-import { answerAt } from './take-over/survey.ts';
 import { usersAddresses } from './users-addresses.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -40,8 +40,8 @@ const passingCodes: ReadonlySet<string> = new Set(['NOT_READY', 'NOT_IN_CONTROL'
  * what users need. False if that license is not in force, or if users may not reach every server.
  */
 export async function finishSetup(server: OwnServer, record: SetupRecord, hasMoved = false): Promise<boolean> {
-  // A take-over has waited for the vote already, unless the vendor's service was down when the command was repeated.
-  const report = await formedTriad(server, isTakingOver(record) ? await nameOf(server) : undefined);
+  // A replacement has waited for the vote already, unless the vendor's service was down when the command was repeated.
+  const report = await formedTriad(server, isReplacing(record) ? await nameOf(server) : undefined);
   const newSale = await waitFor(pollMs, () => loadNewSale(server).catch(waitIfPassing));
   if (newSale.kind === 'notAdmitted') return false;
   // The server writes a loaded license into its file a moment later.
@@ -51,7 +51,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
   const secret = join(dirname(server.path), 'admin.secret');
   if (record.needsAdministrator && servers[0]?.key === server.identity.publicKey)
     await waitFor(pollMs, () => addAdministrator(server, secret));
-  if (record.needsAdministrator || isTakingOver(record))
+  if (record.needsAdministrator || isReplacing(record))
     await writeRecord(server.path, {
       ...record,
       needsAdministrator: false,
@@ -84,7 +84,7 @@ export async function finishSetup(server: OwnServer, record: SetupRecord, hasMov
   ];
   for (const line of lines) print(plain(line));
   // After the first start, a server may be stopped on purpose, or wait for its own replacement.
-  const isFirstStart = record.needsAdministrator && !isTakingOver(record);
+  const isFirstStart = record.needsAdministrator && !isReplacing(record);
   const isLost = (name: string) => report.servers.some((one) => one.name === name && one.state === 'unreachable');
   const others = servers.filter(
     ({ key, name }) => key !== server.identity.publicKey && (isFirstStart || !isLost(name)),

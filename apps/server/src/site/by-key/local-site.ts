@@ -35,7 +35,7 @@ const recordSchema = z.object({
 export type SetupRecord = z.infer<typeof recordSchema>;
 
 /** Whether the set-up of a server that replaces another is unfinished. */
-export const isTakingOver = (record: SetupRecord | undefined): boolean =>
+export const isReplacing = (record: SetupRecord | undefined): boolean =>
   record?.isTakingOver === true || record?.joinSteps !== undefined;
 
 /** A server that is configured on this machine. */

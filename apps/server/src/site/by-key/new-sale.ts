@@ -25,7 +25,7 @@ import { isRefusal, refusalText } from './load-unattended.ts';
 import type { LocalServer, SetupRecord } from './local-site.ts';
 import { OwnServer } from './own-server.ts';
 import { admitCommandOn } from './pull-license.ts';
-import { canLoad, keysOf } from './take-over/lineage.ts';
+import { canLoad, keysOf } from './replacement/lineage.ts';
 
 /** The file stays until it is loaded, so that a repeated command finishes the work without the vendor. */
 const newSalePath = (config: string): string => join(dirname(config), 'new-sale.lic');

@@ -3,7 +3,7 @@ import { usageDirectory } from '../../config/data-paths.ts';
 import { plain, print } from '../../output/print.ts';
 import { asOwner } from '../../system/as-owner.ts';
 import { usageError } from '../../system/usage-error.ts';
-import { isTakingOver, type LocalServer, readRecord, type SetupRecord, writeRecord } from './local-site.ts';
+import { isReplacing, type LocalServer, readRecord, type SetupRecord, writeRecord } from './local-site.ts';
 import { changesMachines, isNewSale, saveNewSale } from './new-sale.ts';
 import type { Issued, SetupTask } from './obtain-license.ts';
 import { OwnServer } from './own-server.ts';
@@ -68,20 +68,20 @@ export class SetupRecorder {
         customer,
         needsAdministrator: isEmpty || before?.record?.needsAdministrator === true,
         joinedBy,
-        isTakingOver: isTakingOver(before?.record) || undefined,
+        isTakingOver: isReplacing(before?.record) || undefined,
       });
       return { server, record, isNew: isFirst && isEmpty && before === undefined };
     });
   }
 
   /** Marks a server that is about to be configured in place of another. The caller acts as the owner of the files. */
-  async beginTakeOver(path: string, customer: string): Promise<void> {
+  async beginReplacement(path: string, customer: string): Promise<void> {
     const state = { customer, needsAdministrator: true, joinedBy: this.#task.servers, isTakingOver: true };
     await this.#write(path, await readRecord(path), state);
   }
 
-  /** The server of a take-over, with the options of this run. The mark stays until the set-up has finished. */
-  endTakeOver(path: string): Promise<Configured> {
+  /** The server of a replacement, with the options of this run. The mark stays until the set-up has finished. */
+  endReplacement(path: string): Promise<Configured> {
     return asOwner(this.#task.first, async () => {
       const before = existing(await readRecord(path), path);
       const { customer, needsAdministrator, joinedBy } = before;

@@ -6,15 +6,15 @@ import { TemporaryDirectory } from '@lic/support/temporary-directory';
 import { type SeededRandom, seededRandom } from '@lic/testkit';
 import { changedList } from '../../returning-list.ts';
 import { canLoad } from '../lineage.ts';
-import { planTakeOver } from '../plan-take-over.ts';
-import { TakeOver } from '../take-over.ts';
+import { planReplacement } from '../plan-replacement.ts';
+import { ServerReplacement } from '../server-replacement.ts';
 import { Administrator } from './administrator.ts';
 import { FakeMachine, Interruption, type Surroundings } from './fake-machine.ts';
 import { pullOnAll } from './pulls.ts';
 import { type File, fileOf, type Host, Site, Violation } from './site.ts';
 import { periodDays, Vendor } from './vendor.ts';
 
-type Plan = typeof planTakeOver;
+type Plan = typeof planReplacement;
 
 /** Options of {@link search}. */
 interface SearchOptions {
@@ -45,7 +45,7 @@ export interface Finding {
 /** Plays the history of each seed. */
 export async function search(
   seeds: readonly number[],
-  { plan = planTakeOver, isOnePeriod = false }: SearchOptions = {},
+  { plan = planReplacement, isOnePeriod = false }: SearchOptions = {},
 ): Promise<Finding[]> {
   await using directory = await TemporaryDirectory.make();
   const findings: Finding[] = [];
@@ -69,7 +69,7 @@ class History {
   /** The machines that the customer wants, by rank. */
   #wanted: Host[] = [];
   /** The machines whose set-up is unfinished. The command is undefined while it does not run. */
-  readonly #commands = new Map<Host, TakeOver | undefined>();
+  readonly #commands = new Map<Host, ServerReplacement | undefined>();
   #hostCount = 0;
 
   private constructor(random: SeededRandom, vendor: Vendor, clock: Clock, plan: Plan) {
@@ -144,7 +144,7 @@ class History {
     for (const [at, host] of this.#wanted.entries())
       text = (await this.#vendor.post(host, 'register', { servers, rank: at + 1 }, '0')).issued?.license ?? '';
     const file = fileOf(text);
-    for (const host of this.#wanted) host.server = { file, ledger: undefined, isRunning: true, isTakingOver: false };
+    for (const host of this.#wanted) host.server = { file, ledger: undefined, isRunning: true, isReplacing: false };
     this.#site.settle();
     return file;
   }
@@ -180,7 +180,7 @@ class History {
     const keysBefore = before.map(({ identity }) => ({ key: identity.publicKey }));
     const keepsLedger = canLoad(keysBefore, file.license.servers);
     for (const host of this.#wanted.filter((one) => !staying.includes(one))) {
-      host.server = { file, ledger: undefined, isRunning: true, isTakingOver: false };
+      host.server = { file, ledger: undefined, isRunning: true, isReplacing: false };
       const on = staying.map(({ address }) => address);
       if (keepsLedger) around.tell(host, { kind: 'admit', keys: [host.identity.publicKey], on });
     }
@@ -271,13 +271,13 @@ class History {
   /** Ends the command on a machine, so that it is repeated. Without a service, its server ends with it. */
   #interrupt(host: Host): void {
     if (!this.#commands.has(host)) return;
-    if (!host.isService && host.server?.isTakingOver === true) host.server.isRunning = false;
+    if (!host.isService && host.server?.isReplacing === true) host.server.isRunning = false;
     this.#commands.set(host, undefined);
   }
 
   async #advance(host: Host, around: Surroundings): Promise<void> {
     const list = this.#wanted.map(({ address }) => address);
-    const command = this.#commands.get(host) ?? new TakeOver(new FakeMachine(host, list, around), this.#plan);
+    const command = this.#commands.get(host) ?? new ServerReplacement(new FakeMachine(host, list, around), this.#plan);
     this.#commands.set(host, command);
     try {
       const outcome = await command.advance();
@@ -288,7 +288,7 @@ class History {
       if (outcome.kind !== 'finish' || host.server === undefined)
         throw new Violation(`The command on ${host.address} has ended with ${outcome.kind}.`);
       this.trace.push(`${host.address} has finished`);
-      host.server.isTakingOver = false;
+      host.server.isReplacing = false;
       this.#commands.delete(host);
     } catch (error) {
       const saysRepeat = isLicError(error, 'REGISTRATION_REPLACED') || isLicError(error, 'NEEDS_CLERK');

@@ -1,4 +1,4 @@
-// The steps of a take-over that read or change a server's files. They run as the owner of those files.
+// The steps of a replacement that read or change a server's files. They run as the owner of those files.
 import { existsSync } from 'node:fs';
 import { readdir, readFile, rename, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
@@ -13,7 +13,7 @@ import { identityName, loadOrMakeIdentity, readIdentity, writeNew } from '../../
 import { readLicenses } from '../../../keys/license-input.ts';
 import { plain, print } from '../../../output/print.ts';
 import { localAddress } from '../../setup/server-addresses.ts';
-import { isTakingOver, type LocalServer } from '../local-site.ts';
+import { isReplacing, type LocalServer } from '../local-site.ts';
 import type { InstalledServer } from './facts.ts';
 import { restoringPath } from './given-backup.ts';
 import { isBoundElsewhere } from './plan-request.ts';
@@ -27,7 +27,7 @@ const licenseIn = (text: string) => parseLicense(splitLicenses(text)[0]);
  */
 export async function needsVendor({ path, servers, record }: LocalServer, list: string | undefined): Promise<boolean> {
   if (servers.length === 0) return false;
-  if (isTakingOver(record) || (servers.length === 1 && list?.split(',').length === 3)) return true;
+  if (isReplacing(record) || (servers.length === 1 && list?.split(',').length === 3)) return true;
   const config = await readServerConfig(path);
   if (!existsSync(config.identity) || existsSync(restoringPath(config.data))) return true;
   const identity = await readIdentity(config.identity);
@@ -49,7 +49,7 @@ export async function inspectServer({ path, record }: LocalServer): Promise<Inst
     licenseText,
     hasLedger: (sighting !== undefined && sighting.role !== 'empty') || (await hasRecords(config.data)),
     isHalfRestored: existsSync(restoringPath(config.data)),
-    isTakingOver: isTakingOver(record),
+    isReplacing: isReplacing(record),
     isRunning: answer !== 'silent',
     sighting,
   };

@@ -6,7 +6,7 @@ import { Activations, Office, type ServerAnswer } from '@lic/vendor';
 import { type CallContext, type CallResult, causeInWords, runCall, ServerDesk, withProof } from '@lic/vendor/internal';
 import { catalogName } from '@lic/vendor/store';
 import { MemoryStore } from '../../../../../../../packages/vendor-side/vendor-office/src/testing/memory-store.ts';
-import type { ServerWish } from '../take-over.ts';
+import type { ServerWish } from '../server-replacement.ts';
 import { fileOf, type Host, Violation } from './site.ts';
 
 const vendor = 'acme';

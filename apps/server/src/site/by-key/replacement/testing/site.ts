@@ -32,7 +32,7 @@ export interface Server {
   file: File;
   ledger: Ledger | undefined;
   isRunning: boolean;
-  isTakingOver: boolean;
+  isReplacing: boolean;
 }
 
 /** A machine. */

@@ -43,7 +43,7 @@ export interface InstalledServer {
   /** A restore has not finished, so its data directory may have a part of a backup. */
   readonly isHalfRestored: boolean;
   /** An earlier `lic setup` has configured it in place of another server, and has not seen it get a vote. */
-  readonly isTakingOver: boolean;
+  readonly isReplacing: boolean;
   readonly isRunning: boolean;
   readonly sighting: Sighting | undefined;
 }

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { canContinue } from './lineage.ts';
-import { planTakeOver } from './plan-take-over.ts';
+import { planReplacement } from './plan-replacement.ts';
 import { search } from './testing/history.ts';
 
 const seeds = (count: number): number[] => Array.from({ length: count }, (_, seed) => seed);
-const messagesOf = async (plan: typeof planTakeOver): Promise<string> =>
+const messagesOf = async (plan: typeof planReplacement): Promise<string> =>
   (await search(seeds(20), { plan, isOnePeriod: true })).map(({ message }) => message).join('\n');
 
 it('ends each history with one granting triad that can pull', async () => {
@@ -19,7 +19,7 @@ it('finds a plan that does not check the vendor', async () => {
   const messages = await messagesOf((machine, acceptance, survey) => {
     const { vendor } = acceptance.license;
     const servers = machine.servers.map((one) => ({ ...one, license: { ...one.license, vendor } }));
-    return planTakeOver({ ...machine, servers }, acceptance, survey);
+    return planReplacement({ ...machine, servers }, acceptance, survey);
   });
   expect(messages).toContain("has touched another vendor's server");
 }, 120_000);
@@ -27,7 +27,7 @@ it('finds a plan that does not check the vendor', async () => {
 it('finds a plan that does not wait for the old server', async () => {
   const messages = await messagesOf((machine, acceptance, survey) => {
     const sightings = survey.sightings.filter(({ inForce }) => canContinue(inForce, acceptance));
-    return planTakeOver(machine, acceptance, { ...survey, sightings });
+    return planReplacement(machine, acceptance, { ...survey, sightings });
   });
   expect(messages).toContain('Two pools');
 }, 120_000);

@@ -5,8 +5,8 @@ import { configuredServers } from '../../../config/configured-servers.ts';
 import type { OwnRank } from '../own-rank.ts';
 import type { Acceptance, MachineFacts, Member, Survey } from './facts.ts';
 import { canLoad, keysOf } from './lineage.ts';
+import { planReplacement } from './plan-replacement.ts';
 import { planNewIdentity, planRequest } from './plan-request.ts';
-import { planTakeOver } from './plan-take-over.ts';
 import type { Advice, ConfigureStep, Step } from './steps.ts';
 
 /** How many addresses of earlier files, the latest first, are asked for a server that still runs. */
@@ -36,7 +36,7 @@ export interface Machine {
   start(path: string): Promise<void>;
 }
 
-/** How a take-over has ended. */
+/** How a replacement has ended. */
 export type Outcome =
   | { readonly kind: 'setUpAsUsual'; readonly acceptance: Acceptance }
   | { readonly kind: 'finish'; readonly path: string }
@@ -47,16 +47,16 @@ export type Outcome =
  * One run of `lic setup` with the key of an issued license. It keeps no progress of its own: each round gathers the
  * facts anew, makes a plan, and runs it. So the command may be interrupted after any step.
  */
-export class TakeOver {
+export class ServerReplacement {
   readonly #machine: Machine;
-  readonly #plan: typeof planTakeOver;
+  readonly #plan: typeof planReplacement;
   #wanted: OwnRank | undefined;
   #acceptance: Acceptance | undefined;
   /** The advice of the previous round, which is not repeated. */
   #told: ReadonlySet<string> = new Set();
   #telling = new Set<string>();
 
-  constructor(machine: Machine, plan = planTakeOver) {
+  constructor(machine: Machine, plan = planReplacement) {
     this.#machine = machine;
     this.#plan = plan;
   }

@@ -6,8 +6,8 @@ import type { OwnRank } from '../../own-rank.ts';
 import { replacedRank } from '../../replaced-rank.ts';
 import type { InstalledServer, MachineFacts, Survey } from '../facts.ts';
 import { isBoundElsewhere } from '../plan-request.ts';
+import type { Machine, ServerWish } from '../server-replacement.ts';
 import type { Advice, ConfigureStep } from '../steps.ts';
-import type { Machine, ServerWish } from '../take-over.ts';
 import { type File, fileOf, type Host, type Server, type Site, Violation } from './site.ts';
 import type { Vendor } from './vendor.ts';
 
@@ -73,7 +73,7 @@ export class FakeMachine implements Machine {
         licenseText: server.file.text,
         hasLedger: server.ledger !== undefined,
         isHalfRestored: false,
-        isTakingOver: server.isTakingOver,
+        isReplacing: server.isReplacing,
         isRunning: server.isRunning,
         sighting: this.#around.site.sightingAt(address),
       });
@@ -119,7 +119,7 @@ export class FakeMachine implements Machine {
     const { server } = this.#host;
     if (server?.isRunning === true || server?.ledger !== undefined)
       throw new Violation('A server that runs or has a log has got another license file.');
-    this.#host.server = { file: fileOf(licenseText), ledger: undefined, isRunning: false, isTakingOver: true };
+    this.#host.server = { file: fileOf(licenseText), ledger: undefined, isRunning: false, isReplacing: true };
     return path;
   }
 
@@ -143,7 +143,7 @@ export class FakeMachine implements Machine {
     const { key, isRunning } = foreign;
     const { license: sample } = this.#around.sample;
     const license = { ...sample, vendor: 'globex', servers: [{ rank: 1, name: 'primary', address, key }] };
-    const state = { hasLedger: true, isHalfRestored: false, isTakingOver: false, isRunning, sighting: undefined };
+    const state = { hasLedger: true, isHalfRestored: false, isReplacing: false, isRunning, sighting: undefined };
     return [{ path: foreignPath, address, license, licenseText: 'globex', ...state }];
   }
 

@@ -20,7 +20,7 @@ interface Situation {
 }
 
 /** What a machine that the vendor's last file names must do next, so that it serves that file. */
-export function planTakeOver(machine: MachineFacts, acceptance: Acceptance, survey: Survey): Step[] {
+export function planReplacement(machine: MachineFacts, acceptance: Acceptance, survey: Survey): Step[] {
   const key = machine.identity.publicKey;
   const knownKeys = keysOf(listsOf(acceptance).flat());
   // All vendors on a machine share its identity key, so the key alone could match another vendor's server.
@@ -31,7 +31,7 @@ export function planTakeOver(machine: MachineFacts, acceptance: Acceptance, surv
   const isCurrent = ownKeys.includes(key) && canContinue(ownKeys, acceptance);
 
   const isFirstSetUp = own === undefined && acceptance.earlier.length === 0 && !machine.hasBackup;
-  if (isFirstSetUp || (isCurrent && own?.isTakingOver === false)) return [{ kind: 'setUpAsUsual' }];
+  if (isFirstSetUp || (isCurrent && own?.isReplacing === false)) return [{ kind: 'setUpAsUsual' }];
 
   if (own?.hasLedger === true) {
     const { path, address, sighting } = own;

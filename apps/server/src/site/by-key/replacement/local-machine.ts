@@ -23,11 +23,11 @@ import { adviceText, type Layout } from './advice-text.ts';
 import type { Acceptance, InstalledServer, MachineFacts, Member } from './facts.ts';
 import type { GivenBackup } from './given-backup.ts';
 import { inspectServer, moveDataAside, renewIdentity } from './server-files.ts';
+import type { Machine, ServerWish } from './server-replacement.ts';
 import type { Advice, ConfigureStep } from './steps.ts';
 import { survey } from './survey.ts';
-import type { Machine, ServerWish } from './take-over.ts';
 
-/** What the command gives to a take-over. */
+/** What the command gives to a replacement. */
 export interface LocalMachineOptions {
   readonly task: SetupTask & { readonly dir?: string };
   readonly vendor: string;
@@ -134,7 +134,7 @@ export class LocalMachine implements Machine {
     const servers = await this.#listFor(configuredServers({}, license), acceptance, reached);
     const config = path ?? this.#newConfigPath();
     return this.#asOwner(async () => {
-      // The record comes first, because it makes a repeated command go on with the take-over.
+      // The record comes first, because it makes a repeated command go on with the replacement.
       await makeDirectory(dirname(config));
       await this.#options.remember(config, customer);
       if (path !== undefined) {

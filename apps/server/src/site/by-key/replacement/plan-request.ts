@@ -32,7 +32,7 @@ export function planNewIdentity(machine: MachineFacts, vendor: string, named: Li
   // The vendor has put another machine in the place of this one before it could join, and has revoked its key.
   const wasDropped =
     named === undefined &&
-    own?.isTakingOver === true &&
+    own?.isReplacing === true &&
     license.servers.length > 1 &&
     keysOf(license.servers).includes(identity.publicKey);
   if (!wasDropped && !isBoundElsewhere(license, identity)) return [];

@@ -4,8 +4,8 @@ import type { ServerAnswer } from '@lic/vendor';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { adviceText } from './advice-text.ts';
 import type { MachineFacts } from './facts.ts';
+import { ServerReplacement, type ServerWish } from './server-replacement.ts';
 import type { Advice } from './steps.ts';
-import { type ServerWish, TakeOver } from './take-over.ts';
 import { FakeMachine } from './testing/fake-machine.ts';
 import { type File, fileOf, type Host, Site } from './testing/site.ts';
 import { Vendor } from './testing/vendor.ts';
@@ -42,7 +42,7 @@ async function licensed(...hosts: Host[]): Promise<void> {
     const { issued } = await vendor.post(host, 'register', { servers, rank: at + 1 }, '0');
     if (issued !== undefined) sample = fileOf(issued.license);
   }
-  for (const host of hosts) host.server = { file: sample, ledger: undefined, isRunning: true, isTakingOver: false };
+  for (const host of hosts) host.server = { file: sample, ledger: undefined, isRunning: true, isReplacing: false };
   site.settle();
 }
 
@@ -52,18 +52,18 @@ async function triadWith(...remaining: number[]): Promise<void> {
   for (const host of site.hosts) if (!remaining.map(address).includes(host.address)) site.hosts.delete(host);
 }
 
-function command(host: Host, list: number[], Kind = FakeMachine): TakeOver {
+function command(host: Host, list: number[], Kind = FakeMachine): ServerReplacement {
   const note = (line: string): void => void events.push(line.replace(/.*: /, ''));
   const tell = (_: Host, advice: Advice): void => {
     printed.push(advice);
     events.push(advice.kind);
   };
   const around = { site, vendor, sample, random: seededRandom(1), strikes: () => false, note, tell };
-  return new TakeOver(new Kind(host, list.map(address), around));
+  return new ServerReplacement(new Kind(host, list.map(address), around));
 }
 
 /** What one round of each command does. */
-async function round(...commands: TakeOver[]): Promise<string[]> {
+async function round(...commands: ServerReplacement[]): Promise<string[]> {
   events = [];
   for (const one of commands) await one.advance();
   site.settle();
@@ -109,7 +109,7 @@ it('names lic recover before the admissions if one old server remains', async ()
 
 it('says beforehand what a new triad loses, and restores the backup on one machine only', async () => {
   await triadWith();
-  const setups: TakeOver[] = [];
+  const setups: ServerReplacement[] = [];
   for (const n of [6, 5, 4]) setups.push(command(await machine(n, { hasBackup: true }), [4, 5, 6]));
   expect((await round(...setups)).slice(0, 3)).toEqual(['identity', 'newLedger', 'vendorSays']);
   await vendor.accept(false);
