@@ -35,11 +35,11 @@ function lineOf(result: Result): string {
   if (result.result !== 'passed') {
     return `${name}  ${styleText(result.result === 'failed' ? 'red' : 'yellow', result.result)}  ${result.reason}`;
   }
-  const { operations, takeoverMs, restartMs, stateHash, seconds } = result;
+  const { operations, failoverMs, restartMs, stateHash, seconds } = result;
   const cells = [
     styleText('green', 'passed'),
     `${String(operations).padStart(5)} operations`,
-    `taken over in ${shown(takeoverMs)}`,
+    `failover in ${shown(failoverMs)}`,
     `restarted in ${shown(restartMs)}`,
     `state ${stateHash.slice(0, 8)}`,
     styleText('dim', `${seconds.toFixed(0).padStart(3)} s`),

@@ -32,7 +32,7 @@ export interface Outcome {
   /** Checkouts of the shared seats. */
   readonly operations: number;
   /** From `kill -9` of the leader until every session had resumed at another server. */
-  readonly takeoverMs: number;
+  readonly failoverMs: number;
   /** From the start after the power cut until every session had resumed. */
   readonly restartMs: number;
   /** The one state hash of all servers. */
@@ -47,7 +47,7 @@ export function play({ engine, scheme }: Cell): Promise<Outcome> {
     const { triad, etcd } = lab;
     await timeUntil(lab, 'all kept seats are granted', kept.count, grantOf(kept.name), 0);
     const inControl = await triad.healthyLeader();
-    const takeoverMs = await resumeAfter(lab, () => triad.killServer(inControl));
+    const failoverMs = await resumeAfter(lab, () => triad.killServer(inControl));
     triad.startServer(inControl);
     await triad.healthyLeader();
 
@@ -65,7 +65,7 @@ export function play({ engine, scheme }: Cell): Promise<Outcome> {
     const operations = evidence.notes.filter(grantOf(shared.name)).length;
     assert.equal(grants, kept.count + operations, 'the log has grants that no client received');
     assert.ok(!status.pools.some(({ inUse }) => inUse > 0), 'seats are in use without a grant');
-    return { operations, takeoverMs, restartMs, stateHash: status.stateHash ?? '' };
+    return { operations, failoverMs, restartMs, stateHash: status.stateHash ?? '' };
   });
 }
 

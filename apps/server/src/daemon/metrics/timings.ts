@@ -1,13 +1,13 @@
 import { type Family, Histogram, single } from '@lic/interfaces/internal';
 
 const latencyBounds = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5];
-const takeoverBounds = [0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
+const leaderChangeBounds = [0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30, 60];
 
 /** The durations that a server measures. */
 export class Timings {
   readonly commits = new Histogram(latencyBounds);
-  readonly failovers = new Histogram(takeoverBounds);
-  readonly handovers = new Histogram(takeoverBounds);
+  readonly failovers = new Histogram(leaderChangeBounds);
+  readonly handovers = new Histogram(leaderChangeBounds);
   readonly delays = new Histogram(latencyBounds);
 }
 

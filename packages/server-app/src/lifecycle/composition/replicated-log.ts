@@ -4,8 +4,8 @@ import { hintOf } from '../../cluster/replica/leader-view.ts';
 import { createLedgerStateMachine, type LedgerStateMachine } from '../../cluster/replica/ledger-state-machine.ts';
 import { createPropose } from '../../cluster/replica/propose.ts';
 import { ProposalGate } from '../../edge/proposal-gate.ts';
+import { timeLeaderChanges } from '../../observe/metrics/leader-change-timer.ts';
 import { meteredConsensus } from '../../observe/metrics/metered-consensus.ts';
-import { timeTakeovers } from '../../observe/metrics/takeover-timer.ts';
 import type { JoinedLog } from '../log-backend/log-backend.ts';
 import { LostTriadDetector } from '../log-backend/lost-triad-detector.ts';
 import { isRolledBack } from '../log-backend/rolled-back.ts';
@@ -64,7 +64,9 @@ export function composeConsensus(server: ComposedServer, joined: JoinedLog) {
   const consensus = joined.create<LedgerResult>({
     runtime,
     logger,
-    network: meter ? timeTakeovers(server, meter, () => server.member?.failback.gained?.reason ?? 'election') : peers,
+    network: meter
+      ? timeLeaderChanges(server, meter, () => server.member?.failback.gained?.reason ?? 'election')
+      : peers,
     self: joined.self,
     formation: joined.formed.formation,
     timing,

@@ -10,7 +10,7 @@ import type { ServerMeter } from '../../options/server-meter.ts';
  * @param reason Why this server has become the leader.
  * @returns The network that consensus has to use.
  */
-export function timeTakeovers(
+export function timeLeaderChanges(
   { runtime, status, peers }: Pick<ServerContext, 'runtime' | 'status' | 'peers'>,
   meter: ServerMeter,
   reason: () => string,
