@@ -1,7 +1,7 @@
 import type { CustomerChange, Operation } from '@lic/hosting/internal';
 import type { Database } from '@lic/postgres';
 import { columnOf } from './columns.ts';
-import { openEpoch } from './state.ts';
+import { openStoreEpoch } from './state.ts';
 
 /** What the statement needs of an operation, besides its kind and its items. */
 interface Arguments {
@@ -37,7 +37,7 @@ const checks = `
   items as (select * from unnest($14, $15::bigint[], $16::bigint[], $17) as items (token, index, term, base64)),
   locked as materialized (
     select given.* from given join lic_hosting_customers as stored using (label, token)
-    where given.epoch = ${openEpoch} and (follows is null or follows = stored.last_index)
+    where given.epoch = ${openStoreEpoch} and (follows is null or follows = stored.last_index)
       and (kind <> 'appendFile'
         or position = (select size from lic_hosting_files where label = given.label and name = given.name))
     order by stored.label for no key update of stored),

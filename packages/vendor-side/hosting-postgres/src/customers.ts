@@ -1,7 +1,7 @@
 import type { CustomerMark, CustomerRow, LoadedCustomer, Takeover } from '@lic/hosting/internal';
 import type { Database } from '@lic/postgres';
 import { columnOf, fromBase64 } from './columns.ts';
-import { msSince, openEpoch } from './state.ts';
+import { msSince, openStoreEpoch } from './state.ts';
 
 const labelsAtOnce = 1000;
 
@@ -36,7 +36,7 @@ const takeText = `
   insert into lic_hosting_customers as stored (label, term, token, owner, contests, taken_at, handed_at, is_in_use)
   select label, expected_term + 1, token, owner, contests, clock_timestamp(), clock_timestamp(), true
   from unnest($1, $2::bigint[], $3::bigint[], $4, $5, $6::integer[]) as given (label, epoch, expected_term, token, owner, contests)
-  where epoch = ${openEpoch}
+  where epoch = ${openStoreEpoch}
     and expected_term = coalesce((select term from lic_hosting_customers where label = given.label), 0)
   order by label collate "C"
   on conflict (label) do update set

@@ -1,4 +1,4 @@
-import { type CopyRecord, type Epoch, movedAway, notLive } from '@lic/hosting/internal';
+import { type CopyRecord, movedAway, notLive, type StoreEpoch } from '@lic/hosting/internal';
 import { LicError } from '@lic/interfaces';
 import type { Comparison, Guard } from '@lic/postgres';
 import { tablesIncomplete } from './errors.ts';
@@ -9,7 +9,7 @@ export const guardedColumns = 'version, epoch::float8, moved_to as "movedTo", co
 
 export interface GuardedState {
   readonly version: number;
-  readonly epoch: Epoch;
+  readonly epoch: StoreEpoch;
   readonly movedTo: string | null;
   readonly copy: CopyRecord | null;
 }
@@ -21,15 +21,15 @@ export interface GuardedState {
  */
 export class StateGuard implements Guard {
   readonly #name: string;
-  /** The highest epoch so far. An old primary may have a lower one, and only a restore gives a higher one. */
-  #epoch: Epoch | undefined;
+  /** The highest store epoch so far. An old primary may have a lower one, and only a restore gives a higher one. */
+  #storeEpoch: StoreEpoch | undefined;
 
   constructor(name: string) {
     this.#name = name;
   }
 
   compare(): Comparison {
-    const known = this.#epoch;
+    const known = this.#storeEpoch;
     return {
       text: `select ${guardedColumns} from lic_hosting`,
       values: [],
@@ -49,7 +49,7 @@ export class StateGuard implements Guard {
     if (movedTo !== null) throw movedAway(this.#name, movedTo);
     if (copy !== null) throw notLive(this.#name, { kind: 'unfinished', copy });
     assertKnownVersion(this.#name, version);
-    this.#epoch = Math.max(epoch, this.#epoch ?? epoch);
+    this.#storeEpoch = Math.max(epoch, this.#storeEpoch ?? epoch);
     return state;
   }
 }

@@ -1,4 +1,10 @@
-import { type Confirmation, type ConfirmRequest, type Epoch, runningMs, type StoreState } from '@lic/hosting/internal';
+import {
+  type Confirmation,
+  type ConfirmRequest,
+  runningMs,
+  type StoreEpoch,
+  type StoreState,
+} from '@lic/hosting/internal';
 import { dayMs } from '@lic/interfaces';
 import type { Database } from '@lic/postgres';
 import { type GuardedState, guardedColumns, type StateGuard } from './state-guard.ts';
@@ -9,8 +15,8 @@ const processKeptMs = 30 * dayMs;
 /** SQL for the condition that the tables take writes. */
 export const isWritable = `version = ${schemaVersion} and moved_to is null and copy is null`;
 
-/** SQL for the epoch in which takeovers and changes are made; null if none are. */
-export const openEpoch = `(select epoch from lic_hosting where ${isWritable} and not has_lost_commits)`;
+/** SQL for the store epoch in which takeovers and changes are made; null if none are. */
+export const openStoreEpoch = `(select epoch from lic_hosting where ${isWritable} and not has_lost_commits)`;
 
 /** SQL for the whole milliseconds since a time, by the database's clock. */
 export function msSince(time: string): string {
@@ -49,7 +55,7 @@ export async function confirm(database: Database, guard: StateGuard, request: Co
   return { beat, state, customers };
 }
 
-export async function reportLoss(database: Database, epoch: Epoch): Promise<void> {
+export async function reportLoss(database: Database, epoch: StoreEpoch): Promise<void> {
   await database.write('update lic_hosting set has_lost_commits = true where epoch = $1::bigint', String(epoch));
 }
 

@@ -1,6 +1,6 @@
-import type { Epoch } from '@lic/hosting/internal';
+import type { StoreEpoch } from '@lic/hosting/internal';
 import type { Database } from '@lic/postgres';
-import { openEpoch } from './state.ts';
+import { openStoreEpoch } from './state.ts';
 
 /** Joins the parts from the one that has the first byte, up to the end of the range. */
 const readText = `
@@ -16,7 +16,7 @@ const readText = `
 const pruneText = `
   with released as materialized (
     select label from lic_hosting_customers
-    where label = $1 and token is null and $3::bigint = ${openEpoch} for no key update),
+    where label = $1 and token is null and $3::bigint = ${openStoreEpoch} for no key update),
   removed as (
     delete from lic_hosting_files as stored using released
     where stored.label = released.label and name = any ($2) returning id),
@@ -52,7 +52,7 @@ export async function listFiles(database: Database, label: string): Promise<stri
 /** Removes usage files of a customer that no process has, and returns how many it has removed. */
 export async function pruneFiles(
   database: Database,
-  { label, names, epoch }: { readonly label: string; readonly names: readonly string[]; readonly epoch: Epoch },
+  { label, names, epoch }: { readonly label: string; readonly names: readonly string[]; readonly epoch: StoreEpoch },
 ): Promise<number> {
   return (await database.write(pruneText, label, names, String(epoch))).length;
 }

@@ -38,10 +38,10 @@ export {
   type CustomerRow,
   type DocumentKey,
   defaultHoldMs,
-  type Epoch,
   type LoadedCustomer,
   type Operation,
   runningMs,
+  type StoreEpoch,
   type StoreState,
   type Takeover,
 } from './storage/shared/shared-store.ts';

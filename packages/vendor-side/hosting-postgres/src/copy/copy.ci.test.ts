@@ -54,7 +54,7 @@ describePostgres('a copy between databases', (cluster) => {
     return { source, target: await cluster().createDatabase() };
   }
 
-  it('moves all data there and back, keeps the epoch, and closes the source for a process that was cut off', async () => {
+  it('moves all data there and back, keeps the store epoch, and closes the source for a process that was cut off', async () => {
     const { source, target } = await newDatabases();
     const cutOff = await open(source);
     expect(await copy(source, target, true)).toEqual({ customers: 3, damaged: [], isRestore: false });

@@ -29,7 +29,7 @@ export class Confirmer {
   #state: StoreState = { nowMs: 0, epoch: 0, hasLostCommits: false, ledgerVersion: 0, others: [] };
   #processId: string;
   #beat = 0;
-  /** Whether this process has found commits of the present epoch missing. */
+  /** Whether this process has found commits of the present store epoch missing. */
   #hasFoundLoss = false;
   /** Monotonic times. */
   #sentAtMs = Number.NEGATIVE_INFINITY;
@@ -156,7 +156,7 @@ export class Confirmer {
     if (isOfAll) this.#checkedAllAtMs = this.#sentAtMs;
     this.#noteAnswer(answer.state);
     if (answer.state.epoch === this.#state.epoch) this.#judge(answer, check);
-    else this.#beginEpoch(answer.state);
+    else this.#beginStoreEpoch(answer.state);
     this.#state = answer.state;
   }
 
@@ -198,9 +198,9 @@ export class Confirmer {
   }
 
   /** The process's memory concerns the data before the restore, so it proves nothing any more. */
-  #beginEpoch({ epoch, hasLostCommits }: StoreState): void {
+  #beginStoreEpoch({ epoch, hasLostCommits }: StoreState): void {
     const { runtime, logger, tenures } = this.#parts;
-    // Epochs only grow, so an earlier one is from a backup that was made before the last restore.
+    // Store epochs only grow, so an earlier one is from a backup that was made before the last restore.
     this.#hasFoundLoss = epoch < this.#state.epoch;
     if (hasLostCommits || this.#hasFoundLoss)
       logger.error('the database has lost commits, so nothing is granted until a process is started with --restored');

@@ -173,7 +173,7 @@ class SharedStorage implements HostingStorage, Sharing {
       this.#tenures.releaseLater(writer);
       throw error;
     }
-    // A tenure of an earlier epoch would be judged against rows that were restored.
+    // A tenure of an earlier store epoch would be judged against rows that were restored.
     if (state.epoch !== this.lossNoticedAtMs) return 'unready';
     this.#tenures.add(writer);
     if (contests >= sharedLimits.spreadContests) this.#noteSpread(label);

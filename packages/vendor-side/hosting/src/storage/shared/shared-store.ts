@@ -19,8 +19,8 @@ export interface SharedStore {
    */
   confirm(request: ConfirmRequest): Promise<Confirmation>;
   /** Writes `hasLostCommits`, if the store is still in this epoch. */
-  reportLoss(epoch: Epoch): Promise<void>;
-  /** Writes a new epoch, which is the store's time but at least one more than the last. It clears `hasLostCommits`. */
+  reportLoss(epoch: StoreEpoch): Promise<void>;
+  /** Writes a new store epoch: the store's time, but at least one more than the last. It clears `hasLostCommits`. */
   declareRestore(): Promise<void>;
   /** Writes the state's `ledgerVersion`, unless that is higher already. */
   raiseLedgerVersion(version: number): Promise<void>;
@@ -51,7 +51,7 @@ export interface SharedStore {
    * Writes the removal of usage files if the customer's row has no token, and returns how many it has removed. It
    * changes nothing in that row, and a takeover comes wholly before or after it.
    */
-  pruneFiles?(label: string, names: readonly string[], epoch: Epoch): Promise<number>;
+  pruneFiles?(label: string, names: readonly string[], epoch: StoreEpoch): Promise<number>;
   readDocument(key: DocumentKey): Promise<Uint8Array | undefined>;
   /**
    * Writes a document if it has the expected contents, and returns whether it had. Undefined stands for a document that
@@ -65,9 +65,10 @@ export interface SharedStore {
 
 /**
  * When the store was created or last restored, in whole milliseconds since 1970 by its clock. A takeover or a change is
- * made only in the epoch that it names, and never while `hasLostCommits` is set.
+ * made only in the store epoch that it names, and never while `hasLostCommits` is set. The fields of this type are
+ * called `epoch`, but have nothing to do with a session's epoch.
  */
-export type Epoch = number;
+export type StoreEpoch = number;
 
 /** A document of a customer, or with the label null one that all processes share. */
 export interface DocumentKey {
@@ -77,7 +78,7 @@ export interface DocumentKey {
 
 /** What one run of a hosting process says about itself. */
 export interface ProcessFacts {
-  /** Random, and new at each start and in each epoch. */
+  /** Random, and new at each start and in each store epoch. */
   readonly id: string;
   readonly ledgerVersionMax: number;
   /** Whether it takes further customers. */
@@ -108,7 +109,7 @@ export const runningMs = 600_000;
 export interface StoreState {
   /** The store's clock, in milliseconds since 1970. */
   readonly nowMs: number;
-  readonly epoch: Epoch;
+  readonly epoch: StoreEpoch;
   readonly hasLostCommits: boolean;
   /** The highest ledger version that a customer's server may have; 0 in a new store. */
   readonly ledgerVersion: number;
@@ -147,7 +148,7 @@ export const defaultHoldMs = 361_000;
 /** Raises a customer's term by one, if it is `expectedTerm`. */
 export interface Takeover {
   readonly label: string;
-  readonly epoch: Epoch;
+  readonly epoch: StoreEpoch;
   readonly expectedTerm: number;
   readonly token: string;
   readonly owner: string;
@@ -168,7 +169,7 @@ export interface LoadedCustomer extends CustomerMark {
 /** It is made only if the customer's row has this token. */
 export interface CustomerChange {
   readonly label: string;
-  readonly epoch: Epoch;
+  readonly epoch: StoreEpoch;
   readonly token: string;
   /** The customer's longest hold, in whole milliseconds. Undefined keeps the stored one. */
   readonly holdMs: number | undefined;

@@ -1,13 +1,13 @@
 import { isLicError, LicError } from '@lic/interfaces';
 import { SerialQueue } from '@lic/overload';
 import type { TenureHolder } from '../hosting-storage.ts';
-import type { CustomerChange, CustomerMark, Epoch, Operation } from './shared-store.ts';
+import type { CustomerChange, CustomerMark, Operation, StoreEpoch } from './shared-store.ts';
 
 interface TenureWriterParts {
   readonly label: string;
   readonly term: number;
   readonly token: string;
-  readonly epoch: Epoch;
+  readonly epoch: StoreEpoch;
   readonly holder: TenureHolder;
   readonly send: (change: CustomerChange) => Promise<boolean>;
   /** Called when somebody begins to wait for {@link TenureWriter.confirm}. */

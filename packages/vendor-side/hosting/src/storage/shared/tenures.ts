@@ -91,7 +91,7 @@ export class Tenures {
     };
   }
 
-  /** Ends all tenures, since the store takes no more writes of their epoch. */
+  /** Ends all tenures, since the store takes no more writes of their store epoch. */
   endAll(): void {
     for (const writer of this.#held) this.end(writer);
     this.#doubtful.clear();

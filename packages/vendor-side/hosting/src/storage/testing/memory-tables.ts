@@ -7,12 +7,12 @@ import {
   type CustomerRow,
   type DocumentKey,
   defaultHoldMs,
-  type Epoch,
   type LoadedCustomer,
   type Operation,
   type ProcessFacts,
   runningMs,
   type SharedStore,
+  type StoreEpoch,
   type Takeover,
 } from '../shared/shared-store.ts';
 
@@ -46,14 +46,14 @@ const noData = {
 
 /** The data of a {@link SharedStore} at one instant, and its statements. Each `nowMs` is the database's clock. */
 export class MemoryTables {
-  epoch: Epoch;
+  epoch: StoreEpoch;
   hasLostCommits = false;
   ledgerVersion = 0;
   #processes = new Map<string, Process>();
   #customers = new Map<string, Customer>();
   #documents = new Map<string | null, ReadonlyMap<string, Uint8Array>>();
 
-  constructor(epoch: Epoch) {
+  constructor(epoch: StoreEpoch) {
     this.epoch = epoch;
   }
 
@@ -140,7 +140,7 @@ export class MemoryTables {
     return this.#customers.get(label)?.files ?? noData.files;
   }
 
-  pruneFiles(label: string, names: readonly string[], epoch: number): number {
+  pruneFiles(label: string, names: readonly string[], epoch: StoreEpoch): number {
     const row = this.#customers.get(label);
     if (!this.#isIn(epoch) || row?.token !== null) return 0;
     const files = new Map([...row.files].filter(([name]) => !names.includes(name)));
@@ -166,7 +166,7 @@ export class MemoryTables {
     return [...labels].sort();
   }
 
-  #isIn(epoch: Epoch): boolean {
+  #isIn(epoch: StoreEpoch): boolean {
     return epoch === this.epoch && !this.hasLostCommits;
   }
 

@@ -117,7 +117,7 @@ function confirmCases(makeScene: MakeScene): void {
 }
 
 function stateCases(makeScene: MakeScene): void {
-  it('begins in the epoch of its creation, and never lowers its ledger version', async () => {
+  it('begins in the store epoch of its creation, and never lowers its ledger version', async () => {
     const { one, other } = await makeScene();
     const { state } = await one.confirm();
     expect(state).toMatchObject({ hasLostCommits: false, ledgerVersion: 0 });
@@ -128,7 +128,7 @@ function stateCases(makeScene: MakeScene): void {
     expect((await one.confirm()).state.ledgerVersion).toBe(5);
   });
 
-  it('begins a higher epoch at its own time with each restore', async () => {
+  it('begins a higher store epoch at its own time with each restore', async () => {
     const { one, other, pass } = await makeScene();
     await pass(minuteMs);
     for (let round = 0; round < 3; round++) {
@@ -140,7 +140,7 @@ function stateCases(makeScene: MakeScene): void {
     }
   });
 
-  it('makes no takeover and no change from a loss until a restore, nor in an earlier epoch', async () => {
+  it('makes no takeover and no change from a loss until a restore, nor in an earlier store epoch', async () => {
     const { one, two, store, other } = await makeScene();
     const attempt = async (): Promise<boolean[]> => [
       ...(await store.take([one.takeover('new'), one.takeover('b', { expectedTerm: 1 })])),

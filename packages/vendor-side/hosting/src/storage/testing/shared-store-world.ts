@@ -4,10 +4,10 @@ import type {
   Confirmation,
   CustomerChange,
   CustomerRow,
-  Epoch,
   LoadedCustomer,
   Operation,
   SharedStore,
+  StoreEpoch,
   Takeover,
 } from '../shared/shared-store.ts';
 import { bytesOf } from './running-engine.ts';
@@ -30,7 +30,7 @@ export function entriesAt(firstIndex: number, ...commands: readonly string[]): L
 export class StoreUser {
   readonly store: SharedStore;
   readonly id: string;
-  epoch: Epoch = 0;
+  epoch: StoreEpoch = 0;
   #beat = 0;
 
   private constructor(store: SharedStore, id: string) {
