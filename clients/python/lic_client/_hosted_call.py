@@ -1,4 +1,4 @@
-"""Leads one call to hosted seats (docs/reference/activation.md, Refreshing hosted seats). It does no I/O."""
+"""Leads one call to hosted seats (clients/README.md, Refreshing hosted seats). It does no I/O."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A client's keys for hosted seats, and their refreshes (docs/reference/activation.md, Refreshing hosted seats)."""
+"""A client's keys for hosted seats, and their refreshes (clients/README.md, Refreshing hosted seats)."""
 
 from __future__ import annotations
 

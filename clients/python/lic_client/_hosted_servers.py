@@ -1,4 +1,4 @@
-"""Reaches hosted seats, and proves the right to them (docs/reference/activation.md, The way to hosted seats)."""
+"""Reaches hosted seats, and proves the right to them (clients/README.md, The way to hosted seats)."""
 
 from __future__ import annotations
 

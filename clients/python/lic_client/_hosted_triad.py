@@ -1,4 +1,4 @@
-"""Lets the session of a hosted key follow the key's record (docs/reference/activation.md, Refreshing hosted seats)."""
+"""Lets the session of a hosted key follow the key's record (clients/README.md, Refreshing hosted seats)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Decides which other holders stay in a license's record (docs/reference/license-store.md, A transaction)."""
+"""Decides which other holders stay in a license's record (clients/README.md, A transaction)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A client's seats of a license without servers (docs/reference/license-store.md, A transaction)."""
+"""A client's seats of a license without servers (clients/README.md, A transaction)."""
 
 from __future__ import annotations
 

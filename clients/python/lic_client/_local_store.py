@@ -1,4 +1,4 @@
-"""The format of the license store (docs/reference/license-store.md, Format)."""
+"""The format of the license store (clients/README.md, Format)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The time of a license without servers (docs/reference/license-store.md, The time)."""
+"""The time of a license without servers (clients/README.md, The time)."""
 
 from __future__ import annotations
 

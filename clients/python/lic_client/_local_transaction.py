@@ -1,4 +1,4 @@
-"""Computes one transaction of a license's record (docs/reference/license-store.md, A transaction)."""
+"""Computes one transaction of a license's record (clients/README.md, A transaction)."""
 
 from __future__ import annotations
 

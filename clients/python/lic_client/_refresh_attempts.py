@@ -1,4 +1,4 @@
-"""Keeps the file by which a user's processes agree on a refresh (docs/reference/activation.md, The last attempt)."""
+"""Keeps the file by which a user's processes agree on a refresh (clients/README.md, The last attempt)."""
 
 from __future__ import annotations
 

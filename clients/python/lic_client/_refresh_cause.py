@@ -1,4 +1,4 @@
-"""Why a hosted record is refreshed (docs/reference/activation.md, Refreshing hosted seats)."""
+"""Why a hosted record is refreshed (clients/README.md, Refreshing hosted seats)."""
 
 from enum import IntEnum, auto
 

@@ -1,4 +1,4 @@
-"""Schedules refreshes, and owns their threads (docs/reference/activation.md, When a client refreshes)."""
+"""Schedules refreshes, and owns their threads (clients/README.md, When a client refreshes)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A file that processes replace one at a time (docs/reference/license-store.md, Locking)."""
+"""A file that processes replace one at a time (clients/README.md, Locking)."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-// What a user's processes know about the last refresh of an activation (docs/reference/activation.md, The last
+// What a user's processes know about the last refresh of an activation (clients/README.md, The last
 // attempt).
 #ifndef LIC_ACTIVATION_LAST_ATTEMPT_H
 #define LIC_ACTIVATION_LAST_ATTEMPT_H

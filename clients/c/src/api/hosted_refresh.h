@@ -1,4 +1,4 @@
-// Refreshes the records of hosted seats in the background (docs/reference/activation.md, Refreshing hosted seats).
+// Refreshes the records of hosted seats in the background (clients/README.md, Refreshing hosted seats).
 // Functions are called with the client's lock unless they say otherwise.
 #ifndef LIC_API_HOSTED_REFRESH_H
 #define LIC_API_HOSTED_REFRESH_H

@@ -1,4 +1,4 @@
-// A transaction in one store (docs/reference/license-store.md, A transaction).
+// A transaction in one store (clients/README.md, A transaction).
 #ifndef LIC_API_STORE_ATTEMPT_H
 #define LIC_API_STORE_ATTEMPT_H
 

@@ -1,4 +1,4 @@
-// Takes, renews and releases local seats in the first store that works (docs/reference/license-store.md). Call these
+// Takes, renews and releases local seats in the first store that works (clients/README.md). Call these
 // functions without the client's lock. They never hold it while they use the disk. A source that they are given
 // must live as long as the client.
 #ifndef LIC_API_TRANSACTION_H

@@ -1,5 +1,5 @@
 // The holders of a license during a transaction: which of them stay, and what is left for this client
-// (docs/reference/license-store.md, A transaction).
+// (clients/README.md, A transaction).
 #ifndef LIC_LICENSE_LOCAL_TALLY_H
 #define LIC_LICENSE_LOCAL_TALLY_H
 

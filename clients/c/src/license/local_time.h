@@ -1,4 +1,4 @@
-// The time of a license without servers (docs/reference/license-store.md, The time). Defined by
+// The time of a license without servers (clients/README.md, The time). Defined by
 // packages/core/vectors/local-time.json.
 #ifndef LIC_LICENSE_LOCAL_TIME_H
 #define LIC_LICENSE_LOCAL_TIME_H

@@ -1,4 +1,4 @@
-// One writer of the store at a time, among the clients of all languages (docs/reference/license-store.md, Locking).
+// One writer of the store at a time, among the clients of all languages (clients/README.md, Locking).
 #ifndef LIC_LOCAL_STORE_LOCK_H
 #define LIC_LOCAL_STORE_LOCK_H
 

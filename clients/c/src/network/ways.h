@@ -1,4 +1,4 @@
-// The ways to the addresses of one source: through a proxy, directly, or both (docs/reference/activation.md, The way to
+// The ways to the addresses of one source: through a proxy, directly, or both (clients/README.md, The way to
 // hosted seats). Nothing here does I/O.
 #ifndef LIC_NETWORK_WAYS_H
 #define LIC_NETWORK_WAYS_H

@@ -74,7 +74,7 @@ export interface Holder {
   readonly inLedger?: boolean;
 }
 
-/** The record of a license that the clients of all languages share (docs/reference/license-store.md). */
+/** The record of a license that the clients of all languages share (clients/README.md). */
 interface SharedRecord extends TimeRecord {
   readonly holders: Readonly<Record<string, Holder>>;
 }

@@ -7,7 +7,7 @@ const stepMsMax = 86_400_000;
 /** A corrected clock may be this far behind an earlier correct reading, ms. */
 const driftMsMax = 3_600_000;
 
-/** What a store records of a license's time, UTC ms (docs/reference/license-store.md). */
+/** What a store records of a license's time, UTC ms (clients/README.md). */
 export interface TimeRecord {
   readonly firstUseMs: number;
   /** The time of the last transaction. */

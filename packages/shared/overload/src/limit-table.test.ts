@@ -2,7 +2,10 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { type Limit, limitTable } from './limit-table.ts';
 
-const page = new URL('../../../../docs/reference/limits.md', import.meta.url);
+const reference = new URL('../../../../docs/reference/limits.md', import.meta.url);
+const readme = new URL('../README.md', import.meta.url);
+/** These groups tune the schedulers, which users don't see, so the manual leaves them out. */
+const schedulerGroups = ['handshakes', 'reads', 'messages', 'lowPriority'];
 
 const spaced = (value: number): string => value.toLocaleString('en-US').replaceAll(',', ' ');
 
@@ -26,13 +29,12 @@ function tableOf(group: string, rows: Readonly<Record<string, Limit>>): string {
   return ['| Name | Value | What it limits | Beyond it |', '|---|---|---|---|', ...lines].join('\n');
 }
 
-it('docs/reference/limits.md has every limit, as LIC_GENERATE=1 writes it', () => {
-  let text = readFileSync(page, 'utf8');
-  for (const [group, rows] of Object.entries(limitTable)) {
-    const part = new RegExp(`(?<=<!-- generated: ${group} -->\n).*?(?=<!-- end -->)`, 's');
-    expect(text, `the page needs a part for the group "${group}"`).toMatch(part);
-    text = text.replace(part, () => `${tableOf(group, rows)}\n`);
-  }
-  if (process.env['LIC_GENERATE'] === '1') writeFileSync(page, text);
-  expect(readFileSync(page, 'utf8')).toBe(text);
+it.each(Object.entries(limitTable))('a page has the limits of %s, as LIC_GENERATE=1 writes them', (group, rows) => {
+  const page = schedulerGroups.includes(group) ? readme : reference;
+  const text = readFileSync(page, 'utf8');
+  const part = new RegExp(`(?<=<!-- generated: ${group} -->\n).*?(?=<!-- end -->)`, 's');
+  expect(text, `the page needs a part for the group "${group}"`).toMatch(part);
+  const generated = text.replace(part, () => `${tableOf(group, rows)}\n`);
+  if (process.env['LIC_GENERATE'] === '1') writeFileSync(page, generated);
+  expect(readFileSync(page, 'utf8')).toBe(generated);
 });

@@ -1,4 +1,4 @@
-// "The time" of docs/reference/license-store.md, for a license with one pool. It shares no code with a client.
+// "The time" of clients/README.md, for a license with one pool. It shares no code with a client.
 import { day, type Edition } from './history.ts';
 
 /** What a store or a program remembers. */

@@ -18,7 +18,7 @@ const finalRefusals = new Set(['SALE_ENDED', 'MACHINE_RELEASED', 'LICENSE_KEY_UN
 /** Whether an error says that going online does not help an activation. */
 export const isFinalRefusal = (error: unknown): boolean => finalRefusals.has(errorCode(error));
 
-/** A user's last attempt to refresh an activation (docs/reference/activation.md, The last attempt). */
+/** A user's last attempt to refresh an activation (clients/README.md, The last attempt). */
 export interface Attempt {
   readonly atMs?: number | undefined;
   readonly pauseMs?: number | undefined;

@@ -4,7 +4,7 @@ import { ClientError } from '../../errors.ts';
 import type { HostedRecord } from './hosted-record.ts';
 import { refreshTiming } from './refresh-schedule.ts';
 
-/** The waits and pauses of docs/reference/activation.md, Refreshing hosted seats. */
+/** The waits and pauses of clients/README.md, Refreshing hosted seats. */
 export const hostedTiming = {
   waitMs: 1000,
   /** The wait for the first record of the key in a variable. The request and its repeats end by themselves. */

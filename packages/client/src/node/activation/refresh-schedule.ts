@@ -3,7 +3,7 @@ import type { Attempt, Attempts } from './attempts.ts';
 import type { CheckedRecord, RecordStore, StoredRecord } from './record-store.ts';
 import { waitAtMost } from './wait-at-most.ts';
 
-/** The intervals and timeouts of docs/reference/activation.md, When a client refreshes. */
+/** The intervals and timeouts of clients/README.md, When a client refreshes. */
 export const refreshTiming = {
   hourMs: 3_600_000,
   waitMs: 5000,

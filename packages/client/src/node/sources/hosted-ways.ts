@@ -40,7 +40,7 @@ interface Seen {
   mayBeBack: boolean;
 }
 
-/** Dials hosted addresses through the proxy of the vendor's service (docs/reference/activation.md, The way to hosted seats). */
+/** Dials hosted addresses through the proxy of the vendor's service (clients/README.md, The way to hosted seats). */
 export class HostedWays {
   readonly #named: VendorProxy | undefined;
   readonly #seen = new Map<string, Seen>();

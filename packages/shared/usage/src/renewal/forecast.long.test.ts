@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { scarceCases, scarceScoreOf, scarceTrial } from '../testing/scarce-pools.ts';
 import { patterns, scoreOf, type Trial, trial } from '../testing/simulated-year.ts';
 
-const page = readFileSync(new URL('../../../../../docs/reference/advice.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('README.md', import.meta.url), 'utf8');
 
 function rowOf(target: number, demand: string, trials: readonly Trial[]): string {
   const { met, extra } = scoreOf(trials, target);

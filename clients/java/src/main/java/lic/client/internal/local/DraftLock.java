@@ -19,7 +19,7 @@ import lic.client.internal.time.Clocks;
 
 /**
  * Replaces a file that processes share. The draft of its next content is also its lock, so a writer
- * whose lock was broken can't commit (docs/reference/license-store.md, Locking).
+ * whose lock was broken can't commit (clients/README.md, Locking).
  */
 public final class DraftLock {
   private static final double EMPTY_DRAFT_MS_MAX = 5000;

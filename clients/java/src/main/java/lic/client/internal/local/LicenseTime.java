@@ -3,7 +3,7 @@ package lic.client.internal.local;
 import lic.client.internal.json.JsonObject;
 
 /**
- * What a store records of a license's time (docs/reference/license-store.md).
+ * What a store records of a license's time (clients/README.md).
  *
  * @param markMs the time of the last transaction
  * @param floorMs the mark without the jumps of the clock

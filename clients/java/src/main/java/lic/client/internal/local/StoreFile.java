@@ -15,7 +15,7 @@ import lic.client.internal.site.Disk;
 import lic.client.internal.site.FileNames;
 import lic.client.internal.time.Clocks;
 
-/** A license store on disk (docs/reference/license-store.md). */
+/** A license store on disk (clients/README.md). */
 final class StoreFile {
   private static final int BYTES_MAX = 64 * 1024 * 1024;
 

@@ -20,7 +20,7 @@ import lic.client.internal.license.LocalLicense;
 import lic.client.internal.time.Moment;
 
 /**
- * One checkout, checkin or renewal in a store (docs/reference/license-store.md). It changes no
+ * One checkout, checkin or renewal in a store (clients/README.md). It changes no
  * seat, since it may fail to commit.
  */
 final class Transaction {

@@ -13,7 +13,7 @@ import lic.client.internal.servers.Connection;
 
 /**
  * How a client reaches the addresses of a hosted record, and what it has met there
- * (docs/reference/activation.md, The way to hosted seats).
+ * (clients/README.md, The way to hosted seats).
  */
 public final class HostedWays {
   /** How far the last connection to an address has come. */

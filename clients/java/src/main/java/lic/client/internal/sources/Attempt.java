@@ -8,7 +8,7 @@ import lic.client.internal.json.JsonObject;
 import lic.client.internal.local.Processes;
 import lic.client.internal.runtime.Repeats;
 
-/** A user's last refresh of one activation (docs/reference/activation.md, The last attempt). */
+/** A user's last refresh of one activation (clients/README.md, The last attempt). */
 record Attempt(JsonObject fields) {
   /** How long a call waits for a refresh, unless it was denied. */
   static final long WAIT_MS = 5000;

@@ -23,7 +23,7 @@ import lic.client.internal.session.Call;
 import lic.client.internal.session.Holding;
 
 /**
- * The seats of one hosted key, at the addresses of its newest record (docs/reference/activation.md,
+ * The seats of one hosted key, at the addresses of its newest record (clients/README.md,
  * Refreshing hosted seats).
  */
 final class HostedSource {
