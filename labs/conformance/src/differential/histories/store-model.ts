@@ -1,4 +1,4 @@
-// "Where it is" and "A transaction" of clients/README.md, for checkouts of one seat from one pool.
+// The choice of a store, and "A transaction" of clients/README.md, for checkouts of one seat from one pool.
 import { homeOf, type User } from '../machine/login.ts';
 import type { Disk, DiskState } from '../machine/machine.ts';
 import { day, type Edition, type History, type Outcome, processOf } from './history.ts';

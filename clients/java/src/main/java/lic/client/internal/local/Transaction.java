@@ -20,8 +20,8 @@ import lic.client.internal.license.LocalLicense;
 import lic.client.internal.time.Moment;
 
 /**
- * One checkout, checkin or renewal in a store (clients/README.md). It changes no
- * seat, since it may fail to commit.
+ * One checkout, checkin or renewal in a store (clients/README.md). It changes no seat, since it may
+ * fail to commit.
  */
 final class Transaction {
   /** A client under its key in the store. {@code who} has the user and the host. */

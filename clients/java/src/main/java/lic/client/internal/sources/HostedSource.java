@@ -23,8 +23,8 @@ import lic.client.internal.session.Call;
 import lic.client.internal.session.Holding;
 
 /**
- * The seats of one hosted key, at the addresses of its newest record (clients/README.md,
- * Refreshing hosted seats).
+ * The seats of one hosted key, at the addresses of its newest record (clients/README.md, Refreshing
+ * hosted seats).
  */
 final class HostedSource {
   /** How long a call waits for all records that are due. */
