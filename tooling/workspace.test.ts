@@ -34,6 +34,13 @@ test('the page of packages lists every published package', () => {
   expect(page.match(/(?<=\[`)@lic\/[\w-]+/g)?.toSorted()).toEqual(names.toSorted());
 });
 
+test('the map links to every package in its directory', () => {
+  const map = readFileSync(join(root, 'packages/README.md'), 'utf8');
+  const linked = [...map.matchAll(/\(([\w/-]+)\/README\.md\)/g)].map(([, path]) => `packages/${path}`);
+  const directories = [...directoryOf.values()].filter((directory) => directory.startsWith('packages/'));
+  expect(linked.toSorted()).toEqual(directories.toSorted());
+});
+
 test.each(clientDirectories().map((path) => basename(path)))('changesets can name the client %s', (language) => {
   const { version } = read('package.json');
   expect(read(`clients/${language}/package.json`)).toMatchObject({

@@ -24,6 +24,7 @@ const answers: Readonly<Record<string, RegExp>> = {
   'single sign-on': /administrator\/sign-in/,
   'server is down': /operations\/failures/,
   'high availability': /operations\/setup|vendor\/service|architecture/,
+  triad: /guides\/triad/,
   'hardware requirements': /operations\/sizing|reference\/systems/,
   docker: /operations\/containers|install.html#containers/,
   uninstall: /install.html#debian/,
