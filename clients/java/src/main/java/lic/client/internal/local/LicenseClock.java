@@ -5,8 +5,7 @@ import lic.client.internal.license.Dates;
 import lic.client.internal.license.LocalLicense;
 
 /**
- * Determines the time of a transaction (docs/reference/license-store.md,
- * packages/core/vectors/local-time.json).
+ * Determines the time of a transaction (clients/README.md, packages/core/vectors/local-time.json).
  */
 record LicenseClock(LocalLicense license, double wallMs) {
   /** {@code next} is what the transaction stores if it writes. */
