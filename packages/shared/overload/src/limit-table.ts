@@ -14,7 +14,7 @@ const tuning = '–';
 
 /**
  * All limits of a server's overload protection, layer by layer. The code reads their values through `limits`, and
- * docs/reference/limits.md is generated from this table (`LIC_GENERATE=1`).
+ * docs/reference/limits.md and the README are generated from this table (`LIC_GENERATE=1`).
  */
 export const limitTable = {
   connections: {
