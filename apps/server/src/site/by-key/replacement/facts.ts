@@ -73,3 +73,18 @@ export interface Acceptance {
   /** The addresses of the machines that the vendor has yet to accept. */
   readonly awaited: readonly string[];
 }
+
+/** The facts, reduced to this license. */
+export interface Situation {
+  readonly machine: MachineFacts;
+  readonly acceptance: Acceptance;
+  /** This machine's identity key, and its index in the last file. */
+  readonly key: string;
+  readonly index: number;
+  readonly own: InstalledServer | undefined;
+  /** The ledger of `own` can go on under the last file. */
+  readonly keepsLedger: boolean;
+  /** The present and former servers of this license that answer, including this machine's. */
+  readonly sightings: readonly Sighting[];
+  readonly busy: readonly string[];
+}

@@ -1,23 +1,9 @@
 import { endpointOf } from '@lic/core';
-import { hostIn } from '../../../config/address.ts';
-import type { Acceptance, InstalledServer, MachineFacts, Sighting, Survey } from './facts.ts';
-import { canContinue, generationOf, keysOf, ledgerStart, listsOf, pendingKeys } from './lineage.ts';
+import type { Acceptance, MachineFacts, Sighting, Situation, Survey } from './facts.ts';
+import { install } from './install-steps.ts';
+import { canContinue, generationOf, keysOf, listsOf, pendingKeys } from './lineage.ts';
+import { planNewLedger } from './plan-new-ledger.ts';
 import { advise, type Step } from './steps.ts';
-
-/** The facts, reduced to this license. */
-interface Situation {
-  readonly machine: MachineFacts;
-  readonly acceptance: Acceptance;
-  /** This machine's identity key, and its index in the last file. */
-  readonly key: string;
-  readonly index: number;
-  readonly own: InstalledServer | undefined;
-  /** The ledger of `own` can go on under the last file. */
-  readonly keepsLedger: boolean;
-  /** The present and former servers of this license that answer, including this machine's. */
-  readonly sightings: readonly Sighting[];
-  readonly busy: readonly string[];
-}
 
 /** What a machine that the vendor's last file names must do next, so that it serves that file. */
 export function planReplacement(machine: MachineFacts, acceptance: Acceptance, survey: Survey): Step[] {
@@ -127,85 +113,6 @@ function startToJoin(situation: Situation, survivor: Sighting, voters: readonly 
   // Without a quorum, the last survivor may yet be replaced too, and a running server could not follow that file.
   return isAdmitted || survivor.hasQuorum ? install(situation, acceptance.licenseText) : [];
 }
-
-/** No ledger goes on. The servers of the last file form a triad, or one of them restores the backup. */
-function planNewLedger(situation: Situation): Step[] {
-  const { machine, acceptance, key, index, own, sightings } = situation;
-  const oldServers = runningOldServers(situation);
-  if (oldServers.length > 0) return [advise({ kind: 'stopOldServers', addresses: oldServers })];
-
-  const isLast = (text: string): boolean => text.trim() === acceptance.licenseText.trim();
-  const others = acceptance.servers.filter((one) => one.key !== key);
-  const behind = others.filter((one) => sightings.some((seen) => seen.key === one.key && !isLast(seen.licenseText)));
-  const silent = others.filter((one) => !keysOf(sightings).includes(one.key));
-  const isExchange = ledgerStart(acceptance) < acceptance.earlier.length;
-  const notes = notesOnNewLedger(situation, isExchange, addressesOf(silent));
-  if (situation.keepsLedger) return notes;
-
-  // A triad forms only from one file. This machine's server stops first, so that no two machines wait for each other.
-  const mustStop = own?.isRunning === true && (!isLast(own.licenseText) || machine.hasBackup);
-  const stop = mustStop ? stopEmptyServer(own, machine) : [];
-  if (behind.length > 0) return [...stop, advise({ kind: 'repeatSetup', on: addressesOf(behind) })];
-  // The file will change again if further machines ask. The vendor can't see that an awaited one serves already.
-  const present = addressesOf(acceptance.servers.filter((one) => !silent.includes(one))).map(endpointOf);
-  const awaited = acceptance.awaited.filter((address) => !present.includes(endpointOf(address)));
-  if (isExchange && awaited.length > 0) return [...stop, ...notes, advise({ kind: 'setUpOthers', addresses: awaited })];
-
-  // Several machines may have the backup, and only one may restore it. So each lets the lower ranks start first.
-  const lowerRanks = acceptance.servers.slice(0, index);
-  const mustYield = machine.hasBackup && lowerRanks.some((one) => silent.includes(one));
-  const isReady = own?.isRunning === true && !mustStop;
-  const start = isReady || mustYield ? stop : install(situation, acceptance.licenseText, machine.hasBackup);
-  const waiting = silent.length > 0 ? [advise({ kind: 'setUpOthers', addresses: addressesOf(silent) })] : [];
-  return [...notes, ...start, ...waiting];
-}
-
-/** The addresses of the servers that could grant seats beside a new ledger. */
-function runningOldServers({ sightings, busy, acceptance, own, keepsLedger }: Situation): string[] {
-  const answering = sightings.filter((one) => one !== own?.sighting && one.role !== 'empty');
-  // A server that is too busy to answer still has its port.
-  const former = keepsLedger ? [] : formerServers(acceptance).filter(({ address }) => busy.includes(address));
-  return [...new Set(addressesOf([...answering, ...former]))];
-}
-
-function notesOnNewLedger({ machine, acceptance, key }: Situation, isExchange: boolean, silent: string[]): Step[] {
-  const former = formerServers(acceptance);
-  const after = !isExchange && former.length === 1 ? 'singleServer' : 'triad';
-  const loss = advise({ kind: 'newLedger', after, hasBackup: machine.hasBackup });
-  if (isExchange) return silent.length > 0 ? [advise({ kind: 'noSurvivor', addresses: silent, key }), loss] : [loss];
-  const hosts = addressesOf(acceptance.servers).map(hostIn);
-  const leftBehind = addressesOf(former).filter((address) => !hosts.includes(hostIn(address)));
-  return leftBehind.length > 0 ? [loss, advise({ kind: 'keepStopped', addresses: leftBehind })] : [loss];
-}
-
-/** Gives this machine's server a file and an empty or restored data directory, and starts it. */
-function install({ machine, own, sightings, key }: Situation, licenseText: string, restores = false): Step[] {
-  const steps: Step[] = [];
-  const path = own?.path;
-  if (own !== undefined) {
-    if (own.isRunning && !machine.isService) return stopEmptyServer(own, machine);
-    // A service that does not answer may be about to restart.
-    if (machine.isService) steps.push({ kind: 'stopService', path: own.path });
-    // The data moves first, so that no interruption leaves the new license with the old log.
-    const isEmpty = !own.hasLedger && !own.isHalfRestored;
-    const isUnchanged = own.licenseText.trim() === licenseText.trim() && isEmpty && !restores;
-    if (!isUnchanged) steps.push({ kind: 'moveDataAside', path: own.path });
-  }
-  const reached = sightings.filter((one) => one.key !== key).map((one) => ({ address: one.address, key: one.key }));
-  steps.push({ kind: 'configure', path, licenseText, reached });
-  if (restores) steps.push({ kind: 'restoreBackup', path });
-  return [...steps, { kind: 'start', path }];
-}
-
-function stopEmptyServer({ path, address }: InstalledServer, { isService }: MachineFacts): Step[] {
-  return [isService ? { kind: 'stopService', path } : advise({ kind: 'stopOwnServer', path, address, isOld: false })];
-}
-
-/** The last servers of the ledger before the present one. */
-const formerServers = (acceptance: Acceptance) => acceptance.earlier[ledgerStart(acceptance) - 1] ?? [];
-
-const addressesOf = (servers: readonly { readonly address: string }[]): string[] =>
-  servers.map(({ address }) => address);
 
 /** The latest address that the vendor has for a key. */
 function addressOf(key: string, acceptance: Acceptance): string {

@@ -1,0 +1,150 @@
+import { endpointOf } from '@lic/core';
+import { hostIn } from '../../../config/address.ts';
+import type { Acceptance, Member, Situation } from './facts.ts';
+import { install, stopEmptyServer } from './install-steps.ts';
+import { keysOf, ledgerStart } from './lineage.ts';
+import { advise, type Step } from './steps.ts';
+
+/** Why this machine does not start its server now, or else `start`. */
+type Verdict =
+  /** Old servers would grant the same seats as the new ledger. */
+  | { readonly kind: 'oldServersRun'; readonly addresses: readonly string[] }
+  /** This machine's server has a ledger that can go on, but has not answered yet. */
+  | { readonly kind: 'keepsLedger' }
+  /** A triad forms only if all its servers have the same file. */
+  | { readonly kind: 'othersHaveEarlierFile'; readonly addresses: readonly string[] }
+  /** The vendor will issue another file when these machines ask. */
+  | { readonly kind: 'fileWillChange'; readonly addresses: readonly string[] }
+  /** Several machines may have the backup, and only one may restore it. So each lets the lower ranks start first. */
+  | { readonly kind: 'lowerRankStartsFirst' }
+  | { readonly kind: 'alreadyStarted' }
+  | { readonly kind: 'start' };
+
+/** No ledger goes on. The servers of the last file form a triad, or one of them restores the backup. */
+export function planNewLedger(situation: Situation): Step[] {
+  const { machine, acceptance } = situation;
+  const verdict = decideStart(situation);
+  const warnings = warningsOfLoss(situation);
+  // A machine stops its outdated server before it waits for others, so that no two machines wait for each other.
+  const stop = stopOutdatedServer(situation);
+  const askForOthers = adviceOnSilentPeers(situation);
+
+  switch (verdict.kind) {
+    case 'oldServersRun':
+      return [advise({ kind: 'stopOldServers', addresses: verdict.addresses })];
+    case 'keepsLedger':
+      return warnings;
+    case 'othersHaveEarlierFile':
+      return [...stop, advise({ kind: 'repeatSetup', on: verdict.addresses })];
+    case 'fileWillChange':
+      return [...stop, ...warnings, advise({ kind: 'setUpOthers', addresses: verdict.addresses })];
+    case 'lowerRankStartsFirst':
+      return [...warnings, ...stop, ...askForOthers];
+    case 'alreadyStarted':
+      return [...warnings, ...askForOthers];
+    case 'start':
+      return [...warnings, ...install(situation, acceptance.licenseText, machine.hasBackup), ...askForOthers];
+  }
+}
+
+function decideStart(situation: Situation): Verdict {
+  const oldServers = runningOldServers(situation);
+  if (oldServers.length > 0) return { kind: 'oldServersRun', addresses: oldServers };
+  if (situation.keepsLedger) return { kind: 'keepsLedger' };
+
+  const behind = peersWithEarlierFile(situation);
+  if (behind.length > 0) return { kind: 'othersHaveEarlierFile', addresses: behind };
+
+  const awaited = awaitedMachines(situation);
+  if (awaited.length > 0) return { kind: 'fileWillChange', addresses: awaited };
+
+  if (situation.machine.hasBackup && isLowerRankSilent(situation)) return { kind: 'lowerRankStartsFirst' };
+  if (ownServerState(situation) === 'ready') return { kind: 'alreadyStarted' };
+  return { kind: 'start' };
+}
+
+/** The addresses of the servers that could grant seats beside a new ledger. */
+function runningOldServers({ sightings, busy, acceptance, own, keepsLedger }: Situation): string[] {
+  const answering = sightings.filter((one) => one !== own?.sighting && one.role !== 'empty');
+  // A server that is too busy to answer still has its port.
+  const former = keepsLedger ? [] : formerServers(acceptance).filter(({ address }) => busy.includes(address));
+  return [...new Set(addressesOf([...answering, ...former]))];
+}
+
+function peersWithEarlierFile({ acceptance, key, sightings }: Situation): string[] {
+  const behind = keysOf(sightings.filter((one) => !isLastFile(one.licenseText, acceptance)));
+  return addressesOf(acceptance.servers.filter((one) => one.key !== key && behind.includes(one.key)));
+}
+
+/** The addresses of the machines that have yet to ask the vendor for a place in the triad. */
+function awaitedMachines(situation: Situation): string[] {
+  const { acceptance } = situation;
+  if (!isReplacedOneByOne(acceptance)) return [];
+  // The vendor can't see that an awaited machine serves already.
+  const present = acceptance.servers.filter((one) => !isSilentPeer(one, situation));
+  const endpoints = addressesOf(present).map(endpointOf);
+  return acceptance.awaited.filter((address) => !endpoints.includes(endpointOf(address)));
+}
+
+function isLowerRankSilent(situation: Situation): boolean {
+  const lowerRanks = situation.acceptance.servers.slice(0, situation.index);
+  return lowerRanks.some((one) => isSilentPeer(one, situation));
+}
+
+/** An `outdated` server runs with an earlier file, or without the backup that it has to begin from. */
+function ownServerState({ own, machine, acceptance }: Situation): 'down' | 'outdated' | 'ready' {
+  if (own === undefined || !own.isRunning) return 'down';
+  if (machine.hasBackup || !isLastFile(own.licenseText, acceptance)) return 'outdated';
+  return 'ready';
+}
+
+function stopOutdatedServer(situation: Situation): Step[] {
+  const { own, machine } = situation;
+  if (own === undefined || ownServerState(situation) !== 'outdated') return [];
+  return stopEmptyServer(own, machine);
+}
+
+/** Says what a new ledger loses, and which servers may still have the old one. */
+function warningsOfLoss(situation: Situation): Step[] {
+  const { machine, acceptance, key } = situation;
+  const { hasBackup } = machine;
+  if (isReplacedOneByOne(acceptance)) {
+    const loss = advise({ kind: 'newLedger', after: 'triad', hasBackup });
+    const silent = silentPeers(situation);
+    return silent.length > 0 ? [advise({ kind: 'noSurvivor', addresses: silent, key }), loss] : [loss];
+  }
+
+  const former = formerServers(acceptance);
+  const loss = advise({ kind: 'newLedger', after: former.length === 1 ? 'singleServer' : 'triad', hasBackup });
+  const hosts = addressesOf(acceptance.servers).map(hostIn);
+  const leftBehind = addressesOf(former).filter((address) => !hosts.includes(hostIn(address)));
+  return leftBehind.length > 0 ? [loss, advise({ kind: 'keepStopped', addresses: leftBehind })] : [loss];
+}
+
+function adviceOnSilentPeers(situation: Situation): Step[] {
+  const addresses = silentPeers(situation);
+  return addresses.length > 0 ? [advise({ kind: 'setUpOthers', addresses })] : [];
+}
+
+function silentPeers(situation: Situation): string[] {
+  return addressesOf(situation.acceptance.servers.filter((one) => isSilentPeer(one, situation)));
+}
+
+function isSilentPeer(server: Member, { key, sightings }: Situation): boolean {
+  return server.key !== key && !keysOf(sightings).includes(server.key);
+}
+
+/** The last file replaces at most one server of a triad, so the old ledger could go on if a server still had it. */
+function isReplacedOneByOne(acceptance: Acceptance): boolean {
+  return ledgerStart(acceptance) < acceptance.earlier.length;
+}
+
+function isLastFile(licenseText: string, acceptance: Acceptance): boolean {
+  return licenseText.trim() === acceptance.licenseText.trim();
+}
+
+/** The last servers of the ledger before the present one. */
+const formerServers = (acceptance: Acceptance) => acceptance.earlier[ledgerStart(acceptance) - 1] ?? [];
+
+const addressesOf = (servers: readonly { readonly address: string }[]): string[] =>
+  servers.map(({ address }) => address);
