@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import { checkPackage, createPackageFromTarballData } from '@arethetypeswrong/core';
 import { publint } from 'publint';
 import { formatMessage } from 'publint/utils';
+import { problemsOfInstalledClient } from './client-installation.mjs';
 import { inTemporaryDirectory } from './files.mjs';
 import { packAll } from './pack.mjs';
 
@@ -25,10 +26,14 @@ const problemsOf = async (tarball) => {
   return [...found, ...analysis.problems.map((problem) => JSON.stringify(problem))];
 };
 
+/** @param {string} subject @param {readonly string[]} problems */
+const report = (subject, problems) => {
+  if (problems.length > 0) process.exitCode = 1;
+  for (const problem of problems) console.log(`${subject}: ${problem}`);
+};
+
 await inTemporaryDirectory(async (directory) => {
-  for (const tarball of await packAll(directory)) {
-    const problems = await problemsOf(readFileSync(tarball));
-    if (problems.length > 0) process.exitCode = 1;
-    for (const problem of problems) console.log(`${basename(tarball)}: ${problem}`);
-  }
+  const tarballs = await packAll(directory);
+  for (const tarball of tarballs) report(basename(tarball), await problemsOf(readFileSync(tarball)));
+  report('The client with TCP', await problemsOfInstalledClient(tarballs));
 });

@@ -6,6 +6,7 @@ import { commandScript, serverDirectory } from '../bundle-command.mjs';
 import { compiler } from '../checks.mjs';
 import { dependenciesOf, manifestOf } from '../packages.mjs';
 import { root, succeed } from '../process.mjs';
+import { bundledIntoClient, clientDirectory, copyClientModules, writeClientDeclarations } from './client-package.mjs';
 import { inlined, manifestWithCommonJs, writeCommonJs } from './commonjs.mjs';
 import { write, writeJson } from './files.mjs';
 import { writeManual } from './manual.mjs';
@@ -26,18 +27,43 @@ export const stagePackage = async (from, to) => {
   // The type check writes the declarations of libraries only.
   if (from === serverDirectory) await succeed(process.execPath, [compiler, '-p', join(from, 'tsconfig.exports.json')]);
   const manifest = publishedManifest(from);
+  if (from === clientDirectory) await stageClientCode(manifest, to);
+  else await stageCode({ from, to }, manifest);
+  writeJson(join(to, 'package.json'), manifestWithCommonJs(manifest));
+  cpSync(join(root, 'LICENSE'), join(to, 'LICENSE'));
+  const contained = containedIn(from, manifest);
+  if (contained.length > 0) write(join(to, 'THIRD-PARTY-LICENSES'), noticesOf(contained));
+  writeManual(from, to);
+};
+
+/** @param {{ from: string; to: string }} directories @param {Manifest} manifest */
+const stageCode = async ({ from, to }, manifest) => {
   const built = builtFiles(from, manifest);
   const extras = [commandScript, ...built.map((file) => `${file}.map`)];
   for (const file of [...built, ...extras.filter((name) => existsSync(join(from, name)))])
     cpSync(join(from, file), join(to, file));
   for (const name of (manifestOf(from).files ?? []).filter((entry) => !/^(!|dist)/.test(entry)))
     cpSync(join(from, name), join(to, name), { recursive: true, filter: (path) => !unpublished.test(basename(path)) });
+  const maps = extras.filter((file) => file.endsWith('.js.map')).map((file) => join(to, file));
+  for (const path of maps.filter(existsSync)) dropRepeatedSources(path);
   await writeCommonJs({ from, to }, manifest, built);
-  writeJson(join(to, 'package.json'), manifestWithCommonJs(manifest));
-  cpSync(join(root, 'LICENSE'), join(to, 'LICENSE'));
-  const contained = containedIn(from, manifest);
-  if (contained.length > 0) write(join(to, 'THIRD-PARTY-LICENSES'), noticesOf(contained));
-  writeManual(from, to);
+};
+
+/** Removes the sources from a source map if the package has them as files. @param {string} path */
+const dropRepeatedSources = (path) => {
+  /** @type {{ sources: string[] }} */
+  const map = JSON.parse(readFileSync(path, 'utf8'));
+  if (map.sources.every((source) => existsSync(join(dirname(path), source))))
+    write(path, JSON.stringify({ ...map, sourcesContent: undefined }));
+};
+
+/** @param {Manifest} manifest @param {string} to */
+const stageClientCode = async (manifest, to) => {
+  const modules = builtFiles(clientDirectory, manifest).filter((file) => file.endsWith('.js'));
+  const declarations = filesNamedIn(manifest.exports).filter((file) => file.endsWith('.d.ts'));
+  copyClientModules(modules, to);
+  await writeCommonJs({ from: clientDirectory, to }, manifest, modules);
+  await writeClientDeclarations(declarations, to);
 };
 
 /**
@@ -63,6 +89,8 @@ const publishedManifest = (directory) => {
  * @param {string} directory
  */
 export const shippedDependenciesOf = (directory) => {
+  if (directory === clientDirectory)
+    return dependenciesOf(directory).filter((other) => !bundledIntoClient.includes(manifestOf(other).name));
   if (directory !== serverDirectory) return dependenciesOf(directory);
   const imported = reachedFrom([join(directory, 'src/test-server/index.ts')])
     .flatMap(importsOf)
@@ -73,6 +101,9 @@ export const shippedDependenciesOf = (directory) => {
 /** @param {string} path */
 const importsOf = (path) => ts.preProcessFile(readFileSync(path, 'utf8')).importedFiles.map(({ fileName }) => fileName);
 
+/** The built files that `exports` or `imports` names. @param {Manifest['exports']} targets @returns {string[]} */
+const filesNamedIn = (targets = {}) => JSON.stringify(targets).match(/\.\/dist\/[^"]+/g) ?? [];
+
 /**
  * The modules and declarations that a package's entry points reach. `dist` also has tools, declarations of tests, and
  * files of earlier builds.
@@ -81,7 +112,7 @@ const importsOf = (path) => ts.preProcessFile(readFileSync(path, 'utf8')).import
  * @param {Manifest} manifest
  */
 const builtFiles = (directory, { exports, imports }) => {
-  const entries = JSON.stringify([exports, imports]).match(/\.\/dist\/[^"]+/g) ?? [];
+  const entries = [...filesNamedIn(exports), ...filesNamedIn(imports)];
   return reachedFrom(entries.map((entry) => join(directory, entry))).map((path) => relative(directory, path));
 };
 

@@ -10,6 +10,7 @@
  */
 import type { FeatureRequest } from './options/options.ts';
 
+export type { HostFacts, SeatsTaken } from '@lic/core';
 export { openLicense } from '#open-license';
 export type { NewBorrow } from './borrow/borrowing.ts';
 export type { EarlyReturn } from './borrow/early-return.ts';

@@ -10,6 +10,7 @@
 import { postToVendor as post } from './node/activation/post-to-vendor.ts';
 import { checkedVendorUrl as checked } from './node/activation/vendor-request.ts';
 
+export type { HostFacts, SeatsTaken } from '@lic/core';
 export { serversVariable } from '@lic/protocol';
 export { type ActivateLicenseOptions, activateLicense } from './node/activation/activate-license.ts';
 export type { Activation, ActivationCalls } from './node/activation/activation.ts';
