@@ -50,24 +50,64 @@ export const assertDescribed = ({ released, changed, parts, changelog, changes }
     );
 };
 
-/** @param {{ version: string; commit: string }} release */
-const changedSince = async ({ version, commit }) => {
+/**
+ * Returns a function that translates a path of the commit into today's layout, in which its part may have moved.
+ *
+ * @param {string} commit @param {readonly Part[]} parts @param {string} tree
+ * @returns {Promise<(path: string) => string>}
+ */
+const layoutSince = async (commit, parts, tree) => {
+  const names = await succeed('git', [
+    '-C',
+    tree,
+    'grep',
+    '--no-line-number',
+    '^  "name": ',
+    commit,
+    '--',
+    '*/package.json',
+  ]);
+  const moves = [...names.matchAll(/^[^:]+:(.+\/)package\.json: {2}"name": "(.+)"/gm)].flatMap(([, from = '', name]) =>
+    parts.filter((part) => part.name === name).map(({ directory }) => ({ from, to: `${directory}/` })),
+  );
+  return (path) => {
+    const move = moves.find(({ from }) => path.startsWith(from));
+    return move === undefined ? path : move.to + path.slice(move.from.length);
+  };
+};
+
+/** An entry of `git diff --numstat -z`: the added and the removed lines, and then the two paths of a rename, or one. */
+const diffEntry = /([\d-]+\t[\d-]+)\t(?:\0([^\0]+)\0)?([^\0]+)\0/g;
+
+/**
+ * The files that have changed since a release, in today's layout. A file that has only moved with its part is not one.
+ *
+ * @param {{ version: string; commit: string }} release @param {readonly Part[]} parts
+ */
+export const changedSince = async ({ version, commit }, parts, tree = root) => {
+  const presentPath = await layoutSince(commit, parts, tree);
   // `npm run bump` writes the version into the sources of the clients, which is no change.
   const versionLine = `[">](${version}|${manifestOf(root).version})["<]`;
-  const diff = await succeed('git', ['diff', '--numstat', '--no-renames', `-I${versionLine}`, commit, '--']);
-  const untracked = await succeed('git', ['ls-files', '--others', '--exclude-standard']);
-  return [...(diff.match(/(?<=^(?!0\t0)\S+\t\S+\t).+/gm) ?? []), ...untracked.split('\n')];
+  const options = ['--numstat', '-z', '--find-renames=100%', `-I${versionLine}`];
+  const diff = await succeed('git', ['-C', tree, 'diff', ...options, commit, '--']);
+  const tracked = [...diff.matchAll(diffEntry)].flatMap(([, lines, from, path = '']) => {
+    if (from === undefined) return lines === '0\t0' ? [] : [presentPath(path)];
+    return presentPath(from) === path ? [] : [presentPath(from), path];
+  });
+  const untracked = await succeed('git', ['-C', tree, 'ls-files', '--others', '--exclude-standard']);
+  return [...new Set([...tracked, ...(untracked.match(/.+/g) ?? [])])];
 };
 
 /** Applies {@link assertDescribed} to the working tree. @param {{ version: string; commit: string }} release */
 export const assertDescribedSince = async (release) => {
+  const parts = [...publishedDirectories(), ...clientDirectories()].map((directory) => ({
+    name: manifestOf(directory).name,
+    directory: relative(root, directory).replaceAll(sep, '/'),
+  }));
   assertDescribed({
     released: release.version,
-    changed: await changedSince(release),
-    parts: [...publishedDirectories(), ...clientDirectories()].map((directory) => ({
-      name: manifestOf(directory).name,
-      directory: relative(root, directory).replaceAll(sep, '/'),
-    })),
+    changed: await changedSince(release, parts),
+    parts,
     changelog: readFileSync(changelogFile, 'utf8'),
     changes: pendingChanges(),
   });

@@ -1,9 +1,14 @@
-import { expect, test } from 'vitest';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { succeed } from '../process.mjs';
 import { parseChangeset } from './changelog.mjs';
-import { assertDescribed } from './undescribed-changes.mjs';
+import { assertDescribed, changedSince } from './undescribed-changes.mjs';
 
 const names = {
   'packages/core': '@lic/core',
+  'packages/shared/usage': '@lic/usage',
   'apps/server': '@lic/server',
   'clients/c': '@lic/client-c',
   'clients/cpp': '@lic/client-cpp',
@@ -18,6 +23,7 @@ function check(path: string, { changeset = '', newer = '' } = {}): () => void {
 
 test.for([
   ['packages/core/src/index.ts', '@lic/core'],
+  ['packages/shared/usage/src/csv/rows.ts', '@lic/usage'],
   ['apps/console/src/main.tsx', '@lic/server'],
   ['clients/c/src/client.c', '@lic/client-c'],
   ['clients/c/include/lic.hpp', '@lic/client-cpp'],
@@ -49,4 +55,29 @@ test.for([
   'clients/c/tests/client.c',
 ])('%s needs no changeset', (path) => {
   expect(check(path)).not.toThrow();
+});
+
+test('a move of a package into a group is no change, and hides none', { tags: 'slow' }, async () => {
+  const tree = mkdtempSync(join(tmpdir(), 'lic-moved-'));
+  onTestFinished(() => rmSync(tree, { recursive: true }));
+  const git = (...args: string[]): Promise<string> => succeed('git', ['-C', tree, ...args]);
+  mkdirSync(join(tree, 'packages/usage/src'), { recursive: true });
+  mkdirSync(join(tree, 'packages/shared'));
+  writeFileSync(join(tree, 'packages/usage/package.json'), JSON.stringify({ name: '@lic/usage' }, null, 2));
+  for (const name of ['kept', 'edited', 'removed', 'old'])
+    writeFileSync(join(tree, `packages/usage/src/${name}.ts`), `${name}\n`);
+  await git('init', '--quiet');
+  await git('add', '.');
+  const release = { version: '0.3.0', commit: (await git('write-tree')).trim() };
+  const directory = 'packages/shared/usage';
+  const changed = () => changedSince(release, [{ name: '@lic/usage', directory }], tree);
+
+  await git('mv', 'packages/usage', directory);
+  expect(await changed()).toEqual([]);
+
+  const source = (name: string): string => `${directory}/src/${name}.ts`;
+  writeFileSync(join(tree, source('edited')), 'other\n');
+  rmSync(join(tree, source('removed')));
+  await git('mv', source('old'), source('new'));
+  expect((await changed()).sort()).toEqual(['edited', 'new', 'old', 'removed'].map(source));
 });
