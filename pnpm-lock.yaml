@@ -801,6 +801,9 @@ importers:
       '@lic/interfaces':
         specifier: workspace:*
         version: link:../../interfaces
+      '@lic/sockets':
+        specifier: workspace:*
+        version: link:../../shared/sockets
       jose:
         specifier: 6.3.1
         version: 6.3.1

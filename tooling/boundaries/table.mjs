@@ -13,7 +13,7 @@ export const mayImport = {
   'packages/consensus': ['packages/interfaces', 'packages/shared/replication'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication'],
   'packages/integrations/directory-ldap': ['packages/interfaces'],
-  'packages/integrations/oidc': ['packages/interfaces'],
+  'packages/integrations/oidc': ['packages/interfaces', 'packages/shared/sockets'],
   'packages/shared/replication': ['packages/interfaces'],
   'packages/shared/sockets': ['packages/interfaces', 'packages/shared/overload'],
   'packages/transport-tcp': ['packages/interfaces', 'packages/shared/sockets'],

@@ -1,8 +1,7 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
 import type { SecureContext } from 'node:tls';
-import { errorMessage, LicError, type NameCache, type Resolver, type Runtime, setServerTimer } from '@lic/interfaces';
+import { errorMessage, LicError, type NameCache, type Runtime, setServerTimer } from '@lic/interfaces';
 import { isLoopbackUrl } from '@lic/interfaces/internal';
+import { connectTo, readBody, sendRequest } from '@lic/sockets/internal';
 
 /** Limits of one request to the provider. */
 export const providerLimits = {
@@ -42,7 +41,18 @@ export function providerFetch(
     const lookup = names.resolverFor({ runtime, lookupMsMax: providerLimits.lookupMsMax, onLookup: timer.onLookup });
     try {
       if (!isConfidential(url)) throw new Error('its address has no TLS');
-      return await read(await send(url, request, { signal, lookup, ...(secureContext && { secureContext }) }));
+      const target = new URL(url);
+      const headers = Object.fromEntries(new Headers(request.headers));
+      const socket = await connectTo(target, { signal, tcp: { lookup }, tls: { secureContext } });
+      const answer = await sendRequest(socket, target, {
+        method: request.method,
+        headers,
+        body: request.body?.toString(),
+      });
+      const body = await readBody(answer, providerLimits.answerBytesMax, signal);
+      const { statusCode: status = 0 } = answer;
+      if (status >= 500) throw new Error(`it answers with status ${status}`);
+      return new Response(body, { status, headers: { 'content-type': answer.headers['content-type'] ?? '' } });
     } catch (cause) {
       const why = signal.aborted ? `no answer within ${providerLimits.requestMsMax / 1_000} s` : errorMessage(cause);
       throw unreachable(url, why, cause);
@@ -56,30 +66,4 @@ export function providerFetch(
 export function unreachable(url: string, why: string, cause?: unknown): LicError {
   const message = `The server can't use the identity provider ${new URL(url).host}: ${why}. Secrets still work.`;
   return new LicError('PROVIDER_UNREACHABLE', message, { cause, retryable: true });
-}
-
-function send(
-  url: string,
-  { method, headers, body }: ProviderRequest,
-  options: { readonly signal: AbortSignal; readonly lookup: Resolver; readonly secureContext?: SecureContext },
-): Promise<IncomingMessage> {
-  const request = url.startsWith('https:') ? httpsRequest : httpRequest;
-  return new Promise((resolve, reject) => {
-    request(url, { method, headers: Object.fromEntries(new Headers(headers)), agent: false, ...options }, resolve)
-      .on('error', reject)
-      .end(body?.toString());
-  });
-}
-
-async function read(answer: IncomingMessage): Promise<Response> {
-  const { statusCode: status = 0, headers } = answer;
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of answer as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > providerLimits.answerBytesMax) throw new Error('its answer is too long');
-    chunks.push(chunk);
-  }
-  if (status >= 500) throw new Error(`it answers with status ${status}`);
-  return new Response(Buffer.concat(chunks), { status, headers: { 'content-type': headers['content-type'] ?? '' } });
 }

@@ -1,9 +1,9 @@
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { request as httpsRequest } from 'node:https';
+import type { IncomingMessage } from 'node:http';
 import type { SecureContext } from 'node:tls';
 import { LicError, type Resolver } from '@lic/interfaces';
 import { runtime } from '@lic/runtime';
 import type { Alert } from '@lic/server-app';
+import { connectTo, sendRequest } from '@lic/sockets/internal';
 import type { WebhookFormatName } from '../../config/alerts-config.ts';
 import { type LookupBounds, resolverFor } from './receiver-names.ts';
 import { readAnswer, retryAfterMs, secretsOf, shownAnswer } from './webhook-answer.ts';
@@ -36,25 +36,19 @@ export async function postAlert(
   }
 }
 
-function post(
+async function post(
   { url, format, token, trust }: Webhook,
   body: object,
-  options: { readonly signal: AbortSignal; readonly lookup: Resolver },
+  { signal, lookup }: { readonly signal: AbortSignal; readonly lookup: Resolver },
 ): Promise<IncomingMessage> {
   const headers = {
     'content-type': 'application/json',
-    'user-agent': 'lic',
     ...(token === undefined ? {} : { authorization: `Bearer ${token}` }),
   };
   const target = new URL(url);
   if (target.pathname === '/') target.pathname = webhookFormats[format].path ?? '/';
-  const request = url.protocol === 'https:' ? httpsRequest : httpRequest;
-  return new Promise((resolve, reject) => {
-    request(target, { method: 'POST', headers, agent: false, ...options, ...trust }, resolve)
-      .on('error', reject)
-      .on('close', () => reject(new LicError('REFUSED', 'It closed the connection without an answer.')))
-      .end(JSON.stringify(body));
-  });
+  const socket = await connectTo(target, { signal, tcp: { lookup }, tls: trust });
+  return sendRequest(socket, target, { method: 'POST', headers, body: JSON.stringify(body) });
 }
 
 function refusal({ url, format, token, routingKey }: Webhook, response: IncomingMessage, text: string): LicError {

@@ -1,11 +1,10 @@
-import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
-import { request as httpRequest, type IncomingMessage } from 'node:http';
-import { connect, isIP, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import tls from 'node:tls';
 import { errorCode, errorMessage, LicError, type Runtime } from '@lic/interfaces';
 import { isLoopbackUrl } from '@lic/interfaces/internal';
 import { runtime as platformRuntime } from '@lic/runtime';
+import { connectTo, readBody, sendRequest } from '@lic/sockets/internal';
 import { signInAdvice } from '../../sign-in-advice.ts';
 import { answerBytesMax, fieldsIn } from './record.ts';
 import { type Outcome, setbackOfAnswer, setbackOfError, withRepeats } from './repeats.ts';
@@ -97,9 +96,6 @@ async function postOnce(request: VendorRequest, runtime: Runtime): Promise<Outco
 
 const silence = (ms: number): string => `it has not answered within ${ms / 1000} s`;
 
-const closedEarly = (): Error =>
-  Object.assign(new Error('the connection was closed without an answer'), { code: 'ECONNRESET' });
-
 function causeOf(error: unknown): string {
   // Node advises one of its flags, although the system's store is in use already.
   const cause = errorMessage(error).replace(
@@ -122,34 +118,18 @@ async function exchange(url: URL, options: Exchange): Promise<Answer> {
   const socket = await (dial === undefined ? reach(url, options) : dial(options.signal));
   const { token, limits = defaultLimits } = options;
   const headers = {
-    Host: url.host,
     'Content-Type': 'application/json',
-    'User-Agent': 'lic',
     ...(token !== undefined && { Authorization: `Bearer ${token}` }),
   };
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    // A request with a socket of its own has no agent, which could follow a proxy variable.
-    httpRequest({ method: 'POST', path: url.pathname, headers, createConnection: () => socket }, resolve)
-      .on('error', reject)
-      .on('close', () => reject(closedEarly()))
-      .end(JSON.stringify(options.body));
-  });
+  const response = await sendRequest(socket, url, { method: 'POST', headers, body: JSON.stringify(options.body) });
   options.onAnswer();
   const { statusCode = 0, headers: answered } = response;
   if (statusCode >= 300 && statusCode < 400 && answered.location !== undefined) {
     options.onDiverted();
     throw new Error(`it redirects to ${shownTarget(answered.location)}`);
   }
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > limits.answerBytesMax) throw new Error(`the answer has more than ${limits.answerBytesMax} bytes`);
-    chunks.push(chunk);
-  }
-  // An answer without a length ends with its socket.
-  options.signal.throwIfAborted();
-  return { status: statusCode, retryAfter: answered['retry-after'], text: Buffer.concat(chunks).toString() };
+  const body = await readBody(response, limits.answerBytesMax, options.signal);
+  return { status: statusCode, retryAfter: answered['retry-after'], text: body.toString() };
 }
 
 /** Leaves out the credentials, query and control characters of a redirect's target. */
@@ -185,27 +165,18 @@ async function reach(url: URL, options: Exchange): Promise<Socket> {
 /** Connects, and verifies the certificate. The signal closes the socket at any time. */
 async function open(url: URL, { proxy, runtime, signal, keepAlive, onDiverted }: Exchange): Promise<Socket> {
   const secureContext = url.protocol === 'https:' ? await trustStore() : undefined;
-  const host = url.hostname.replace(/^\[(.*)\]$/, '$1');
-  const port = Number(url.port || (secureContext ? 443 : 80));
-  const opened = async (socket: Socket, event?: string): Promise<Socket> => {
-    socket.on('error', () => {});
-    if (keepAlive === false) socket.unref();
-    if (signal.aborted) socket.destroy();
-    signal.throwIfAborted();
-    signal.addEventListener('abort', () => socket.destroy());
-    if (event !== undefined) await once(socket, event, { signal });
-    return socket;
-  };
-  const socket = await (proxy === undefined || isLoopbackUrl(url)
-    ? // By default Node gives an address up after 250 ms, which is less than a round trip to another continent.
-      opened(connect({ host, port, autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 2000 }), 'connect')
-    : opened((await proxy({ address: { scheme: 'https', host, port }, runtime, signal })) as Socket));
-  if (secureContext === undefined) return socket;
-  const servername = isIP(host) === 0 ? host : undefined;
-  const secured = tls.connect({ socket, host, servername, secureContext, rejectUnauthorized: true });
-  return opened(secured, 'secureConnect').catch((error: unknown) => {
-    if (secured.authorizationError) onDiverted();
-    throw error;
+  const tunnel =
+    proxy &&
+    (async (host: string, port: number) =>
+      (await proxy({ address: { scheme: 'https', host, port }, runtime, signal })) as Socket);
+  return connectTo(url, {
+    signal,
+    keepAlive,
+    // By default Node gives an address up after 250 ms, which is less than a round trip to another continent.
+    tcp: { autoSelectFamily: true, autoSelectFamilyAttemptTimeout: 2000 },
+    tls: { secureContext, rejectUnauthorized: true },
+    tunnel: isLoopbackUrl(url) ? undefined : tunnel,
+    onUntrusted: onDiverted,
   });
 }
 
