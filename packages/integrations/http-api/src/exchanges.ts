@@ -23,27 +23,31 @@ export interface Call {
 /** The requests that keep or free seats, and those by which a load balancer checks this server. */
 const essentialTarget = /^\/(health|ready|api\/v1\/(renew|checkin|return))(\?|$)/;
 
-type Routes = (request: Request, call: Call) => Response | Promise<Response>;
+export type Routes = (request: Request, call: Call) => Response | Promise<Response>;
 
 /**
  * Serves routes at low priority. Each event-loop iteration does one step for one HTTP client, such as beginning an
  * answer or sending a piece of it. So consensus and checkouts never wait for more than one step.
  */
-export function serveAtLowPriority(context: ApiContext, routes: Routes): HttpHandler {
+export function serveAtLowPriority(
+  context: ApiContext,
+  routes: Routes,
+  limitKeyOf = (address: string) => address,
+): HttpHandler {
   const scheduler = new LowPriorityScheduler(context.runtime, limits.lowPriority.httpShare);
   const open = new ConcurrencyLimiter(limits.http.open, tooManyRequests);
   const essential = new ConcurrencyLimiter(limits.http.essential, tooManyRequests);
   const queued = new ConcurrencyLimiter(limits.http.queued, tooManyRequests);
   return (exchange) => {
-    const { address, target } = exchange;
-    const isEssential = essentialTarget.test(target);
+    const key = limitKeyOf(exchange.address);
+    const isEssential = essentialTarget.test(exchange.target);
     // Essential requests don't queue behind the other requests of their address.
-    const nextSlice = () => scheduler.run(isEssential ? `${address} essential` : address, () => {});
+    const nextSlice = () => scheduler.run(isEssential ? `${key} essential` : key, () => {});
     const answer = async (release: () => void): Promise<void> => {
       await nextSlice();
       if (exchange.signal.aborted) return;
       const wait: Call['wait'] = (work) =>
-        queued.admit(address, () => {
+        queued.admit(key, () => {
           release();
           return work();
         });
@@ -63,7 +67,7 @@ export function serveAtLowPriority(context: ApiContext, routes: Routes): HttpHan
           .then(release, fail)
           .then(() => context.backend.release?.(exchange));
       });
-    (isEssential ? essential : open).admit(address, untilReleased).catch((error: unknown) => {
+    (isEssential ? essential : open).admit(key, untilReleased).catch((error: unknown) => {
       const { status, headers, bytes } = refusalOf(failureOf(error, context.logger));
       // Connections are accepted one per iteration, which slows down a client that asks again at once.
       exchange.begin(status, { ...headers, 'content-length': String(bytes.length), connection: 'close' });

@@ -4,7 +4,7 @@ import type { Handler } from 'hono';
 import { Hono } from 'hono/tiny';
 import { type Asset, serveAsset } from './assets.ts';
 import { browserHeaders } from './browser-headers.ts';
-import { type ApiContext, type Call, serveAtLowPriority } from './exchanges.ts';
+import { type ApiContext, type Call, type Routes, serveAtLowPriority } from './exchanges.ts';
 import { openApiOf } from './openapi.ts';
 import { failureOf, jsonType, refusalOf, responseOf } from './responses.ts';
 import { seatRoutes } from './seats/seat-routes.ts';
@@ -22,6 +22,8 @@ export interface HttpApiOptions {
   readonly metrics?: () => Promise<string>;
   /** Whether `/health` and `/ready` are served. Default: true. */
   readonly hasProbes?: boolean;
+  /** IP addresses with the same key share the limits of one address. Default: each has its own. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
   /** The files of a web page by their paths, such as `/` and `/page.js`. */
   readonly assets?: Readonly<Record<string, Asset>>;
 }
@@ -31,10 +33,11 @@ export function httpApi(options: HttpApiOptions): HttpApiFactory {
   return (context) => {
     // Many servers are never asked.
     let app: ReturnType<typeof appOf> | undefined;
-    return serveAtLowPriority(context, (request, call) => {
+    const routes: Routes = (request, call) => {
       app ??= appOf(context, options);
       return app.fetch(request, call);
-    });
+    };
+    return serveAtLowPriority(context, routes, options.limitKeyOf);
   };
 }
 

@@ -6,6 +6,7 @@ const link = (id: number, isOpen = true, isEncrypted = false): ClientLink => ({
   id,
   remote: 'test',
   address: 'test',
+  limitKey: 'test',
   protocol: 2,
   challenge: undefined,
   relayedBy: undefined,

@@ -52,6 +52,6 @@ export class BorrowRequests {
   #mayReturn(link: ClientLink, borrow: string): boolean {
     const { ledger } = this.#parts;
     const isKnown = ledger.borrow(borrow) ?? ledger.replyWithoutEffect({ kind: 'return', at: 0, borrow });
-    return isKnown !== undefined || this.#unknownReturns.take(link.address);
+    return isKnown !== undefined || this.#unknownReturns.take(link.limitKey);
   }
 }

@@ -126,7 +126,7 @@ export class RequestProposer {
     const { feature, more = [] } = message;
     const features = [feature, ...more.map((item) => item.feature)];
     // A client that may not wait is granted or denied at once: its sequence number has to be used either way.
-    const mayWait = (name: string) => shares.mayWait(link.address, name);
+    const mayWait = (name: string) => shares.mayWait(link.limitKey, name);
     const waitMs = message.waitMs !== undefined && features.every(mayWait) ? message.waitMs : 0;
     const context = this.contextOf(features, link);
     const why = notInForce(ledger.summary(), { more, isHalted: context.isHalted });

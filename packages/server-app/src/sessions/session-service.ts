@@ -74,8 +74,8 @@ export class SessionService {
     const isOpening = mayOpen(message);
     if (!isOpening && !this.#isBound(link, message)) return;
     // A repeated first request does not count against the address's limit again.
-    if (isOpening && !shares.mayOpen(link.address) && !shares.knows(message.session)) {
-      const what = `The clients at ${link.address} have as many sessions as one address may. Close some, or have the administrator raise limits.sessionsPerAddress.`;
+    if (isOpening && !shares.mayOpen(link.limitKey) && !shares.knows(message.session)) {
+      const what = `The clients at ${link.limitKey} have as many sessions as one address may. Close some, or have the administrator raise limits.sessionsPerAddress.`;
       link.send(errorReply('BUSY', what, { id: message.id }));
       return;
     }
@@ -302,7 +302,7 @@ export class SessionService {
     if (bindings.has(session)) crashes.forget(session);
     else crashes.disconnected(session, link);
     link.beginSession();
-    shares.bound(session, link.address);
+    shares.bound(session, link.limitKey);
     if (link.end?.kind === 'orderly') disconnects.left(session, epoch);
     queue.serve();
   }

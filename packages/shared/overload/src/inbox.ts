@@ -10,6 +10,8 @@ type Message = string | Uint8Array;
 /** The connection that an {@link Inbox} belongs to. */
 export interface InboxOwner {
   readonly address: string;
+  /** Connections with the same key share the limits of one address. Default: the address. */
+  readonly limitKey?: string;
   /** False once the server has closed the connection. Its waiting messages are dropped then. */
   readonly isOpen: boolean;
   /** Handles a message. Returns a promise if the message is a request that stays in flight until that settles. */
@@ -79,7 +81,7 @@ export class Inbox implements MessageSource {
   }
 
   get address(): string {
-    return this.#owner.address;
+    return this.#owner.limitKey ?? this.#owner.address;
   }
 
   get isReady(): boolean {

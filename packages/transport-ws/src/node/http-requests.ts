@@ -80,14 +80,14 @@ export class BoundedRequest extends StoppableRequest {
  * Ends connections that are overdue or invalid, as Node would. Overdue ones are ended at low priority, since thousands
  * can be overdue at the same moment.
  */
-export function endBadConnections(server: Server, runtime: Runtime): void {
+export function endBadConnections(server: Server, runtime: Runtime, limitKeyOf = (address: string) => address): void {
   const scheduler = new LowPriorityScheduler(runtime, limits.lowPriority.timeoutShare);
   const end = (socket: Socket, status?: number): void => {
     if (status !== undefined && canRefuse(socket)) socket.write(refusal(status));
     socket.destroy();
   };
   const endLater = (socket: Socket, status?: number): void =>
-    void scheduler.run(socket.pause().remoteAddress ?? '', () => end(socket, status));
+    void scheduler.run(limitKeyOf(socket.pause().remoteAddress ?? ''), () => end(socket, status));
   server.on('timeout', (socket: Socket) => endLater(socket));
   server.on('clientError', (error, socket: Socket) => {
     const code = errorCode(error);

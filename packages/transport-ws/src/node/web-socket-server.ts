@@ -24,6 +24,7 @@ export function createWebSocketServer({
   onConnection,
   onRequest,
   proxied,
+  limitKeyOf,
 }: ServerOptions): ProtocolServer {
   const { frameBytesMax, handshakeMsMax, lingerMsMax } = limits;
   // Node counts the silence before a request and its headers together.
@@ -38,7 +39,7 @@ export function createWebSocketServer({
   const answer = requests?.take.bind(requests) ?? explainWith(tls === undefined ? 'ws' : 'wss');
   const server = tls === undefined ? createServer(settings, answer) : createTlsServer({ ...settings, ...tls }, answer);
   server.maxHeadersCount = headersMax;
-  endBadConnections(server, runtime);
+  endBadConnections(server, runtime, limitKeyOf);
   server.on(tls === undefined ? 'connection' : 'secureConnection', parseFromStream);
   // A separate constant, since the types of ws don't know `closeTimeout`.
   const options = {

@@ -6,11 +6,11 @@ import { type HostingOptions, startHosting } from '@lic/hosting';
 import { serveRequests } from '@lic/hosting/internal';
 import { httpApi } from '@lic/http-api';
 import type { Connection, Logger } from '@lic/interfaces';
+import { boundedLogger, networkOf } from '@lic/overload/internal';
 import { runtime } from '@lic/runtime';
 import type { TlsSettings } from '@lic/sockets/node';
 import { tls } from '@lic/transport-tcp';
 import { ws } from '@lic/transport-ws';
-import { boundedLogger } from '@lic/vendor/internal';
 import type { rangesOf } from '../../config/address-ranges.ts';
 import { sharedReaderProcess } from '../../daemon/usage-process.ts';
 import { type Certificate, loadOrMakeCertificate, makeCertificate } from '../../keys/certificate.ts';
@@ -60,7 +60,8 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
   try {
     const { storage, openInbox } = await openStorage(data, { ...context, isRestored });
     opened.push(() => storage.close());
-    const sockets = { tls: vendorTls ?? { listen: await ownCertificate(data) }, trustedProxies };
+    const addressing = { trustedProxies, limitKeyOf: networkOf };
+    const sockets = { tls: vendorTls ?? { listen: await ownCertificate(data) }, ...addressing };
     const sendPull = officePulls(officeUrl, secret);
     const reports = { startProcess: sharedReaderProcess, directory: tmpdir() };
     const hosting = await startHosting({
@@ -78,7 +79,7 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     opened.push(() => requests.close());
 
     const transport = (vendorTls === undefined ? tls(sockets) : tlsWithHttps(sockets))(context);
-    const api = httpApi({ version: productVersion, assets: consoleFiles, hasProbes: false });
+    const api = httpApi({ version: productVersion, assets: consoleFiles, hasProbes: false, limitKeyOf: networkOf });
     const clients = await transport.listen(`tls://${settings.listen}`, {
       onConnection: hosting.accept,
       onRequest: vendorTls && hosting.serveConsoles(api),
@@ -90,7 +91,7 @@ export async function openHostingService(settings: HostingSettings): Promise<Hos
     const service = { address: clients.address, data: place, [Symbol.asyncDispose]: close };
     if (settings.httpListen === undefined) return { ...service, httpUrl: undefined };
 
-    const http = await ws({ trustedProxies })(context).listen(`ws://${settings.httpListen}`, {
+    const http = await ws(addressing)(context).listen(`ws://${settings.httpListen}`, {
       onRequest: monitoringPort(hosting, settings),
       onConnection: (webSocket: Connection) => webSocket.abort(),
     });

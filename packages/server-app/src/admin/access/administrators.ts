@@ -14,6 +14,7 @@ import type { ServerContext } from '../../cluster/replica/context.ts';
 import type { ClientLink } from '../../edge/clients/client-link.ts';
 import { wrongToken } from '../../edge/clients/refusals.ts';
 import { isSameText } from '../../edge/clients/same-text.ts';
+import { limitKeyOf } from '../../edge/limit-key.ts';
 import { BearerKeys } from './bearer-keys.ts';
 import { type FailedAttempt, FailedAttempts } from './failed-attempts.ts';
 import { RolesInForce } from './roles-in-force.ts';
@@ -49,7 +50,7 @@ export class Administrators {
   constructor(context: AdministratorsParts) {
     const { options, runtime, logger, ledger, peers, calls, clock, status } = context;
     this.#context = context;
-    this.#attempts = new FailedAttempts({ runtime, logger });
+    this.#attempts = new FailedAttempts({ runtime, logger }, (address) => limitKeyOf(options, address));
     this.#tokens = new ServerTokens({ options, runtime, peers, calls });
     this.#roles = new RolesInForce({ runtime, ledger, clock, status });
     this.#bearerKeys = new BearerKeys(runtime, (key) => this.#roles.find(key) !== undefined);
@@ -95,7 +96,7 @@ export class Administrators {
     const { options, self } = this.#context;
     const isOwnToken = (): boolean => isSameText(secret, options.adminToken);
     if (isOwnToken()) return { by: self, isValid: isOwnToken };
-    const key = await this.#bearerKeys.keyOf(secret, address);
+    const key = await this.#bearerKeys.keyOf(secret, limitKeyOf(this.#context.options, address));
     const isValid = (): boolean => this.#roles.find(key) !== undefined;
     if (!isValid()) throw await this.#refusal(key, { address, what: 'HTTP' });
     return { by: key, isValid };

@@ -19,10 +19,10 @@ export class BearerKeys {
   }
 
   /** The caller still has to check the role. The limit of open HTTP requests bounds how many calls wait. */
-  async keyOf(secret: string, address: string): Promise<string> {
+  async keyOf(secret: string, limitKey: string): Promise<string> {
     const known = this.#known.get(sha256Hex(secret));
     if (known !== undefined) return known;
-    const { publicKey: key } = await this.#scheduler.run(address, () => adminKeyOf(secret));
+    const { publicKey: key } = await this.#scheduler.run(limitKey, () => adminKeyOf(secret));
     if (this.#hasRole(key)) this.remember(secret, key);
     return key;
   }

@@ -36,17 +36,22 @@ export interface FailedAttempt {
 export class FailedAttempts {
   readonly #runtime: Runtime;
   readonly #logger: Logger;
+  readonly #limitKeyOf: (address: string) => string;
   readonly #failures = new Map<string, Failures>();
   #delayed = 0;
 
-  constructor({ runtime, logger }: { readonly runtime: Runtime; readonly logger: Logger }) {
+  constructor(
+    { runtime, logger }: { readonly runtime: Runtime; readonly logger: Logger },
+    limitKeyOf = (address: string) => address,
+  ) {
+    this.#limitKeyOf = limitKeyOf;
     this.#runtime = runtime;
     this.#logger = logger;
   }
 
   /** Whether the next failure of this address is delayed. */
   isLimited(address: string): boolean {
-    return (this.#of(address)?.count ?? 0) > freeMax;
+    return (this.#of(this.#limitKeyOf(address))?.count ?? 0) > freeMax;
   }
 
   /**
@@ -72,7 +77,8 @@ export class FailedAttempts {
 
   /** Returns the failures of the address, or undefined if this one does not count. */
   #count({ address, what, unknownKey }: FailedAttempt): Failures | undefined {
-    const failures = this.#of(address) ?? {
+    const key = this.#limitKeyOf(address);
+    const failures = this.#of(key) ?? {
       count: 0,
       lastMs: 0,
       answers: new TokenBucket(answers),
@@ -85,8 +91,8 @@ export class FailedAttempts {
     }
     failures.count++;
     failures.lastMs = this.#runtime.monotonic();
-    this.#failures.delete(address);
-    this.#failures.set(address, failures);
+    this.#failures.delete(key);
+    this.#failures.set(key, failures);
     if (this.#failures.size > limits.rates.addressesMax)
       this.#failures.delete(this.#failures.keys().next().value as string);
     if (failures.isLogged || (unknownKey !== undefined && failures.count <= freeMax)) return failures;
@@ -100,18 +106,18 @@ export class FailedAttempts {
 
   /** For the administrator: addresses with more failures than mistakes can explain. */
   notices(): readonly Notice[] {
-    return [...this.#failures.keys()].flatMap((address) => {
-      const count = this.#of(address)?.count ?? 0;
+    return [...this.#failures.keys()].flatMap((key) => {
+      const count = this.#of(key)?.count ?? 0;
       if (count <= freeMax) return [];
-      const text = `${count} requests from ${address} had a wrong key or token.`;
-      return [notice('WRONG_SECRETS', text, { about: address, ...(isLoopback(address) && { advice: localAdvice }) })];
+      const text = `${count} requests from ${key} had a wrong key or token.`;
+      return [notice('WRONG_SECRETS', text, { about: key, ...(isLoopback(key) && { advice: localAdvice }) })];
     });
   }
 
-  #of(address: string): Failures | undefined {
-    const failures = this.#failures.get(address);
+  #of(key: string): Failures | undefined {
+    const failures = this.#failures.get(key);
     if (failures === undefined || this.#runtime.monotonic() - failures.lastMs < forgottenMs) return failures;
-    this.#failures.delete(address);
+    this.#failures.delete(key);
     return undefined;
   }
 }

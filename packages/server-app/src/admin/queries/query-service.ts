@@ -4,6 +4,7 @@ import { type Clock, type Concurrency, ConcurrencyLimiter, LowPriorityScheduler,
 import type { QueryRequest } from '@lic/protocol';
 import { type Caller, describeActions, type LicenseFiles, type Licenses } from '@lic/protocol/api';
 import type { ServerContext } from '../../cluster/replica/context.ts';
+import { limitKeyOf } from '../../edge/limit-key.ts';
 import { inQuerySlices } from '../../options/query-slices.ts';
 import type { Administrators } from '../access/administrators.ts';
 import type { AdminOutcome } from '../verbs/verbs.ts';
@@ -104,7 +105,8 @@ export class QueryService {
 
   /** The caller's permission must have been checked. Rejects with `BUSY` if too many queries wait. */
   async run(query: QueryRequest, address: string, by: string | undefined): Promise<AdminOutcome> {
-    const [key, caller] = [by ?? address, this.callerOf(by)];
+    const key = by ?? limitKeyOf(this.#parts.options, address);
+    const caller = this.callerOf(by);
     const lane = this.#lanes[slowLanes[query.verb] ?? (needsRecordedUsers(query, caller) ? 'history' : 'ledger')];
     const result = await lane(key, () => this.#answer(query, caller, address));
     const shown = caller.role === null ? publicAnswer(query.verb, result, caller.seesNames) : result;

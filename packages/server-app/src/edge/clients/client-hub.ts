@@ -2,6 +2,7 @@ import type { Connection, Logger, PeerId, Runtime, Timer } from '@lic/interfaces
 import { AddressRateLimiter, InboxGroup, type InboxPolicy, limits, MemoryLimit } from '@lic/overload';
 import { encodeServerMessage, prepareClientMessages, type ServerMessage } from '@lic/protocol';
 import { clientLimit, type LimitedOptions } from '../client-limits.ts';
+import { type HostOption, limitKeyOf } from '../limit-key.ts';
 import type { RelayedBy } from './client-link.ts';
 import type { ConnectionCounts } from './connection-counts.ts';
 import { type ClientHandlers, HubLink, type HubLinkParts, type UnreadAnswers } from './hub-link.ts';
@@ -12,7 +13,7 @@ export interface ClientHubParts extends Pick<InboxPolicy, 'isStormExpected' | 's
   readonly runtime: Runtime;
   readonly logger: Logger;
   readonly handlers: ClientHandlers;
-  readonly limits: LimitedOptions;
+  readonly limits: LimitedOptions & HostOption;
   readonly pages: Pick<WebPages, 'mayConnect' | 'mayAdminister'>;
   readonly counts: Pick<ConnectionCounts, 'opened' | 'closed'>;
   /** Takes a connection of another server, which begins with a binary frame. */
@@ -52,6 +53,7 @@ export class ClientHub {
         'largest',
       ),
       pages: parts.pages,
+      limitKeyOf: (address) => limitKeyOf(parts.limits, address),
       onEnd: (link, reason) => {
         this.#links.delete(link);
         if (!link.hasSession && parts.servesSessions() && !parts.isStormExpected())
@@ -156,6 +158,6 @@ export class ClientHub {
 }
 
 /** The connections of a removed key all end without a session, and must not delay colleagues at the same address. */
-function helloSourceOf({ personalKey, address }: HubLink): string {
-  return personalKey === undefined ? address : `${personalKey} ${address}`;
+function helloSourceOf({ personalKey, limitKey }: HubLink): string {
+  return personalKey === undefined ? limitKey : `${personalKey} ${limitKey}`;
 }

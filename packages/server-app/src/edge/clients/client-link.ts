@@ -16,8 +16,10 @@ export interface ClientLink {
   /** The number that identifies this connection in the server's log. */
   readonly id: number;
   readonly remote: string;
-  /** The client's host. It is the key of the limits that all clients of one host share. */
+  /** The client's host, as policies and records see it. */
   readonly address: string;
+  /** Clients with the same key share the limits of one address. */
+  readonly limitKey: string;
   /** The version of the client protocol that was negotiated; 0 before the welcome. */
   readonly protocol: number;
   /**

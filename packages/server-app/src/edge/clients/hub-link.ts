@@ -57,6 +57,7 @@ export interface HubLinkParts {
   readonly inboxes: InboxGroup;
   readonly unread: UnreadAnswers;
   readonly pages: Pick<WebPages, 'mayAdminister'>;
+  readonly limitKeyOf: (address: string) => string;
   /** Called once the connection has ended, and all its messages were handled. */
   readonly onEnd: (link: HubLink, reason: CloseReason) => void;
 }
@@ -71,6 +72,7 @@ export class HubLink implements ClientLink, InboxOwner {
   /** The web page that the client runs in; undefined for a program. */
   readonly origin: string | undefined;
   readonly address: string;
+  readonly limitKey: string;
   readonly relayedBy: PeerId | undefined;
   protocol: number;
   challenge: string | undefined;
@@ -99,6 +101,7 @@ export class HubLink implements ClientLink, InboxOwner {
     this.remote = connection.remote.address;
     this.origin = connection.remote.origin;
     this.address = hostOf(this.remote) ?? this.remote;
+    this.limitKey = parts.limitKeyOf(this.address);
     this.#connection = connection;
     this.#parts = parts;
     this.#inbox = new Inbox(this, parts.inboxes);

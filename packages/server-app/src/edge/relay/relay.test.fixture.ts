@@ -67,6 +67,7 @@ export function testClient(id: number, mayBeRelayed = true): TestClient {
     received,
     id,
     address: 'test',
+    limitKey: 'test',
     remote: `test://client-${id}`,
     protocol: 2,
     challenge: undefined,

@@ -12,7 +12,7 @@ it('sends a report that many have waited for to one caller per event-loop iterat
     runtime.setTimer(0, () => events.push('other work'));
   };
   for (const address of ['flood', 'flood', 'flood', 'flood', 'desk'])
-    void sender.send({ address, sendText: () => sendTo(address) }, 1, false);
+    void sender.send({ limitKey: address, sendText: () => sendTo(address) }, 1, false);
   await world.run({ forMs: 10 });
   expect(events).toEqual(['flood', 'desk', 'flood', 'flood', 'flood'].flatMap((address) => [address, 'other work']));
 });

@@ -20,10 +20,10 @@ export class ReportSender {
   }
 
   /** Sends the status report. With `isFull`, the report includes the names of people. */
-  async send(link: Pick<ClientLink, 'address' | 'sendText'>, id: number, isFull: boolean): Promise<void> {
+  async send(link: Pick<ClientLink, 'limitKey' | 'sendText'>, id: number, isFull: boolean): Promise<void> {
     // A `statusAnswer` whose report is encoded once for all who have asked.
     const answer = `{"t":"statusAnswer","id":${id},"report":${await this.#reports.reportText(isFull)}}`;
-    await this.#scheduler.run(link.address, async () => {
+    await this.#scheduler.run(link.limitKey, async () => {
       await this.#nextSlice?.();
       link.sendText(answer);
     });

@@ -36,6 +36,8 @@ export interface SocketListenOptions {
   readonly reads: ReadScheduler;
   /** The clients behind trusted proxies. Undefined if no proxy is trusted. */
   readonly proxied: ProxiedClients | undefined;
+  /** See `SocketOptions.limitKeyOf`. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
   readonly connectionsMax: number;
   readonly handshakeMsMax: number;
   /** The TLS settings. Undefined for a listener without TLS. */
@@ -54,6 +56,7 @@ export interface SocketListenOptions {
 /** Binds a server to an address. Rejects with `LISTEN_FAILED`. */
 export async function listenOnSocket(options: SocketListenOptions): Promise<Listener> {
   const { address, context, reads, proxied, connectionsMax, handshakeMsMax, tls, acceptsPlain, isSecondary } = options;
+  const { limitKeyOf } = options;
   const { scheme, host, port } = address;
   const { runtime, logger } = context;
   const asked = formatAddress(scheme, host, port);
@@ -66,6 +69,7 @@ export async function listenOnSocket(options: SocketListenOptions): Promise<List
   };
   const queueOptions = {
     runtime,
+    limitKeyOf,
     silentMsMax: handshakeMsMax,
     // From then on the TLS socket reads.
     onBegin: (socket: Socket) => reads.remove(socket),
@@ -85,7 +89,11 @@ export async function listenOnSocket(options: SocketListenOptions): Promise<List
     if (isClosed) socket.destroy();
     else take?.(socket);
   };
-  countConnections(server, { connectionsMax, logger, address: bound, proxied }, tls === undefined ? accept : () => {});
+  countConnections(
+    server,
+    { connectionsMax, logger, address: bound, proxied, limitKeyOf },
+    tls === undefined ? accept : () => {},
+  );
   if (tls !== undefined) {
     if (take !== undefined) server.on('secureConnection', accept);
     server.on('tlsClientError', (error: Error, socket: Socket) => {

@@ -27,4 +27,6 @@ export interface SocketOptions extends Partial<SocketLimits> {
   readonly proxy?: Tunnel | undefined;
   /** For listening: the proxies whose PROXY and `X-Forwarded-*` headers name the client. Default: none. */
   readonly trustedProxies?: TrustedProxies | undefined;
+  /** For listening: IP addresses with the same key share the limits of one address. Default: each has its own. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
 }

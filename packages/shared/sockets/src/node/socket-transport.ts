@@ -71,6 +71,8 @@ export interface ServerOptions {
   readonly onRequest?: ListenOptions['onRequest'];
   /** The clients behind trusted proxies. Undefined if no proxy is trusted. */
   readonly proxied?: ProxiedClients | undefined;
+  /** See `SocketOptions.limitKeyOf`. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
 }
 
 /** Turns a protocol into a transport, by adding addresses, limits, dialling and listening. Throws `OPTION_INVALID`. */
@@ -164,9 +166,10 @@ function listen(
 ): ReturnType<typeof listenOnSocket> {
   const { isSecondary, onCertificateRefused, onConnection, onRequest } = hooks;
   const { name, schemes } = protocol;
+  const { limitKeyOf } = options;
   const unfinished = new UnfinishedFrames();
   const proxied = options.trustedProxies && new ProxiedClients(options.trustedProxies);
-  const reads = new ReadScheduler(context.runtime, { expectsFloods, proxied });
+  const reads = new ReadScheduler(context.runtime, { expectsFloods, proxied, limitKeyOf });
   const describe = (socket: Socket): ConnectedSocket => {
     const isTls = socket instanceof TLSSocket;
     const isForwarded = proxied?.isForwarded(socket) === true;
@@ -182,6 +185,7 @@ function listen(
     context,
     reads,
     proxied,
+    limitKeyOf,
     connectionsMax,
     isSecondary,
     onCertificateRefused,
@@ -190,6 +194,15 @@ function listen(
     acceptsPlain,
     factoryName: name,
     createServer: (tls) =>
-      protocol.createServer({ tls, limits, runtime: context.runtime, describe, onConnection, onRequest, proxied }),
+      protocol.createServer({
+        tls,
+        limits,
+        runtime: context.runtime,
+        describe,
+        onConnection,
+        onRequest,
+        proxied,
+        limitKeyOf,
+      }),
   });
 }

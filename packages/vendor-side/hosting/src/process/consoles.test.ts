@@ -60,8 +60,8 @@ async function setUp() {
     hosting,
     answer,
     depose: () => depose(),
-    enter: (secret: string, request?: object) =>
-      world.until(backend.access('10.0.0.1', secret, `${label}.seats.acme.example`, request)),
+    enter: (secret: string, request?: object, address = '10.0.0.1') =>
+      world.until(backend.access(address, secret, `${label}.seats.acme.example`, request)),
     /** Connects with the license key. `refusals` has the texts with which the process has refused that. */
     async connect(agent: string) {
       const client = new TestClient(runtime, 'ann', 1);
@@ -109,6 +109,18 @@ it('wakes no server for wrong secrets, delays their answers, and still admits th
   expect(world.runtime.monotonic() - beganMs).toBeGreaterThanOrEqual(3_000);
   expect(await metric('wake_ups_total')).toBe(0);
   expect((await enter(adminSecret)).caller).toMatchObject({ name: 'admin', role: 'admin' });
+});
+
+it('counts the wrong secrets of a /64 together', { tags: 'slow' }, async () => {
+  const { world, enter } = await setUp();
+  const delayMsAt = async (address: string): Promise<number> => {
+    const beganMs = world.runtime.monotonic();
+    await enter('wrong', undefined, address).catch(errorCode);
+    return world.runtime.monotonic() - beganMs;
+  };
+  for (let host = 1; host <= limits.failedAttempts.freeMax + 1; host++) await delayMsAt(`2001:db8:0:1::${host}`);
+  expect(await delayMsAt('2001:db8:0:1::ffff')).toBeGreaterThan(500);
+  expect(await delayMsAt('2001:db8:0:2::1')).toBeLessThan(500);
 });
 
 it('lets the server sleep while somebody guesses', async () => {

@@ -1,6 +1,7 @@
 import { labelOfTlsName } from '@lic/core/internal';
 import { type HttpExchange, type HttpHandler, isLicError, LicError, type Logger, type Runtime } from '@lic/interfaces';
 import { KeyedCounter, MemoryLimit } from '@lic/overload';
+import { networkOf } from '@lic/overload/internal';
 import type { ApiAccess, ApiBackend, HttpApiFactory } from '@lic/protocol/api';
 import { BearerKeys, FailedAttempts } from '@lic/server-app/internal';
 import type { CustomerServer } from '../customer/customer-server-contract.ts';
@@ -64,7 +65,7 @@ class ConsolesBackend implements ApiBackend {
     this.#parts = parts;
     // Whether a key has a role depends on the label, and is known only after a read.
     this.#keys = new BearerKeys(parts.runtime, () => false);
-    this.#attempts = new FailedAttempts(parts);
+    this.#attempts = new FailedAttempts(parts, networkOf);
   }
 
   health(): Promise<never> {
@@ -125,7 +126,7 @@ class ConsolesBackend implements ApiBackend {
   }
 
   async #enter(label: string, { address, secret, request }: Visitor): Promise<ApiAccess> {
-    const key = await this.#keys.keyOf(secret, address);
+    const key = await this.#keys.keyOf(secret, networkOf(address));
     if (!(await this.#isAdministrator(label, key))) {
       await this.#attempts.fail({ address, what: 'HTTP' });
       // Only the office knows a new secret. An answer that says whether it was asked would tell labels apart.

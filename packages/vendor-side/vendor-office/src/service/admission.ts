@@ -1,5 +1,6 @@
 import { LicError, tooManyRequests } from '@lic/interfaces';
 import { type Clock, ConcurrencyLimiter, LowPriorityScheduler, limits, type Rate, TokenBucket } from '@lic/overload';
+import { networkOf } from '@lic/overload/internal';
 
 /** The limits of the vendor's service. A whole company may activate at once from one address. */
 export const serviceLimits = {
@@ -62,12 +63,4 @@ export class AddressRates {
     if (this.#buckets.size > limits.rates.addressesMax) this.#buckets.delete(oldest);
     return bucket.take(this.#clock.monotonic());
   }
-}
-
-/** Returns the key for an address's limits. For IPv6 it is the /64 prefix, which one subscriber has whole. */
-function networkOf(address: string): string {
-  if (!address.includes(':')) return address;
-  const [head = [], tail = []] = address.split('::').map((part) => (part === '' ? [] : part.split(':')));
-  const zeros = Array.from({ length: 8 - head.length - tail.length }, () => '0');
-  return [...head, ...zeros, ...tail].slice(0, 4).join(':');
 }

@@ -1,5 +1,6 @@
 import type { LicenseSigner } from '@lic/core';
 import { type HttpHandler, type Logger, silentLogger } from '@lic/interfaces';
+import { boundedLogger } from '@lic/overload/internal';
 import { HostingDesk } from '../hosting/hosting-desk.ts';
 import { MoveDesk } from '../hosting/moving/move-desk.ts';
 import type { Problem } from '../lifecycle/problems.ts';
@@ -10,7 +11,6 @@ import { Shop } from '../shop/shop.ts';
 import { UnusableInvoices } from '../shop/unusable-invoices.ts';
 import type { StaffSignInOptions } from '../staff-page/provider-sign-in.ts';
 import { bearerToken } from './body.ts';
-import { boundedLogger } from './bounded-logger.ts';
 import { HttpPort } from './http-port.ts';
 import { healthRoute, metricsRoute, RequestMetrics } from './monitoring.ts';
 import { openApiOf } from './openapi.ts';

@@ -11,6 +11,8 @@ export interface ConnectionCountOptions {
   readonly address: () => string;
   /** A trusted proxy's connections count for no address, until they are known to carry one client. */
   readonly proxied?: ProxiedClients | undefined;
+  /** See `SocketOptions.limitKeyOf`. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
 }
 
 /**
@@ -19,7 +21,7 @@ export interface ConnectionCountOptions {
  */
 export function countConnections(
   server: Server,
-  { connectionsMax, logger, address, proxied }: ConnectionCountOptions,
+  { connectionsMax, logger, address, proxied, limitKeyOf = (ip) => ip }: ConnectionCountOptions,
   take: (socket: Socket) => void,
 ): void {
   const { reservedMax, reservedShareMax } = limits.connections;
@@ -37,10 +39,10 @@ export function countConnections(
     open--;
   }
   function onCloseOfAddress(this: Socket): void {
-    byAddress.add(this.remoteAddress ?? '', -1);
+    byAddress.add(limitKeyOf(this.remoteAddress ?? ''), -1);
   }
   const countForAddress = (socket: Socket): boolean => {
-    const from = socket.remoteAddress ?? '';
+    const from = limitKeyOf(socket.remoteAddress ?? '');
     if (byAddress.get(from) >= perAddressMax) {
       refuse(socket, `${from} has as many as one address may`);
       return false;

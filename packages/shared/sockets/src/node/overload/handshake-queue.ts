@@ -19,6 +19,8 @@ export interface HandshakeQueueOptions {
   readonly onBegin?: (socket: Socket) => void;
   /** See `ListenOptions.isSecondary`. */
   readonly isSecondary?: () => boolean;
+  /** See `SocketOptions.limitKeyOf`. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
 }
 
 /**
@@ -49,7 +51,7 @@ const nameOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddre
 interface Waiting {
   readonly socket: Socket;
   readonly name: string;
-  readonly address: string;
+  readonly limitKey: string;
   /** When the connection was accepted, in monotonic milliseconds. */
   readonly sinceMs: number;
   /** Stops reading, and returns what was read. */
@@ -67,7 +69,7 @@ class Stage {
   }
 
   add(waiting: Waiting): void {
-    this.#queue.add(waiting.address, waiting);
+    this.#queue.add(waiting.limitKey, waiting);
     this.#byAge.add(waiting);
   }
 
@@ -78,7 +80,7 @@ class Stage {
   }
 
   delete(waiting: Waiting): boolean {
-    return this.#byAge.delete(waiting) && this.#queue.delete(waiting.address, waiting);
+    return this.#byAge.delete(waiting) && this.#queue.delete(waiting.limitKey, waiting);
   }
 
   /** Moves the connections that have waited since before `sinceMs` to the next stage. */
@@ -180,12 +182,12 @@ class HandshakeQueue {
         this.#beginDue();
       }
     };
-    const { runtime, silentMsMax, takePlain } = this.#options;
+    const { runtime, silentMsMax, takePlain, limitKeyOf = (ip: string) => ip } = this.#options;
     const silence = runtime.setTimer(silentMsMax, () => socket.destroy(), { keepAlive: false });
     const waiting: Waiting = {
       socket,
       name: nameOf(socket),
-      address: socket.remoteAddress ?? '',
+      limitKey: limitKeyOf(socket.remoteAddress ?? ''),
       sinceMs: runtime.monotonic(),
       take: () => {
         socket.off('data', onData).pause();

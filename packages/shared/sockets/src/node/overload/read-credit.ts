@@ -28,19 +28,30 @@ export class ReadCredit {
   hasSession = false;
   readonly #socket: Socket;
   readonly #slow: SlowReads;
+  readonly #limitKeyOf: ((address: string) => string) | undefined;
+  /** The key is cached, since a pause needs those of all sockets. A proxy may name another address later. */
+  #keyed: { readonly address: string; readonly key: string } | undefined;
   #credit: number = creditBytesMax;
   /** The chunks that were read but not passed on yet. A null marks the end of the stream. */
   #held: (Buffer | null)[] | undefined;
 
-  constructor(socket: Socket, slow: SlowReads) {
+  constructor(socket: Socket, slow: SlowReads, limitKeyOf?: (address: string) => string) {
     this.#socket = socket;
     this.#slow = slow;
+    this.#limitKeyOf = limitKeyOf;
+  }
+
+  /** The socket's key in the limits of one address. */
+  get limitKey(): string {
+    const address = this.#socket.remoteAddress ?? '';
+    if (this.#limitKeyOf === undefined) return address;
+    if (this.#keyed?.address !== address) this.#keyed = { address, key: this.#limitKeyOf(address) };
+    return this.#keyed.key;
   }
 
   /** The socket's key in round-robin queues. Each address has one, and a second one for its sockets with a session. */
   get queueKey(): string {
-    const address = this.#socket.remoteAddress ?? '';
-    return this.hasSession ? `session ${address}` : address;
+    return this.hasSession ? `session ${this.limitKey}` : this.limitKey;
   }
 
   /** Whether the socket must not read, since it has unparsed bytes. */

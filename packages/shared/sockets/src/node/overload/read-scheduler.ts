@@ -17,6 +17,8 @@ type CreditedSocket = Socket & { [ownCredit]?: ReadCredit };
 
 interface ReadSchedulerOptions extends Pick<ListenOptions, 'expectsFloods'> {
   readonly proxied?: ProxiedClients | undefined;
+  /** See `SocketOptions.limitKeyOf`. */
+  readonly limitKeyOf?: ((address: string) => string) | undefined;
 }
 
 /**
@@ -29,6 +31,7 @@ export class ReadScheduler {
   readonly #runtime: Runtime;
   readonly #expectsFloods: boolean;
   readonly #proxied: ProxiedClients | undefined;
+  readonly #limitKeyOf: ReadSchedulerOptions['limitKeyOf'];
   /** The scheduled sockets with their credit, least recently read first. */
   readonly #sockets = new Map<Socket, ReadCredit>();
   readonly #slow: SlowReads;
@@ -53,8 +56,9 @@ export class ReadScheduler {
   #pausedSinceMs: number | undefined;
   #resumedNext: number = resumedMin;
 
-  constructor(runtime: Runtime, { expectsFloods = false, proxied }: ReadSchedulerOptions = {}) {
+  constructor(runtime: Runtime, { expectsFloods = false, proxied, limitKeyOf }: ReadSchedulerOptions = {}) {
     this.#proxied = proxied;
+    this.#limitKeyOf = limitKeyOf;
     this.#expectsFloods = expectsFloods;
     this.#runtime = runtime;
     this.#slow = new SlowReads(runtime);
@@ -77,13 +81,13 @@ export class ReadScheduler {
     if (this.#sockets.has(socket) || socket.destroyed) return;
     checkReadControl(socket);
     checkResetDetection(socket);
-    const credit = new ReadCredit(socket, this.#slow);
+    const credit = new ReadCredit(socket, this.#slow, this.#limitKeyOf);
     this.#sockets.set(socket, credit);
     socket[ownCredit] = credit;
     if (!this.#expectsFloods) credit.exempt();
     // The TCP socket under a TLS socket has already been delayed. A proxy's sockets carry many clients.
     else if (!(socket instanceof TLSSocket) && this.#proxied?.isProxy(socket) !== true)
-      credit.delay(this.#cutOff.reserve(socket.remoteAddress ?? ''));
+      credit.delay(this.#cutOff.reserve(credit.limitKey));
     this.#interceptor.add(socket);
     socket.on('error', this.#hooks.onError).on('close', this.#hooks.onClose);
   }
@@ -122,8 +126,7 @@ export class ReadScheduler {
 
   #onClose(socket: CreditedSocket): void {
     const credit = this.#sockets.get(socket);
-    if (credit !== undefined && (credit.isHeld || wasCutOff(socket)))
-      this.#cutOff.count(socket.remoteAddress ?? '', cutOffWeight);
+    if (credit !== undefined && (credit.isHeld || wasCutOff(socket))) this.#cutOff.count(credit.limitKey, cutOffWeight);
     socket[ownCredit]?.drop();
     this.remove(socket);
   }

@@ -1,0 +1,3 @@
+// Code that only lic's own servers use. It may change in any version.
+export { boundedLogger } from './bounded-logger.ts';
+export { networkOf } from './network-of.ts';
