@@ -3,7 +3,7 @@ import type { Holding } from '../journal/entries.ts';
 import { type Concern, concern } from './concern.ts';
 import { quantitiesOf } from './holdings/holding.ts';
 import type { PoolChange } from './pools/pool-change.ts';
-import type { Draft } from './remarks.ts';
+import type { Draft } from './remarks/draft.ts';
 import { hasStep } from './steps.ts';
 
 type Compared = Draft & { readonly had: readonly Holding[]; readonly change: PoolChange };

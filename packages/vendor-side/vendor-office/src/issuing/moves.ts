@@ -3,7 +3,7 @@ import type { Cause } from '../causes/cause.ts';
 import { dayOf } from '../input/calendar.ts';
 import type { LicenseEntry } from '../journal/entries.ts';
 import { type Concern, concern, concernsOf } from './concern.ts';
-import { type Draft, reportedLicenses } from './remarks.ts';
+import { type Draft, reportedLicenses } from './remarks/draft.ts';
 import { hasStep, startsAnew } from './steps.ts';
 
 /** The warnings for seats that move to other machines, or from licenses that were signed outside the office. */

@@ -5,10 +5,11 @@ import { type Order, orderHash } from '../input/order.ts';
 import type { Holding, LicenseEntry } from '../journal/entries.ts';
 import { parentsOf, standingOrders } from '../journal/forks.ts';
 import type { Journal } from '../journal/journal.ts';
+import { checkSteps } from './checks/check-steps.ts';
 import { Editions } from './editions.ts';
 import { nextHoldings } from './next-holdings.ts';
 import { recordedOrder } from './order-text.ts';
-import { checkSteps, reasonsOf } from './reasons.ts';
+import { reasonsOf } from './reasons.ts';
 import { stepsOf } from './steps.ts';
 
 /**

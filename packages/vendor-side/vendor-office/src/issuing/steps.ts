@@ -120,3 +120,18 @@ export function hasStep(steps: readonly Step[], ...kinds: Step['kind'][]): boole
 export function startsAnew(steps: readonly Step[]): boolean {
   return hasStep(steps, 'begin', 'startOver');
 }
+
+/** Whether an order has no steps but those of these kinds. */
+export function hasOnlySteps(steps: readonly Step[], ...kinds: Step['kind'][]): boolean {
+  return steps.every(({ kind }) => kinds.includes(kind));
+}
+
+/** Whether an order renews rented seats, or the maintenance of permanent ones. */
+export function hasRenewal(steps: readonly Step[]): boolean {
+  return hasStep(steps, 'renew', 'renewMaintenance');
+}
+
+/** Whether an order renews, adds or takes away seats. */
+export function changesSeats(steps: readonly Step[]): boolean {
+  return hasRenewal(steps) || hasStep(steps, 'add', 'reduce');
+}

@@ -1,0 +1,35 @@
+import { type License, licensesInForce, type SeatTimeline, type TimelineLoss } from '@lic/core';
+import type { Catalog } from '../../input/catalog.ts';
+import type { Order } from '../../input/order.ts';
+import type { LicenseEntry } from '../../journal/entries.ts';
+import type { Journal } from '../../journal/journal.ts';
+import type { OrderContext } from '../holdings/account.ts';
+import type { PlannedLicense } from '../next-licenses.ts';
+
+/** The journal's entry for a file, which need not be signed yet. */
+export type DraftEntry = Omit<LicenseEntry, 'keyId'>;
+
+/** A planned file, and what it was planned from. */
+export interface Draft extends OrderContext {
+  readonly catalog: Catalog;
+  readonly journal: Journal;
+  readonly vendor: string;
+  /** The customer's earlier files, oldest first. */
+  readonly earlier: readonly LicenseEntry[];
+  readonly entry: DraftEntry;
+  readonly licenses: readonly PlannedLicense[];
+  readonly losses: readonly TimelineLoss[];
+  readonly before: readonly SeatTimeline[];
+  readonly after: readonly SeatTimeline[];
+}
+
+/** The licenses that are in force according to an order's requests. */
+export function reportedLicenses({ requests = [], rehost }: Order): readonly License[] {
+  const all = [...requests, rehost].flatMap((request) => request?.licenses ?? []);
+  return licensesInForce([...new Map(all.map((license) => [license.id, license])).values()]);
+}
+
+/** Whether a customer has seats without an end. */
+export function hasEndlessSeats({ holdings }: DraftEntry): boolean {
+  return holdings.some(({ until }) => until === undefined);
+}
