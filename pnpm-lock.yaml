@@ -648,6 +648,9 @@ importers:
       '@lic/replication':
         specifier: workspace:*
         version: link:../shared/replication
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../shared/runtime
     devDependencies:
       '@lic/testkit':
         specifier: workspace:*
@@ -867,6 +870,9 @@ importers:
       '@lic/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@lic/runtime':
+        specifier: workspace:*
+        version: link:../shared/runtime
       '@lic/usage':
         specifier: workspace:*
         version: link:../shared/usage

@@ -10,7 +10,7 @@ export const mayImport = {
   'packages/interfaces': ['packages/shared/overload'],
   'packages/shared/runtime': ['packages/interfaces'],
   'packages/core': ['packages/interfaces'],
-  'packages/consensus': ['packages/interfaces', 'packages/shared/replication'],
+  'packages/consensus': ['packages/interfaces', 'packages/shared/replication', 'packages/shared/runtime'],
   'packages/consensus-etcd': ['packages/interfaces', 'packages/shared/replication'],
   'packages/integrations/directory-ldap': ['packages/interfaces'],
   'packages/integrations/oidc': ['packages/interfaces', 'packages/shared/sockets'],
@@ -62,6 +62,7 @@ export const mayImport = {
     'packages/shared/overload',
     'packages/protocol',
     'packages/core',
+    'packages/shared/runtime',
     'packages/shared/usage',
   ],
   'packages/integrations/http-api': [

@@ -5,7 +5,6 @@ import { createClient } from '@lic/client';
 import { raft } from '@lic/consensus';
 import { ed25519Scheme, signLicense } from '@lic/core';
 import { silentLogger } from '@lic/interfaces';
-import { runtime } from '@lic/runtime';
 import { createServer } from '@lic/server-app';
 import { createMemoryLogStore, MemoryDisk } from '@lic/testkit';
 import { expect, it, onTestFinished } from 'vitest';
@@ -37,22 +36,18 @@ it('carries a triad and its client, from one server in control to the next', asy
   });
   const servers = identities.map((identity, at) =>
     createServer({
-      runtime,
       logger: silentLogger,
       transports: [unix()],
       consensus: raft(),
       store: createMemoryLogStore(new MemoryDisk()),
-      scheme: ed25519Scheme,
       identity,
       vendorKey: vendor.publicKey,
       readLicense: () => Promise.resolve(license),
       listen: [addresses[at] ?? ''],
       servers: names.map((name, other) => ({ name, addresses: [addresses[other] ?? ''] })),
       isNew: true,
-      adminToken: 'of no use here',
       // With long election timeouts a leader survives a busy machine. A handover does not wait for them.
       timing: { roundMs: 50, electionTimeoutMinMs: 5_000, electionTimeoutMaxMs: 6_000 },
-      settings: { leaseMs: 60_000, drift: 0.01, marginMs: 1_000, borrowMarginMs: 600_000, allowShortLeases: false },
     }),
   );
   onTestFinished(async () => void (await Promise.all(servers.map((server) => server.stop({ handover: false })))));

@@ -65,6 +65,9 @@ export interface EtcdSettings extends Required<Pick<EtcdOptions, 'namespace'>>, 
 
 /** Fills in defaults. Throws `OPTION_INVALID`. */
 export function settingsOf(options: EtcdOptions): EtcdSettings {
+  // A program in JavaScript may pass anything.
+  const endpoints: unknown = (options as EtcdOptions | undefined)?.endpoints;
+  if (!Array.isArray(endpoints)) throw invalid('endpoints has to be a list such as ["http://etcd1:2379"]');
   const { namespace = 'lic', user, tls } = options;
   if (options.endpoints.length === 0) throw invalid('endpoints is empty; name all members of the cluster');
   if (!/^[\w.-]+(\/[\w.-]+)*$/.test(namespace))

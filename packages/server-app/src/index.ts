@@ -18,6 +18,7 @@ export type { Server, ServerInspection } from './lifecycle/public-interface.ts';
 export type { ServerReadings } from './observe/metrics/server-readings.ts';
 export { causeOf as noticeCause } from './observe/status/acknowledgements.ts';
 export type { Alert, AlertChannel, AlertOptions } from './options/alert-options.ts';
+export type { CreateServerOptions } from './options/default-options.ts';
 export type { DirectoryOptions } from './options/directory-options.ts';
 export type { HostControls, ServerHost } from './options/server-host.ts';
 export type { ServerMeter } from './options/server-meter.ts';

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { ledgerLimits, parseAddressRanges } from '@lic/core';
+import { defaultSettings, defaultTiming } from '@lic/core/internal';
 import type { ConsensusTiming } from '@lic/interfaces';
 import { looksUnexpanded } from '@lic/runtime/internal';
 import * as z from 'zod';
@@ -21,7 +22,7 @@ const leaseMsMax = 86_400_000;
 const timerMsMax = 2 ** 31 - 1;
 
 const timingProfiles = {
-  lan: { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 },
+  lan: defaultTiming,
   wan: { roundMs: 400, electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 4_000 },
 } as const satisfies Record<string, ConsensusTiming>;
 
@@ -183,7 +184,7 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
           'For other values, write `{round, electionTimeoutMin, electionTimeoutMax}` with 2 × round ≤ min < max.',
       }),
       lease: durationSchema(leaseMsMax)
-        .prefault('60s')
+        .prefault(`${defaultSettings.leaseMs / 1_000}s`)
         .describe(
           'The lease for features whose license specifies none. At most `24h`. Less than `10s` counts as `10s`.',
         ),
@@ -191,19 +192,21 @@ export const configSchema = (absolute: (path: string) => string = (path) => path
         .number()
         .min(0)
         .max(0.5)
-        .default(0.2)
+        .default(defaultSettings.drift)
         .describe(
           'How far two [clocks](#clocks) may drift apart, as a fraction from 0 to 0.5. A client that stops responding loses its seat after lease × (1 + drift) + margin.',
         ),
-      margin: durationSchema(leaseMsMax).prefault('1s').describe('Time added before a seat is reclaimed. See `drift`.'),
+      margin: durationSchema(leaseMsMax)
+        .prefault(`${defaultSettings.marginMs / 1_000}s`)
+        .describe('Time added before a seat is reclaimed. See `drift`.'),
       borrowMargin: durationSchema(leaseMsMax)
-        .prefault('10m')
+        .prefault(`${ledgerLimits.borrowMarginMs / 60_000}m`)
         .describe(
           'How long a [borrowed seat](../guides/vendor/named-and-borrowed.md#borrowed-seats) stays taken after the borrow expires. At most `24h`. This allows for a laptop whose clock is behind.',
         ),
       allowShortLeases: z
         .boolean()
-        .default(false)
+        .default(defaultSettings.allowShortLeases)
         .describe('Honour leases under 10 s. For tests only; each start logs a warning.'),
       failback: z
         .enum(['auto', 'sticky'])

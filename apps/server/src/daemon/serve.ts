@@ -1,5 +1,4 @@
 import { nodeFileSystem } from '@lic/consensus';
-import { ed25519Scheme } from '@lic/core';
 import { type HttpApiOptions, httpApi } from '@lic/http-api';
 import { type ConsensusTiming, errorMessage, type Logger } from '@lic/interfaces';
 import type { Notice, StatusReport } from '@lic/protocol';
@@ -129,7 +128,6 @@ export async function composeServer(
     meter: metrics,
     http: httpApi({ version: productVersion, metrics: () => metrics.text(), assets: options.assets }),
     ...(await logOptions(config)),
-    scheme: ed25519Scheme,
     identity: identityFile,
     hostLocks: new SystemHostLocks(options.logger),
     vendorKey: vendorKeys,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogWrite } from '@lic/interfaces';
 import { createVirtualWorld, SimulatedDisk, seededRandom, testLogStore } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { fileLogStore } from './file-log-store.ts';
 import { segmentHeaderBytes } from './segment-header.ts';
 import { SimulatedMachine } from './testing/simulated-machine.ts';
@@ -82,4 +82,19 @@ it('blocks no operation while a snapshot is saved, even after an idle period', {
   await saving;
   expect((await store.readSnapshot())?.meta.index).toBe(1);
   await store.close();
+});
+
+it('tells damage of an idle log from a torn tail, without being given a runtime', async () => {
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const disk = new SimulatedDisk();
+  const makeStore = () =>
+    fileLogStore({ directory: '/store', segmentBytes: 8_192, fileSystem: disk.fileSystem(), process: disk.process() });
+  const store = makeStore();
+  await store.open();
+  await store.write({ entries: [{ index: 1, term: 1, kind: 'command', data: new Uint8Array(200).fill(7) }] });
+  await vi.runAllTimersAsync();
+  disk.crash({ lose: 'nothing' });
+  disk.flip('log-0000000001.seg', segmentHeaderBytes + 150);
+  expect((await makeStore().open()).damage).toBeDefined();
 });

@@ -11,19 +11,21 @@ import type {
   Timer,
 } from '@lic/interfaces';
 import { currentProcess, lockDirectory, nodeFileSystem, type ProcessIdentity } from '@lic/replication/internal';
+import { runtime as realRuntime } from '@lic/runtime';
 import { bytesOfWrite, type LogWriter } from './log-writer.ts';
 import { recordFileBytesMax } from './record-file.ts';
 import { readParts } from './snapshot-files.ts';
 import { StoreDirectory } from './store-directory.ts';
 import { FinalFailure, storeClosed, storeDamaged, storeError, storeMisuse } from './store-errors.ts';
+import { checkStoreOptions } from './store-options.ts';
 
 /** Options of {@link fileLogStore}. */
 export interface FileLogStoreOptions {
   /** The data directory of one server. It is created if it does not exist. */
   readonly directory: string;
   /**
-   * With a runtime, an idle log records that its last batch was synced, so that later damage can be told from a torn
-   * tail.
+   * By its timers, an idle log records that its last batch was synced, so that later damage can be told from a torn
+   * tail. Default: the real runtime.
    */
   readonly runtime?: Runtime;
   /** Size of a segment file. Default 16 MiB; at least 8 KiB. */
@@ -37,8 +39,11 @@ export interface FileLogStoreOptions {
 /**
  * The durable `LogStore`, a write-ahead log (WAL): append-only segments of checksummed batches in one directory. All
  * pending writes share one write and one fdatasync (group commit). `README.md` has the formats and the guarantees.
+ *
+ * @throws `OPTION_INVALID`, which names a missing or wrong option.
  */
 export function fileLogStore(options: FileLogStoreOptions): LogStore {
+  checkStoreOptions(options);
   return new FileLogStore(options);
 }
 
@@ -63,7 +68,7 @@ interface Operation {
 
 class FileLogStore implements LogStore {
   readonly #directory: string;
-  readonly #runtime: Runtime | undefined;
+  readonly #runtime: Runtime;
   readonly #segmentBytes: number;
   readonly #fileSystem: FileSystem;
   readonly #process: ProcessIdentity | undefined;
@@ -86,7 +91,7 @@ class FileLogStore implements LogStore {
   readonly #reading = new Set<OpenFile>();
 
   constructor(options: FileLogStoreOptions) {
-    const { directory, runtime, segmentBytes = segmentBytesDefault, process } = options;
+    const { directory, runtime = realRuntime, segmentBytes = segmentBytesDefault, process } = options;
     const { fileSystem = nodeFileSystem(runtime) } = options;
     this.#directory = resolvePath(directory);
     this.#runtime = runtime;
@@ -408,7 +413,7 @@ class FileLogStore implements LogStore {
   #sealWhenIdle(): void {
     if (this.#writer?.isUnsealed !== true) return;
     if (this.#writer.hasNewCommit && this.#failure === undefined) this.#seal();
-    else this.#sealTimer ??= this.#runtime?.setTimer(sealAfterMs, this.#onSealTimer, { keepAlive: false });
+    else this.#sealTimer ??= this.#runtime.setTimer(sealAfterMs, this.#onSealTimer, { keepAlive: false });
   }
 
   readonly #onSealTimer = (): void => {

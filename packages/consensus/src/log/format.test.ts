@@ -2,6 +2,7 @@ import { cp, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { StoreContents } from '@lic/interfaces';
+import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, it } from 'vitest';
 import { fileLogStore } from './file-log-store.ts';
 import { formatVersion } from './segment-header.ts';
@@ -76,7 +77,9 @@ describe('formats', () => {
 
   it('the current format matches its fixture byte for byte', () =>
     inTemporaryDirectory(async (dir) => {
-      const store = fileLogStore({ directory: dir, segmentBytes: 8_192 });
+      // With real timers, a pause would add a seal.
+      const runtime = createVirtualWorld({ seed: 1 }).runtime('store');
+      const store = fileLogStore({ directory: dir, segmentBytes: 8_192, runtime });
       await store.open();
       await fillFixture(store);
       await store.close();

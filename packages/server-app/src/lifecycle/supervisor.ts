@@ -11,6 +11,7 @@ import type { StatusReport } from '@lic/protocol';
 import type { RestartRequest, SupervisorHandle } from '../cluster/replica/restart-request.ts';
 import type { ServerReadings } from '../observe/metrics/server-readings.ts';
 import { RefusingProxies } from '../observe/watchers/refusing-proxies.ts';
+import { createTransports } from '../options/check-options.ts';
 import type { ServerOptions } from '../options/server-options.ts';
 import { createApiBackend } from './api-backend.ts';
 import type { Server, ServerInspection } from './public-interface.ts';
@@ -47,7 +48,7 @@ export class ServerSupervisor implements Server {
     this.#options = options;
     this.#logger = logger;
     this.#proxies = new RefusingProxies(runtime, logger);
-    this.#transports = options.transports.map((factory) => factory({ runtime, logger }));
+    this.#transports = createTransports(options);
     this.joined = new Promise((resolve, reject) => {
       this.#settleJoined = { resolve, reject };
     });

@@ -68,7 +68,7 @@ export interface IncidentSource {
   onRecorded(incident: Incident): Promise<void>;
 }
 
-/** Options of a server. All plug-ins are given as contracts. */
+/** The complete options of a server, with the defaults filled in. All plug-ins are given as contracts. */
 export type ServerOptions = DiskServerOptions | SharedServerOptions;
 
 /** A server with its log on a disk of its own. One or three form a triad. */

@@ -1,5 +1,5 @@
 import type { LogStore } from '@lic/interfaces';
-import { SimulatedDisk } from '@lic/testkit';
+import { createVirtualWorld, SimulatedDisk } from '@lic/testkit';
 import { fileLogStore } from '../file-log-store.ts';
 
 /** A simulated disk with the processes that use it one after the other. */
@@ -16,6 +16,8 @@ export class SimulatedMachine {
     return fileLogStore({
       directory: '/store',
       segmentBytes: this.#segmentBytes,
+      // Its time stands still, so no timer writes to the disk at a random moment.
+      runtime: createVirtualWorld({ seed: 1 }).runtime('store'),
       fileSystem: this.disk.fileSystem(),
       process: this.disk.process(),
     });

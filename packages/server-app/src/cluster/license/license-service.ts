@@ -9,6 +9,7 @@ import {
 } from '@lic/core';
 import { errorCode, errorMessage, isLicError, isPassing, LicError, type Logger } from '@lic/interfaces';
 import { type Notice, notice } from '@lic/protocol';
+import { invalidOptions } from '../../options/check-options.ts';
 import type { ServerOptions } from '../../options/server-options.ts';
 import type { PeerEndpoint } from '../peers/peer-endpoint.ts';
 
@@ -80,7 +81,10 @@ export class LicenseService {
   async read(): Promise<VerifiedLicense> {
     let hash: string | null = null;
     try {
-      const found = await this.verifyLogged(await this.#options.readLicense());
+      const text: unknown = await this.#options.readLicense();
+      if (typeof text !== 'string')
+        throw invalidOptions('readLicense: expected text as its result (read a file as "utf8")');
+      const found = await this.verifyLogged(text);
       hash = found.hash;
       if (found.refusal !== undefined) throw found.refusal;
       this.#file = { hash, trouble: null, isMissing: false };

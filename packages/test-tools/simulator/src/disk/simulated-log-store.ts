@@ -1,6 +1,6 @@
 import { fileLogStore } from '@lic/consensus';
 import type { LogStore } from '@lic/interfaces';
-import type { DiskTiming, SimulatedDisk } from '@lic/testkit';
+import { createVirtualWorld, type DiskTiming, type SimulatedDisk } from '@lic/testkit';
 
 /** Options of a store on a {@link SimulatedDisk}. */
 export interface SimulatedLogStoreOptions extends DiskTiming {
@@ -16,7 +16,8 @@ export function simulatedLogStore(disk: SimulatedDisk, options: SimulatedLogStor
   return fileLogStore({
     directory: '/store',
     segmentBytes,
-    ...(runtime && { runtime }),
+    // Without a runtime, time stands still: a real timer would write to the disk at a random moment.
+    runtime: runtime ?? createVirtualWorld({ seed: 1 }).runtime('store'),
     fileSystem: disk.fileSystem({ ...(runtime && { runtime }), ...timing }),
     process: disk.process(),
   });

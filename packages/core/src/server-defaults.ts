@@ -1,0 +1,14 @@
+// The defaults that `createServer` and the configuration of `lic serve` share.
+import type { ConsensusTiming } from '@lic/interfaces';
+import type { LedgerSettings } from './ledger/commands/commands.ts';
+
+/** The timing for servers in one network: the profile `lan` (guarantee F3 Detecting a loss). */
+export const defaultTiming: ConsensusTiming = { roundMs: 100, electionTimeoutMinMs: 500, electionTimeoutMaxMs: 1_000 };
+
+/** Without `borrowMarginMs`, the ledger uses `ledgerLimits.borrowMarginMs`. */
+export const defaultSettings: LedgerSettings = {
+  leaseMs: 60_000,
+  drift: 0.2,
+  marginMs: 1_000,
+  allowShortLeases: false,
+};
