@@ -8,7 +8,7 @@ from ._borrow import Borrow, open_stored
 from ._borrow_file import BorrowFile
 from ._coverage import Covered
 from ._encoding import Message, random_id
-from ._file_sources import FileSource
+from ._file_source import FileSource
 from ._held import Held, SeatSource
 from ._token import check_token
 from ._trust import Trust

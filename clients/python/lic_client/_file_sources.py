@@ -2,47 +2,19 @@
 
 from __future__ import annotations
 
-from abc import ABC, abstractmethod
 from contextlib import suppress
 from typing import Callable, Sequence
 
 from ._calls import Call
 from ._encoding import Message
-from ._features import Feature
-from ._held import Held, SeatSource
+from ._file_source import FileSource
+from ._held import Held
 from ._threads import no_resources
 from ._worker import Worker
 from .errors import LicenseError
 
 # Runs a job in another thread, or raises OSError.
 Post = Callable[[Callable[[], object]], None]
-
-
-class FileSource(ABC):
-    """Its methods may block, and run in one worker thread. Other threads may read its properties."""
-
-    def __init__(self, name: SeatSource) -> None:
-        self.name = name
-        # The list is replaced, never changed.
-        self.seats: Sequence[Held] = []
-
-    @property
-    def is_in_use(self) -> bool:
-        return bool(self.seats)
-
-    @abstractmethod
-    def checkout(self, requests: Sequence[Message]) -> Sequence[Held]:
-        """Takes all or none."""
-
-    def features(self) -> list[Feature]:
-        return []
-
-    def has_begun(self) -> bool:
-        """Whether it has granted a seat on this machine before."""
-        return self.is_in_use
-
-    def maintain(self) -> None:
-        """Gives back the seats that have ended, and renews the others if that is due."""
 
 
 class FileSources:

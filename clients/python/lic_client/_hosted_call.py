@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Iterable
 from ._advice import SIGN_IN_ADVICE
 from ._failures import OUTAGES
 from ._refresh_cause import Cause
+from ._route_state import Parts, Result, RouteState, Steps
 from ._triad import OUTAGE_S
 from .errors import LicenseError, Unavailable
 
 if TYPE_CHECKING:
     from ._hosted_keys import HostedKey
     from ._hosted_records import HostedRecord
-    from ._route import Parts, Result, Route, Steps
 
 # How long a call waits for all records that are due, and for all that may be outdated.
 DUE_WAIT_S, OUTDATED_WAIT_S = 1, 5
@@ -26,8 +26,8 @@ FIRST_WAIT_S = 60
 class HostedCall:
     """The part of a route that deals with hosted keys. Times are monotonic."""
 
-    def __init__(self, route: Route, parts: Parts) -> None:
-        self._route, self._parts = route, parts
+    def __init__(self, state: RouteState, parts: Parts) -> None:
+        self._state, self._parts = state, parts
         self._due_until = self._outdated_until = math.inf
         # Whether the service's word has ended the last attempt.
         self._is_explained = False
@@ -59,7 +59,7 @@ class HostedCall:
         if isinstance(result, dict):
             return result
         if result.code == "NO_SERVER" and not self._is_explained:
-            self._unreached[key] = record, result, self._route.attempt.was_sent
+            self._unreached[key] = record, result, self._state.attempt.was_sent
             if not is_poll:
                 servers = self._parts.triad_of(key).hosted
                 key.refresh(Cause.WANTED if servers is not None and servers.is_refused else Cause.OUTDATED)
@@ -88,9 +88,9 @@ class HostedCall:
 
     def _await_first_record(self, key: HostedKey) -> Steps[None]:
         key.waiting.add(self)
-        self._route.abandon = partial(key.waiting.discard, self)
+        self._state.abandon = partial(key.waiting.discard, self)
         key.refresh(Cause.DUE)
-        yield from self._await([key], self._now() + self._route.call.timeout_s + FIRST_WAIT_S)
+        yield from self._await([key], self._now() + self._state.call.timeout_s + FIRST_WAIT_S)
         key.waiting.discard(self)
 
     def _ask_at(self, key: HostedKey, record: HostedRecord) -> Steps[Result]:
@@ -105,7 +105,7 @@ class HostedCall:
             self._is_explained = error is not None
             return error
 
-        return (yield from self._route.ask_triad(self._parts.triad_of(key), early_failure))
+        return (yield from self._state.ask_triad(self._parts.triad_of(key), early_failure))
 
     def _explained(self, key: HostedKey, error: LicenseError) -> LicenseError:
         if word_of_service := key.refusal or key.move_notice:
@@ -141,7 +141,7 @@ class HostedCall:
     def _await(self, keys: Iterable[HostedKey], until: float) -> Steps[None]:
         while any(key.is_refreshing for key in keys) and (now := self._now()) < until:
             # The router resumes the route at its next tick.
-            self._route.resume_at = now
+            self._state.resume_at = now
             yield
 
     def _now(self) -> float:

@@ -112,7 +112,21 @@ class HostedKey(ABC):
         """None for the customer's own servers."""
         if record.access is None:
             return None
-        return HostedServers(self, self.addresses_in(record), record.access, self._parts.ways)
+        return HostedServers(
+            self.addresses_in(record),
+            record.access,
+            self._parts.ways,
+            newest_access=self._newest_access,
+            on_refusal=self._note_refusal,
+        )
+
+    def _newest_access(self) -> Message | None:
+        record = self.record
+        return None if record is None else record.access
+
+    def _note_refusal(self) -> None:
+        self.refusals += 1
+        self.refresh(Cause.OUTDATED)
 
     def refresh(self, cause: Cause) -> None:
         """Begins a refresh of a record that is due or may be outdated, unless one is running."""

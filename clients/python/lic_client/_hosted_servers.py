@@ -6,19 +6,15 @@ import hmac
 import re
 from enum import Enum, auto
 from functools import partial
-from typing import TYPE_CHECKING, Iterable, Sequence
+from typing import Callable, Iterable, Sequence
 
 from ._addresses import Address
 from ._advice import SIGN_IN_ADVICE, inspection_advice
 from ._encoding import Message, to_base64url
 from ._link import Connection, Dialler, Link
 from ._proxy import Proxy, choose_proxy
-from ._refresh_cause import Cause
 from ._servers import as_failure
 from .errors import LicenseError
-
-if TYPE_CHECKING:
-    from ._hosted_keys import HostedKey
 
 # The other way is tried too if the first has not finished its TLS handshake after so long.
 OTHER_WAY_S = 1
@@ -50,8 +46,18 @@ class Outcome(Enum):
 class HostedServers:
     """One key's servers at one list of addresses. For the client's thread."""
 
-    def __init__(self, key: HostedKey, addresses: Sequence[Address], access: Message, ways: Ways) -> None:
-        self._key, self._access, self.ways = key, access, ways
+    def __init__(
+        self,
+        addresses: Sequence[Address],
+        access: Message,
+        ways: Ways,
+        *,
+        newest_access: Callable[[], Message | None],
+        on_refusal: Callable[[], None],
+    ) -> None:
+        self._access, self.ways = access, ways
+        self._newest_access = newest_access
+        self._on_refusal = on_refusal
         self.choices = {one: choose_proxy(one, ways.named) for one in addresses}
         self.outcomes = dict.fromkeys(addresses, Outcome.UNREACHED)
         self.dials: set[_Dial] = set()
@@ -69,8 +75,7 @@ class HostedServers:
 
     def note_refusal(self, address: Address) -> None:
         self.outcomes[address] = Outcome.REFUSED
-        self._key.refusals += 1
-        self._key.refresh(Cause.OUTDATED)
+        self._on_refusal()
 
     @property
     def is_refused(self) -> bool:
@@ -94,8 +99,8 @@ class HostedServers:
 
     def _prove(self, nonce: str, certificate_sha256: str) -> Message:
         # Held seats continue with the access of a newer record.
-        if (record := self._key.record) is not None and record.access is not None:
-            self._access = record.access
+        if (access := self._newest_access()) is not None:
+            self._access = access
         return {"id": self._access["id"], "proof": access_proof(self._access, nonce, certificate_sha256)}
 
 

@@ -9,7 +9,7 @@ from ._coverage import Covered, Use
 from ._encoding import Message, random_id
 from ._entitlements import Pool, entitlements_of
 from ._features import Feature, features_of
-from ._file_sources import FileSource
+from ._file_source import FileSource
 from ._held import Held, SeatSource
 from ._host_facts import host_facts, host_id_clause
 from ._lease import Clock, seconds_between

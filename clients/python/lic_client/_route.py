@@ -2,28 +2,22 @@
 
 from __future__ import annotations
 
-import math
 from functools import partial
-from typing import TYPE_CHECKING, Callable, Generator, NamedTuple, Sequence, TypeVar, Union
+from typing import TYPE_CHECKING, Callable, Sequence
 
-from ._addresses import Address
 from ._calls import Call, wait_over
 from ._encoding import Message
 from ._failures import IF_BEGUN, NEVER, NOT_LICENSED, OUTAGES, Failures, with_origin
 from ._features import Feature
-from ._file_sources import FileSources, Post
+from ._file_sources import Post
 from ._held import SERVER
 from ._hosted_call import HostedCall
-from ._hosted_triad import HostedTriad
-from ._issuer import Issuer
-from ._lease import Clock
-from ._sources import Source, Sources
-from ._triad import Triad
+from ._route_state import Parts, Result, RouteState, Steps
+from ._sources import Source
 from .errors import Denied, LicenseError
 
 if TYPE_CHECKING:
     from ._activation_records import Record
-    from ._hosted_keys import HostedKey
     from ._refresher import Flight
 
 # How often a checkout that waits for a local seat tries again.
@@ -35,43 +29,19 @@ REFRESH_WAIT_S = 80
 # How long a denied call waits for files that may have a new purchase.
 PURCHASE_WAIT_S = 1
 
-Result = Union[Message, LicenseError]
-Value = TypeVar("Value")
-# Yields whenever it waits for an attempt, and is resumed with that attempt's result.
-Steps = Generator[None, Result, Value]
-
-
-class Parts(NamedTuple):
-    """What the routes of a client share."""
-
-    sources: Sources
-    files: FileSources
-    triad_at: Callable[[tuple[Address, ...]], Triad]
-    triad_of: Callable[[HostedKey], HostedTriad]
-    clock: Clock
-    on_update: Callable[[Route], None]
-
 
 class Route:
     """Times are monotonic."""
 
-    def __init__(self, call: Call, parts: Parts, retakes: bool) -> None:
+    def __init__(self, call: Call, parts: Parts, retakes: bool, on_update: Callable[[Route], None]) -> None:
         self.call, self._parts, self.retakes = call, parts, retakes
-        self.attempt = call
-        # Gives back whatever the attempt has obtained, or will obtain.
-        self.abandon: Callable[[], None] = lambda: None
-        self.resume_at = math.inf
-        # The error that ends the attempt before its timeout, if a borrow or a local seat may serve instead.
-        self.early_failure: Callable[[], LicenseError | None] = lambda: None
+        self.state = RouteState(call, parts.clock, partial(on_update, self))
         self._kind: str = call.body["t"]
         self._needs_servers = self._kind not in ("checkout", "features")
         self._seeks_lender = self._kind in ("return", "present")
-        # The server that has answered the last attempt.
-        self._issuer: Issuer | None = None
-        self._has_borrow = self._is_polling = False
         # Whether an error has ruled out all further attempts.
         self._is_over = False
-        self._hosted = HostedCall(self, parts)
+        self._hosted = HostedCall(self.state, parts)
         self._failures = Failures(parts.sources)
         self._answers: dict[Source, Message] = {}
         self.steps = {"checkout": self._checkout, "activation": self._activation}.get(self._kind, self._round)()
@@ -91,22 +61,22 @@ class Route:
             if (now := self._parts.clock().monotonic) >= call.wait_until:
                 return Denied("WAIT_OVER", f"{wait_over(call).message} {result.message}", result.details)
             call.report_position(1)
-            self.resume_at, self._is_polling = min(now + RETRY_S, call.wait_until), True
+            self.state.resume_at, self.state.is_polling = min(now + RETRY_S, call.wait_until), True
             yield
 
     def _round_or_borrow(self) -> Steps[Result]:
         if (borrow := self.call.fallback) is None:
             return (yield from self._round())
-        self._has_borrow = isinstance((yield from self._with_files(partial(borrow.examine, self.call.body))), dict)
+        self.state.has_borrow = isinstance((yield from self._with_files(partial(borrow.examine, self.call.body))), dict)
         result = yield from self._round()
-        if isinstance(result, dict) or not self._has_borrow or self._failures.have_servers_decided:
+        if isinstance(result, dict) or not self.state.has_borrow or self._failures.have_servers_decided:
             return result
         return {} if isinstance((yield from self._ask(Source(borrow.name, borrow))), dict) else result
 
     def _round(self) -> Steps[Result]:
         yield from self._scan()
         sources, refresher = self._parts.sources, self._parts.sources.refresher
-        if refresher is None or self._is_polling or self._kind not in ("checkout", "consume", "features"):
+        if refresher is None or self.state.is_polling or self._kind not in ("checkout", "consume", "features"):
             return (yield from self._try_sources())
         awaited = refresher.for_due(sources.activated)
         yield from self._await(awaited)
@@ -139,7 +109,7 @@ class Route:
         began_at = now = self._parts.clock().monotonic
         while any(one.is_running and now < (began_at + wait_s if wait_s else one.awaited_until) for one in flights):
             # The router resumes the route at its next tick.
-            self.resume_at = now
+            self.state.resume_at = now
             yield
             now = self._parts.clock().monotonic
         if flights:
@@ -147,7 +117,7 @@ class Route:
 
     def _scan(self) -> Steps[None]:
         if self._parts.sources.site.has_files:
-            self.resume_at = self._parts.clock().monotonic + SCAN_WAIT_S
+            self.state.resume_at = self._parts.clock().monotonic + SCAN_WAIT_S
             yield from self._with_files(self._parts.sources.scan)
 
     def _try_sources(self) -> Steps[Result]:
@@ -157,10 +127,10 @@ class Route:
             return (yield from self._ask_lender(sources))
         outages = {one: why for one in sources if (why := self._outage_of(one))}
         result = yield from self._walk(sources, outages)
-        if result is None and outages and not (self._answers or self._is_polling):
+        if result is None and outages and not (self._answers or self.state.is_polling):
             # A trial that was passed over may start if the servers turn out to be another vendor's.
             result = yield from self._walk([one for one in sources if one in outages or one not in self._failures], {})
-        if result is None and not (self._answers or self._is_polling):
+        if result is None and not (self._answers or self.state.is_polling):
             result = yield from self._review_hosted(sources)
         if result is not None:
             return result
@@ -192,18 +162,18 @@ class Route:
 
     def _review_hosted(self, sources: list[Source]) -> Steps[Result | None]:
         """All sources have failed, so the call waits for records that may be outdated, unless a borrow serves it."""
-        if self._has_borrow and not self._failures.have_servers_decided:
+        if self.state.has_borrow and not self._failures.have_servers_decided:
             return None
         yield from self._hosted.await_refreshes()
-        last_attempt = self.attempt
+        last_attempt = self.state.attempt
         for source in list(self._failures):
             if source.hosted is None:
                 continue
-            before = self.attempt
+            before = self.state.attempt
             result = yield from self._hosted.review(source.hosted)
-            if result is not None and self._ends_with(source, result, was_asked=self.attempt is not before):
+            if result is not None and self._ends_with(source, result, was_asked=self.state.attempt is not before):
                 return result
-        if self.attempt is last_attempt:
+        if self.state.attempt is last_attempt:
             return None
         # A trial that was passed over may start if the hosted license turns out to lack the feature.
         return (yield from self._walk([one for one in sources if one not in (*self._failures, *self._answers)], {}))
@@ -231,7 +201,8 @@ class Route:
 
     @property
     def _has_lender_answered(self) -> bool:
-        return self._issuer is not None and any(self.call.lender in one.server_keys for one in self._issuer.licenses)
+        issuer = self.state.issuer
+        return issuer is not None and any(self.call.lender in one.server_keys for one in issuer.licenses)
 
     def _may_use(self, source: Source) -> Steps[bool]:
         if source in self._failures:
@@ -246,13 +217,13 @@ class Route:
     def _is_final(self, source: Source, error: LicenseError) -> bool:
         """Other servers would count the units again, and know nothing of a borrow that these may have lent."""
         if self._kind == "consume":
-            return self.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
+            return self.state.attempt.was_sent and (error.code in OUTAGES or not isinstance(error, Denied))
         if self._seeks_lender:
             return error.code == "BORROW_REFUSED" and error.details.get("reason") != "BORROW_OTHER_TRIAD"
         if error.code in NOT_LICENSED:
             # The next hosted key, or other servers, may have the feature.
             return False
-        return self._needs_servers and (self.attempt.was_sent or error.code not in OUTAGES)
+        return self._needs_servers and (self.state.attempt.was_sent or error.code not in OUTAGES)
 
     def _features(self) -> list[Feature]:
         features: list[Feature] = [one for answer in self._answers.values() for one in answer["features"]]
@@ -261,31 +232,14 @@ class Route:
 
     def _ask(self, source: Source) -> Steps[Result]:
         if source.local is not None:
-            self._parts.files.ask(source.local, self._begin_attempt(self.call.body, self._parts.files.abandon))
+            self._parts.files.ask(source.local, self.state.begin_attempt(self.call.body, self._parts.files.abandon))
             return (yield)
         if source.hosted is not None:
             # A key without a record makes no attempt, and that of the last source must not count for it.
-            self._begin_attempt({}, lambda _: None)
-            return (yield from self._hosted.ask(source.hosted, self._is_polling))
-        return (yield from self.ask_triad(self._parts.triad_at(source.addresses)))
-
-    def ask_triad(self, triad: Triad, early_failure: Callable[[], LicenseError | None] = lambda: None) -> Steps[Result]:
-        lists, began_at = self._kind == "features", self._parts.clock().monotonic
-        self.early_failure = early_failure
-        if self._has_borrow or self._is_polling:
-            self.early_failure = lambda: early_failure() or triad.failure_since(began_at)
-        triad.add(self._begin_attempt({"t": "status"} if lists else self.call.body, triad.calls.abandon))
-        if isinstance(result := (yield), LicenseError) and result.code in OUTAGES:
-            triad.note_outage(result)
-        self._issuer = triad.calls.issuer
-        return {"features": triad.features()} if lists and isinstance(result, dict) else result
+            self.state.begin_attempt({}, lambda _: None)
+            return (yield from self._hosted.ask(source.hosted, self.state.is_polling))
+        return (yield from self.state.ask_triad(self._parts.triad_at(source.addresses)))
 
     def _with_files(self, job: Callable[[], object], post: Post | None = None) -> Steps[Result]:
-        self._parts.files.run(lambda: {"value": job()}, self._begin_attempt({}, lambda _: None), post)
+        self._parts.files.run(lambda: {"value": job()}, self.state.begin_attempt({}, lambda _: None), post)
         return (yield)
-
-    def _begin_attempt(self, body: Message, abandon: Callable[[Call], None]) -> Call:
-        self.attempt = Call(body, self.call.timeout_s, self.call.wait_until)
-        self.attempt.is_retake = self.call.is_retake
-        self.attempt.on_update, self.abandon = partial(self._parts.on_update, self), partial(abandon, self.attempt)
-        return self.attempt

@@ -15,7 +15,8 @@ from ._hosted_triad import HostedTriad
 from ._link import Dialler
 from ._log import TRACE
 from ._retaken import Retaken
-from ._route import Parts, Result, Route
+from ._route import Route
+from ._route_state import Parts, Result
 from ._seat import Holding
 from ._session import Session
 from ._sources import Sources
@@ -50,9 +51,7 @@ class Router:
         self._routes: dict[Call, Route] = {}
         # The thread of the files appends too.
         self._updated: deque[Route] = deque()
-        self._parts = Parts(
-            routing.sources, self.files, self._triad_at, self._triad_of, self._clock, self._updated.append
-        )
+        self._parts = Parts(routing.sources, self.files, self._triad_at, self._triad_of, self._clock)
         self._retaken: set[Retaken] = set()
         self._longer_close: Call | None = None
         self._maintain_at, self._checked_at = -math.inf, self._clock().monotonic
@@ -80,7 +79,7 @@ class Router:
     def abandon(self, call: Call) -> None:
         """Gives back whatever the call has obtained, or will obtain."""
         if route := self._routes.pop(call, None):
-            route.abandon()
+            route.state.abandon()
         for seat in call.seats:
             self.release(seat, Call({}))
         call.undo()
@@ -174,10 +173,10 @@ class Router:
             self.release(seat.current, Call({}))
             self._begin(seat.begin_attempt(), retakes=False)
         for route in list(self._routes.values()):
-            if route.resume_at <= now:
+            if route.state.resume_at <= now:
                 self._resume(route, {})
-            elif failure := route.early_failure():
-                route.abandon()
+            elif failure := route.state.early_failure():
+                route.state.abandon()
                 self._resume(route, failure)
         if self.files.are_in_use and now >= self._maintain_at:
             self._maintain_at = now + MAINTAIN_S
@@ -191,11 +190,11 @@ class Router:
             self.files.run(refresher.check, Call({}))
 
     def _due_at(self) -> float:
-        due = [*(one.resume_at for one in self._routes.values()), *(one.due_at for one in self._retaken)]
+        due = [*(one.state.resume_at for one in self._routes.values()), *(one.due_at for one in self._retaken)]
         return -math.inf if self._updated else min([self._maintain_at if self.files.are_in_use else math.inf, *due])
 
     def _begin(self, call: Call, retakes: bool) -> None:
-        route = self._routes[call] = Route(call, self._parts, retakes)
+        route = self._routes[call] = Route(call, self._parts, retakes, self._updated.append)
         try:
             next(route.steps)
         except StopIteration as end:
@@ -204,22 +203,22 @@ class Router:
     def _follow_updates(self) -> None:
         while self._updated:
             route = self._updated.popleft()
-            if route.call not in self._routes or route.attempt.updates.empty():
+            if route.call not in self._routes or route.state.attempt.updates.empty():
                 continue
-            if isinstance(update := route.attempt.updates.get(), int):
+            if isinstance(update := route.state.attempt.updates.get(), int):
                 route.call.report_position(update)
             else:
                 self._resume(route, update)
 
     def _resume(self, route: Route, result: Result) -> None:
-        route.resume_at, route.early_failure = math.inf, lambda: None
+        route.state.resume_at, route.state.early_failure = math.inf, lambda: None
         try:
             route.steps.send(result)
         except StopIteration as end:
             self._finish(route, end.value)
         except MemoryError:
             # A generator that has raised can't continue, so the call starts over.
-            route.abandon()
+            route.state.abandon()
             self._begin(route.call, route.retakes)
             raise
 
@@ -228,9 +227,9 @@ class Router:
         if isinstance(result, LicenseError):
             self._log(f"{call.body['t']} of {call.body.get('feature', 'all sources')} failed: {result}")
         elif call.body["t"] != "checkout":
-            call.undo = route.abandon
+            call.undo = route.state.abandon
         else:
-            call.seats = route.attempt.seats or route.attempt.holdings
+            call.seats = route.state.attempt.seats or route.state.attempt.holdings
         if route.retakes:
             pairs = zip(call.seats, call.items)
             call.seats = retaken = [Retaken(seat, request, call, self._routing.sources) for seat, request in pairs]

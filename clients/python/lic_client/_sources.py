@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, NamedTuple, Sequence
 
 from ._addresses import Address
-from ._file_sources import FileSource
+from ._file_source import FileSource
 from ._held import SERVER, SeatSource
 from ._settings import Setting, Site
 from .errors import InvalidArgument, LicenseError

@@ -311,7 +311,9 @@ class Proxies(HostedCase):
     def test_the_first_connection_after_an_outage_is_suspected_only_if_it_fails(self) -> None:
         address, general = Address("tls", HOST, 443), mock.Mock(clock=self.clock)
         for failure, advice in ((None, ""), (TimeoutError(), f"{SIGN_IN} {INSPECTION}")):
-            servers = HostedServers(mock.Mock(), [address], self.access, Ways(None))
+            servers = HostedServers(
+                [address], self.access, Ways(None), newest_access=lambda: None, on_refusal=lambda: None
+            )
             _Dial(servers, general, address, mock.Mock())
             for _way in ("proxy", "direct"):
                 general.connect_through.call_args.args[2].fail(ConnectionRefusedError())
