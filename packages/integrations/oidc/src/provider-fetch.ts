@@ -48,6 +48,7 @@ export function providerFetch(
         method: request.method,
         headers,
         body: request.body?.toString(),
+        signal,
       });
       const body = await readBody(answer, providerLimits.answerBytesMax, signal);
       const { statusCode: status = 0 } = answer;

@@ -48,7 +48,7 @@ async function post(
   const target = new URL(url);
   if (target.pathname === '/') target.pathname = webhookFormats[format].path ?? '/';
   const socket = await connectTo(target, { signal, tcp: { lookup }, tls: trust });
-  return sendRequest(socket, target, { method: 'POST', headers, body: JSON.stringify(body) });
+  return sendRequest(socket, target, { method: 'POST', headers, body: JSON.stringify(body), signal });
 }
 
 function refusal({ url, format, token, routingKey }: Webhook, response: IncomingMessage, text: string): LicError {

@@ -116,19 +116,24 @@ function refusalIn(text: string, codes: readonly string[] | 'all'): LicError | u
 async function exchange(url: URL, options: Exchange): Promise<Answer> {
   const dial = serviceDialers.get(options.runtime);
   const socket = await (dial === undefined ? reach(url, options) : dial(options.signal));
-  const { token, limits = defaultLimits } = options;
+  const { token, signal, limits = defaultLimits } = options;
   const headers = {
     'Content-Type': 'application/json',
     ...(token !== undefined && { Authorization: `Bearer ${token}` }),
   };
-  const response = await sendRequest(socket, url, { method: 'POST', headers, body: JSON.stringify(options.body) });
+  const response = await sendRequest(socket, url, {
+    method: 'POST',
+    headers,
+    body: JSON.stringify(options.body),
+    signal,
+  });
   options.onAnswer();
   const { statusCode = 0, headers: answered } = response;
   if (statusCode >= 300 && statusCode < 400 && answered.location !== undefined) {
     options.onDiverted();
     throw new Error(`it redirects to ${shownTarget(answered.location)}`);
   }
-  const body = await readBody(response, limits.answerBytesMax, options.signal);
+  const body = await readBody(response, limits.answerBytesMax, signal);
   return { status: statusCode, retryAfter: answered['retry-after'], text: body.toString() };
 }
 

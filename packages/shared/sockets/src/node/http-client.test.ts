@@ -20,7 +20,7 @@ it("sends a URL's query and credentials, uses no proxy variable, and follows no 
   const url = await serve((request, response) =>
     response.writeHead(307, { location: other.origin }).end(`${request.url} ${request.headers.authorization}`),
   );
-  const answer = await sendRequest(await connectTo(url, { signal }), url, get);
+  const answer = await sendRequest(await connectTo(url, { signal }), url, { ...get, signal });
   expect(String(await readBody(answer, 100, signal))).toBe(`/hook?key=1 Basic ${btoa('ann:a b')}`);
 });
 
@@ -29,7 +29,7 @@ it('leaves no socket and no listener behind if a header is invalid', async () =>
   const url = await serve(() => {});
   const socket = await connectTo(url, { signal });
   const closed = once(socket, 'close');
-  await expect(sendRequest(socket, url, { ...get, headers: { token: 'a\nb' } })).rejects.toThrow('token');
+  await expect(sendRequest(socket, url, { ...get, signal, headers: { token: 'a\nb' } })).rejects.toThrow('token');
   await closed;
   expect(getEventListeners(signal, 'abort')).toEqual([]);
 });

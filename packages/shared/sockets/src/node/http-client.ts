@@ -23,6 +23,8 @@ interface HttpRequest {
   readonly method: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | undefined;
+  /** The signal that closes the socket. Once it has aborted, its reason is the request's error. */
+  readonly signal: AbortSignal;
 }
 
 /** Connects to the host of an `http:` or `https:` URL, and verifies the certificate of the latter. */
@@ -65,7 +67,7 @@ function limitLifetime(socket: Socket, { signal, keepAlive }: ConnectOptions): v
 export function sendRequest(
   socket: Socket,
   url: URL,
-  { method, headers, body }: HttpRequest,
+  { method, headers, body, signal }: HttpRequest,
 ): Promise<IncomingMessage> {
   return new Promise<IncomingMessage>((resolve, reject) => {
     const { path, auth } = urlToHttpOptions(url);
@@ -77,6 +79,7 @@ export function sendRequest(
   }).catch((error: unknown) => {
     // Node refuses an invalid header before it takes the socket.
     socket.destroy();
+    signal.throwIfAborted();
     throw error;
   });
 }

@@ -1,5 +1,5 @@
 import { limits } from '@lic/overload';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { TestClient, TestCustomer } from './customer.test.fixture.ts';
 
 async function setUp() {
@@ -18,6 +18,9 @@ async function setUp() {
 
 it('a /64 has one quota for returns of unknown borrows', { tags: 'slow' }, async () => {
   const { customer, connect } = await setUp();
+  const usual = { ...limits.borrows };
+  Object.assign(limits.borrows, { unknownPerAddressMax: 3 });
+  onTestFinished(() => void Object.assign(limits.borrows, usual));
   let borrows = 0;
   const giveBack = (client: TestClient) =>
     customer.until(client.send({ t: 'return', borrow: String(borrows++).padStart(22, 'a') }));
