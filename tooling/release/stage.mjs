@@ -22,13 +22,15 @@ const unpublished = /[.]test[.]|^testing$|^fixtures$|[.]md$/;
  *
  * @param {string} from
  * @param {string} to
+ * @param {{ withTypes: boolean }} [options] Without types, a library needs only its bundles, and no compiler.
  */
-export const stagePackage = async (from, to) => {
+export const stagePackage = async (from, to, { withTypes } = { withTypes: true }) => {
   // The type check writes the declarations of libraries only.
   if (from === serverDirectory) await succeed(process.execPath, [compiler, '-p', join(from, 'tsconfig.exports.json')]);
   const manifest = publishedManifest(from);
-  if (from === clientDirectory) await stageClientCode(manifest, to);
-  else await stageCode({ from, to }, manifest);
+  const wanted = withTypes ? manifest : withoutKeys(manifest, ['types']);
+  if (from === clientDirectory) await stageClientCode(wanted, to);
+  else await stageCode({ from, to }, wanted);
   writeJson(join(to, 'package.json'), manifestWithCommonJs(manifest));
   cpSync(join(root, 'LICENSE'), join(to, 'LICENSE'));
   const contained = containedIn(from, manifest);
@@ -63,8 +65,12 @@ const stageClientCode = async (manifest, to) => {
   const declarations = filesNamedIn(manifest.exports).filter((file) => file.endsWith('.d.ts'));
   copyClientModules(modules, to);
   await writeCommonJs({ from: clientDirectory, to }, manifest, modules);
-  await writeClientDeclarations(declarations, to);
+  if (declarations.length > 0) await writeClientDeclarations(declarations, to);
 };
+
+/** Removes these keys at any depth. @param {Manifest} manifest @param {readonly string[]} keys @returns {Manifest} */
+const withoutKeys = (manifest, keys) =>
+  JSON.parse(JSON.stringify(manifest, (key, value) => (keys.includes(key) ? undefined : value)));
 
 /**
  * The manifest without what only the repository needs, and with the installed version of each dependency.
@@ -74,10 +80,7 @@ const stageClientCode = async (manifest, to) => {
  */
 const publishedManifest = (directory) => {
   const internal = ['@lic/source', 'devDependencies', 'scripts', 'files'];
-  /** @type {Manifest} */
-  const manifest = JSON.parse(
-    JSON.stringify(manifestOf(directory), (key, value) => (internal.includes(key) ? undefined : value)),
-  );
+  const manifest = withoutKeys(manifestOf(directory), internal);
   const needed = shippedDependenciesOf(directory).map(manifestOf);
   return { ...manifest, dependencies: Object.fromEntries(needed.map(({ name, version }) => [name, version])) };
 };

@@ -1,0 +1,35 @@
+// `node pack-offline.mjs DIRECTORY NAME…` packs built packages with all that they depend on, so that a test can install
+// them without a registry. The tarballs have no declarations, because a test run builds none.
+import { basename, dirname, join } from 'node:path';
+import { manifestOf, publishedDirectories, withDependencies } from '../packages.mjs';
+import { succeed } from '../process.mjs';
+import { inTemporaryDirectory } from './files.mjs';
+import { packStaged } from './pack.mjs';
+import { shippedDependenciesOf, stagePackage } from './stage.mjs';
+
+const [destination = '.', ...names] = process.argv.slice(2);
+const published = publishedDirectories();
+const named = published.filter((directory) => names.includes(manifestOf(directory).name));
+const needed = withDependencies(named, shippedDependenciesOf);
+const ours = needed.filter((directory) => published.includes(directory));
+const thirdParty = needed.filter((directory) => !published.includes(directory));
+
+await inTemporaryDirectory(async (stage) => {
+  const staged = (/** @type {string} */ directory) => join(stage, basename(directory));
+  for (const directory of ours) await stagePackage(directory, staged(directory), { withTypes: false });
+  await packStaged(ours.map(staged), destination);
+});
+// `npm pack` would run their build scripts.
+for (const directory of thirdParty) {
+  const name = basename(directory);
+  const tarball = join(destination, `${name}.tar`);
+  await succeed('tar', [
+    '-cf',
+    tarball,
+    '--hard-dereference',
+    '--exclude=node_modules',
+    '-C',
+    dirname(directory),
+    name,
+  ]);
+}
