@@ -46,6 +46,7 @@ it.each<[string, object]>([
   ['listen: expected a list', { listen: 'tcp://127.0.0.1:0' }],
   ['origins: expected a list', { origins: 'https://app.example.com' }],
   ['identity.privateKeyPem: expected text', { identity: { publicKey: identity.publicKey } }],
+  ['identity.privateKeyPem: expected the text of', { identity: { ...identity, privateKeyPem: 'a.pem' } }],
   ['vendorKey: expected', { vendorKey: Buffer.from(identity.publicKey) }],
   ['such keys; vendorkey: unknown option', { vendorKey: undefined, vendorkey: identity.publicKey }],
   ['isNew: expected true', { isNew: 'false' }],

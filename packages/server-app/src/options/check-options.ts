@@ -120,7 +120,11 @@ export function checkOptions(options: unknown): void {
   // The server uses only the object's own members.
   const own = Object.defineProperties({}, Object.getOwnPropertyDescriptors(options));
   const { error } = optionsSchema.safeParse(own, inWords);
-  const problems = [...(error === undefined ? [] : schemaProblems(error)), ...storeProblems(options)];
+  const problems = [
+    ...(error === undefined ? [] : schemaProblems(error)),
+    ...storeProblems(options),
+    ...keyProblems(options),
+  ];
   if (problems.length === 0) return;
   // A missing option is often there under a misspelt name.
   throw invalidOptions(...problems, ...unknownOptions(options).map((name) => `${name}: unknown option`));
@@ -132,6 +136,14 @@ function storeProblems({ consensus, store }: Readonly<Record<string, unknown>>):
   if (isSharedConsensus(consensus) && store !== undefined)
     return ['store: expected none, because this consensus engine keeps the log in a shared service'];
   return [];
+}
+
+/** A server would start with a file's name as its key, and fail at each handshake. A given scheme has its own rules. */
+function keyProblems({ identity, scheme }: Readonly<Record<string, unknown>>): readonly string[] {
+  if (scheme !== undefined || !isObject(identity)) return [];
+  const { privateKeyPem } = identity;
+  const isOtherText = typeof privateKeyPem === 'string' && !privateKeyPem.includes('-----BEGIN PRIVATE KEY-----');
+  return isOtherText ? ['identity.privateKeyPem: expected the text of a PKCS#8 PEM file'] : [];
 }
 
 /** Calls the transports' factories. Throws `OPTION_INVALID` if one returns no transport, as `tcp` for `tcp()` does. */
