@@ -3,6 +3,7 @@
 import { once } from 'node:events';
 import { type IncomingMessage, request } from 'node:http';
 import { connect, isIP, type Socket, type TcpSocketConnectOpts } from 'node:net';
+import type { Duplex } from 'node:stream';
 import tls, { type ConnectionOptions } from 'node:tls';
 import { urlToHttpOptions } from 'node:url';
 
@@ -65,7 +66,7 @@ function limitLifetime(socket: Socket, { signal, keepAlive }: ConnectOptions): v
 
 /** Sends a request, and resolves when the answer's headers have arrived. Credentials in the URL are sent as `Basic`. */
 export function sendRequest(
-  socket: Socket,
+  socket: Duplex,
   url: URL,
   { method, headers, body, signal }: HttpRequest,
 ): Promise<IncomingMessage> {
