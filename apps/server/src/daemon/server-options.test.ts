@@ -54,7 +54,6 @@ it.each<[string, object]>([
   ['logger: expected an object with the methods', { logger: console }],
   ['timing.electionTimeoutMinMs: expected a number', { timing: { roundMs: 100 } }],
   ['settings.leaseMs: expected a number', { settings: { leaseMs: 0 } }],
-  ['settings: unknown key "lease"', { settings: { lease: '60s' } }],
 ])('says %s', (text, changes) => {
   expect(() => create(changes)).toThrow(invalid(text));
 });
@@ -82,6 +81,8 @@ it('accepts a wrapped consensus engine', () => {
 
 it('warns of an unknown option', () => {
   const warn = vi.fn();
-  create({ hostlocks: {}, logger: { ...silentLogger, warn } });
-  expect(warn).toHaveBeenCalledWith('createServer ignores unknown options', { options: ['hostlocks'] });
+  create({ settings: { lease: '60s' }, hostlocks: {}, logger: { ...silentLogger, warn } });
+  expect(warn).toHaveBeenCalledWith('createServer ignores unknown options', {
+    options: ['hostlocks', 'settings.lease'],
+  });
 });

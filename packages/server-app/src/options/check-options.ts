@@ -63,7 +63,7 @@ const otherOptions = {
       'expected roundMs ≤ electionTimeoutMinMs ≤ electionTimeoutMaxMs',
     ),
   settings: z
-    .strictObject({
+    .object({
       leaseMs: positive,
       drift: notNegative.lt(1),
       marginMs: notNegative,
@@ -110,8 +110,13 @@ export function invalidOptions(...problems: readonly string[]): LicError {
 }
 
 /** The names that are no option. They are no error by themselves, since the type allows further members. */
-export function unknownOptions(options: object): readonly string[] {
-  return Object.keys(options).filter((name) => !Object.hasOwn(optionsSchema.shape, name));
+export function unknownOptions(options: { readonly settings?: unknown }): readonly string[] {
+  const settings = isObject(options.settings) ? namesOutside(otherOptions.settings.shape, options.settings) : [];
+  return [...namesOutside(optionsSchema.shape, options), ...settings.map((name) => `settings.${name}`)];
+}
+
+function namesOutside(shape: object, given: object): readonly string[] {
+  return Object.keys(given).filter((name) => !Object.hasOwn(shape, name));
 }
 
 /** Throws `OPTION_INVALID`, which names each missing or wrong option. */
