@@ -103,8 +103,8 @@ export class HostedServer extends Servers implements AsyncDisposable {
 
   /** Whether the hosting process runs no customer's server. */
   async isAsleep(): Promise<boolean> {
-    const { body } = await askHttp(`${this.vendor.monitoringUrl}/metrics`);
-    return String(body).includes('\nlic_hosting_awake_customers 0\n');
+    const metrics = await askHttp(`${this.vendor.monitoringUrl}/metrics`);
+    return String(metrics.body).includes('\nlic_hosting_awake_customers 0\n');
   }
 
   /** Closes the administrator's connection, which would keep the server awake. */

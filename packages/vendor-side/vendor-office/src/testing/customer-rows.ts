@@ -11,7 +11,7 @@ export type Cells = { readonly [Column in keyof CustomerRow]?: CustomerRow[Colum
 export function rowsOf(...all: readonly Cells[]): CustomerRow[] {
   return all.map(({ customer = 'acme', ...cells }, at) => {
     const names = { line: at + 2, customer, licensee: customer, key: oldKeyOf(customer) };
-    return { ...names, product: 'compare', seats: 2, until: '2026-06-30', kind: 'desktops', ...cells } as CustomerRow;
+    return { ...names, product: 'compare', seats: 2, until: '2026-06-30', kind: 'desktops', ...cells };
   });
 }
 
