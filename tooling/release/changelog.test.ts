@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { linkPattern } from '../markdown.mjs';
 import { clientDirectories, manifestOf, packageDirectories } from '../packages.mjs';
 import { root } from '../process.mjs';
 import { changelogFile, hasEntryFor, parseChangeset, pendingChanges, withVersion } from './changelog.mjs';
@@ -73,4 +74,13 @@ test('each changeset names only packages that exist, or else it would stop `npm 
     packages.filter((name) => !names.includes(name)).map((name) => `${file}: ${name}`),
   );
   expect(unknown).toEqual([]);
+});
+
+// tooling/docs.test.ts follows the links.
+test('each changeset is short, and links to a page', () => {
+  for (const { file, text } of pendingChanges().filter(({ packages }) => packages.length > 0)) {
+    expect.soft(text.split('\n').length, `lines of ${file}`).toBeLessThanOrEqual(3);
+    expect.soft(text.replaceAll(linkPattern, ']').length, `characters of ${file}`).toBeLessThanOrEqual(300);
+    expect.soft(text.match(linkPattern), `links of ${file}`).not.toBeNull();
+  }
 });
