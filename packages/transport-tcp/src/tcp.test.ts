@@ -160,10 +160,21 @@ describe('tls', () => {
     const frame = new Promise((resolve) => accepted[0]!.onFrame(resolve));
     first.send('still open');
     expect(await frame).toBe('still open');
+    expect(() => renewable.renew({ listen: { key, cert: 'server.pem' } })).toThrow("the file's contents");
     expect(() => renewable.renew({ listen: { key: tls.listen.key, cert: next.cert } })).toThrow();
     await transport.dial(listener.address);
     for (const connection of accepted) connection.abort();
     await listener.close();
+  });
+
+  it.each([
+    ['key', { key: 'server.key', cert: 'server.pem' }],
+    ['key', { key: ['server.key'], cert }],
+    ['cert', { key, cert: 'server.pem' }],
+  ])("says that tls.listen.%s needs the file's contents if it gets a path", async (name, listen) => {
+    const message = expect.stringContaining(`tls.listen.${name} is not PEM text: pass the file's contents`) as string;
+    const listening = tcp({ tls: { listen } })(context).listen('tls://127.0.0.1:0', { onConnection() {} });
+    await expect(listening).rejects.toMatchObject({ code: 'LISTEN_FAILED', message });
   });
 
   it('speaks TLS 1.3 and nothing older', async () => {

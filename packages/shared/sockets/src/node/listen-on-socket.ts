@@ -11,7 +11,7 @@ import { skipHandshake } from './private-apis/tls.ts';
 import { acceptProxyHeaders } from './proxies/accept-proxy-headers.ts';
 import { watchCertificateRefusals } from './proxies/certificate-refusals.ts';
 import type { ProxiedClients } from './proxies/proxied-clients.ts';
-import { withDefaults } from './renewable-tls.ts';
+import { serverOptions } from './renewable-tls.ts';
 
 /**
  * The length of the kernel's accept queue, which the kernel may cap (on Linux at `net.core.somaxconn`). A client that
@@ -137,7 +137,7 @@ function create(
     throw listenFailed(address, new Error(`a key and a certificate are needed: pass tls.listen to ${factoryName}()`));
   try {
     // Node ends handshakes that take longer.
-    return createServer({ handshakeTimeout: handshakeMsMax, ...withDefaults(tls.listen) });
+    return createServer({ handshakeTimeout: handshakeMsMax, ...serverOptions(tls.listen) });
   } catch (error) {
     throw listenFailed(address, error);
   }

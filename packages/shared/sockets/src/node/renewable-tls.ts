@@ -1,4 +1,5 @@
 import type { ConnectionOptions, Server, TlsOptions } from 'node:tls';
+import { LicError } from '@lic/interfaces';
 import type { TlsSettings } from './options.ts';
 
 /** TLS settings that may be renewed while transports use them. Addresses stay bound and connections stay open. */
@@ -21,12 +22,24 @@ export class RenewableTls implements TlsSettings {
    * Uses these settings for all new connections. Throws if key and certificate do not match; then nothing has changed.
    */
   renew({ dial, listen }: TlsSettings): void {
-    if (listen !== undefined) for (const server of this.#servers) server.setSecureContext(withDefaults(listen));
+    if (listen !== undefined) for (const server of this.#servers) server.setSecureContext(serverOptions(listen));
     this.dial = dial;
     this.listen = listen;
   }
 }
 
-export function withDefaults(options: TlsOptions): TlsOptions {
+const lacksPemHeader = (value: unknown): boolean =>
+  typeof value === 'string' && value !== '' && !value.includes('-----BEGIN ');
+
+/** Adds the defaults. Throws for a path in place of a file's contents, which OpenSSL only calls "no start line". */
+export function serverOptions(options: TlsOptions): TlsOptions {
+  for (const name of ['key', 'cert'] as const) {
+    // The message omits the value, which may be a private key in another format.
+    if ([options[name]].flat().some(lacksPemHeader))
+      throw new LicError(
+        'LISTEN_FAILED',
+        `tls.listen.${name} is not PEM text: pass the file's contents, such as readFileSync(path), not its path`,
+      );
+  }
   return { minVersion: 'TLSv1.3', ...options };
 }
