@@ -1,0 +1,30 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { compare, InProcessTriad } from '../../../testing/in-process-triad.ts';
+import * as systemd from '../../setup/start-command.ts';
+import { LocalMachine } from './local-machine.ts';
+
+it('gives up on a silent server that it has started, unless it has stopped it since', { tags: 'slow' }, async () => {
+  const stopService = vi.spyOn(systemd, 'stopService').mockReturnValue(true);
+  onTestFinished(() => stopService.mockRestore());
+  await using site = await InProcessTriad.configured([compare], {}, { isSingle: true });
+  const path = site.at(1, 'config.yaml');
+  const machine = new LocalMachine({
+    task: { url: 'https://vendor.invalid', key: 'KEY', first: path, site: [] },
+    vendor: 'acme',
+    clockOffsetMs: 0,
+    isService: true,
+    backup: undefined,
+    remember: () => Promise.resolve(),
+    start: () => Promise.resolve(),
+  });
+
+  await machine.start(path);
+  await expect(machine.inspect()).rejects.toThrow('This server does not answer');
+
+  await machine.stopService(path);
+  expect(stopService).toHaveBeenCalledWith(path);
+  expect((await machine.inspect()).servers).toMatchObject([{ path, isRunning: false }]);
+
+  stopService.mockReturnValue(false);
+  await expect(machine.stopService(path)).rejects.toThrow('did not stop');
+});
