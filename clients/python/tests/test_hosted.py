@@ -259,6 +259,28 @@ class Refreshes(HostedCase):
         self.assertIn("/v1/refresh", self.service.heads.get(timeout=BOUND_S))
         self.assertEqual(self.service.ends.qsize(), 1)
 
+    def refreshes_in_a_poll(self) -> int:
+        """Waits for a full local license, whose seat comes back once the client has forgotten the outage."""
+        os.environ["ACME_LICENSE_KEY"] = "KEY"
+        client = self.product(servers=[str(self.write("own.lic", local(count=1)))], timeout=SHORT_S)
+        held, refresh = client.seat("compare"), mock.Mock()
+
+        def on_queued(_: int) -> None:
+            self.cleanups.enter_context(mock.patch("lic_client._hosted_keys.HostedKey.refresh", refresh))
+            self.ahead_s += 600
+            held.checkin()
+
+        client.seat("compare", wait=600 + BOUND_S, on_queued=on_queued)
+        return refresh.call_count
+
+    def test_the_poll_of_a_waiting_checkout_does_not_ask_about_an_outage(self) -> None:
+        self.serve_record("old.test")
+        self.assertEqual(self.refreshes_in_a_poll(), 0)
+
+    def test_the_poll_of_a_waiting_checkout_does_not_post_the_key(self) -> None:
+        self.service.answer = refusing("NEEDS_CLERK")
+        self.assertEqual(self.refreshes_in_a_poll(), 0)
+
     def test_the_pause_doubles_up_to_five_minutes_and_starts_again_after_an_hour(self) -> None:
         for pause_ms, age_ms, expected_ms in ((0, 0, 1e4), (9000, 9000, 18_000), (2e5, 2e5, 3e5), (2e5, 3.7e6, 1e4)):
             pauses = {next_pause_ms(Attempt({"atMs": 0, "pauseMs": pause_ms}, {}, age_ms)) for _ in range(50)}

@@ -225,6 +225,47 @@ static void asks_again_for_a_sale_that_is_being_moved(void) {
   lic_close(client);
 }
 
+struct holder {
+  struct service service;
+  lic_seat *seat;
+};
+
+/** Lets the next poll try the hosted key, and then succeed at the local license. */
+static void forget_outage_and_check_in(void *context, int32_t position) {
+  (void)position;
+  struct holder *holder = context;
+  lic_client *client = holder->service.client;
+  client_lock(client);
+  client->hosted.first->outage_until_ms = 0;
+  client_unlock(client);
+  CHECK(atomic_get(&holder->service.requests) == 2);
+  lic_checkin(holder->seat);
+}
+
+static void the_poll_of_a_waiting_checkout_does_not_post_the_key(void) {
+  struct holder holder = {.service = {.refusal = "NEEDS_CLERK"}};
+  set_key_variable("KEY");
+  lic_client *client = open_local((lic_options){
+      .servers = getenv("LIC_TRIAL"),
+      .license_store = "polls.store",
+      .activation = "https://vendor.example",
+      .post = serve,
+      .post_context = &holder.service,
+      .free_post_context = keep_service,
+  });
+  set_key_variable("");
+  holder.service.client = client;
+  lic_request request = request_for("solve");
+  request.count = 2;
+  holder.seat = take(client, &request);
+  request.wait_ms = 600000;
+  request.on_queued = forget_outage_and_check_in;
+  request.context = &holder;
+  lic_checkin(take(client, &request));
+  CHECK(atomic_get(&holder.service.requests) == 2);
+  lic_close(client);
+}
+
 static int32_t cancel_and_ask_for_patience(void *canceller, lic_post *post) {
   lic_post_retry_after(post, "3000");
   lic_cancel(*(lic_canceller **)canceller);
@@ -279,6 +320,7 @@ static void a_borrow_passes_servers_that_lack_its_feature(void) {
 void test_hosted(void) {
   a_borrow_passes_servers_that_lack_its_feature();
   asks_again_for_a_sale_that_is_being_moved();
+  the_poll_of_a_waiting_checkout_does_not_post_the_key();
   a_cancellation_cuts_the_pause_before_a_repeat_short();
   saves_the_known_fields();
   threads_share_a_refresh_whose_pause_doubles();

@@ -280,6 +280,15 @@ test.each([
   expect(vendor.requests).toBe(requests);
 });
 
+test('the poll of a waiting checkout does not ask the service why it reaches no address', async () => {
+  const { served, source, vendor, runtime } = await hosted();
+  served.kill(1);
+  const poll = { beganMs: runtime.monotonic(), signal: undefined, isPoll: true };
+  const call = (client: ProductClient) => client.checkout('compare', { failFast: true });
+  expect(await served.run(source.run(call, poll, () => {})).catch(errorCode)).toBe('NO_SERVER');
+  expect(vendor.requests).toBe(0);
+});
+
 test('a call that reaches no address says that the seats are paused, if the service does', async () => {
   const { checkout, vendor, key, record } = await hosted();
   key.record = { ...record, addresses: ['mem://gone:1'] };

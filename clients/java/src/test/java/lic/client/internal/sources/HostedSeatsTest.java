@@ -13,6 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import lic.client.Activation;
@@ -20,12 +21,16 @@ import lic.client.Source;
 import lic.client.internal.Log;
 import lic.client.internal.json.JsonObject;
 import lic.client.internal.json.JsonParser;
+import lic.client.internal.license.Dates;
 import lic.client.internal.runtime.Repeats;
+import lic.client.internal.runtime.SeatSource;
 import lic.client.internal.servers.Access;
 import lic.client.testing.Certificates;
+import lic.client.testing.Desktop;
 import lic.client.testing.FakeService;
 import lic.client.testing.RefusingHosting;
 import lic.client.testing.Repository;
+import lic.client.testing.Signer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
@@ -261,6 +266,41 @@ class HostedSeatsTest extends ActivatedDesktop {
     assertEquals(Source.Kind.FILE, checkout().source().kind());
     service.nextHead();
     assertTrue(attempt().has("processId"));
+  }
+
+  /** Waits for a full local license, and polls once, after every pause and refresh time. */
+  private void pollOnce() throws IOException {
+    Path license = file.resolveSibling("../other.lic").normalize();
+    Files.writeString(license, Signer.localLicense("\"count\":1").toString());
+    desktop.env.put("ACME_LICENSE_SERVERS", license.toString());
+    desktop.controlWaitMs = 1;
+    restart();
+    checkout();
+    IntConsumer onQueued =
+        position -> {
+          service.heads.clear();
+          clocks.advance(2 * Dates.DAY_MS);
+        };
+    var order = new SeatSource.Order(Desktop.COMPARE.wanted(), 1, onQueued, null);
+    assertFails("WAIT_OVER", () -> sources.checkout(order));
+    // Closing waits until a request in the background has saved its attempt.
+    sources.close();
+  }
+
+  @Test
+  void refreshesNoRecordInThePollOfAWaitingCheckout() throws IOException {
+    activate(recordAt(addressOfNobody()));
+    pollOnce();
+    assertEquals(dayMs(0), attempt().number("atMs"));
+    assertEquals(0, service.heads.size());
+  }
+
+  @Test
+  void postsNoKeyInThePollOfAWaitingCheckout() throws IOException {
+    desktop.env.put("ACME_LICENSE_KEY", "KEY");
+    service.answer = refusing("NEEDS_CLERK");
+    pollOnce();
+    assertEquals(0, service.heads.size());
   }
 
   @Test
