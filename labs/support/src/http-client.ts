@@ -10,6 +10,8 @@ export interface HttpRequest {
   readonly body?: string | object;
   readonly method?: string;
   readonly headers?: Readonly<Record<string, string>>;
+  /** False gives the request a connection of its own. */
+  readonly agent?: false;
   readonly ca?: Buffer;
   readonly localAddress?: string;
   /** Finds the host's address. It is asked for one address only if `family` is given. */

@@ -32,7 +32,10 @@ export class ServiceGate implements Target, AsyncDisposable {
   readonly #url: string;
   readonly #trace: Trace;
   readonly #server = createServer((request, response) => {
-    this.#serve(request, response).catch(() => response.destroy());
+    this.#serve(request, response).catch((error: unknown) => {
+      this.#trace.note(`the service's reverse proxy has failed: ${String(error)}`);
+      response.destroy();
+    });
   });
 
   private constructor({ activation, vendorKeys }: Service, trace: Trace) {
@@ -61,7 +64,8 @@ export class ServiceGate implements Target, AsyncDisposable {
     const fault = this.faults.shift();
     this.#trace.note(`the service's reverse proxy ${fault === undefined ? 'forwards' : 'fails'} ${request.url}`);
     if (fault !== undefined) return fault(response);
-    const answer = await askHttp(`${this.#url}${request.url}`, { body: sent });
+    // The service may just have closed an idle connection, which would be a fault that no scenario has planned.
+    const answer = await askHttp(`${this.#url}${request.url}`, { body: sent, agent: false });
     response.writeHead(answer.status ?? 502, { 'content-type': 'application/json' }).end(JSON.stringify(answer.body));
   }
 }
