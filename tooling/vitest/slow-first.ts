@@ -5,7 +5,7 @@ const slowFiles: readonly string[] = [
   'labs/conformance/src/conformance.ci.test.ts',
   'labs/conformance/src/hosted.ci.test.ts',
   'labs/e2e/src/windows/windows.ci.test.ts',
-  'labs/e2e/src/operations/one-key.ci.test.ts',
+  'labs/e2e/src/operations/one-key.long.test.ts',
   'labs/e2e/src/shared-log.ci.test.ts',
   'labs/e2e/src/console/console.ci.test.ts',
   'labs/e2e/src/released/upgrade.long.test.ts',

@@ -1,4 +1,4 @@
-// What the package's units and scripts report on a real systemd. `one-key.ci.test.ts` has the typing error.
+// What the package's units and scripts report on a real systemd. `one-key.long.test.ts` has the typing error.
 import { readFile } from 'node:fs/promises';
 import { whyNotBuilt } from '@lic/support/build-release';
 import { expect, it } from 'vitest';

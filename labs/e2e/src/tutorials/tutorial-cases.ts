@@ -85,7 +85,7 @@ async function fromFlexnet(stage: GuideStage, startServer: string): Promise<void
   await appendFile(stage.folder.at(reader, 'office/catalog.yaml'), stage.block('catalog'));
   await check(stage, 'sell');
 
-  // This stands for the customer's tutorial, which ../operations/one-key.ci.test.ts follows on Debian.
+  // This stands for the customer's tutorial, which ../operations/one-key.long.test.ts follows on Debian.
   await leaveRunning(stage, 'server', startServer, /This command is the server/);
   Object.assign(stage.env, {
     LIC_SERVERS: stage.addresses[0],
