@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { defaultTiming } from './logic/timing.ts';
 import type { CheckoutOptions } from './options/options.ts';
-import { memoryStore } from './testing/borrow-stores.ts';
+import { delayedStore } from './testing/delayed-store.ts';
 import { servedProduct } from './testing/product.ts';
 
 const noServer = { code: 'NO_SERVER' };
@@ -39,7 +39,7 @@ describe('a checkout with orBorrowed', () => {
     };
     const product = await servedProduct([terms]);
     const { client, run } = product;
-    const [store, releasedAt] = [memoryStore(), '2026-01-01'];
+    const [store, releasedAt] = [delayedStore(product.world), '2026-01-01'];
     const { untilMs } = await run(client.borrow('compare', { store, for: 600_000, count: 2, releasedAt }));
     const checkout = (options: CheckoutOptions = {}, feature = 'compare') =>
       run(client.checkout(feature, { orBorrowed: store, releasedAt, ...options }));
@@ -83,14 +83,14 @@ describe('a checkout with orBorrowed', () => {
   });
 
   test('uses no borrow that does not cover the request', { tags: 'slow' }, async () => {
-    const { checkout, killAll, store } = await traveller();
+    const { checkout, killAll, store, world } = await traveller();
     killAll();
     await expect(checkout({}, 'merge')).rejects.toMatchObject(noServer);
     for (const options of [
       { version: '13' },
       { count: 3 },
       { releasedAt: '2026-07-01' },
-      { orBorrowed: memoryStore() },
+      { orBorrowed: delayedStore(world) },
     ])
       await expect(checkout(options)).rejects.toMatchObject(noServer);
     store.text = store.text?.replace('ann', 'bob');

@@ -11,6 +11,7 @@ import type { Client } from '../client-interface.ts';
 import { DenialError } from '../errors.ts';
 import { fileBorrowStore } from '../node.ts';
 import { memoryStore } from '../testing/borrow-stores.ts';
+import { delayedStore } from '../testing/delayed-store.ts';
 import { type ServedTriad, serveTriad } from '../testing/served-triad.ts';
 import { type OpenBorrowOptions, openBorrow as openBorrowWith } from './open-borrow.ts';
 import type { BorrowStore } from './stored-borrow.ts';
@@ -46,7 +47,7 @@ const openOf = ({ world, vendorKey }: ServedTriad, store: BorrowStore) =>
 describe('a client that borrows', () => {
   test('stores a token that opens offline, and returns it', { tags: 'guarantee' }, async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const client = clientOf(served);
     const borrowed = await served.run(client.borrow('compare', { store, for: hourMs, count: 2 }));
     expect(borrowed).toMatchObject({ feature: 'compare', version: '12.0', count: 2, user: 'ann', host });
@@ -67,7 +68,7 @@ describe('a client that borrows', () => {
 
   test('accepts an end time instead of a duration', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const until = new Date(Date.UTC(2026, 5, 1) + hourMs);
     const borrowed = await served.run(clientOf(served).borrow('compare', { store, until }));
     expect(borrowed.untilMs).toBe(until.getTime());
@@ -75,7 +76,7 @@ describe('a client that borrows', () => {
 
   test('is denied like a checkout, and stores nothing then', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const client = clientOf(served);
     const denied = client.borrow('compare', { store, for: 3 * hourMs });
     await expect(served.run(denied)).rejects.toMatchObject({ code: 'BORROW_TOO_LONG' });
@@ -85,7 +86,7 @@ describe('a client that borrows', () => {
 
   test('refuses invalid arguments, and a store that already has a borrow', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const client = clientOf(served);
     const codeOf = (ends: { readonly for?: number; readonly until?: Date }) =>
       // @ts-expect-error: one of the two is required.
@@ -108,7 +109,7 @@ describe('a client that borrows', () => {
 
   test('gets its one borrow although the server dies before it answers', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const asked = clientOf(served).borrow('compare', { store, for: hourMs });
     await served.world.run({ until: () => (served.triad.received.get('borrow') ?? 0) > 0, forMs: 5_000 });
     served.kill(1);
@@ -120,7 +121,7 @@ describe('a client that borrows', () => {
 
   test('returns a borrow that was granted after an abort', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const giveUp = new AbortController();
     const client = clientOf(served);
     const asked = client.borrow('compare', { store, for: hourMs, signal: giveUp.signal });
@@ -137,7 +138,7 @@ describe('a client that borrows', () => {
 
   test('notices that another process has given its borrow back', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     await served.run(clientOf(served).borrow('compare', { store, for: hourMs }));
     const open = await openOf(served, store);
     const elsewhere = { ...store, load: store.load, save: store.save, remove: store.remove };
@@ -149,7 +150,7 @@ describe('a client that borrows', () => {
 
   test('sends no request if it is aborted while it reads its store', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const giveUp = new AbortController();
     store.before = () => giveUp.abort(new Error('enough'));
     const asked = clientOf(served).borrow('compare', { store, for: hourMs, signal: giveUp.signal });
@@ -159,7 +160,7 @@ describe('a client that borrows', () => {
 
   test('takes one seat for two concurrent calls', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const clients = [clientOf(served), clientOf(served)];
     const asked = clients.map((client) => client.borrow('compare', { store, for: hourMs }));
     const [first, second] = await served.run(Promise.allSettled(asked));
@@ -169,7 +170,7 @@ describe('a client that borrows', () => {
 
   test("does not touch another host's borrow before it expires", async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     await served.run(clientOf(served).borrow('compare', { store, for: hourMs }));
     const kept = store.text;
     const other = clientOf(served, 'desktop');
@@ -182,7 +183,7 @@ describe('a client that borrows', () => {
 
   test('returns the borrow of a host with another name, and can then borrow again', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     await served.run(clientOf(served, 'dhcp-17').borrow('compare', { store, for: hourMs }));
     await expect(openOf(served, store)).rejects.toMatchObject({
       code: 'BORROW_OTHER_HOST',
@@ -197,7 +198,7 @@ describe('a client that borrows', () => {
 
   test('uses and renews its borrow after the case and domain of its name have changed', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     await served.run(clientOf(served, 'Laptop.corp.example').borrow('compare', { store, for: 5_000, count: 2 }));
     expect((await openOf(served, store)).holds).toBe(true);
     await served.world.run({ forMs: 6_000 });
@@ -208,7 +209,7 @@ describe('a client that borrows', () => {
 
   test('returns a borrow that was granted while it was closing', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const client = clientOf(served);
     const asked = client.borrow('compare', { store, for: hourMs });
     await served.world.run({ until: () => (served.triad.received.get('borrow') ?? 0) > 0, forMs: 5_000 });
@@ -221,7 +222,7 @@ describe('a client that borrows', () => {
 
   test('later resolves a borrow that no server could answer', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const asked = clientOf(served).borrow('compare', { store, for: hourMs });
     await served.world.run({ until: () => (served.triad.received.get('borrow') ?? 0) > 0, forMs: 5_000 });
     served.triad.hasQuorum = false;
@@ -237,12 +238,12 @@ describe('a client that borrows', () => {
 
   test('presents a borrow to the servers', async () => {
     const served = await serving();
-    const store = memoryStore();
+    const store = delayedStore(served.world);
     const client = clientOf(served);
     await expect(served.run(client.presentBorrow(store))).rejects.toMatchObject({ code: 'BORROW_UNKNOWN' });
     await served.run(client.borrow('compare', { store, for: hourMs }));
     await served.run(client.presentBorrow(store));
-    const long = memoryStore();
+    const long = delayedStore(served.world);
     await long.save(JSON.stringify({ token: 'x'.repeat(protocolLimits.messageBytesMax), markMs: 0 }));
     await expect(served.run(client.presentBorrow(long))).rejects.toMatchObject({
       code: 'REFUSED',
@@ -303,7 +304,7 @@ test('the README shows a product that borrows, and every code of an error', asyn
   const openBorrow = (options: OpenBorrowOptions) => openBorrowWith({ ...options, runtime });
   const done: string[] = [];
   const [work, save] = [() => done.push('worked'), () => done.push('saved')];
-  const store = memoryStore();
+  const store = delayedStore(served.world);
   await served.run(
     (async () => {
       await client.borrow('compare', { store, for: 5 * 86_400_000 }).catch(() => undefined);

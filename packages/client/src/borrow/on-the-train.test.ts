@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { createClient } from '../client.ts';
 import { recordedPastEndMsMax } from '../recorded-time.ts';
-import { fullDisk, memoryStore } from '../testing/borrow-stores.ts';
+import { fullDisk } from '../testing/borrow-stores.ts';
+import { delayedStore } from '../testing/delayed-store.ts';
 import { serveTriad } from '../testing/served-triad.ts';
 import { clockCostShareMax, clockDifferenceMsMax } from './clock-check.ts';
 import { openBorrow } from './open-borrow.ts';
@@ -20,7 +21,7 @@ async function laptop(terms = {}) {
   ]);
   const { world, triad, vendorKey, run } = served;
   triad.setLeader(1);
-  const [runtime, store, host] = [world.runtime('laptop'), memoryStore(), 'laptop'];
+  const [runtime, store, host] = [world.runtime('laptop'), delayedStore(world), 'laptop'];
   const setAhead = (ms: number) => runtime.stepWall(triad.licenseTimeMs + ms - runtime.now());
   setAhead(0);
   const transports = [served.network.transport(host)];

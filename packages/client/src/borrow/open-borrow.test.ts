@@ -2,8 +2,9 @@ import { ed25519Scheme, signBorrowToken, signLicense } from '@lic/core';
 import { hourMs } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test } from 'vitest';
+import { delayedStore } from '../testing/delayed-store.ts';
 import { openBorrow } from './open-borrow.ts';
-import { type BorrowStore, saveBorrow } from './stored-borrow.ts';
+import { saveBorrow } from './stored-borrow.ts';
 
 const keysOf = (seed: number) => ed25519Scheme.generate(new Uint8Array(32).fill(seed));
 const [vendor, server] = await Promise.all([keysOf(1), keysOf(2)]);
@@ -19,27 +20,10 @@ const license = await signLicense({
   issuedAt: '2026-01-01T00:00:00Z',
 });
 
-/** A store in memory that counts its calls. */
-function memoryStore(): BorrowStore & { text: string | undefined } {
-  const store = {
-    text: undefined as string | undefined,
-    load: () => Promise.resolve(store.text),
-    save: (text: string) => {
-      store.text = text;
-      return Promise.resolve();
-    },
-    remove: () => {
-      store.text = undefined;
-      return Promise.resolve();
-    },
-  };
-  return store;
-}
-
 async function borrowed() {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('laptop');
-  const store = memoryStore();
+  const store = delayedStore(world);
   const sinceMs = runtime.now();
   const token = await signBorrowToken(
     {
@@ -59,14 +43,7 @@ async function borrowed() {
   );
   await saveBorrow(store, { token, markMs: sinceMs });
   const open = (host = 'laptop') => openBorrow({ store, vendorKey: vendor.publicKey, host, runtime });
-  /** Advances time. */
-  const pass = async (ms: number): Promise<void> => {
-    let isOver = false;
-    world.schedule(ms, () => {
-      isOver = true;
-    });
-    await world.run({ until: () => isOver });
-  };
+  const pass = (forMs: number) => world.run({ forMs });
   return { pass, runtime, store, open };
 }
 

@@ -4,7 +4,9 @@ import { createVirtualWorld } from '@lic/testkit';
 import { describe, expect, test, vi } from 'vitest';
 import type { Grant } from '../grant.ts';
 import { thisMachine } from '../node.ts';
-import { fullDisk, memoryStore } from '../testing/borrow-stores.ts';
+import { runSerially } from '../run-serially.ts';
+import { fullDisk } from '../testing/borrow-stores.ts';
+import { delayedStore } from '../testing/delayed-store.ts';
 import { type OpenLicenseOptions, openLicense } from './open-license.ts';
 
 const { publicKey: vendorKey, privateKeyPem } = await ed25519Scheme.generate();
@@ -18,7 +20,9 @@ function sign(features: readonly Partial<LicenseFeature>[], more: Partial<Terms>
 
 /** A machine with one store. `start` is a new process, whose clock shows so many days after 2026-01-01. */
 async function machineWith(...features: readonly Partial<LicenseFeature>[]) {
-  const [world, store, text] = [createVirtualWorld({ seed: 1 }), memoryStore(), await sign(features)];
+  const world = createVirtualWorld({ seed: 1 });
+  const store = delayedStore(world);
+  const text = await sign(features);
   let processes = 0;
   const start = async (days = 0, options: Partial<OpenLicenseOptions> = {}) => {
     const runtime = world.runtime(`process-${++processes}`);
@@ -211,8 +215,10 @@ describe('without a usable store', () => {
 
   test('held seats stay, although another process has filled the pool meanwhile', async () => {
     const { start, pass, store } = await machineWith({});
+    const update = (change: (text: string | undefined) => Promise<string>) =>
+      runSerially(store, async () => store.save(await change(await store.load())));
     // Each store object stands for a process, since its clients share their records in memory.
-    const inProcess = (id: string) => ({ ...store, machine: { ...thisMachine, processId: () => id } });
+    const inProcess = (id: string) => ({ ...store, update, machine: { ...thisMachine, processId: () => id } });
     const first = await start(0, { store: inProcess('first') });
     const second = await start(0, { store: inProcess('second') });
     store.before = fullDisk;

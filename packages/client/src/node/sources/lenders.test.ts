@@ -1,7 +1,7 @@
 import { errorCode, hourMs, silentLogger } from '@lic/interfaces';
 import { expect, test } from 'vitest';
 import { createClient } from '../../client.ts';
-import { memoryStore } from '../../testing/borrow-stores.ts';
+import { delayedStore } from '../../testing/delayed-store.ts';
 import { type ServedTriad, serveTriad } from '../../testing/served-triad.ts';
 import { SourceOrder } from './source-order.ts';
 
@@ -19,7 +19,7 @@ async function borrowed(featuresOfOther = features) {
   const common = { vendorKey, runtime: world.runtime('laptop'), identity: { user: 'ann', host: 'laptop' } };
   const connect = ({ addresses }: { readonly addresses: readonly string[] }) =>
     createClient({ ...common, servers: addresses, transports: [network.transport('laptop')], controlWaitMs: 500 });
-  const store = memoryStore();
+  const store = delayedStore(lender.world);
   await lender.run(connect(lender).borrow('compare', { store, for: hourMs }));
   const sourcesOf = (...triads: readonly ServedTriad[]) => {
     const settings = triads.map(({ addresses }) => ({ addresses, paths: [] }));
@@ -82,7 +82,8 @@ test("a new borrow at other servers does not replace a return that the lender ha
 
 test('servers that lack the feature neither end a borrow nor hide an outage of those that have it', async () => {
   const { lender, other, sourcesOf, takeDown } = await borrowed(features.map((one) => ({ ...one, name: 'view' })));
-  const borrow = (sources: SourceOrder) => lender.run(sources.borrow('compare', { store: memoryStore(), for: hourMs }));
+  const borrow = (sources: SourceOrder) =>
+    lender.run(sources.borrow('compare', { store: delayedStore(lender.world), for: hourMs }));
   await borrow(sourcesOf(other, lender));
   expect(seatsOf(lender)).toBe(2);
 

@@ -2,9 +2,11 @@ import { adminKeyOf, ed25519Scheme, type LicenseFeature, signLicense } from '@li
 import { type CloseKind, type Connection, type Frame, type Runtime, silentLogger } from '@lic/interfaces';
 import { type AdminRequest, decodeServerMessage, type ServerMessage } from '@lic/protocol';
 import { createVirtualWorld, type VirtualRuntime, type VirtualWorld } from '@lic/testkit';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { onTestFinished } from 'vitest';
 import * as z from 'zod';
 import type { CustomerStorage } from '../storage/hosting-storage.ts';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { startCustomerServer } from './customer-server.ts';
 import type { CustomerServer, CustomerServerOptions } from './customer-server-contract.ts';
 
@@ -21,7 +23,8 @@ export const identities = { first: await keyOf(2), second: await keyOf(3) };
 export class TestCustomer {
   readonly world: VirtualWorld = createVirtualWorld({ seed: 1 });
   readonly runtime: VirtualRuntime = this.world.runtime('process');
-  storage: CustomerStorage = memoryStorage({ runtime: this.runtime }).customer('acme');
+  readonly delay = new AnswerDelay(this.world, onTestFinished);
+  storage: CustomerStorage = delayedStorage(this.runtime, this.delay).customer('acme');
   lossNoticedAtMs = this.runtime.now();
   identity = identities.first;
   license = '';

@@ -1,7 +1,8 @@
 import { dayMs, silentLogger } from '@lic/interfaces';
 import { createVirtualWorld } from '@lic/testkit';
-import { describe, expect, it } from 'vitest';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { ProcessClock } from './process-clock.ts';
 
 const minuteMs = 60_000;
@@ -10,7 +11,7 @@ const yearMs = 365 * 24 * 60 * minuteMs;
 async function setUp() {
   const world = createVirtualWorld({ seed: 1 });
   const runtime = world.runtime('process');
-  const storage = memoryStorage({ runtime });
+  const storage = delayedStorage(runtime, new AnswerDelay(world, onTestFinished));
   const open = () => ProcessClock.open(storage, { runtime, logger: silentLogger });
   return { world, runtime, storage, open, clock: await open(), startMs: runtime.now() };
 }

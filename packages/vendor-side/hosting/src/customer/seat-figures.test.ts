@@ -33,6 +33,8 @@ it('counts each denial once across restarts and snapshots, and writes only for a
   const denialsPerRound = snapshotEntries / 2;
   for (let round = 1; round <= rounds; round++) {
     for (let denial = 0; denial < denialsPerRound; denial++) await customer.ask('bob', checkout('cad', 2));
+    // A stop would abandon a pending snapshot, and the next start would take it again.
+    await customer.pass(0);
     await customer.sleep();
     await customer.wake();
     expect(counts()).toEqual([[2, round * denialsPerRound]]);

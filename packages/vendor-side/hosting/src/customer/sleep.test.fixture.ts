@@ -3,6 +3,7 @@ import { errorMessage, type Runtime, silentLogger } from '@lic/interfaces';
 import { type SeededRandom, seededRandom, virtualEpochMs } from '@lic/testkit';
 import { expect } from 'vitest';
 import { testReports } from '../reports/reports.test.fixture.ts';
+import { memoryStorage } from '../storage/memory-storage.ts';
 import { hourMs, minuteMs, type SeatRequest, TestCustomer } from './customer.test.fixture.ts';
 
 /** A story begins in the evening, so that it crosses the end of a day's periods. */
@@ -39,6 +40,8 @@ function requestOf(random: SeededRandom): SeatRequest {
 export async function play(seed: number, sleeps: boolean, fault: Fault = (runtime) => runtime) {
   const random = seededRandom(seed);
   const customer = new TestCustomer();
+  // Two runs are compared, and delays would order the events of one instant differently in each.
+  customer.storage = memoryStorage(customer).customer('acme');
   await customer.pass(eveningMs);
   await customer.sell(featuresOf(random));
   await customer.wake();

@@ -5,7 +5,7 @@ import type { ApiBackend } from '@lic/protocol/api';
 import { expect, it } from 'vitest';
 import { holdMs, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { startHosting } from './start-hosting.ts';
 import { accessIdOf, labelOf, secretOf } from './testing/hosting-world.ts';
@@ -29,7 +29,7 @@ async function setUp() {
   });
   const sale = { revision: 1, file: 1, accessIds: [accessIdOf(1)], hasEnded: false, license, isFirstStart: true };
   const answer: HostingPullAnswer = { ...sale, vendorKeys: [vendor.publicKey], adminKey: await keyOf(secrets.first) };
-  const storage = memoryStorage({ runtime });
+  const storage = delayedStorage(runtime, world.delay);
   const seen = { starts: 0, pulls: [] as HostingPullBody[] };
   const hosting = await world.until(
     startHosting({
@@ -39,6 +39,7 @@ async function setUp() {
       secret: secretOf(1),
       async sendPull(body) {
         seen.pulls.push(body);
+        await world.delay.wait();
         if (body.label !== label) throw new LicError('NOT_FOUND', 'The office has no such customer.');
         if (body.refusedMove === answer.move?.id) answer.move = undefined;
         return { ...answer };

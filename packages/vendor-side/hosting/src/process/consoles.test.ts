@@ -8,7 +8,7 @@ import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixt
 import { customerLimits } from '../customer/customer-rules.ts';
 import { exclusiveTenure } from '../storage/exclusive-tenure.ts';
 import type { HostingStorage, TenureHolder } from '../storage/hosting-storage.ts';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { startHosting } from './start-hosting.ts';
 import { accessIdOf, helloOf, labelOf, secretOf } from './testing/hosting-world.ts';
@@ -31,7 +31,7 @@ async function setUp() {
   });
   const sale = { revision: 1, file: 1, accessIds: [accessIdOf(1)], hasEnded: false, adminKey, license };
   const answer: HostingPullAnswer = { ...sale, vendorKeys: [vendor.publicKey], isFirstStart: true };
-  const memory = memoryStorage({ runtime });
+  const memory = delayedStorage(runtime, world.delay);
   let depose = (): void => {};
   const take: HostingStorage['take'] = async (taken, holder: TenureHolder) => {
     const tenure = { ...exclusiveTenure(memory, taken), hasEnded: false };
@@ -47,7 +47,7 @@ async function setUp() {
       logger: silentLogger,
       storage: { ...memory, take },
       secret: secretOf(1),
-      sendPull: async () => answer,
+      sendPull: () => world.delay.wait().then(() => answer),
     }),
   );
   let backend!: ApiBackend;

@@ -10,7 +10,7 @@ import type { ControlRequest, ServerMessage } from '@lic/protocol';
 import { TestClient, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
 import type { StoredCustomer } from '../storage/hosting-storage.ts';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { type Hosting, startHosting } from './start-hosting.ts';
 import { accessIdOf, certificateSha256, helloOf, labelOf, secretOf } from './testing/hosting-world.ts';
 
@@ -25,7 +25,7 @@ function outcomeOf(answer: ServerMessage): string {
 
 /** A hosting process with a real server on virtual time. Its only customer has one seat. */
 export class KeyedCustomer extends TestCustomer {
-  readonly hostingStorage = memoryStorage({ runtime: this.runtime });
+  readonly hostingStorage = delayedStorage(this.runtime, this.delay);
   readonly seen = { starts: 0, pulls: 0, reads: 0 };
   readonly sale: HostingPullAnswer = {
     revision: 1,
@@ -99,6 +99,7 @@ export class KeyedCustomer extends TestCustomer {
       storage: { ...this.hostingStorage, customer: (name) => this.#countingReads(this.hostingStorage.customer(name)) },
       sendPull: async () => {
         this.seen.pulls++;
+        await this.delay.wait();
         if (!this.isOfficeUp) throw new Error('The office is down.');
         return { ...this.sale };
       },

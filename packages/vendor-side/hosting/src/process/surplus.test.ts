@@ -5,7 +5,7 @@ import type { ApiBackend } from '@lic/protocol/api';
 import { describe, expect, it } from 'vitest';
 import { hourMs, TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import { startCustomerServer } from '../customer/customer-server.ts';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { type Hosting, startHosting } from './start-hosting.ts';
 import { accessIdOf, labelOf, secretOf } from './testing/hosting-world.ts';
@@ -23,7 +23,7 @@ const addOn: LicenseFeature = {
 
 /** A process with a real server on virtual time, and a scripted office. */
 class Site extends TestCustomer {
-  readonly processStorage = memoryStorage({ runtime: this.runtime });
+  readonly processStorage = delayedStorage(this.runtime, this.delay);
   answer!: HostingPullAnswer;
   isOfficeDown = false;
   lastPull: HostingPullBody | undefined;
@@ -60,6 +60,7 @@ class Site extends TestCustomer {
       logger: silentLogger,
       secret: secretOf(1),
       sendPull: async (body) => {
+        await this.delay.wait();
         if (this.isOfficeDown) throw new Error('The office is down.');
         this.lastPull = body;
         return this.answer;

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import * as z from 'zod';
 import { TestCustomer, vendor } from '../customer/customer.test.fixture.ts';
 import type { CustomerServerOptions } from '../customer/customer-server-contract.ts';
-import { memoryStorage } from '../storage/memory-storage.ts';
+import { delayedStorage } from '../storage/testing/delayed-storage.ts';
 import { usageNames } from '../storage/usage-files.ts';
 import { hostingLimits } from './hosting-limits.ts';
 import { HostingCounts } from './hosting-metrics.ts';
@@ -16,7 +16,7 @@ const pageSchema = z.object({ result: z.object({ first: z.int(), lines: z.array(
 async function afterThreeVisits() {
   const customer = new TestCustomer();
   const { runtime } = customer;
-  const storage = memoryStorage({ runtime });
+  const storage = delayedStorage(runtime, customer.delay);
   await storage.customer('damaged').write('document', new Uint8Array(0));
   customer.storage = storage.customer('acme');
   await customer.sell([{ name: 'cad', version: '1', count: 9 }]);

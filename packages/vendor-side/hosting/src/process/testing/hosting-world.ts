@@ -7,10 +7,12 @@ import {
 } from '@lic/core/internal';
 import { type Connection, type Frame, LicError, silentLogger, type Transport } from '@lic/interfaces';
 import { createMemoryNetwork, createVirtualWorld } from '@lic/testkit';
+import { AnswerDelay } from '@lic/testkit/internal';
+import { onTestFinished } from 'vitest';
 import type { ConnectionPurpose } from '../../customer/client-room.ts';
 import type { CustomerServer, CustomerServerOptions } from '../../customer/customer-server-contract.ts';
 import type { ExclusiveStorage } from '../../storage/hosting-storage.ts';
-import { memoryStorage } from '../../storage/memory-storage.ts';
+import { delayedStorage } from '../../storage/testing/delayed-storage.ts';
 import { type Hosting, startHosting } from '../start-hosting.ts';
 
 export const secretOf = (generation: number): HostingSecret => ({ generation, value: String(generation).repeat(64) });
@@ -118,12 +120,13 @@ type Sale = Pick<HostingPullAnswer, 'revision' | 'file' | 'accessIds' | 'hasEnde
 export class HostingWorld {
   readonly world = createVirtualWorld({ seed: 1 });
   readonly runtime = this.world.runtime('process');
+  readonly delay = new AnswerDelay(this.world, onTestFinished);
   readonly #network = createMemoryNetwork({ world: this.world, latency: { minMs: 0, maxMs: 0 } });
   readonly #context = { runtime: this.runtime, logger: silentLogger };
   readonly #clients: Transport = this.#network.transport('clients')(this.#context);
   readonly #sales = new Map<string, Sale>();
   readonly #firstStarts = new Map<string, string>();
-  storage: ExclusiveStorage = memoryStorage(this.#context);
+  storage: ExclusiveStorage = delayedStorage(this.runtime, this.delay);
   /** With `forgetful`, the office handles a pull, and its answer is lost. */
   office: 'up' | 'down' | 'silent' | 'forgetful' = 'up';
   /** The code with which the office refuses the pulls of a label. */
@@ -249,6 +252,7 @@ export class HostingWorld {
   async #answer(body: HostingPullBody): Promise<HostingPullAnswer> {
     const { label, knownFile, startId } = body;
     this.pulls.push({ ...body, atMs: this.world.nowMs });
+    await this.delay.wait();
     if (this.office === 'down') throw new Error('The office is down.');
     if (this.office === 'silent') return new Promise(() => {});
     const refusal = this.refusals.get(label);

@@ -1,0 +1,1 @@
+export { AnswerDelay } from './virtual/answer-delay.ts';
