@@ -34,6 +34,10 @@ it("an administrator's commands need no options after lic login, and follow the 
     lic(['login', '--activation', vendor.officeUrl], { ACME_LICENSE_KEY: key, LIC_ADMIN_TOKEN: secret });
   const profiles = vendor.directory.at('desk/state/lic/profiles');
 
+  expect(await lic(['login', '--activation', vendor.officeUrl], { ACME_LICENSE_KEY: key })).toEqual({
+    code: 2,
+    text: expect.stringContaining("needs the administrator's secret"),
+  });
   expect(await login(key)).toEqual({ code: 1, text: expect.stringContaining('the secret is not that of') });
   expect(await login(adminSecret)).toEqual(success('admin is signed in as admin for the seats of Test'));
   const profile = `${profiles}/${(await readdir(profiles)).join()}`;

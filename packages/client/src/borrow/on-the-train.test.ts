@@ -175,3 +175,27 @@ test.each(['', JSON.stringify({ token: '{"untilMs":1}', markMs: 0 })])('a borrow
   store.text = text;
   expect(await outcome(borrow())).toBe('ok');
 });
+
+test('a new borrow names the old one whose interrupted return the servers refuse', { tags: 'slow' }, async () => {
+  const { served, borrow, giveBack, open } = await laptop({ returnsMax: 1, returnsPer: 'day' });
+  const { untilMs } = await borrow();
+  let reason = 'OTHER';
+  const receive = served.triad.receive.bind(served.triad);
+  served.triad.receive = (rank, connection, message) => {
+    if (message.t === 'return')
+      connection.send({
+        t: 'error',
+        id: message.id,
+        code: 'REFUSED',
+        message: 'No.',
+        retryable: false,
+        details: { reason },
+      });
+    else receive(rank, connection, message);
+  };
+  // After any other failure, the borrow stays disabled.
+  expect(await outcome(giveBack())).toBe('REFUSED');
+  reason = 'BORROW_NOT_RETURNABLE';
+  await expect(borrow()).rejects.toMatchObject({ code: 'BORROW_EXISTS', details: { feature: 'cad', untilMs } });
+  expect(await open()).toMatchObject({ holds: true });
+});

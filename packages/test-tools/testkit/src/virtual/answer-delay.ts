@@ -28,14 +28,14 @@ export class AnswerDelay {
   }
 
   /** Delays these methods of the fake in place, so that its calls to itself are late too. */
-  reads<Name extends string>(fake: Record<NoInfer<Name>, AsyncMethod>, ...names: Name[]): void {
-    for (const name of names) precede(fake, name, () => this.wait());
+  reads<Name extends string>(fake: NoInfer<Record<Name, AsyncMethod>>, ...names: Name[]): void {
+    for (const name of names) precede<Name>(fake, name, () => this.wait());
   }
 
   /** Like {@link reads}, for the methods that must have taken effect when the test ends. */
-  writes<Name extends string>(fake: Record<NoInfer<Name>, AsyncMethod>, ...names: Name[]): void {
+  writes<Name extends string>(fake: NoInfer<Record<Name, AsyncMethod>>, ...names: Name[]): void {
     for (const name of names) {
-      precede(fake, name, async () => {
+      precede<Name>(fake, name, async () => {
         this.#pendingWrites.push(name);
         await this.wait('write');
         this.#pendingWrites.splice(this.#pendingWrites.indexOf(name), 1);

@@ -1,5 +1,6 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { lastChanges } from '../staff/change-log.ts';
 import { send, staffOffice } from '../testing/staff-office.ts';
 import { reasonCharsMax, unusableInvoicesMax } from './unusable-invoices.ts';
 
@@ -24,6 +25,7 @@ it("keeps an invoice's last reason without addresses, until its order arrives", 
   await office.report({ licensee: 7 });
   await office.report({ licensee: 'Example Ltd', reason: 'No mail to ann@example.com today.' });
   expect(await office.invoices()).toMatchObject([{ ...names, licensee: 'Example Ltd', reason: 'No mail to … today.' }]);
+  expect((await office.local('orders', {})).invoices).toMatchObject([names]);
   const metrics = await send(office.service?.handle, { method: 'GET', target: '/metrics' });
   expect(metrics.text).toContain('lic_office_waiting_orders 1');
 
@@ -37,9 +39,20 @@ it('ignores the reports of a dismissed invoice, but still takes its order', asyn
   await expect(office.local('dismissInvoice', names)).rejects.toMatchObject({ code: 'ORDER_INVALID' });
   await office.report();
   await office.local('dismissInvoice', names);
+  expect(await lastChanges(office.sample.office.store, 9)).toContainEqual(
+    expect.objectContaining({ text: 'dismissed the invoice in_1 of sub_1' }),
+  );
   expect((await office.report()).body).toEqual({ state: 'ignored' });
   expect(await office.invoices()).toEqual([]);
   expect((await office.post('/v1/orders', period)).body.state).toBe('recorded');
+});
+
+it("keeps a report if its invoice's order can't be stored", async () => {
+  await using office = await served();
+  await office.report();
+  vi.spyOn(office.sample.office.store, 'change').mockRejectedValueOnce(new Error('The disk has failed.'));
+  expect((await office.post('/v1/orders', period)).status).toBeGreaterThanOrEqual(500);
+  expect(await office.invoices()).toMatchObject([names]);
 });
 
 it("needs the shop's token, limits reports, and names damaged ones", async () => {

@@ -40,7 +40,7 @@ function delayFiles(fileSystem: FileSystem, delay: AnswerDelay): void {
   fileSystem.open = async (...args) => {
     const file = await open(...args);
     delay.reads(file, 'read');
-    delay.writes(file, 'write', 'sync');
+    delay.writes(file, 'write', 'sync', 'close');
     return file;
   };
 }

@@ -176,6 +176,14 @@ it('asks before the desktops of two subscriptions get the products of both', asy
   expect(await served.shop.accept('acme', 'in_2')).toEqual({ state: 'recorded' });
 });
 
+it("passes no order on if the clerk's choice can't be stored", async () => {
+  await using served = await officeAfter(old, deletion, renamed);
+  const before = await served.held();
+  vi.spyOn(served.sample.office.store, 'write').mockRejectedValueOnce(new Error('The disk is full.'));
+  await expect(served.shop.accept('sub_2', 'in_2', { as: 'acme' })).rejects.toThrow('The disk is full.');
+  expect(await served.held()).toEqual(before);
+});
+
 it('completes a choice that was interrupted, and allows no other one', async () => {
   await using served = await officeAfter(old, deletion, renamed);
   const failing = new Shop(served.sample.office, vi.fn().mockRejectedValue(new Error('The signer is down.')));
