@@ -90,7 +90,7 @@ describe.skipIf(needsChromium !== '')(`the staff's page${needsChromium}`, { time
     await appendFile(served.folder.at(`office/${journal}`), `${last}\n`);
 
     const support = ['Save', 'Show the key', 'Replace the key', 'Release'];
-    const sales = ['Renew', 'Add', 'Reduce', 'Correct the name', 'Cancel', ...support];
+    const sales = ['Renew', 'Add', 'Reduce', 'Correct the name', 'Cancel', ...support, 'Undo'];
     const decisions = ['Accept', 'Dismiss'];
     const expected = [
       ['viewer', [], []],
